@@ -90,7 +90,8 @@ def test_a_replica_that_lags(db):
 def test_the_parser_has_no_privileges_and_comes_back(db):
     pid = re.search(r"pid=(\d+)", db.lab.sh("node1", "ss -Hltnp 'sport = :8008'"))[1]
     status = db.lab.sh("node1", f"cat /proc/{pid}/status")
-    assert "Uid:" + "\t65534" * 4 in status and "CapPrm:\t" + "0" * 16 in status and "NoNewPrivs:\t1" in status
+    assert "Uid:" + "\t65534" * 4 in status and "CapPrm:\t" + "0" * 16 in status
+    assert "NoNewPrivs:\t1" in status
     assert db.lab.sh("node1", f"ls -A /proc/{pid}/root/").strip() == ""
     db.lab.exec("node1", "kill", "-KILL", pid)
     await_codes(db, "/health", NODES)
@@ -146,7 +147,8 @@ def test_the_haproxy_configuration_of_patroni(db):
 
     def states():
         stats = db.lab.exec("client1", "curl", "-s", "localhost:7000/;csv", check=False).stdout
-        return {row[1]: row[17] for row in (line.split(",") for line in stats.splitlines()) if row[1] in NODES}
+        rows = (line.split(",") for line in stats.splitlines())
+        return {row[1]: row[17] for row in rows if row[1] in NODES}
 
     def await_primary():
         primary = db.settle()

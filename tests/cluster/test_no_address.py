@@ -35,7 +35,7 @@ def cluster(make_cluster):
 @pytest.fixture(scope="module")
 def pg(cluster):
     db = Database(cluster, address=None)
-    db.said = db.create()
+    db.said = db.create("--health-port", "8010")
     return db
 
 
@@ -48,7 +48,7 @@ def maria(cluster):
 
 
 def string(db, use, client):
-    text = next(one["string"] for one in db.status()["connect"] if (one["for"], one["client"]) == (use, client))
+    text = {(one["for"], one["client"]): one["string"] for one in db.status()["connect"]}[use, client]
     assert f"{use}, {client}: {text}\n" in db.said and text in db.command("status").stdout
     return text
 
@@ -84,15 +84,19 @@ def test_a_waiting_client_gets_its_error_and_finds_the_next_primary(pg):
     assert pg.settle() == "node1"
     writer = Writer(pg.lab, pg.address, retry_ms=100)
     before = writer.commit_after(0)
-    waiter = pg.lab.popen(*psql(pg, "writers", "select pg_sleep(600)"), stderr=subprocess.PIPE, text=True)
-    until(lambda: pg.sql("node1", "select 1 from pg_stat_activity where wait_event = 'PgSleep'"), pg.story)
+    sleep = "select pg_sleep(600)"
+    sleepers = "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
+    waiters = [pg.lab.popen(*command, stderr=subprocess.PIPE, text=True)
+               for command in (psql(pg, "writers", sleep), jdbc(pg, "writers", "JDBC", sleep))]
+    until(lambda: pg.sql("node1", sleepers) == "2", pg.story)
     pg.lab.crash("node1")
-    assert "timed out" in waiter.communicate(timeout=30)[1]
+    assert "timed out" in waiters[0].communicate(timeout=15)[1]
     writer.commit_after(time.monotonic(), before.timeline)
     writer.stop()
     primary = pg.settle(["node2", "node3"])
     assert answer(pg, psql(pg, "writers", WHO)) == answer(pg, jdbc(pg, "writers", "JDBC", WHO)) == primary
     assert not pg.lost(writer)
+    assert "timed out" in waiters[1].communicate(timeout=45)[1]
     pg.cluster.mend()
 
 
@@ -109,11 +113,12 @@ def test_set_export_restore_and_remove(pg):
     pg.settle()
     pg.command("set", "-s", "work_mem=8MB")
     run(pg.cluster, "cluster export -o /tmp/saved")
-    assert re.search(r"cluster database create --adopt node\d ", pg.command("remove").stdout)
+    assert re.search(r"database create --health-port 8010 --adopt node\d ", pg.command("remove").stdout)
     assert "db-" not in run(pg.cluster, "clrs list").stdout
     run(pg.cluster, "cluster restore /tmp/saved")
     pg.settle()
     assert answer(pg, psql(pg, "writers", "show work_mem")) == "8MB"
+    until(lambda: not pg.cluster.cmd("client1", "curl", "-sf", "node2:8010/health").returncode, pg.story)
     pg.command("remove")
 
 
@@ -140,6 +145,11 @@ def test_a_service_moves_only_to_a_node_with_public_network(cluster):
     run(cluster, "cluster service add web --port 80 --run \"/usr/sbin/nginx -c /etc/nginx-web-rg.conf "
                  "-g 'daemon off;'\" -n node1,node2,node3")
     assert "node1" in cluster.lab.exec("client1", "curl", "-s", "node1").stdout
+    stranger = cluster.lab.popen("node3", "/usr/bin/python3", "-m", "http.server", "80")
+    until(lambda: "listens on port 80" in run(cluster, "cluster check", check=False).stdout, lambda: "", 20)
+    stranger.terminate()
+    stranger.wait()
+    assert "web" not in run(cluster, "cluster check", check=False).stdout
     run(cluster, "clrs disable web-net")
     assert "is no public adapter" in run(cluster, "clrs set -p Adapter=eth9 web-net", check=False).stderr
     run(cluster, "clrs set -p Adapter=eth0 web-net")
@@ -165,7 +175,7 @@ def test_a_type_of_ours_and_a_scalable_service(cluster):
     run(cluster, "cluster service remove site")
     run(cluster, "cluster service add farm --scalable --health-port 8008 --run '/bin/sleep 600'")
     for node in cluster.nodes():
-        until(lambda: not cluster.cmd("client1", "curl", "-sf", f"{node}:8008/health").returncode, lambda: node)
+        until(lambda: cluster.cmd("client1", "curl", "-sf", f"{node}:8008/health").stdout, lambda: node)
     run(cluster, "cluster service remove farm")
 
 

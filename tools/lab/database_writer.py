@@ -96,7 +96,8 @@ class Writer:
                     self.advance(session)
             except psycopg2.Error:
                 self.drop(session)
-                self.retry_at[session.host] = min(self.retry_at[session.host], time.monotonic() + self.retry_s)
+                soon = time.monotonic() + self.retry_s
+                self.retry_at[session.host] = min(self.retry_at[session.host], soon)
 
 
 def main() -> None:

@@ -54,7 +54,7 @@ static int validate(struct method *m, struct err *err)
 	_cleanup_shape_ const struct public_networks_reply *networks = NULL;
 	int r = load(m, &networks, err);
 
-	if (r < 0 || !*method_str(m, "Adapter", ""))
+	if (r || !*method_str(m, "Adapter", ""))
 		return r;
 	FOR_ALL(adapter, networks->adapters)
 		if (is_for_clients(m, adapter))

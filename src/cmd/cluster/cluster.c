@@ -122,8 +122,8 @@ static const struct option_info service_options[] = {
 static const struct form service_add_forms[] = {
 	{ "6", "34RCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
-	{ "t", "34RCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL, { "SERVICE", 1, 1 },
-	  .plans = true },
+	{ "t", "34RCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
+	  { "SERVICE", 1, 1 }, .plans = true },
 };
 static const struct form service_remove_forms[] = {
 	{ "", "52", NULL, PRIVILEGE_CHANGE, "stop a service and remove it from the configuration", cluster_service_remove, NULL, { "SERVICE", 1, 1 },
@@ -146,8 +146,8 @@ static const struct option_info database_create_options[] = {
 	CLIENT_OPTIONS, SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_create_forms[] = {
-	{ "", "36RCH48Udtnsap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,
-	  DATABASE, .plans = true },
+	{ "", "36RCH48Udtnsap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create,
+	  NULL, DATABASE, .plans = true },
 };
 static const struct option_info database_set_options[] = {
 	SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, OF_INSTANCES, ONLY_CHECK,

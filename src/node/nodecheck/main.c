@@ -140,7 +140,7 @@ static json_t *read_ruleset(void)
 	return ruleset;
 }
 
-/* entry: "[HOST/]PORT/PROTOCOL"; the protocol may end with 6. */
+/* entry: "PORT/PROTOCOL[/HOST]"; the protocol may end with 6. */
 static void check_port(const struct get_resource_reply *rs, const char *entry, const json_t *ruleset)
 {
 	const struct resource_instance *here = FIND(rs->nodes, node, rs->self) ?: &no_resource_instance;
@@ -151,9 +151,9 @@ static void check_port(const struct get_resource_reply *rs, const char *entry, c
 	int port;
 
 	strlist_split(&parts, entry, "/");
-	if (parts.n < 2 || number_parse(parts.v[parts.n - 2], 1, 65535, &port) < 0)
+	if (parts.n < 2 || number_parse(parts.v[0], 1, 65535, &port) < 0)
 		return;
-	protocol = strncasecmp(parts.v[parts.n - 1], "udp", 3) == 0 ? "udp" : "tcp";
+	protocol = strncasecmp(parts.v[1], "udp", 3) == 0 ? "udp" : "tcp";
 	listener = streq(here->state, "OFFLINE") ? listener_find(protocol, port) : NULL;
 	if (listener && !has_rival(rs->group))
 		tell("ports", NULL, false, "%s listens on port %d/%s of all addresses", listener, port,
