@@ -42,7 +42,7 @@ def pg(cluster):
 @pytest.fixture(scope="module")
 def maria(cluster):
     db = MariaDatabase(cluster, "maria", address=None)
-    db.said = db.create()
+    db.said = db.create("--health-port", "8011")
     db.sql(db.settle(), SCHEMA)
     return db
 
@@ -127,6 +127,9 @@ def test_the_strings_of_mariadb(maria):
     maria.command("switch", "-n", "node2")
     assert maria.settle() == "node2"
     assert answer(maria, jdbc(maria, "writers", "Connector/J", who)) == "node2"
+    for node, path in ("node2", "primary"), ("node1", "replica"), ("node3", "replica"):
+        until(lambda: maria.cluster.cmd("client1", "curl", "-sf", f"{node}:8011/{path}").stdout, maria.story)
+    assert maria.cluster.cmd("client1", "curl", "-sf", "node1:8011/primary").returncode
     writer = MariaWriter(maria.lab, maria.address)
     before = writer.commit_after(0)
     maria.command("switch", "-n", "node3")
