@@ -160,6 +160,7 @@ bench-storage: stage
 bench-replicas: stage
 	@packaging/install-deps peer-packages
 	@$(PYTHON) -B bench/replicas.py $(STAGE) $(ROUNDS)
+	@$(PYTHON) -B bench/sites.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/load_balancer.py $(STAGE) $(ROUNDS)
 
 # The size and the delays of the page of the manager, relative to their budgets: bench-page [ROUNDS=9].

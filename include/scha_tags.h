@@ -110,6 +110,7 @@
 #define SCHA_PINGPONG_INTERVAL                        "PINGPONG_INTERVAL"
 #define SCHA_PRIORITY                                 "PRIORITY"
 #define SCHA_TAKEOVER_AFTER                           "TAKEOVER_AFTER"
+#define SCHA_SITE                                     "SITE"
 #define SCHA_RG_SLM_CPU_SHARES                        "RG_SLM_CPU_SHARES"
 #define SCHA_RG_SLM_PSET_MIN                          "RG_SLM_PSET_MIN"
 #define SCHA_FAILBACK                                 "FAILBACK"

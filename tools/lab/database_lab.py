@@ -164,7 +164,7 @@ class Database:
         return {node for node in others if sites[node] != sites[primary]} or others
 
     def settle(self, nodes: list[str] | None = None, timeout: float = 90.0) -> str:
-        """Waits until one of the nodes is the primary, and its record has just the others that count.  Returns it."""
+        """Waits until one of the nodes is the primary, and its record is complete.  Returns it."""
         return until(lambda: self.settled_primary(nodes or self.cluster.nodes()), self.story, timeout)
 
     def lost(self, *writers: Writer) -> set[int]:

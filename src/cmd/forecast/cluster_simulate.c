@@ -1,5 +1,5 @@
-/* cluster simulate: nodes or a site crash; nodes are cut off, or leave.  clusterd answers which side survives (Split), by the present votes and quorum devices.  A
- * simulation shows what happens to the groups (simulate.h). */
+/* cluster simulate: nodes or a site crash; nodes are cut off, or leave.  clusterd answers which side survives (Split), by the present votes and
+ * quorum devices.  A simulation shows what happens to the groups (simulate.h). */
 #include <stdio.h>
 
 #include "base/json.h"
@@ -78,7 +78,8 @@ static int ask_split(const struct cmdline *line, const struct simulate *f, nodes
 	if (!nodes)
 		return EXIT_OK;
 	r = CLIENT_READ(line, "ask which side survives", "Split",
-			ju_pack("{so,so,sO*}", "side", names_of(f, nodes), "others", names_of(f, others), "lost", json_array_size(lost) ? lost : NULL),
+			ju_pack("{so,so,sO*}", "side", names_of(f, nodes), "others", names_of(f, others), "lost",
+				json_array_size(lost) ? lost : NULL),
 			split_reply, &ret->split);
 	if (r != EXIT_OK)
 		return r;

@@ -167,7 +167,8 @@ static int use_link(struct nl_sock *socket, const struct net *net, const struct 
 	int tunnel = own ? open_tunnel(socket, net, want, link, own) : 0, r = 0;
 
 	if (tunnel < 0)
-		return err_set(err, -EIO, "cannot create the tunnel " TUNNEL_PREFIX "%u to the nodes in other subnets: %s; it needs the kernel module "
+		return err_set(err, -EIO, "cannot create the tunnel " TUNNEL_PREFIX "%u to the nodes in other subnets: %s; "
+			       "it needs the kernel module "
 			       "vxlan, and UDP port %d must be free", link, nl_geterror(tunnel), TUNNEL_PORT);
 	for (size_t i = 0; own && i < want->n && r == 0; i++) {         /* no address: the next report of the links knows */
 		const struct private_peer *peer = &want->peer[i];
