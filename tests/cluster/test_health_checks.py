@@ -41,10 +41,10 @@ def code(db, node, path, *options, port=8008):
                            f"http://{node}:{port}{path}", check=False).stdout)
 
 
-def await_codes(db, path, good, port=8008):
+def await_codes(db, path, good, port=8008, nodes=NODES):
     def codes():
-        return {node: code(db, node, path, port=port) for node in NODES}
-    until(lambda: codes() == {node: 200 if node in good else 503 for node in NODES},
+        return {node: code(db, node, path, port=port) for node in nodes}
+    until(lambda: codes() == {node: 200 if node in good else 503 for node in nodes},
           lambda: f"{path}: {codes()}", 20)
 
 
@@ -70,6 +70,25 @@ def test_a_service_has_its_own_port(db):
     assert done.returncode and "a server uses port 8008 already" in done.stderr
     run(db, "cluster service remove idle")
     assert "idle" not in run(db, "clrg list").stdout and code(db, "node1", "/", port=8009) == 0
+
+
+def test_a_node_without_health_checks_is_a_problem(db):
+    run(db, "cluster service add two --run '/bin/sleep 3600' --health-port 8010 -n node1,node2")
+    await_codes(db, "/", {"node1"}, 8010, NODES[:2])
+    run(db, "clrg add-node -n node3 two-rg")
+    cure = "clresourcegroup add-node -S -n node3 two-health-rg"
+    assert cure in run(db, "cluster status --short").stdout
+    run(db, cure)
+    await_codes(db, "/", {"node1"}, 8010)
+    assert "answers no health checks" not in run(db, "cluster status --short").stdout
+    run(db, "cluster service remove two")
+
+
+def test_a_server_on_the_loopback_does_not_start(db):
+    done = run(db, "cluster service add lo --port 8100 -n node1 -p Start_timeout=10 -p Failover_mode=NONE "
+                   "--run '/usr/bin/python3 -m http.server -b 127.0.0.1 8100'", check=False)
+    assert done.returncode and "it does not run" in done.stderr
+    run(db, "cluster service remove lo")
 
 
 def test_a_replica_that_lags(db):

@@ -53,6 +53,7 @@ def test_the_forecast_for_groups_comes_true(cluster):
     assert cluster.wait_online("free") == cluster.wait_online("kept") == "node2"
     cluster.lab.crash_site(1)
     cluster.wait_online("free", on="node3", node="node5")
+    assert "site1 it is lost now" in " ".join(do(cluster, "cluster status --short", node="node5").split())
     assert "the group is kept in site site1" in do(cluster, "clrg explain kept", node="node5")
     do(cluster, "clrg set -p Site=site3 kept", node="node5")
     cluster.wait_online("kept", on="node5", node="node5")

@@ -32,9 +32,9 @@ void lh_explain_subnet(const struct method *m, bool is_shared, struct err *err)
 		(void)err_set(
 			err, cause.code, "%s; %s", cause.text,
 			is_shared ? "a scalable service needs one segment, so give its groups only nodes of "
-				    "that subnet"
+				    "that subnet, or use a load balancer (--health-port)"
 				  : "give the group only nodes of that subnet, or use a routed address "
-				    "(Routed=TRUE)");
+				    "(--routed, or Routed=TRUE), or none");
 }
 
 static bool is_behind_router(const struct net *net, const char *own_text, const char *other_text)

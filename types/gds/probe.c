@@ -76,9 +76,11 @@ static int connect_both(scds_handle_t h, scds_netaddr_t address, int timeout)
 	return status;
 }
 
+/* A connection to 0.0.0.0 goes to 127.0.0.1, so it would also find a server that no client reaches. */
 static int connect_one(scds_handle_t h, const scds_netaddr_t *address, int timeout)
 {
-	int sock, status = weight(scds_fm_tcp_connect(h, &sock, address->hostname, address->port_proto.port, timeout));
+	const char *host = streq(address->hostname, "0.0.0.0") ? "127.0.0.2" : address->hostname;
+	int sock, status = weight(scds_fm_tcp_connect(h, &sock, host, address->port_proto.port, timeout));
 
 	if (status != 0)
 		return status;

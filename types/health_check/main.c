@@ -36,6 +36,7 @@ static int await_port(const struct method *m)
 {
 	int port = (int)method_int(m, "Port", 0), fd;
 	_cleanup_free_ char *good = xasprintf("Answers health checks on port %d.", port);
+	_cleanup_json_ json_t *values = ju_pack("{ss}", "answers_for", method_str(m, "Resource", ""));
 	struct err why = { 0 };
 
 	for (bool is_told = false; (fd = listen_on(port, &why)) < 0; is_told = true) {
@@ -45,7 +46,7 @@ static int await_port(const struct method *m)
 			method_status(m, SCHA_RSSTATUS_FAULTED, bad);
 		(void)poll(NULL, 0, LISTEN_AGAIN_MS);
 	}
-	method_status(m, SCHA_RSSTATUS_OK, good);
+	method_publish(m, SCHA_RSSTATUS_OK, good, NULL, values);
 	return fd;
 }
 

@@ -337,8 +337,9 @@ static void print_ready(const struct plan *p, const struct objects *now, const s
 			p->name);
 	else if ((!address || cmdline_has(p->line, OPT_ROUTED)) &&
 		 streq(resource_prop(db->config, "Clients")->value, "samenet"))
-		(void)printf("Each node admits only clients of its own subnets.  To admit others: "
-			     "cluster database set -p Clients=NETWORK/PREFIX %s\n",
+		(void)printf("Each node admits only clients of its own subnets.  To admit other IPv4 or IPv6 "
+			     "networks: "
+			     "cluster database set -p Clients=samenet,NETWORK/PREFIX %s\n",
 			     p->name);
 	database_print_connection_strings(now, db);
 }

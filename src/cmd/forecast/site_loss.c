@@ -41,6 +41,7 @@ static json_t *judge(const struct status_reply *status, const char *site, const 
 			strlist_add(&with_disks, group->name);
 	return site_loss_json(&(struct site_loss){
 		.site = site,
+		.is_lost = !has_members && FIND(status->nodes, site, site),
 		.keeps_quorum = ju_bool(json_array_get(ju_arr(simulated, "sides"), 0), "survives", false),
 		.stranded = stranded,
 		.with_disks = with_disks,
@@ -78,6 +79,8 @@ char *site_loss_text(const struct site_loss *loss)
 {
 	struct buf text = { 0 };
 
+	if (loss->is_lost)
+		return xstrdup("it is lost now: none of its nodes is a member");
 	if (!loss->keeps_quorum)
 		return xstrdup("the cluster stops: the other sites have no quorum");
 	buf_puts(&text, loss->stranded.n ? "the cluster goes on, but without "
@@ -118,20 +121,28 @@ static void add_of_site(const struct status_reply *status, const struct site_los
 	const char *node = (FIND(status->nodes, site, loss->site) ?: &no_node_status)->name;
 	_cleanup_free_ char *steps = xasprintf("cluster simulate --site %s shows why.", loss->site);
 
+	if (loss->is_lost) {
+		add(findings, node, NULL, xasprintf("Site %s is lost", loss->site),
+		    "None of its nodes is a member.", "Bring its nodes back.");
+		return;
+	}
 	if (!loss->keeps_quorum) {
 		add(findings, node, NULL,
 		    xasprintf("The cluster would not survive the loss of site %s", loss->site),
 		    "The other sites would have no quorum.",
-		    "Spread the votes over three sites, so that none has half of them. The third one needs "
-		    "only a quorum server.");
+		    FIND(status->nodes, state, "DOWN") || FIND(status->quorum.devices, status, "Offline")
+			    ? "Bring back the nodes and quorum devices that are missing."
+			    : "Spread the votes over three sites, so that none has half of them. The third "
+			      "one needs "
+			      "only a quorum server.");
 		return;
 	}
 	FOR_ALL(group, loss->stranded)
 		add(findings, node, group,
 		    xasprintf("%s would not survive the loss of site %s", group, loss->site), steps,
 		    is_elected(status, group)
-			    ? "Have copies in other sites, and let commits wait for them; see cluster "
-			      "database status."
+			    ? "Have nodes of other sites in its Nodelist, and let commits wait for them; see "
+			      "cluster database status."
 			    : "Let the group, and those that it needs, run on nodes of another site.");
 }
 

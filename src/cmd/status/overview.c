@@ -211,7 +211,7 @@ static void add_site_losses(struct buf *out, const struct cmdline *line, const s
 	FOR_EACH_READ(site_loss, loss, losses) {
 		_cleanup_free_ char *text = site_loss_text(loss), *name = plain_text(loss->site);
 
-		add_row(out, name, colour, loss->keeps_quorum && !loss->stranded.n ? PLAIN : YELLOW, text, "");
+		add_row(out, name, colour, loss->keeps_quorum && !loss->stranded.n && !loss->is_lost ? PLAIN : YELLOW, text, "");
 	}
 }
 

@@ -77,8 +77,9 @@ static json_t *member_in_the_way(const struct subject *s, const char *node)
 	const struct resource_on_node *on = resource_on(s->instances, node);
 	const struct node_verdict *verdict = FIND(s->told->nodes, node, node) ?: &no_node_verdict;
 	const char *why = !status_machine(s->status, node)->member ? "it is not a member"
-			  : streq(value(on, "ready"), "no")	   ? value(on, "obstacle")
-			  : !streq(value(on, "role"), "replica")   ? "it has no replica now"
+			  : !FIND(s->role->nodes, node, node)	 ? "it is not in the Nodelist of the primary"
+			  : streq(value(on, "ready"), "no")	 ? value(on, "obstacle")
+			  : !streq(value(on, "role"), "replica") ? "it has no replica now"
 			  : strlist_has(&s->role->disabled_on, node)
 				  ? "the role of the primary is disabled there"
 			  : verdict->has.no_takeover ? verdict->no_takeover

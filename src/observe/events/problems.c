@@ -341,12 +341,31 @@ static void check_fitness(struct search *s, const struct group_status *group)
 	}
 }
 
+/* The health checks of a service are in a group of their own, whose Nodelist may lack a node of the service. */
+static void check_health_checks(struct search *s, const struct group_status *group, const struct resource_status *health)
+{
+	const char *name = NULL;
+
+	FOR_ALL(on, health->nodes)
+		name = name ?: ju_str(on->values, "answers_for", NULL);
+	for (size_t g = 0; name && g < s->status->groups.n; g++)
+		FOR_ALL(on, (FIND(s->status->groups.v[g]->resources, name, name) ?: &no_resource_status)->nodes)
+			if (!FIND(group->nodes, node, on->node))
+				add(s, text_after(on->state, "ONLINE") ? DOWN : RISK,
+				    (struct draft) { text(s, "%s answers no health checks for %s", on->node, name),
+						     "A load balancer sends no clients there.", "Add the node to the group of the health checks.",
+						     .command = group_command(s, group, text(s, "add-node -S -n %s", on->node)),
+						     .group = group->name });
+}
+
 static void check_group(struct search *s, const struct group_status *group)
 {
 	_cleanup_shape_ const struct explain_reply *told = explain_reply_read(ju_obj(s->explain, group->name));
 	unsigned primaries = group_primaries(s->status, group);
 
 	s->told = told;
+	FOR_ALL(resource, group->resources)
+		check_health_checks(s, group, resource);
 	if (group->managed && group->admin_offline && told->has.serves && !told->online.n)
 		add(s, DOWN, (struct draft) { text(s, "%s has no server", told->serves),
 						text(s, "Its group %s was switched off. Programs that use it wait.", group->name),

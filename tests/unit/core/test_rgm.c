@@ -916,8 +916,10 @@ static void test_snapshot_is_complete(void **state)
 	copy = world_rgm(3);
 	assert_int_equal(rgm_restore(copy, snapshot, NULL), 0);
 	assert_int_equal(rgm_digest(copy), rgm_digest(world_rgm(1)));
-	for (void *at = json_object_iter(ju_obj(snapshot, "groups")); at; at = json_object_iter_next(ju_obj(snapshot, "groups"), at))
+	for (void *at = json_object_iter(ju_obj(snapshot, "groups")); at; at = json_object_iter_next(ju_obj(snapshot, "groups"), at)) {
 		json_object_del(json_object_iter_value(at), "reason");
+		json_object_del(json_object_iter_value(at), "ran_on");
+	}
 	_cleanup_free_ char *text = json_dumps(snapshot, JSON_COMPACT | JSON_SORT_KEYS);
 
 	assert_int_equal(rgm_digest(copy), hash_text(HASH_START, text));       /* as the releases compute it */
