@@ -2,6 +2,7 @@
  * decides what to do after each result. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "gds/gds.h"
 
@@ -79,7 +80,7 @@ static int connect_both(scds_handle_t h, scds_netaddr_t address, int timeout)
 /* A connection to 0.0.0.0 goes to 127.0.0.1, so it would also find a server that no client reaches. */
 static int connect_one(scds_handle_t h, const scds_netaddr_t *address, int timeout)
 {
-	const char *host = streq(address->hostname, "0.0.0.0") ? "127.0.0.2" : address->hostname;
+	const char *host = strcmp(address->hostname, "0.0.0.0") == 0 ? "127.0.0.2" : address->hostname;
 	int sock, status = weight(scds_fm_tcp_connect(h, &sock, host, address->port_proto.port, timeout));
 
 	if (status != 0)

@@ -8,6 +8,8 @@
 #define LISTS_MISSED 3 /* then a connection counts as ended; one list may miss it by a lost datagram */
 #define ORPHAN_MS    (24ULL * 3600 * 1000) /* for which an orphan waits for its address to come up */
 #define NOBODY	     0
+#define EARLIER_MS   1000 /* an orphan that is so much older than the newest is from an earlier failure */
+#define CROWD	     1000 /* connections */
 
 /* Between two segments to one client.  Linux answers only twice a second, and frames can be lost. */
 static const uint16_t pauses_ms[] = { 600, 1400, 4000, 14000 };
@@ -29,6 +31,8 @@ struct hints {
 	uint32_t end, unused; /* entries from `end` on were never used */
 	uint32_t wake_at;     /* where hints_wake() goes on; 0: at the beginning */
 	uint64_t due_ms;      /* the earliest turn of an entry before wake_at */
+	uint64_t orphaned_ms; /* of the newest orphan */
+	bool wakes_earlier;   /* the second of the two passes of hints_wake() */
 	uint32_t buckets[1 << BUCKET_BITS], fresh[HINTS_MAX];
 	struct entry entries[HINTS_MAX + 1];
 };
@@ -127,7 +131,7 @@ static void orphan(struct hints *h, struct entry *e, uint64_t now_ms)
 	if (e->holder == h->config.self)
 		tell(h, e, HINT_ORPHAN);
 	e->holder = NOBODY;
-	e->orphaned_ms = now_ms;
+	e->orphaned_ms = h->orphaned_ms = now_ms;
 }
 
 static void open_at(struct hints *h, struct entry *e, uint32_t node, uint32_t network)
@@ -233,7 +237,7 @@ void hints_look_again(struct hints *h)
 /* The other nodes keep the connection until the last round, because this node may die, too. */
 static void wake(struct hints *h, struct entry *e, uint64_t now_ms)
 {
-	h->config.wake(&e->connection);
+	h->config.wake(&e->connection, !e->rounds && h->count > CROWD);
 	if (e->rounds < ARRAY_SIZE(pauses_ms)) {
 		e->wake_ms = now_ms + pauses_ms[e->rounds++];
 	} else {
@@ -242,12 +246,15 @@ static void wake(struct hints *h, struct entry *e, uint64_t now_ms)
 	}
 }
 
-void hints_wake(struct hints *h, uint64_t now_ms, size_t limit)
+/* The last owner has probably woken it already, so it must not delay the others. */
+static bool is_earlier(const struct hints *h, const struct entry *e)
 {
-	if (now_ms < hints_wake_due_ms(h))
-		return;
-	if (!h->wake_at)
-		h->due_ms = HINTS_NEVER;
+	return e->holder == NOBODY && e->orphaned_ms + EARLIER_MS < h->orphaned_ms;
+}
+
+/* Goes on with a pass over the table.  Returns what is left of the limit. */
+static size_t pass(struct hints *h, uint64_t now_ms, size_t limit)
+{
 	for (; h->wake_at < h->end && limit; h->wake_at++) {
 		struct entry *e = &h->entries[h->wake_at];
 
@@ -255,6 +262,8 @@ void hints_wake(struct hints *h, uint64_t now_ms, size_t limit)
 			e->rounds = 0;
 			continue;
 		}
+		if (is_earlier(h, e) != h->wakes_earlier)
+			continue;
 		if (!e->rounds || e->wake_ms <= now_ms) {
 			wake(h, e, now_ms);
 			limit--;
@@ -262,8 +271,22 @@ void hints_wake(struct hints *h, uint64_t now_ms, size_t limit)
 		if (e->used)
 			h->due_ms = MIN(h->due_ms, e->wake_ms);
 	}
-	if (h->wake_at == h->end)
-		h->wake_at = 0;
+	return limit;
+}
+
+void hints_wake(struct hints *h, uint64_t now_ms, size_t limit)
+{
+	if (now_ms < hints_wake_due_ms(h))
+		return;
+	if (!h->wake_at)
+		h->due_ms = HINTS_NEVER;
+	do {
+		limit = pass(h, now_ms, limit);
+		if (h->wake_at < h->end)
+			return;
+		h->wakes_earlier = !h->wakes_earlier;
+		h->wake_at = h->wakes_earlier; /* entry 0 is never used */
+	} while (h->wakes_earlier);
 }
 
 uint64_t hints_wake_due_ms(const struct hints *h)

@@ -15,9 +15,9 @@ struct hints_config {
 	uint64_t seed; /* random, so that clients cannot choose ports that collide in the table */
 	/* The namespace of this node that has the address on an adapter, as in struct hint; 0: none. */
 	uint32_t (*network_of)(const struct connection *connection);
-	bool (*is_scalable)(const struct connection *connection); /* any node may serve it */
-	void (*tell)(const struct hint *hint);			  /* to all other nodes */
-	void (*wake)(const struct connection *connection);
+	bool (*is_scalable)(const struct connection *connection);	 /* any node may serve it */
+	void (*tell)(const struct hint *hint);				 /* to all other nodes */
+	void (*wake)(const struct connection *connection, bool briefly); /* briefly: many others wait */
 };
 
 struct hints;

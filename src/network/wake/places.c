@@ -138,7 +138,7 @@ uint32_t places_network_of(struct places *p, const struct connection *connection
 
 /* A stateful firewall lets the SYN-ACK pass without looking at its numbers.  The ACK is for clients that do
  * not answer a SYN-ACK.  An error is like a lost frame. */
-void places_wake(struct places *p, const struct connection *connection)
+void places_wake(struct places *p, const struct connection *connection, bool briefly)
 {
 	const struct place *place = find(p, connection);
 	struct segment segment = { .from = net_ip_from_words(connection->server),
@@ -151,7 +151,8 @@ void places_wake(struct places *p, const struct connection *connection)
 		return;
 	(void)segment_send(place->raw, &segment, NULL);
 	segment.flags = TH_ACK;
-	(void)segment_send(place->raw, &segment, NULL);
+	if (!briefly)
+		(void)segment_send(place->raw, &segment, NULL);
 }
 
 static void list_sockets(void *ctx)

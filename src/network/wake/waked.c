@@ -72,9 +72,9 @@ static void tell(const struct hint *hint)
 		peers_tell(w.peers, hint);
 }
 
-static void wake(const struct connection *connection)
+static void wake(const struct connection *connection, bool briefly)
 {
-	places_wake(w.places, connection);
+	places_wake(w.places, connection, briefly);
 }
 
 static void on_own_hint(const struct hint *hint)

@@ -16,7 +16,7 @@ static struct {
 	struct hints *hints;
 	uint32_t network;
 	bool scalable;
-	unsigned woken, told[HINT_WOKEN + 1];
+	unsigned woken, last, told[HINT_WOKEN + 1];
 } t;
 
 static uint32_t network_of(const struct connection *connection)
@@ -31,8 +31,9 @@ static void tell(const struct hint *hint)
 {
 	t.told[hint->kind]++;
 }
-static void wake(const struct connection *connection)
+static void wake(const struct connection *connection, bool briefly)
 {
+	t.last = connection->client[3];
 	t.woken++;
 }
 
@@ -101,6 +102,20 @@ static void test_rounds_and_pace(void **state)
 	}
 	assert_int_equal(t.told[HINT_WOKEN], 250);
 	assert_int_equal(hints_count(t.hints), 0);
+}
+
+static void test_the_orphans_of_an_earlier_failure_come_last(void **state)
+{
+	for (uint32_t client = 0; client < 250; client++)
+		say(client == 249 ? 3 : 2, HINT_OPEN, client);
+	hints_nodes_died(t.hints, node_bit(2), 0);
+	hints_nodes_died(t.hints, node_bit(3), 5000);
+	t.network = NETWORK;
+	hints_wake(t.hints, 5000, 1);
+	assert_int_equal(t.last, 249);
+	hints_wake(t.hints, 5000, SIZE_MAX);
+	assert_int_equal(t.woken, 250);
+	assert_int_equal(hints_wake_due_ms(t.hints), 5600);
 }
 
 static void test_living_connections_are_left_alone(void **state)
@@ -195,6 +210,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_short_connections_cost_no_message),
 		TEST(test_rounds_and_pace),
+		TEST(test_the_orphans_of_an_earlier_failure_come_last),
 		TEST(test_living_connections_are_left_alone),
 		TEST(test_an_end_without_the_address_makes_an_orphan),
 		TEST(test_an_address_moves_between_containers),
