@@ -37,13 +37,15 @@ def lose_site(lab: ProvingLab, primary: str, writer: Writer) -> float:
 
 def measure_ours(lab: ProvingLab, stage: str, round_trip_ms: int, rounds: int) -> list[float]:
     db, times = Database(Cluster(lab, stage)), []
-    db.cluster.up(nodes=sum(SITES), sites=SITES, round_trip_ms=round_trip_ms, takeover_ms=TAKEOVER_MS[round_trip_ms])
+    db.cluster.up(nodes=sum(SITES), sites=SITES, round_trip_ms=round_trip_ms,
+                  takeover_ms=TAKEOVER_MS[round_trip_ms])
     db.create()
     writer = Writer(lab, db.address, retry_ms=50, pause_ms=5)
     for _ in range(rounds):
         if db.settle() == "node5":
             db.command("switch", "-n", "node1")
-        primary = until(lambda: "exposure" not in db.forecast() and db.settle(), db.story)
+        until(lambda: db.settle() and "exposure" not in db.forecast(), db.story)
+        primary = db.settle()
         prove(len(lab.nodes_of(lab.sites()[primary])) == 2, f"{primary} is alone in its site")
         times.append(lose_site(lab, primary, writer))
         db.cluster.mend(timeout=90)
@@ -61,7 +63,8 @@ def measure_patroni(lab: ProvingLab) -> float:
     if patroni.settle() == "node5":
         patroni.switch()
     patroni.ask("config", "-XPATCH", "-d", json.dumps({"synchronous_node_count": 2}))
-    until(lambda: len(members("sync_standby")) == 2 and members("leader") != ["node5"], lambda: patroni.ask("cluster"), 120)
+    until(lambda: len(members("sync_standby")) == 2 and members("leader") != ["node5"],
+          lambda: patroni.ask("cluster"), 120)
     writer = Writer(lab, ",".join(patroni.nodes), retry_ms=100, pause_ms=5)
     seconds = lose_site(lab, members("leader")[0], writer)
     writer.stop()
@@ -81,8 +84,9 @@ def main() -> None:
             times = measure_ours(lab, stage, round_trip_ms, rounds)
             median, takeover_s = statistics.median(times), TAKEOVER_MS[round_trip_ms] / 1000
             peer = f", {theirs / median:.0f} x as fast as Patroni" if theirs and round_trip_ms == 2 else ""
-            print(f"site of the primary lost, round trip {round_trip_ms} ms: {median:.2f} s ({min(times):.2f} to "
-                  f"{max(times):.2f}), {median / takeover_s:.1f} x takeover_time{peer}; goal {GOAL_S[round_trip_ms]} s", flush=True)
+            print(f"site of the primary lost, round trip {round_trip_ms} ms: {median:.2f} s "
+                  f"({min(times):.2f} to {max(times):.2f}), {median / takeover_s:.1f} x takeover_time{peer}; "
+                  f"goal {GOAL_S[round_trip_ms]} s", flush=True)
     finally:
         lab.down()
 
