@@ -250,7 +250,7 @@ class Run:
         print(f"{self.missed} more hit nothing, and do not count")
         print("forecasts before a failure of the primary:", dict(self.forecasts))
         if self.args.sites:
-            print(f"{self.survived} times a site or a minority was lost, and clients committed before any mend")
+            print(f"{self.survived} times a site or a minority was lost, and clients went on by themselves")
         print(f"{self.counts.total()} faults in {rounds} rounds, {commits} commits: none lost, "
               f"all copies equal, {sum(self.forecasts[code] for code in PROMISES)} promised "
               "takeovers came true")

@@ -1,4 +1,4 @@
-"""Sites: five nodes in three subnets, what the commands say about the loss of each site, and what then happens."""
+"""Five nodes in three sites: what the commands say about the loss of each, and what then happens."""
 
 import json
 import time

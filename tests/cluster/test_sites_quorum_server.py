@@ -12,14 +12,16 @@ pytestmark = pytest.mark.long
 def cluster(make_cluster):
     made = make_cluster(nodes=4, sites=(2, 2), round_trip_ms=2, takeover_ms=2000)
     for machine in made.lab.names():
-        made.lab.sh(machine, f"mkdir -p /etc/scqsd; umask 077; echo {made.lab.name}:{'5a' * 32} >/etc/scqsd/secret")
+        made.lab.sh(machine, "mkdir -p /etc/scqsd; umask 077;"
+                             f"echo {made.lab.name}:{'5a' * 32} >/etc/scqsd/secret")
     made.lab.spawn("client1", "/usr/cluster/lib/sc/scqsd")
     made.lab.sh("client1", "until ss -ltn | grep -q :9000; do sleep 0.05; done", timeout=20)
     return made
 
 
 def findings(cluster):
-    return [f["title"] for f in json.loads(cluster.cmd("node3", "cluster", "check", "-C", "sites", "--json").stdout)]
+    done = cluster.cmd("node3", "cluster", "check", "-C", "sites", "--json")
+    return [finding["title"] for finding in json.loads(done.stdout)]
 
 
 def lost(*sites):
@@ -28,7 +30,8 @@ def lost(*sites):
 
 def test_the_site_of_the_server_decides(cluster):
     assert findings(cluster) == lost("site1", "site2")
-    do(cluster, "clquorum add -t quorum_server -p qshost=client1 -p secret_file=/etc/scqsd/secret -p site=site1 qs")
+    do(cluster, "clquorum add -t quorum_server -p qshost=client1 -p secret_file=/etc/scqsd/secret "
+                "-p site=site1 qs")
     cluster.wait_for(lambda status: len(status["quorum"]["devices"][0]["keys"]) == 4, "node3")
     assert findings(cluster) == lost("site1")
     do(cluster, "clquorum set -p site= qs")

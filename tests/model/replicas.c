@@ -66,7 +66,7 @@ struct bounds {
 	const char *name;
 	/* Not 0: the first record has all other nodes and so many acks.  A later set has at least
 	 * `fewest` members, and no more acks. */
-	uint8_t acks, fewest;
+	int acks, fewest;
 };
 
 static struct search {
@@ -445,7 +445,7 @@ static void steps(const struct state *s)
 
 static bool ends_as_expected(const struct bounds *bounds, unsigned table_bits)
 {
-	const struct set set = { bounds->acks ? bit(bounds->nodes) - 2 : 0, bounds->acks };
+	const struct set set = { bounds->acks ? bit(bounds->nodes) - 2 : 0, (uint8_t)bounds->acks };
 	const struct state first = {
 		.term = 1, .holder = 1, .set = set, .node[0] = { .elected = 1, .recorded = set }
 	};
@@ -462,7 +462,7 @@ static bool ends_as_expected(const struct bounds *bounds, unsigned table_bits)
 	printf("%10zu states  %u nodes, %u terms, %u writes, %s, ", search.count, bounds->nodes,
 	       bounds->terms, bounds->writes, bounds->wipes ? "wipes" : "no wipes");
 	if (bounds->acks)
-		printf("acks %u, sets of %u or more, ", bounds->acks, bounds->fewest);
+		printf("acks %d, sets of %d or more, ", bounds->acks, bounds->fewest);
 	printf("%s: %s\n", bounds->name ?: "all rules",
 	       search.loss
 		       ?: search.depth ? "NOT EXHAUSTIVE"

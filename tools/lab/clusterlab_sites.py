@@ -20,7 +20,8 @@ def of_nodes(sizes: list[int]) -> dict[str, int]:
 
 def batch_router(sites: int, is_distant: bool) -> tuple[str, str]:
     """For `ip -batch` and `ip -6 -batch` in the switch."""
-    lines, distance = [], ["link set distance up txqueuelen 10000", "route add default dev distance table 100"]
+    lines = []
+    distance = ["link set distance up txqueuelen 10000", "route add default dev distance table 100"]
     for site, link in [(0, "pub0"), *itertools.product(range(1, sites + 1), switch.NETWORKS)]:
         bridge = switch.bridge(link, site)
         lines += switch.bridge_lines(bridge) if site else []
@@ -38,7 +39,8 @@ def batch_routes(name: str, site: int, sites: int) -> str:
     for address, length in ((switch.address, 24), (switch.address6, 64)):
         lines.append(f"route add default via {address('router', 'pub0', site)}")
         for link in set(switch.links_of(name)) & {"priv0", "priv1"}:
-            lines += [f"route add {address('network', link, other)}/{length} via {address('router', link, site)}"
+            via = address("router", link, site)
+            lines += [f"route add {address('network', link, other)}/{length} via {via}"
                       for other in range(1, sites + 1) if other != site]
     return "\n".join(lines) + "\n"
 
@@ -54,5 +56,6 @@ def ruleset(faults: switch.Faults, site_of: dict[str, int]) -> str:
     rules += [f'{side} "{switch.port(name, link)}" drop' for name, site in site_of.items()
               if site in faults.isolated for link in switch.LINKS for side in ("iifname", "oifname")]
     body = "\n".join(rules)
-    return "table bridge faults {\n" + "".join(
-        f"chain {hook} {{\ntype filter hook {hook} priority 0;\n{body}\n}}\n" for hook in ("input", "output")) + "}\n"
+    chains = "".join(f"chain {hook} {{\ntype filter hook {hook} priority 0;\n{body}\n}}\n"
+                     for hook in ("input", "output"))
+    return f"table bridge faults {{\n{chains}}}\n"

@@ -1,4 +1,4 @@
-"""Faults that take several nodes at once.  Each gets one of them, and returns whether it has shown its effect."""
+"""Faults that take several nodes at once.  Each gets one of them, and returns whether it took effect."""
 from typing import Callable
 
 from databases.machines import Machines
