@@ -5,7 +5,7 @@ engine = static_library('engine',
   'engine/engine_park.c', 'engine/engine_president.c', 'engine/engine_requests.c', 'engine/engine_status.c', 'engine/joining.c',
   'engine/message.c', 'engine/netview.c', 'engine/readlog.c', 'engine/status.c',
   'ring/delay_meter.c', 'ring/delay_status.c', 'ring/delay_week.c',
-  'work/check_schedule.c', 'work/methodqueue.c',
+  'jobs/check_schedule.c', 'jobs/methodqueue.c',
   include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
 engine_dep = declare_dependency(link_with: engine, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
 
@@ -21,8 +21,8 @@ executable('clusterd', source_commit,
   'network/adapters.c', 'network/announcer.c', 'network/cfs_links.c', 'network/netstate.c', 'network/routes.c', 'network/scaler.c',
   'network/waker.c',
   'ring/corosync_stats.c', 'ring/delay_watch.c', 'ring/meshlink.c', 'ring/nodelist.c', 'ring/ring_mute.c',
-  'work/boot_mounts.c', 'work/child.c', 'work/devices.c', 'work/fence.c', 'work/fence_watch.c', 'work/footprints.c', 'work/launch.c',
-  'work/methods.c', 'work/remote_devices.c', 'work/shipped_types.c',
+  'jobs/boot_mounts.c', 'jobs/child.c', 'jobs/devices.c', 'jobs/fence.c', 'jobs/fence_watch.c', 'jobs/footprints.c', 'jobs/launch.c',
+  'jobs/methods.c', 'jobs/remote_devices.c', 'jobs/shipped_types.c',
   cluster_varlink,
   include_directories: inc, dependencies: [engine_dep, bus_dep, pmf_wire_dep, varlink_dep, line_stream_dep, failfast_client_dep, mesh_dep, node_panic_dep, libcfg, libcmap, nl3, nl_route, publicnet_dep, dispatch_dep, footprint_dep],
   install: true, install_dir: sc_dir)

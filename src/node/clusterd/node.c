@@ -10,9 +10,9 @@
 #include "core/dev/disktable.h"
 #include "core/dev/unclaimed.h"
 #include "node/clusterd/disk/quarantine_file.h"
+#include "node/clusterd/jobs/boot_mounts.h"
 #include "node/clusterd/network/waker.h"
 #include "node/clusterd/rejoin.h"
-#include "node/clusterd/work/boot_mounts.h"
 
 struct engine_time node_now(void)
 {

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/buf.h"
-#include "node/clusterd/work/check_schedule.h"
+#include "node/clusterd/jobs/check_schedule.h"
 #include "node/nodecheck/ruleset.h"
 
 #define DAY_S 86400

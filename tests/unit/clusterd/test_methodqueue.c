@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/json.h"
-#include "node/clusterd/work/methodqueue.h"
+#include "node/clusterd/jobs/methodqueue.h"
 
 static void add(struct method_queue *q, int run, const char *name)
 {

@@ -4,8 +4,8 @@
 #include "base/paths.h"
 #include "network/gate/page.h"
 #include "network/net/private.h"
+#include "node/clusterd/jobs/child.h"
 #include "node/clusterd/node.h"
-#include "node/clusterd/work/child.h"
 
 #define LEVEL_WITH_WAKED 3
 

@@ -1,4 +1,4 @@
-#include "node/clusterd/work/remote_devices.h"
+#include "node/clusterd/jobs/remote_devices.h"
 
 #include "base/infrastructure.h"
 #include "base/shapes/daemons.h"

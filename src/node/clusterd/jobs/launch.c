@@ -1,4 +1,4 @@
-#include "node/clusterd/work/launch.h"
+#include "node/clusterd/jobs/launch.h"
 
 #include <errno.h>
 #include <stdio.h>

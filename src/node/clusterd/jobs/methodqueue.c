@@ -1,4 +1,4 @@
-#include "node/clusterd/work/methodqueue.h"
+#include "node/clusterd/jobs/methodqueue.h"
 
 #include "base/shapes/effects.h"
 

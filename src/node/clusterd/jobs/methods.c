@@ -15,7 +15,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
-#include "node/clusterd/work/methodqueue.h"
+#include "node/clusterd/jobs/methodqueue.h"
 
 #define NAMED_MAX 5                     /* processes that a message lists */
 #define RETRY_MS 20                     /* pause before a busy pmfd is asked again */

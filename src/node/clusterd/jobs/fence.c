@@ -1,4 +1,4 @@
-#include "node/clusterd/work/fence.h"
+#include "node/clusterd/jobs/fence.h"
 
 #include <signal.h>
 #include <unistd.h>
@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "base/line_stream.h"
 #include "base/paths.h"
-#include "node/clusterd/work/launch.h"
+#include "node/clusterd/jobs/launch.h"
 
 #define FENCER     PREFIX_SC "/fencer"
 #define OUTPUT_MAX (64u << 10)

@@ -1,4 +1,4 @@
-#include "node/clusterd/work/check_schedule.h"
+#include "node/clusterd/jobs/check_schedule.h"
 
 #define DAY_MS		 UINT64_C(86400000)
 #define FIRST_PAUSE_MS	 UINT64_C(10000)

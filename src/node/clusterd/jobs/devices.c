@@ -1,7 +1,7 @@
 /* Passes the engine's requests for quorum devices and disks to two child processes: quorumd (node/quorum) works on the keys, devd finds
  * and watches disks.  A third one, cfsd (src/storage/cfs), mounts the cluster file systems, and globald has the devices of other nodes.
  * Each container has an sc_zonesd (src/node/container).  Makes no decisions. */
-#include "node/clusterd/work/devices.h"
+#include "node/clusterd/jobs/devices.h"
 
 #include <limits.h>
 
@@ -13,8 +13,8 @@
 #include "base/shapes/daemons.h"
 #include "core/ccr/ccr.h"
 #include "node/clusterd/network/cfs_links.h"
-#include "node/clusterd/work/child.h"
-#include "node/clusterd/work/remote_devices.h"
+#include "node/clusterd/jobs/child.h"
+#include "node/clusterd/jobs/remote_devices.h"
 #include "core/dev/disktable.h"
 #include "core/dev/unclaimed.h"
 #include "core/ops/devicetable.h"

@@ -1,4 +1,4 @@
-#include "node/clusterd/work/boot_mounts.h"
+#include "node/clusterd/jobs/boot_mounts.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -9,7 +9,7 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/scan.h"
-#include "node/clusterd/work/launch.h"
+#include "node/clusterd/jobs/launch.h"
 #include "storage/mount/table.h"
 
 #define PATH_DONE "/run/cluster/boot-mounts" /* outlives a rejoin */

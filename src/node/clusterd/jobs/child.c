@@ -1,4 +1,4 @@
-#include "node/clusterd/work/child.h"
+#include "node/clusterd/jobs/child.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -9,7 +9,7 @@
 #include "base/log.h"
 #include "base/scan.h"
 #include "base/shapes/effects.h"
-#include "node/clusterd/work/launch.h"
+#include "node/clusterd/jobs/launch.h"
 
 #define LINE_MAX_BYTES  (1u << 20)
 #define RESTART_MS      1000

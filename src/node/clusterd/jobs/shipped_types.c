@@ -1,4 +1,4 @@
-#include "node/clusterd/work/shipped_types.h"
+#include "node/clusterd/jobs/shipped_types.h"
 
 #include <glob.h>
 

@@ -1,4 +1,4 @@
-#include "node/clusterd/work/fence_watch.h"
+#include "node/clusterd/jobs/fence_watch.h"
 
 #include <time.h>
 
@@ -6,7 +6,7 @@
 #include "base/infrastructure.h"
 #include "base/log.h"
 #include "base/nodeset.h"
-#include "node/clusterd/work/fence.h"
+#include "node/clusterd/jobs/fence.h"
 
 #define DAY_MS	   (24ull * 3600 * 1000)
 #define STAGGER_MS 1000ull  /* times the node id, so that the members do not ask at the same time */
