@@ -33,6 +33,7 @@ int database_check_resource_removal(const struct cmdline *line, const struct obj
 int database_check_service_removal(const struct cmdline *line, const struct objects *objects,
 				   const char *service, const char *group);
 const char *database_readers_group(const struct objects *objects, const struct database *db); /* "": none */
+bool database_is_mariadb(const struct database *db);
 /* [{client, for, string}], empty if the database has an address for writers; caller decrefs. */
 json_t *database_connection_strings(const struct objects *objects, const struct database *db);
 void database_print_connection_strings(const struct objects *objects, const struct database *db);

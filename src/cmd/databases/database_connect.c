@@ -70,7 +70,7 @@ static void add_mariadb(json_t *strings, const struct database *db, long port, b
 	add(strings, "Connector/C", "readers", "--host=%s --connect-timeout=2", readers);
 }
 
-static bool is_mariadb(const struct database *db)
+bool database_is_mariadb(const struct database *db)
 {
 	return type_fits(db->config->type, "PARHELION.mariadb_replica");
 }
@@ -83,8 +83,8 @@ json_t *database_connection_strings(const struct objects *objects, const struct 
 	FOR_ALL(resource, group_config(objects, db->role_config->group)->resources)
 		if (*resource_prop(resource, "HostnameList")->value)
 			return strings;
-	(is_mariadb(db) ? add_mariadb : add_postgresql)(strings, db, port,
-							!*database_readers_group(objects, db));
+	(database_is_mariadb(db) ? add_mariadb : add_postgresql)(strings, db, port,
+								 !*database_readers_group(objects, db));
 	return strings;
 }
 
@@ -101,6 +101,6 @@ void database_print_connection_strings(const struct objects *objects, const stru
 		(void)printf("  %s, %s: %s\n", ju_str(one, "for", ""), ju_str(one, "client", ""),
 			     ju_str(one, "string", ""));
 	(void)printf("socketTimeout must be longer than your longest statement.\n");
-	if (is_mariadb(db))
+	if (database_is_mariadb(db))
 		(void)printf("Connector/C cannot find the primary; its writers need a load balancer.\n");
 }

@@ -57,8 +57,7 @@ static void print_exposure(const struct database *db, const char *exposure)
 	else if (strieq(waits, "ENOUGH_REPLICAS"))
 		(void)printf(
 			"Commits cannot wait for more: %sit takes working replicas, also in another site.\n",
-			strstr(db->config->type, "mariadb") ? "MariaDB takes the answer of one replica, and "
-							    : "");
+			database_is_mariadb(db) ? "MariaDB takes the answer of one replica, and " : "");
 	else
 		(void)printf("To let commits wait for enough replicas: %scluster database set -p "
 			     "Wait_for=ENOUGH_REPLICAS %s\n",

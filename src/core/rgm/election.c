@@ -65,7 +65,7 @@ nodeset election_nodes(const struct rgm_rg *rg, enum answer_kind answer)
 	return nodes;
 }
 
-static bool takes_any_answer(const struct rgm_rs *rs)
+bool election_takes_any_answer(const struct rgm_rs *rs)
 {
 	return rs->rg->all.forced || strieq(rs_prop(rs, "Election_needs") ?: "", "ANY_ANSWER");
 }
@@ -78,7 +78,7 @@ bool election_is_safe(const struct rgm_rs *rs, const struct replica_record *reco
 
 	if (!nodeset_has(answered, id))
 		return false;
-	if (takes_any_answer(rs))
+	if (election_takes_any_answer(rs))
 		return true;
 	FOR_EACH_NODE(other, answered)
 		not_ahead |=
@@ -102,7 +102,8 @@ static bool is_better(const struct rgm_rg *rg, const struct replica_record *reco
 	int r = is_switched_to(rg, a) - is_switched_to(rg, b);
 
 	r = r ?: is_last_resort(rg, record, b) - is_last_resort(rg, record, a);
-	if (!r && !takes_any_answer(rg_elected_resource(rg))) /* both have every acknowledged commit */
+	if (!r &&
+	    !election_takes_any_answer(rg_elected_resource(rg))) /* both have every acknowledged commit */
 		r = site_count(rg->rgm, a, rg_home(rg)) - site_count(rg->rgm, b, rg_home(rg));
 	r = r ?: compare_positions(&rg->all.on[a], &rg->all.on[b]);
 	return r ? r > 0 : rg_is_preferred(rg->rgm, rg, a, b);

@@ -46,5 +46,7 @@ json_t *election_status(const struct rgm_rs *rs); /* NULL: the resource is not e
 void election_tell_missing(const struct rgm_rs *rs, struct buf *text);
 void election_tell_result(const struct rgm_rs *rs, struct buf *text);
 nodeset election_nodes(const struct rgm_rg *rg, enum answer_kind answer);
+/* The election is forced, or Election_needs is ANY_ANSWER. */
+bool election_takes_any_answer(const struct rgm_rs *rs);
 /* Is it known that the node has every acknowledged commit? */
 bool election_is_safe(const struct rgm_rs *rs, const struct replica_record *record, uint32_t id);

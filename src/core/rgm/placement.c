@@ -90,7 +90,7 @@ static bool holds_only_copy(const struct rgm_rg *rg, uint32_t id)
 	const struct rgm_rs *rs = rg_elected_resource(rg);
 	struct replica_record record;
 
-	if (!rs || rg->all.forced || strieq(rs_prop(rs, "Election_needs") ?: "", "ANY_ANSWER"))
+	if (!rs || election_takes_any_answer(rs))
 		return false;
 	record = record_of(rs);
 	return record.term && record.holder == id && !record_is_covered(&record, rgm_up_nodes(rg->rgm) & ~node_bit(id), rg_nodelist(rg));
