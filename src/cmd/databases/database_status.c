@@ -56,8 +56,8 @@ static void print_exposure(const struct database *db, const char *exposure)
 			     "and safer.\n");
 	else if (strieq(waits, "ENOUGH_REPLICAS"))
 		(void)printf(
-			"Commits cannot wait for more: %sit takes working replicas, also in another site.\n",
-			database_is_mariadb(db) ? "MariaDB takes the answer of one replica, and " : "");
+			"%sCommits can wait for more only with working replicas, also in another site.\n",
+			database_is_mariadb(db) ? "A MariaDB commit waits for one replica at most.  " : "");
 	else
 		(void)printf("To let commits wait for enough replicas: %scluster database set -p "
 			     "Wait_for=ENOUGH_REPLICAS %s\n",

@@ -125,7 +125,7 @@ static void add_shared(const struct networked *machines, bool public, struct str
 		add_usable(machines, own->network, public, ret);
 }
 
-/* adapter NULL: the public one. */
+/* Adds one network that joins the machines' subnets on `adapter`.  NULL stands for the public adapter. */
 static void add_routed(const struct networked *machines, const char *adapter, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist subnets = { 0 };

@@ -2,7 +2,7 @@
 #include "core/ops/plan.h"
 #include "core/rgm/deps.h"
 
-/* The dependencies of a blocked group have come online, and its node has not reported a start yet. */
+/* True if a node still reports the group as blocked, although the group's dependencies are online. */
 static bool is_released(const struct rgm_rg *rg)
 {
 	bool released = false;

@@ -13,16 +13,16 @@
 #include "network/wake/places.h"
 #include "network/wake/tracker.h"
 
-#define GATHER_MS \
-	10 /* between two reports of a busy node; what begins and ends meanwhile costs no datagram */
+/* The interval of reports on a busy node.  A connection that opens and closes within it is not reported. */
+#define GATHER_MS    10
 #define BURST	     200   /* reports that may follow each other at once, after a quiet time */
-#define LIST_MS	     10000 /* between two lists of all connections */
+#define LIST_MS	     10000 /* the interval at which all connections are sent again */
 #define LIST_STEP_MS 10
 #define LIST_STEP    256 /* connections */
 #define WAKE_STEP_MS 1
 #define WAKE_STEP    100 /* clients */
 #define ROUTED_MS    50	 /* the answer of a client must take the new route; the next try is 600 ms later */
-#define PARKED_MS    100 /* between two looks at a closed gate */
+#define PARKED_MS    100 /* the interval at which a closed gate is checked */
 
 static struct {
 	uint32_t self;
@@ -241,8 +241,9 @@ static bool start(void)
 	struct err err = { 0 };
 
 	if (addresses < 0) {
-		log_warn("The clients of this node are not woken after a failure, because it has no gate: %s",
-			 strerror(-addresses));
+		log_warn(
+			"Cannot open the gate of this node, so its clients are not woken after a failure: %s",
+			strerror(-addresses));
 		return false;
 	}
 	arc4random_buf(&config.seed, sizeof config.seed);

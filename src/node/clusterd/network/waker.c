@@ -11,7 +11,7 @@
 
 struct waker {
 	struct child *child;
-	/* what waked was told last */
+	/* the values in the last message to waked */
 	nodeset alive;
 	uint64_t table_gen;
 	uint32_t level;
