@@ -335,9 +335,11 @@ def test_machines_in_several_subnets(lab_name, round_trip_ms, is_slow):
         machines.run(f"{create} --networks 10.89.2.0/24+", USAGE)
         machines.run(f"{create} --sites a,a,b", USAGE)
         machines.run(f"{create} --sites a,a,b,b")
-        assert [node["site"] for node in json.loads(machines.run("clnode list --json").stdout)] == list("aabb")
+        nodes = json.loads(machines.run("clnode list --json").stdout)
+        assert [node["site"] for node in nodes] == list("aabb")
         assert not machines.changed(f"{create} --networks {first},{second} --sites a,a,b,b")
-        assert "the site of node4 is b, not c" in machines.cmd("node1", *f"{create} --sites a,a,b,c".split()).stderr
+        refusal = machines.cmd("node1", *f"{create} --sites a,a,b,c".split()).stderr
+        assert "the site of node4 is b, not c" in refusal
         machines.run("clnode add node5")
         wait_until(lambda: not machines.cmd("node5", "ping", "-c1", "-W1", "172.16.193.1").returncode,
                    "the private address of node1", 15)
