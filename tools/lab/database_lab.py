@@ -16,6 +16,13 @@ NO_DEBIAN_SERVER = 'for f in /etc/postgresql/*/*/start.conf; do [ ! -e "$f" ] ||
 SCHEMA = ("create role writer login password 'secret'; create table rows (n bigint primary key);"
           "grant all on rows to writer; grant create on schema public to writer")
 SMALL = ("-s", "shared_buffers=32MB", "-s", "wal_keep_size=128MB")
+SOCKETS = ("-s", "unix_socket_directories=/run/postgresql")
+
+
+def conda_tree(package: str) -> str:
+    """A directory with that package of conda-forge.  The machines of a lab see it, too."""
+    script = os.path.join(os.path.dirname(WRITER), "conda-tree")
+    return subprocess.run([script, package], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
 
 
 def until(what: Callable[[], T | None], why: Callable[[], str], timeout: float = 60.0) -> T:
@@ -86,8 +93,11 @@ class Writer:
 class Database:
     engine = "postgresql"
 
-    def __init__(self, cluster: Cluster, name: str = "db", address: str | None = "app1") -> None:
-        """With address None, and in a lab with sites, the database has no floating address."""
+    def __init__(self, cluster: Cluster, name: str = "db", address: str | None = "app1",
+                 version: int = 0) -> None:
+        """With address None, and in a lab with sites, the database has no floating address.
+        version: of PostgreSQL; 0: that of the host."""
+        self.version = version
         self.cluster, self.lab, self.name, self.floating = cluster, cluster.lab, name, address
         self.data_dir = f"/var/lib/postgresql/cluster/{name}"
 
@@ -99,9 +109,20 @@ class Database:
         """For writers: a host name, or all nodes with commas between them."""
         return ",".join(self.address_options()[1:] or self.cluster.nodes())
 
+    def install(self, version: int) -> None:
+        """Puts that PostgreSQL where Debian would.  If it is that of conda-forge, it needs SOCKETS."""
+        place = f"/usr/lib/postgresql/{version}"
+        if not os.path.exists(place):
+            tree = conda_tree(f"postgresql={version}")
+            for node in self.cluster.nodes():
+                self.lab.sh(node, f"ln -sfn {tree} {place}")
+
     def create(self, *options: str) -> str:
         for node in self.cluster.nodes():
             self.lab.sh(node, NO_DEBIAN_SERVER)
+        if self.version:
+            self.install(self.version)
+            options = (*SOCKETS, *options)
         clients = ["-p", "Clients=10.88.0.0/24,fd88::/64"] if self.lab.sites() else []
         done = self.command("create", *self.address_options(), *clients, *SMALL, *options)
         self.sql(self.settle(), SCHEMA)
@@ -116,7 +137,8 @@ class Database:
 
     def sql(self, node: str, sql: str) -> str:
         return str(self.lab.exec(node, "runuser", "-u", "postgres", "--", "env", "-C", "/", "psql", "-XAtq",
-                                 "-v", "ON_ERROR_STOP=1", "-c", sql, check=True).stdout).strip()
+                                 "-h", "/run/postgresql", "-v", "ON_ERROR_STOP=1", "-c", sql,
+                                 check=True).stdout).strip()
 
     def status(self) -> dict[str, Any]:
         done = self.command("status", "--json", check=False)

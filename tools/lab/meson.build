@@ -6,6 +6,7 @@ labprobe = executable('labprobe', 'probe.c',
 executable('labfence', 'fence.c', include_directories: inc, install: true, install_dir: sc_dir)
 
 fs.copyfile('clusterlab', install: true, install_dir: prefix / 'bin', install_mode: 'rwxr-xr-x')
+fs.copyfile('conda-tree', install: true, install_dir: sc_dir, install_mode: 'rwxr-xr-x')
 foreach module : ['bgp_lab.py', 'demo.py', 'cluster_lab.py', 'database_lab.py', 'database_writer.py', 'demo_database.py',
     'waiting_clients.py',
     'database_clients.py', 'database_disks.py',
