@@ -68,6 +68,7 @@ struct instance {
 	struct memory memory;
 	pid_t server;	  /* 0: none runs */
 	int interrupt_fd; /* a wait for a database ends with -EINTR when this is readable; -1: it does not */
+	json_t *values;	  /* more values for the status; each change is published at once, so few change */
 	bool needs_restart;
 	bool to_promote; /* the server is started only to be promoted */
 };
@@ -193,6 +194,12 @@ pid_t instance_spawn(const struct instance *in, const char *const argv[], const 
 		     int death_signal, struct err *err);
 /* Runs a program as that user.  Returns its exit status; *ret_output has stdout and stderr; caller frees. */
 int instance_run(const struct instance *in, const char *const argv[], char **ret_output, struct err *err);
+
+/* ---- secrets.c ---- */
+
+/* The first line of the file that a property names; caller frees.  A missing file of the store for secrets is
+ * fetched from the other nodes, which may take seconds. */
+int instance_secret(const struct instance *in, const char *property, char **ret, struct err *err);
 
 /* ---- log_tail.c ---- */
 

@@ -71,7 +71,7 @@ int instance_init(struct instance *in, struct method *m, const struct database *
 	const struct passwd *user;
 	int r = method_load(m, err);
 
-	*in = (struct instance){ .m = m, .db = db, .interrupt_fd = -1 };
+	*in = (struct instance){ .m = m, .db = db, .interrupt_fd = -1, .values = json_object() };
 	if (r < 0)
 		return r;
 	in->run_dir = control_dir(method_str(m, "Role", ""));
@@ -99,6 +99,7 @@ void instance_done(struct instance *in)
 	free(in->data_dir);
 	free(in->user);
 	free(in->log_path);
+	json_decref(in->values);
 }
 
 uint32_t instance_node(const struct instance *in, const char *name)

@@ -190,6 +190,8 @@ static bool is_due(struct keeper *k, const struct status *s)
 					      "ready",	"obstacle",	 "left_behind",	 "at_risk",
 					      "access", "restart_keeps", "always_waits", "copy" };
 	bool new_text = !k->told.text || !streq(k->told.text, s->text.s), good = streq(s->level, "OK");
+	const char *name;
+	json_t *value;
 
 	if (is_overwritten(k))
 		return true;
@@ -200,6 +202,9 @@ static bool is_due(struct keeper *k, const struct status *s)
 	k->told.differs_ms = k->told.differs_ms ?: k->now_ms;
 	for (size_t i = 0; i < ARRAY_SIZE(urgent); i++)
 		if (differs(s->values, k->told.values, urgent[i]))
+			return true;
+	json_object_foreach(k->in->values, name, value)
+		if (differs(s->values, k->told.values, name))
 			return true;
 	if (differs(s->values, k->told.values, "protected") && k->primary.term)
 		return true;
@@ -223,6 +228,7 @@ void status_publish(struct keeper *k)
 	else
 		of_replica(k, &s);
 	add_checks(&s);
+	(void)json_object_update(values, k->in->values);
 	if (k->in->needs_restart && k->in->server) {
 		ju_set_str(values, "restart", "needed");
 		buf_puts(&s.text, "; needs a restart");

@@ -8,7 +8,7 @@ foreach method : ['position', 'promote', 'demote', 'validate']
   install_symlink('primary_' + method, install_dir: dir, pointing_to: 'primary')
 endforeach
 
-keeper = static_library('keeper', 'compare.c', 'log_tail.c', 'shared_data.c',
+keeper = static_library('keeper', 'compare.c', 'log_tail.c', 'secrets.c', 'shared_data.c',
   'control.c', 'findings.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c', 'keeper_restore.c',
   'health.c', 'keeper_checks.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c',
   'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep, events_dep])
