@@ -3,12 +3,23 @@
  * The rules are in src/core/rgm/README.md, "Elections".  There is no time here: a primary that the cluster
  * has replaced may go on writing and acknowledging.  An election for the next term is always open, and its
  * answers can be forgotten at any moment.  That covers each way in which the real one begins, ends or begins
- * again. */
+ * again.
+ *
+ * A database may begin as the follower of a peer.  Its holder then receives the log instead of writing it,
+ * and the peer chooses the major positions. */
 #include <stdio.h>
 
 #include "base/macros.h"
 
 enum { NODES_MAX = 5, LOG_MAX = 3, TERMS_MAX = 4 };
+/* The entries of the peer have terms of their own. */
+enum { PEER_FIRST = TERMS_MAX + 1, PEER_LAST = PEER_FIRST + 1 };
+
+enum peer {
+	NO_PEER,
+	PEER_CLUSTER, /* it obeys rule 7, and may hand over */
+	PEER_FOREIGN, /* two of its terms may share a major position */
+};
 
 /* The rule that is switched off. */
 enum rule {
@@ -22,7 +33,11 @@ enum rule {
 	UNIQUE_MAJOR,
 	WRITE_AGAIN,
 	HAND_OVER,
-	HOLDER_IS_EXACT
+	HOLDER_IS_EXACT,
+	ABOVE_PEER,
+	STILL_ELECTED,
+	COMPARE_CONTENT,
+	MEMBERS_HAVE_ALL
 };
 
 struct log {
@@ -39,6 +54,7 @@ struct node {
 	struct log log;
 	uint8_t elected; /* the term that it has won, as far as it knows; 0: none */
 	uint8_t promoted;
+	uint8_t leads;	  /* it was promoted to receive from the peer, not to write */
 	uint8_t blank;	  /* it has lost data */
 	uint8_t promised; /* the last term in which it has answered */
 	uint8_t answer;	  /* 1 + its position in the open election; 0: none */
@@ -54,9 +70,13 @@ struct state {
 	uint8_t term, holder; /* with `set`: the record */
 	struct set set;
 	struct set late; /* a write of the record that has outlived its writer; acks 0: none */
-	uint8_t timeline[TERMS_MAX + 1]; /* without UNIQUE_MAJOR: the major position of each term */
+	uint8_t timeline[PEER_LAST + 1]; /* with a peer, or without UNIQUE_MAJOR: the major of each term */
 	uint8_t writes;
 	struct log acked;
+	struct log peer;
+	uint8_t peer_term; /* 0: the database follows no peer */
+	uint8_t first_own_term;
+	int8_t offset; /* afterwards: the major position of a term, less that term */
 };
 
 struct bounds {
@@ -67,6 +87,7 @@ struct bounds {
 	/* Not 0: the first record has all other nodes and so many acks.  A later set has at least
 	 * `fewest` members, and no more acks. */
 	int acks, fewest;
+	enum peer peer;
 };
 
 static struct search {
@@ -146,7 +167,17 @@ static uint8_t major_of(const struct state *s, const struct log *log)
 {
 	uint8_t term = log->len ? log->term[log->len - 1] : 0;
 
-	return holds(UNIQUE_MAJOR) ? term : s->timeline[term];
+	return holds(UNIQUE_MAJOR) && !search.bounds.peer ? term : s->timeline[term];
+}
+
+/* Whether a replica takes its log for a part of the other one. */
+static bool seems_prefix(const struct state *s, const struct log *a, const struct log *b)
+{
+	const struct log as_long = first_of(*b, a->len);
+
+	if (holds(COMPARE_CONTENT))
+		return is_prefix(a, b);
+	return a->len <= b->len && major_of(s, a) == major_of(s, &as_long);
 }
 
 /* ---- the search ---- */
@@ -248,7 +279,7 @@ static bool have(const struct node *primary, struct set set, unsigned len)
 
 static void demote(struct node *n)
 {
-	n->promoted = n->mark = 0;
+	n->promoted = n->leads = n->mark = 0;
 	n->config = (struct set){ 0 };
 	memset(n->known, 0, sizeof n->known);
 }
@@ -299,13 +330,52 @@ static void change_to(const struct state *s, unsigned i, struct set set)
 		STEP(demote(me); t.late = set);
 }
 
+/* The configuration changes.  A holder goes on as it is, until the next election.  But the winner of the
+ * present term may still be waiting for its promotion, so the offset must do for that term, too. */
+static void stop_following(struct state *s, const struct node *leader)
+{
+	uint8_t highest = MAX(s->timeline[PEER_FIRST], s->timeline[PEER_LAST]);
+
+	s->offset = (int8_t)((holds(ABOVE_PEER) ? highest : major_of(s, &leader->log)) + 1 - s->term);
+	s->peer_term = 0;
+	s->first_own_term = s->term;
+}
+
+static void take_from_peer(struct node *n, const struct log *peer)
+{
+	if (is_prefix(&n->log, peer)) {
+		if (n->log.len < peer->len)
+			append(&n->log, peer->term[n->log.len]);
+		return;
+	}
+	n->log = first_of(n->log, common_length(&n->log, peer));
+	n->mark = 0;
+	memset(n->known, 0, sizeof n->known);
+}
+
+/* A handover promises the whole log of the peer.  A promotion by hand promises nothing of it. */
+static void leader_steps(const struct state *s, unsigned i)
+{
+	const struct node *p = &s->node[i];
+
+	STEP(take_from_peer(me, &s->peer));
+	if (!s->peer_term)
+		return;
+	STEP(stop_following(&t, me));
+	if (search.bounds.peer == PEER_CLUSTER && is_prefix(&s->peer, &p->log) &&
+	    (have(p, p->config, s->peer.len) || !holds(MEMBERS_HAVE_ALL)) && s->term == p->elected)
+		STEP(stop_following(&t, me); t.acked = t.peer);
+}
+
 /* No election follows the last term, so its primary cannot lose its own commits, and needs no set. */
 static void primary_steps(const struct state *s, unsigned i)
 {
 	STEP(demote(me));
 	if (s->node[i].elected == search.bounds.terms)
 		return;
-	if (s->writes < search.bounds.writes)
+	if (s->node[i].leads)
+		leader_steps(s, i);
+	else if (s->writes < search.bounds.writes)
 		STEP(append(&me->log, me->elected); t.writes++);
 	acknowledge(s, i);
 	if (!s->node[i].mark)
@@ -332,7 +402,9 @@ static void follow(const struct state *s, unsigned i)
 	if (r->order < r->promised && holds(OLD_ORDERS))
 		return;
 	/* Only a promoted node is a reason to give up a part of the log. */
-	if (is_prefix(&r->log, &named->log) || (named->promoted && named->elected == r->order))
+	if (seems_prefix(s, &r->log, &named->log))
+		STEP(me->upstream = me->order_names; me->order = me->order_names = 0; resign(me));
+	else if (named->promoted && named->elected == r->order)
 		STEP(me->log = first_of(me->log, common_length(&me->log, &named->log));
 		     me->upstream = me->order_names; me->order = me->order_names = 0; resign(me));
 }
@@ -341,7 +413,7 @@ static void receive(const struct state *s, unsigned i)
 {
 	const struct node *r = &s->node[i], *from = &s->node[node_of(r->upstream)];
 
-	if (!is_prefix(&r->log, &from->log))
+	if (!seems_prefix(s, &r->log, &from->log))
 		return;
 	if (r->log.len < from->log.len)
 		STEP(append(&me->log, from->log.term[me->log.len]));
@@ -385,6 +457,9 @@ static void promote(struct state *s, struct node *n)
 		n->config = n->recorded;
 	if (!holds(UNIQUE_MAJOR) && !s->timeline[n->elected])
 		s->timeline[n->elected] = 1 + major_of(s, &n->log);
+	n->leads = s->peer_term != 0;
+	if (search.bounds.peer && !n->leads && !s->timeline[n->elected])
+		s->timeline[n->elected] = (uint8_t)MAX(s->offset + n->elected, 1 + major_of(s, &n->log));
 }
 
 static void replica_steps(const struct state *s, unsigned i)
@@ -402,7 +477,7 @@ static void replica_steps(const struct state *s, unsigned i)
 		if (may_yield(s, i))
 			STEP(answer(&t, me); me->answer--);
 	}
-	if (r->elected && !r->blank)
+	if (r->elected && !r->blank && (r->elected >= s->first_own_term || !holds(STILL_ELECTED)))
 		STEP(promote(&t, me));
 	if (search.bounds.wipes)
 		STEP(me->log = (struct log){ 0 }; me->blank = 1; me->upstream = 0; resign(me));
@@ -430,8 +505,22 @@ static void elect(struct state *s, unsigned i)
 	change_record(s, s->term < search.bounds.terms ? set : (struct set){ 0 });
 }
 
+/* It writes, or fails over to a copy that may be behind. */
+static void peer_steps(const struct state *s)
+{
+	const unsigned i = 0;
+
+	if (s->writes < search.bounds.writes)
+		STEP(append(&t.peer, t.peer_term); t.writes++);
+	for (unsigned len = 0; s->peer_term < PEER_LAST && len <= s->peer.len; len++)
+		for (uint8_t major = search.bounds.peer == PEER_FOREIGN ? 1 : 2; major <= 2; major++)
+			STEP(t.peer = first_of(t.peer, len); t.timeline[++t.peer_term] = major);
+}
+
 static void steps(const struct state *s)
 {
+	if (s->peer_term)
+		peer_steps(s);
 	for (unsigned i = 0; i < search.bounds.nodes; i++) {
 		(s->node[i].promoted ? primary_steps : replica_steps)(s, i);
 		if (may_win(s, i))
@@ -446,9 +535,12 @@ static void steps(const struct state *s)
 static bool ends_as_expected(const struct bounds *bounds, unsigned table_bits)
 {
 	const struct set set = { bounds->acks ? bit(bounds->nodes) - 2 : 0, (uint8_t)bounds->acks };
-	const struct state first = {
-		.term = 1, .holder = 1, .set = set, .node[0] = { .elected = 1, .recorded = set }
-	};
+	const struct state first = { .term = 1,
+				     .holder = 1,
+				     .set = set,
+				     .node[0] = { .elected = 1, .recorded = set },
+				     .peer_term = bounds->peer ? PEER_FIRST : 0,
+				     .timeline[PEER_FIRST] = bounds->peer != NO_PEER };
 	size_t places = (size_t)1 << table_bits;
 
 	search = (struct search){ .bounds = *bounds,
@@ -463,6 +555,8 @@ static bool ends_as_expected(const struct bounds *bounds, unsigned table_bits)
 	       bounds->terms, bounds->writes, bounds->wipes ? "wipes" : "no wipes");
 	if (bounds->acks)
 		printf("acks %d, sets of %d or more, ", bounds->acks, bounds->fewest);
+	if (bounds->peer)
+		printf("follows %s, ", bounds->peer == PEER_CLUSTER ? "a cluster" : "a foreign server");
 	printf("%s: %s\n", bounds->name ?: "all rules",
 	       search.loss
 		       ?: search.depth ? "NOT EXHAUSTIVE"
@@ -485,6 +579,11 @@ static const struct bounds short_searches[] = {
 	{ 2, 3, 1, false, HAND_OVER, "a new primary ignores the record" },
 	{ 3, 2, 2, false, HOLDER_IS_EXACT, "the holder yields in a tie" },
 	{ 5, 2, 1, false, ASK_ENOUGH, "without rule 3", 2, 5 },
+	{ 2, 3, 3, false, ABOVE_PEER, "without rule 9", .peer = PEER_CLUSTER },
+	{ 2, 3, 2, false, STILL_ELECTED, "an old winner is promoted to write", .peer = PEER_CLUSTER },
+	{ 2, 3, 3, false, COMPARE_CONTENT, "without rule 10", .peer = PEER_FOREIGN },
+	{ 2, 2, 1, false, MEMBERS_HAVE_ALL, "without rule 11", .peer = PEER_CLUSTER },
+	{ 2, 3, 2, false, .peer = PEER_CLUSTER },
 	{ 5, 2, 1, false, .acks = 2, .fewest = 5 },
 	{ 2, 3, 2, true },
 	{ 3, 2, 1, true },
@@ -494,6 +593,10 @@ static const struct bounds long_searches[] = {
 	{ 2, 4, 3, true },
 	{ 3, 3, 2, true },
 	{ 4, 2, 1, true },
+	{ 2, 3, 3, true, .peer = PEER_CLUSTER },
+	{ 2, 4, 3, false, .peer = PEER_FOREIGN },
+	{ 3, 2, 2, false, .peer = PEER_CLUSTER },
+	{ 3, 3, 1, false, .peer = PEER_CLUSTER },
 	{ 5, 2, 1, true, .acks = 2, .fewest = 4 },
 	{ 5, 2, 1, false, .acks = 2, .fewest = 2 },
 	{ 5, 3, 1, false, .acks = 2, .fewest = 5 },
