@@ -11,8 +11,8 @@ SETTINGS = {"shared_buffers": "32MB", "wal_keep_size": "128MB", "wal_log_hints":
 
 
 class Patroni:
-    def __init__(self, lab: Lab) -> None:
-        self.lab, self.nodes = lab, [name for name in lab.names() if name.startswith("node")]
+    def __init__(self, lab: Lab, nodes: list[str] | None = None) -> None:
+        self.lab, self.nodes = lab, nodes or [name for name in lab.names() if name.startswith("node")]
         for node in self.nodes:
             lab.exec(node, "sh", "-c", "cat >/etc/patroni.yml", input=json.dumps(self.configuration(node)))
             self.start(node)

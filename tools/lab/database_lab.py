@@ -129,7 +129,8 @@ class Database:
         return str(done.stdout)
 
     def member(self) -> str:
-        return next((n for n in self.cluster.nodes() if self.lab.status(n).state == "up"), "node1")
+        return next((n for n in self.cluster.nodes() if self.lab.status(n).state == "up"),
+                    self.cluster.nodes()[0])
 
     def command(self, *words: str, check: bool = True) -> Any:
         return self.cluster.cmd(self.member(), "cluster", "database", *words, self.name, check=check,
@@ -181,7 +182,7 @@ class Database:
     def waited_for(self, primary: str, nodes: list[str]) -> set[str]:
         """A commit that waits for one replica must not take one of its own site."""
         others, sites = set(nodes) - {primary}, self.lab.sites()
-        if not sites or (self.engine == "postgresql" and len(sites) >= 5):
+        if not sites or (self.engine == "postgresql" and len(self.cluster.nodes()) >= 5):
             return others
         return {node for node in others if sites[node] != sites[primary]} or others
 
