@@ -38,8 +38,10 @@ static void add_database(const struct get_resource_reply *instances, struct fact
 	const json_t *values = on_this_node(instances)->values;
 	bool has_server = state_is_online(on_this_node(instances)->state) && keeper.server &&
 			  kill(keeper.server, 0) == 0;
+	bool holds_role = has_server && keeper.primary && state_is_online(on_this_node(role)->state);
 
-	facts->is_primary = has_server && keeper.primary && state_is_online(on_this_node(role)->state);
+	facts->is_primary = holds_role && !keeper.leads;
+	facts->leads = holds_role && keeper.leads;
 	facts->runs = has_server && !probe_ailment(&probe, &keeper, monotonic_ms());
 	if (!facts->runs || keeper.primary)
 		return;

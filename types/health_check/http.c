@@ -110,6 +110,7 @@ static enum MHD_Result on_request(void *ctx, struct MHD_Connection *connection, 
 		    : facts.runs     ? "running"
 				     : "stopped",
 		    facts.is_primary			       ? "primary"
+		    : facts.leads			       ? "standby_leader"
 		    : facts.is_replica || facts.serves_readers ? "replica"
 							       : "none");
 	return respond(connection, check_status(&check, &facts), streq(method, "OPTIONS") ? "" : body);

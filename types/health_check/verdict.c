@@ -11,6 +11,7 @@ enum {
 	ASYNC_REPLICA = 1 << 2,
 	RUNNING = 1 << 3,
 	MEMBER = 1 << 4,
+	STANDBY_LEADER = 1 << 5,
 	REPLICA = SYNC_REPLICA | ASYNC_REPLICA,
 };
 
@@ -22,15 +23,15 @@ static const struct {
 } paths[] = {
 	{ "/liveness", MEMBER },
 	{ "/readiness", PRIMARY | RUNNING },
-	{ "standby-leader", 0 },
-	{ "standby_leader", 0 },
-	{ "leader", PRIMARY },
+	{ "standby-leader", STANDBY_LEADER },
+	{ "standby_leader", STANDBY_LEADER },
+	{ "leader", PRIMARY | STANDBY_LEADER },
 	{ "master", PRIMARY },
 	{ "primary", PRIMARY },
 	{ "read-write", PRIMARY },
 	{ "replica", REPLICA, true },
 	{ "read-only-sync", PRIMARY | SYNC_REPLICA, true },
-	{ "read-only", PRIMARY | REPLICA, true },
+	{ "read-only", PRIMARY | STANDBY_LEADER | REPLICA, true },
 	{ "health", RUNNING, true },
 	{ "/async", ASYNC_REPLICA, true },
 	{ "/sync", SYNC_REPLICA, true },
@@ -71,7 +72,7 @@ static unsigned roles_of(const struct check *check, const struct facts *facts)
 	if (!facts->is_member)
 		return 0;
 	return MEMBER | (facts->runs ? RUNNING : 0) | (facts->is_primary ? PRIMARY : 0) |
-	       (is_usable_replica(check, facts) ? replica : 0);
+	       (facts->leads ? STANDBY_LEADER : 0) | (is_usable_replica(check, facts) ? replica : 0);
 }
 
 unsigned check_status(const struct check *check, const struct facts *facts)

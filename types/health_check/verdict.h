@@ -8,6 +8,7 @@ struct facts {
 	int64_t at_ms, until_ms; /* CLOCK_BOOTTIME: when clusterd was asked, and when the lease ends */
 	bool is_member;		 /* clusterd has answered, and the node has a lease */
 	bool runs, is_primary;
+	bool leads;	     /* it is the standby leader of a database that follows another one */
 	bool is_replica;     /* it follows a primary, and is not sick */
 	bool serves_readers; /* the cluster would send it readers */
 	bool is_synchronous; /* commits may wait for it */

@@ -4,11 +4,14 @@
 #include <sys/types.h>
 
 #include "api/lib/method.h"
+#include "base/anchor.h"
 #include "base/buf.h"
 #include "base/json.h"
 #include "replicas/waited_set.h"
 
 #define REPLICATION_USER "parhelion"
+#define PEER_USER	 "parhelion_peer"  /* between two clusters */
+#define PEER		 (NODE_ID_MAX + 1) /* in place of a node: the server that a standby leader follows */
 
 /* The end of the log of an instance.  Of two positions with the same `major`, the lower one is a part of the
  * higher one.  A later term writes a higher `major`.  `minor` rises with the log, also from term to term. */
@@ -34,6 +37,7 @@ struct memory {
 	char identity[64];
 	uint64_t progress;
 	int64_t major_offset; /* `major` of a term, less that term */
+	int64_t promotion;    /* the id of the property Promotion for which that was learnt */
 };
 
 /* What a check of a running server has found.  An empty text: nothing.  Each becomes a value of the instance.
@@ -53,6 +57,23 @@ struct findings {
 /* Appends to a text of the findings.  What does not fit is cut. */
 void finding_add(char finding[static FINDING_BYTES], const char *fmt, ...) _printf_(2, 3);
 
+/* What a standby leader offers to its peer in a handover. */
+struct offer {
+	int64_t ticket;	       /* of the follower that may take it; 0: there is none */
+	uint64_t major, minor; /* no acknowledged commit is beyond this position */
+	uint64_t next_major;   /* no node of the cluster has used it, or a higher one */
+};
+
+struct peer {
+	/* These two change only while the server is neither promoted nor follows anybody. */
+	bool follows;
+	struct anchor promotion;
+	bool leads; /* this node is the standby leader */
+	struct offer offer;
+	char *password, *password_path; /* NULL: there is none, or `trouble` says why */
+	struct err trouble;
+};
+
 /* A resource of the instances, on this node. */
 struct instance {
 	struct method *m;
@@ -63,7 +84,8 @@ struct instance {
 	int port;
 	uint32_t self;
 	nodeset beside; /* the other nodes of its site */
-	char *names[NODE_ID_MAX + 1], *private_names[NODE_ID_MAX + 1];
+	char *names[PEER + 1], *private_names[NODE_ID_MAX + 1];
+	struct peer peer;
 	char secret[65]; /* password of REPLICATION_USER */
 	struct memory memory;
 	pid_t server;	  /* 0: none runs */
@@ -85,6 +107,7 @@ struct replicas {
 struct upstream {
 	bool ready, streaming; /* it answers clients; it gets the log */
 	bool connecting;       /* it is logging in to the primary, and has not failed yet */
+	pid_t receiver;	       /* another one is another connection; 0: unknown */
 	uint64_t major, flushed;
 	uint64_t received, applied; /* in the unit of `minor`; also while it is not streaming */
 	uint64_t lag;		    /* bytes that it has not applied */
@@ -96,6 +119,7 @@ struct comparison {
 	struct log_position primary, own;
 	uint64_t fork;	   /* `minor` of the last common position */
 	char identity[64]; /* of the database of the primary */
+	struct offer offer;
 };
 
 /* Child processes; exit status 0 means success.  KEEP saves the diverged part of the log. */
@@ -108,6 +132,7 @@ struct database {
 	bool counts_acks;	    /* a commit can wait for more than one replica */
 	const struct table_reader *tables; /* compare.h */
 	int (*validate)(struct instance *in, struct err *err);
+	int (*peer_tool)(struct instance *in, struct err *err); /* NULL: it cannot have a peer */
 	int (*inspect)(struct instance *in, struct data_facts *ret, struct err *err);
 	/* JOB_CREATE also takes over data that exist.  For the other jobs `with` is the last comparison. */
 	pid_t (*begin_job)(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
@@ -194,6 +219,14 @@ pid_t instance_spawn(const struct instance *in, const char *const argv[], const 
 		     int death_signal, struct err *err);
 /* Runs a program as that user.  Returns its exit status; *ret_output has stdout and stderr; caller frees. */
 int instance_run(const struct instance *in, const char *const argv[], char **ret_output, struct err *err);
+
+/* ---- peer.c ---- */
+
+void peer_load_password(struct instance *in); /* if it has changed, or is missing */
+void peer_take_direction(struct instance *in);
+/* True: the data may have log whose major positions the elections of this cluster have not chosen. */
+bool peer_may_have_written(const struct instance *in);
+bool peer_is_cluster(const struct instance *in);
 
 /* ---- secrets.c ---- */
 

@@ -11,6 +11,7 @@ struct keeper_report {
 	pid_t process;			   /* of the server; 0: none */
 	pid_t server;			   /* the same, if it should answer clients */
 	bool primary;			   /* from the begin of a promotion until the server has ended */
+	bool leads;			   /* with `primary`: it is only the standby leader */
 	int64_t since_ms;		   /* when `server` or `primary` changed */
 	bool has_members, members_are_fit; /* of its record */
 };

@@ -95,6 +95,9 @@ void instance_done(struct instance *in)
 		free(in->names[id]);
 		free(in->private_names[id]);
 	}
+	free(in->names[PEER]);
+	free(in->peer.password);
+	free(in->peer.password_path);
 	free(in->run_dir);
 	free(in->data_dir);
 	free(in->user);
@@ -113,7 +116,7 @@ uint32_t instance_node(const struct instance *in, const char *name)
 /* The private name is not in the name service of every node, so it is looked up here. */
 char *instance_host(const struct instance *in, uint32_t node)
 {
-	if (strieq(method_str(in->m, "Network", ""), "INTERCONNECT"))
+	if (node != PEER && strieq(method_str(in->m, "Network", ""), "INTERCONNECT"))
 		FOR_LINES(line, PRIVATE_HOSTS) {
 			const char *name = strchr(line, ' ');
 

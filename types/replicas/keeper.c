@@ -36,7 +36,8 @@ static void assert_invariants(const struct keeper *k)
 	assert(!k->primary.term || (k->started_ms && !k->replica.node));	/* invariant 1 */
 	assert(k->job.kind < JOB_REWIND || k->in->memory.state == DATA_BROKEN); /* invariant 4 */
 	assert(!k->answer.major || (!k->primary.term && !k->replica.node));	/* rule 4 */
-	assert(!k->primary.term || k->primary.term >= k->promised);		/* rule 5 */
+	assert(!k->in->peer.leads || (k->in->peer.follows && !k->primary.term));
+	assert(!k->primary.term || k->primary.term >= k->promised); /* rule 5 */
 	assert(!k->replica.node || (k->replica.term >= k->promised && k->replica.node != k->in->self));
 }
 
@@ -58,10 +59,11 @@ static int look_at_role(struct keeper *k, struct err *err)
 	return 0;
 }
 
+/* The role comes last: a node that is still elected then has seen properties that are not newer (rule 9). */
 int keeper_look(struct keeper *k, struct err *err)
 {
 	struct instance *in = k->in;
-	int r = look_at_role(k, err) ?: method_load(in->m, err);
+	int r = method_load(in->m, err) ?: look_at_role(k, err);
 
 	if (r < 0)
 		return r;
@@ -124,10 +126,11 @@ int keeper_position(struct keeper *k, char **ret_line, struct err *err)
 		return r;
 	k->promised = k->role->election.term;
 	k->answer = (struct log_position){ 0 };
-	if (k->job.kind != JOB_NONE && k->job.kind != JOB_CREATE)
+	if (k->job.kind != JOB_NONE && k->job.kind != JOB_CREATE && replica_primary(k) != PEER)
 		replica_end_job(k);
 	if (k->job.kind != JOB_NONE)
 		return err_set(err, -EBUSY, "the database is being created");
+	peer_take_direction(k->in);
 	k->standing = memory_judge(k->in, err);
 	if (keeper_is_restored(k) && (r = restore_prepare_answer(k, err)) < 0)
 		return r;
@@ -223,6 +226,7 @@ static void do_chores(struct keeper *k)
 	k->chores_ms = k->now_ms + CHORES_MS;
 	if (k->primary.term && k->now_ms >= k->hurry_until_ms)
 		(void)instance_load_nodes(k->in, NULL); /* their sites may have changed */
+	peer_load_password(k->in);
 	k->standing = memory_judge(k->in, &err);
 	if (k->standing < STANDING_BEHIND && k->standing != STANDING_EMPTY && !k->trouble.code)
 		k->trouble = err;
@@ -261,13 +265,18 @@ static void step(struct keeper *k)
 	k->probe = probe_report_read(method_str(k->in->m, "Role", ""));
 	if (keeper_look(k, &err) < 0)
 		return;
+	if (!k->primary.term && !k->in->peer.leads && !k->replica.node && k->job.kind == JOB_NONE)
+		peer_take_direction(k->in);
 	do_chores(k);
 	check_new_server(k);
 	primary_watch_role(k);
+	leader_watch_direction(k);
 	retry_start_with_space(k);
 	start_server(k);
 	if (k->primary.term)
 		primary_step(k);
+	else if (k->in->peer.leads)
+		leader_step(k);
 	else
 		replica_step(k);
 	keeper_report(k, NULL, 0);
@@ -280,13 +289,15 @@ static bool serve(struct keeper *k, struct control_request *request)
 {
 	_cleanup_free_ char *text = NULL;
 	bool stops = streq(request->what, "stop");
+	bool ends_role = stops || streq(request->what, "demote") || streq(request->what, "position");
 	struct err err = { 0 };
 	int r = 0;
 
 	k->now_ms = monotonic_ms();
 	notice_end(k);
-	if (k->primary.term &&
-	    (stops || streq(request->what, "demote") || streq(request->what, "position"))) {
+	if (ends_role && k->in->peer.leads)
+		leader_resign(k);
+	if (ends_role && k->primary.term) {
 		keeper_report(k, "the server is stopping", request->end_ms);
 		/* Answer early, so that the address is released during the shutdown.
 		 * Postnet_stop waits until the server has ended. */

@@ -55,10 +55,19 @@ struct keeper {
 		int64_t recopy_ms; /* when a new copy was asked for; 0: none is due */
 		unsigned silences; /* times in a row that it has connected, and got no log */
 		struct lag_clock lag;
+		pid_t receiver; /* the first one that has got log since the comparison */
+		int64_t compared_ms;
 		struct comparison compared;
 		struct upstream look;
 	} replica;
 
+	struct {
+		int64_t began_ms;
+		bool has_streamed;
+		int64_t lost_at; /* seconds of the wall clock: when the log of the peer stopped; 0: unknown */
+	} leader;
+
+	/* The standby leader uses all but `term` and `promoting`. */
 	struct {
 		int64_t term; /* 0: this is not the primary */
 		int64_t last_term;
@@ -104,7 +113,15 @@ bool replica_follow_winner(struct keeper *k);
 int replica_disconnect(struct keeper *k, struct err *err);
 void replica_end_job(struct keeper *k);
 int replica_recopy(struct keeper *k, struct err *err);
-uint32_t replica_primary(const struct keeper *k); /* the node that this one may follow; 0: none */
+uint32_t replica_primary(const struct keeper *k); /* the node that this one may follow, or PEER; 0: none */
+
+/* keeper_leader.c */
+void leader_begin(struct keeper *k);
+void leader_step(struct keeper *k);
+void leader_resign(struct keeper *k);
+bool leader_streams(const struct keeper *k);
+/* Asks for an election if this node holds the role in another way than the property Follows says. */
+void leader_watch_direction(struct keeper *k);
 
 /* keeper_restore.c */
 bool keeper_is_restored(const struct keeper *k); /* there is no record, and no First_node */
@@ -121,6 +138,8 @@ void primary_demote(struct keeper *k, int64_t end_ms);
 void primary_step(struct keeper *k);
 bool primary_members_are_fit(const struct keeper *k); /* enough of them for an election have no obstacle */
 bool primary_is_protected(const struct keeper *k);    /* and get the log */
+/* Whether each winner of an election will have the log up to there, as far as Durability promises that. */
+bool primary_record_covers(const struct keeper *k, uint64_t minor);
 /* Asks the cluster to move the role if it is online here without a primary. */
 void primary_watch_role(struct keeper *k);
 

@@ -10,7 +10,7 @@ void keeper_report(struct keeper *k, const char *doing, int64_t due_ms)
 {
 	const struct instance *in = k->in;
 	struct keeper_report *report = &k->report;
-	bool primary = k->primary.term || k->primary.promoting;
+	bool primary = k->primary.term || k->primary.promoting || in->peer.leads;
 	pid_t server = !doing && (k->primary.term || k->served == in->server) ? in->server : 0;
 
 	report->at_ms = monotonic_ms();
@@ -21,6 +21,7 @@ void keeper_report(struct keeper *k, const char *doing, int64_t due_ms)
 	report->process = in->server;
 	report->server = server;
 	report->primary = primary;
+	report->leads = in->peer.leads;
 	report->has_members = k->primary.waited.record.acks != 0;
 	report->members_are_fit = primary_members_are_fit(k);
 	keeper_report_write(method_str(in->m, "Role", ""), report);
@@ -69,7 +70,8 @@ static void add_findings(struct findings *to, const struct findings *from)
 
 static void compare_access(const struct keeper *k, struct findings *found)
 {
-	const char *theirs = k->replica.node ? node_value(k, k->replica.node, "access") : "";
+	const char *theirs =
+		k->replica.node && k->replica.node != PEER ? node_value(k, k->replica.node, "access") : "";
 
 	if (*theirs && *found->access && !streq(theirs, found->access))
 		finding_add(found->problem,

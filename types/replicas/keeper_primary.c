@@ -65,8 +65,8 @@ static int write_record(struct keeper *k, struct ack_set set)
 	FOR_EACH_NODE(id, set.members)
 		ju_push(nodes, ju_string(k->in->names[id]));
 	request = ju_pack("{ss,ss,sI,sI,so,si}", "op", "record_write", "rs", k->role->name, "term",
-			  (json_int_t)k->primary.term, "base", (json_int_t)k->role->election.record.serial,
-			  "nodes", nodes, "acks", set.acks);
+			  (json_int_t)k->primary.last_term, "base",
+			  (json_int_t)k->role->election.record.serial, "nodes", nodes, "acks", set.acks);
 	k->primary.waited.unsure = true;
 	if (ask_cluster(ASK_CLUSTER("Request"),
 			ju_pack("{so,ss}", "request", request, "cmd", "change the replicas of the primary"),
@@ -135,6 +135,15 @@ bool primary_is_protected(const struct keeper *k)
 	return could_elect(k, k->primary.look.streaming);
 }
 
+bool primary_record_covers(const struct keeper *k, uint64_t minor)
+{
+	const struct waited_set *waited = &k->primary.waited;
+
+	return keeper_durability(k) == DURABILITY_ASYNC ||
+	       (!waited->unsure && waited_implies(waited->database, waited->record) &&
+		waited_have(waited->database, k->primary.look.has, minor));
+}
+
 /* The replicas also fall silent when this node is sick.  Without them in the record, none could replace it.
  */
 static bool may_go_alone(const struct keeper *k)
@@ -180,7 +189,7 @@ static int tell_database(struct keeper *k, struct ack_set set)
 
 	assert(keeper_durability(k) == DURABILITY_ASYNC ||
 	       (!k->primary.waited.unsure && waited_implies(set, k->primary.waited.record))); /* rule 1 */
-	r = k->in->db->wait_for(k->in, set, &k->trouble);
+	r = k->in->peer.leads ? 0 : k->in->db->wait_for(k->in, set, &k->trouble);
 	k->primary.waited.marked = false;
 	if (r == 0)
 		k->primary.waited.database = set;
@@ -193,7 +202,8 @@ static int read_mark(struct keeper *k, struct ack_set set)
 	struct instance *in = k->in;
 	struct err err = { 0 };
 
-	if (in->db->waits_for(in, set, &err) <= 0 || in->db->look_at_replicas(in, &k->primary.look, &err) < 0)
+	if ((!in->peer.leads && in->db->waits_for(in, set, &err) <= 0) ||
+	    in->db->look_at_replicas(in, &k->primary.look, &err) < 0)
 		return -EAGAIN;
 	k->primary.waited.mark = k->primary.look.flushed;
 	k->primary.waited.marked = true;
@@ -308,13 +318,16 @@ static int promote(struct keeper *k, int64_t end_ms, struct err *err)
 	const struct log_position from = { .major = (uint64_t)record->major,
 					   .minor = (uint64_t)record->minor };
 	struct instance *in = k->in;
+	const struct anchor *promotion = &in->peer.promotion;
 	struct memory memory = in->memory;
 	int r = 0;
 
-	if (memory.major_offset + record->term <= record->major) {
+	if (memory.promotion != promotion->id) /* rule 9 */
+		memory.major_offset = promotion->timeline - promotion->term;
+	if (memory.major_offset + record->term <= record->major)
 		memory.major_offset = record->major + 1 - record->term + (record->forced ? UNSEEN_TERMS : 0);
+	if (memory.major_offset != in->memory.major_offset)
 		r = memory_save(in, &memory, err);
-	}
 	if (r == 0 && !in->server) {
 		in->to_promote = true;
 		r = server_start(in, k->failed_starts, err);
@@ -330,7 +343,26 @@ static int promote(struct keeper *k, int64_t end_ms, struct err *err)
 		keeper_stop_server(k, 0);
 	if (r == -ENODATA)
 		(void)memory_set_state(in, DATA_BEHIND, NULL);
+	memory.promotion = promotion->id;
+	if (r == 0 && in->memory.promotion != promotion->id)
+		(void)memory_save(in, &memory, NULL); /* without that, comparisons are only more careful */
 	return r;
+}
+
+static int become_primary(struct keeper *k, int64_t end_ms, struct err *err)
+{
+	int r;
+
+	k->primary.promoting = true;
+	keeper_report(k, PROMOTING, end_ms);
+	r = promote(k, end_ms, err);
+	k->primary.promoting = false;
+	k->replica.recopy_ms = 0;
+	if (r < 0)
+		return r;
+	k->primary.term = k->primary.last_term;
+	log_notice("this node is the primary of term %" PRId64, k->primary.term);
+	return 0;
 }
 
 int primary_promote(struct keeper *k, int64_t end_ms, struct err *err)
@@ -344,19 +376,15 @@ int primary_promote(struct keeper *k, int64_t end_ms, struct err *err)
 	k->answer = (struct log_position){ 0 };
 	read_record(k);
 	k->primary.waited.database = first_set(k);
-	k->primary.promoting = true;
-	keeper_report(k, PROMOTING, end_ms);
-	r = promote(k, end_ms, err);
-	k->primary.promoting = false;
-	k->replica.recopy_ms = 0;
-	if (r < 0)
-		return r;
-	k->primary.term = k->primary.last_term;
+	peer_take_direction(k->in);
+	if (k->in->peer.follows)
+		leader_begin(k);
+	else
+		r = become_primary(k, end_ms, err);
 	k->now_ms = monotonic_ms();
 	FOR_EACH_NODE(id, k->primary.waited.database.members)
 		k->primary.good_ms[id] = k->now_ms;
-	log_notice("this node is the primary of term %" PRId64, k->primary.term);
-	return 0;
+	return r;
 }
 
 /* If commits do not wait, only this node has them all.  Then the next election must ask it. */
@@ -391,8 +419,8 @@ void primary_watch_role(struct keeper *k)
 
 	if (k->primary.asker && waitpid(k->primary.asker, NULL, WNOHANG) != 0)
 		k->primary.asker = 0;
-	if (k->primary.term || !here || !state_is_online(here->state) || k->primary.asker ||
-	    k->now_ms < k->primary.ask_after_ms)
+	if (k->primary.term || k->in->peer.leads || !here || !state_is_online(here->state) ||
+	    k->primary.asker || k->now_ms < k->primary.ask_after_ms)
 		return;
 	k->primary.ask_after_ms = k->now_ms + ASK_AGAIN_MS;
 	k->primary.asker = role_ask_to_move(

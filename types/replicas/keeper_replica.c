@@ -27,11 +27,22 @@ int replica_disconnect(struct keeper *k, struct err *err)
 	return r;
 }
 
+/* The next election needs the answer of this node, and no node can give it the data. */
+static bool must_ask_peer(const struct keeper *k)
+{
+	const struct election *election = &k->role->election;
+
+	return k->in->peer.follows && !*election->primary && k->in->memory.state != DATA_COMPLETE &&
+	       (keeper_is_first(k) || streq(election->record.holder, k->in->names[k->in->self]));
+}
+
 uint32_t replica_primary(const struct keeper *k)
 {
 	const struct election *election = &k->role->election;
 	uint32_t id = instance_node(k->in, election->primary);
 
+	if (k->in->peer.leads || must_ask_peer(k))
+		return PEER;
 	return id != k->in->self && election->term >= k->promised ? id : 0;
 }
 
@@ -151,6 +162,7 @@ static void follow(struct keeper *k, uint32_t primary)
 	k->replica.term = k->role->election.term;
 	k->replica.seen_ms = k->now_ms;
 	k->replica.look.flushed = 0;
+	k->replica.receiver = 0;
 	(void)k->in->db->follow(k->in, primary, &k->trouble);
 }
 
@@ -159,8 +171,8 @@ static bool is_known_to_fit(const struct keeper *k)
 {
 	const struct election_record *record = &k->role->election.record;
 
-	return k->answer.major && k->promised == record->term && k->answer.major == (uint64_t)record->major &&
-	       k->answer.minor <= (uint64_t)record->minor;
+	return !peer_may_have_written(k->in) && k->answer.major && k->promised == record->term &&
+	       k->answer.major == (uint64_t)record->major && k->answer.minor <= (uint64_t)record->minor;
 }
 
 bool replica_follow_winner(struct keeper *k)
@@ -226,7 +238,7 @@ static bool recopy_must_wait(const struct keeper *k)
 static void attach(struct keeper *k, uint32_t primary)
 {
 	struct instance *in = k->in;
-	bool fresh = k->replica.copied_in == k->role->election.term;
+	bool fresh = k->replica.copied_in && k->replica.copied_in == k->role->election.term;
 	bool hopeless = k->replica.recopy_ms ||
 			(k->standing == STANDING_BEHIND && k->failed_starts >= FAILURES_TO_COPY);
 	bool compares = k->standing >= STANDING_BEHIND && !fresh && !hopeless;
@@ -247,12 +259,22 @@ static void attach(struct keeper *k, uint32_t primary)
 			k->trouble = err;
 		return;
 	}
+	k->replica.compared_ms = monotonic_ms();
 	if (k->standing == STANDING_UNKNOWN)
 		claim_unknown(k);
 	else if (k->standing < STANDING_BEHIND || hopeless)
 		begin_job(k, JOB_COPY);
 	else
 		act_on_comparison(k, primary);
+}
+
+/* The majors of a peer have nothing to do with our terms. */
+static void learn_offset(const struct keeper *k, uint64_t major, struct memory *memory)
+{
+	if (k->in->peer.follows)
+		return;
+	memory->major_offset = (int64_t)major - k->replica.term;
+	memory->promotion = k->in->peer.promotion.id;
 }
 
 /* Rule 6: the replica counts again when it has what the primary had at the comparison. */
@@ -263,10 +285,11 @@ static void note_progress(struct keeper *k)
 	struct instance *in = k->in;
 	struct memory memory = in->memory;
 
-	if (k->standing != STANDING_BEHIND || look->major != goal->major || look->flushed < goal->minor)
+	if (k->standing != STANDING_BEHIND || look->flushed < goal->minor ||
+	    (in->peer.follows ? look->major < goal->major : look->major != goal->major))
 		return;
 	memory.state = DATA_COMPLETE;
-	memory.major_offset = (int64_t)goal->major - k->replica.term;
+	learn_offset(k, goal->major, &memory);
 	if (memory_save(in, &memory, &k->trouble) < 0)
 		return;
 	log_notice("this replica has caught up with %s", in->names[k->replica.node]);
@@ -275,13 +298,15 @@ static void note_progress(struct keeper *k)
 	keeper_hurry(k);
 }
 
-/* The offset changes only when the record is made anew. */
+/* The offset changes only when the record is made anew, or a follower is promoted. */
 static void note_offset(struct keeper *k)
 {
 	struct memory memory = k->in->memory;
 
-	memory.major_offset = (int64_t)k->replica.look.major - k->replica.term;
-	if (k->standing == STANDING_COMPLETE && memory.major_offset != k->in->memory.major_offset &&
+	learn_offset(k, k->replica.look.major, &memory);
+	if (k->standing == STANDING_COMPLETE &&
+	    (memory.major_offset != k->in->memory.major_offset ||
+	     memory.promotion != k->in->memory.promotion) &&
 	    k->replica.look.major > (uint64_t)k->role->election.record.major)
 		(void)memory_save(k->in, &memory, &k->trouble);
 }
@@ -294,6 +319,17 @@ static bool is_silent_too_long(const struct keeper *k)
 	return k->now_ms - k->replica.seen_ms > SILENCE_MS << doublings;
 }
 
+/* The server reconnects by itself, but in a follower the other side may have another history by then. */
+static bool must_compare_again(const struct keeper *k)
+{
+	const char *role = k->replica.node == PEER ? "" : node_value(k, k->replica.node, "role");
+
+	if (streq(role, k->in->peer.follows ? "primary" : "standby_leader") &&
+	    strtoll(node_value(k, k->replica.node, "term"), NULL, 10) == k->replica.term)
+		return true;
+	return k->in->peer.follows && k->replica.receiver && k->replica.look.receiver != k->replica.receiver;
+}
+
 static void watch_upstream(struct keeper *k)
 {
 	struct upstream look = { 0 };
@@ -302,7 +338,7 @@ static void watch_upstream(struct keeper *k)
 	if (k->in->db->look_upstream(k->in, &look, &err) == -EINTR)
 		return;
 	/* A replica that has diverged asks for the end of an old history again and again. */
-	look.streaming &= look.major > (uint64_t)k->role->election.record.major ||
+	look.streaming &= k->in->peer.follows || look.major > (uint64_t)k->role->election.record.major ||
 			  look.flushed > k->replica.look.flushed;
 	look.flushed = MAX(look.flushed, k->replica.look.flushed);
 	k->replica.look = look;
@@ -312,7 +348,12 @@ static void watch_upstream(struct keeper *k)
 	}
 	if (look.ready && k->now_ms - k->started_ms > SILENCE_MS)
 		k->failed_starts = 0;
-	if (look.streaming && k->replica.node) {
+	if (look.ready && k->replica.node && must_compare_again(k)) {
+		k->replica.copied_in = 0;
+		(void)replica_disconnect(k, &k->trouble);
+		keeper_hurry(k);
+	} else if (look.streaming && k->replica.node) {
+		k->replica.receiver = look.receiver;
 		k->replica.seen_ms = k->now_ms;
 		k->replica.copied_in = 0;
 		k->replica.silences = 0;
@@ -328,8 +369,8 @@ static void watch_upstream(struct keeper *k)
 
 static bool must_create(const struct keeper *k)
 {
-	return keeper_is_first(k) && k->now_ms >= k->job.after_ms && k->standing >= 0 &&
-	       k->standing != STANDING_COMPLETE &&
+	return keeper_is_first(k) && !k->in->peer.follows && k->now_ms >= k->job.after_ms &&
+	       k->standing >= 0 && k->standing != STANDING_COMPLETE &&
 	       (k->standing == STANDING_EMPTY || method_bool(k->in->m, "Adopt", false));
 }
 

@@ -12,6 +12,7 @@
 #define PROGRESS_MS	  1000
 #define READERS_MS	  3000 /* a replica without a primary serves readers so long */
 #define HOPELESS_FAILURES 2    /* of a job; then the next try is no progress */
+#define FIRST_LOG_MS	  8000 /* a new standby leader may be without its peer so long */
 #define PUBLISH_MS	  1000
 
 struct status {
@@ -85,6 +86,56 @@ static void of_primary(const struct keeper *k, struct status *s)
 	} else {
 		buf_puts(&s->text, "Primary without a replica: new commits are only on this node, so it "
 				   "cannot fail over");
+	}
+}
+
+static void add_link(const struct keeper *k, struct status *s)
+{
+	const struct upstream *look = &k->replica.look;
+	bool offers = k->in->peer.offer.ticket && !k->leader.has_streamed;
+
+	if (k->leader.lost_at)
+		set_number(s->values, "peer_lost_at", (uint64_t)k->leader.lost_at);
+	if (!leader_streams(k) && !k->leader.has_streamed && k->now_ms - k->leader.began_ms < FIRST_LOG_MS) {
+		buf_puts(&s->text,
+			 offers ? "; it waits for its peer to take over" : "; it connects to its peer");
+		s->level = "UNKNOWN";
+		return;
+	}
+	if (!leader_streams(k)) {
+		buf_printf(&s->text, "; %s%s%s",
+			   offers ? "it waits for its peer to take over" : "it gets no log from its peer",
+			   k->trouble.code ? ": " : "", k->trouble.code ? k->trouble.text : "");
+		s->level = k->trouble.code ? "FAULTED" : "DEGRADED";
+		return;
+	}
+	ju_set_str(s->values, "upstream", k->in->names[PEER]);
+	set_number(s->values, "timeline", look->major);
+	set_number(s->values, "lag_bytes", look->lag / BYTES_STEP * BYTES_STEP);
+	set_number(s->values, "lag_seconds", (uint64_t)lag_clock_ms(&k->replica.lag, k->now_ms) / 1000);
+	buf_printf(&s->text, "; it %s %s%s",
+		   k->standing == STANDING_COMPLETE ? "follows" : "is catching up with", k->in->names[PEER],
+		   method_bool(k->in->m, "Peer_encryption", true) ? "" : ", without encryption");
+	if (replica_is_stalled(k)) {
+		buf_puts(&s->text,
+			 ", but applies nothing: a long transaction, or a query or lock of a reader");
+		s->level = "DEGRADED";
+	}
+}
+
+static void of_leader(const struct keeper *k, struct status *s)
+{
+	bool is_protected = primary_is_protected(k);
+
+	ju_set_str(s->values, "role", "standby_leader");
+	ju_set_str(s->values, "serves", "last");
+	ju_set_str(s->values, "protected", is_protected ? "yes" : "no");
+	buf_puts(&s->text, is_protected ? "Standby leader" : "Standby leader without a replica");
+	s->level = is_protected ? "OK" : "DEGRADED";
+	add_link(k, s);
+	if (s->readiness == READY_NO) {
+		buf_printf(&s->text, "; %s", s->found.obstacle);
+		s->level = "FAULTED";
 	}
 }
 
@@ -188,7 +239,8 @@ static bool is_due(struct keeper *k, const struct status *s)
 {
 	static const char *const urgent[] = { "serves", "restart",	 "configured",	 "complete",
 					      "ready",	"obstacle",	 "left_behind",	 "at_risk",
-					      "access", "restart_keeps", "always_waits", "copy" };
+					      "access", "restart_keeps", "always_waits", "copy",
+					      "peer" };
 	bool new_text = !k->told.text || !streq(k->told.text, s->text.s), good = streq(s->level, "OK");
 	const char *name;
 	json_t *value;
@@ -206,7 +258,7 @@ static bool is_due(struct keeper *k, const struct status *s)
 	json_object_foreach(k->in->values, name, value)
 		if (differs(s->values, k->told.values, name))
 			return true;
-	if (differs(s->values, k->told.values, "protected") && k->primary.term)
+	if (differs(s->values, k->told.values, "protected") && (k->primary.term || k->in->peer.leads))
 		return true;
 	if (new_text || differs(s->values, k->told.values, "timeline") ||
 	    differs(s->values, k->told.values, "term"))
@@ -225,8 +277,13 @@ void status_publish(struct keeper *k)
 		of_primary(k, &s);
 	else if (k->job.kind != JOB_NONE || k->replica.recopy_ms)
 		of_job(k, &s);
+	else if (k->in->peer.leads)
+		of_leader(k, &s);
 	else
 		of_replica(k, &s);
+	if (k->in->peer.leads)
+		ju_set_str(values, "peer",
+			   leader_streams(k) && !k->replica.compared.offer.ticket ? "streaming" : "absent");
 	add_checks(&s);
 	(void)json_object_update(values, k->in->values);
 	if (k->in->needs_restart && k->in->server) {
@@ -241,7 +298,8 @@ void status_publish(struct keeper *k)
 		ju_set_str(values, "copy", restore_copy(k));
 	ju_set_str(values, "elected_by", method_str(m, "Role", ""));
 	ju_set_str(values, "complete", k->standing == STANDING_COMPLETE ? "yes" : "no");
-	set_number(values, "term", (uint64_t)(k->primary.term ?: k->replica.term));
+	set_number(values, "term",
+		   (uint64_t)(k->primary.term || k->in->peer.leads ? k->primary.last_term : k->replica.term));
 	set_number(values, "configured", (uint64_t)k->configured);
 	if (!streq(s.level, "OK") && k->now_ms < k->hurry_until_ms && k->job.kind == JOB_NONE)
 		s.level = "UNKNOWN"; /* a change of the primary is no fault of an instance */

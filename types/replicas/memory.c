@@ -15,6 +15,7 @@ static const struct record_field fields[] = {
 	CHARS_FIELD(struct memory, identity),
 	FIELD(struct memory, progress),
 	FIELD(struct memory, major_offset),
+	FIELD(struct memory, promotion, .optional = true),
 	{ 0 },
 };
 

@@ -10,7 +10,7 @@ endforeach
 
 keeper = static_library('keeper', 'compare.c', 'log_tail.c', 'secrets.c', 'shared_data.c',
   'control.c', 'findings.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c', 'keeper_restore.c',
-  'health.c', 'keeper_checks.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c',
+  'health.c', 'keeper_checks.c', 'keeper_leader.c', 'peer.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c',
   'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep, events_dep])
 replicas_pure = files('lag_clock.c', 'waited_set.c')
 replicas_gtid = files('mariadb/gtid.c')
@@ -18,8 +18,9 @@ replicas_wal = files('postgresql/wal.c')
 
 foreach name, row : {
   #              title         port    user        library              sources
-  'postgresql': ['PostgreSQL', '5432', 'postgres', dependency('libpq'),
+  'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls],
     ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'replica', 'rules', 'scram',
+     'certificate', 'peer_compare', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'server', 'sql', 'trial', 'unlogged', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
     ['accounts', 'adopt', 'config', 'copy', 'damage', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
@@ -42,4 +43,5 @@ foreach name, row : {
   endforeach
   install_data(name / name + '_data', install_dir: dir, install_mode: 'rwxr-xr-x')
 endforeach
+install_symlink('postgresql_replica_peer', install_dir: dir, pointing_to: 'postgresql_replica')
 executable('mariadb_transfer', 'mariadb/transfer.c', include_directories: inc, dependencies: [base_dep, nettle], install: true, install_dir: dir)

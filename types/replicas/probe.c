@@ -130,7 +130,7 @@ static void try_server(struct probe *p, const struct keeper_report *keeper)
 
 	in->server = keeper->server;
 	begin_try(p, &p->report.server, "the server");
-	if (in->db->probe(in, keeper->primary, end_ms, &found, &err) == -EBUSY) {
+	if (in->db->probe(in, keeper->primary && !keeper->leads, end_ms, &found, &err) == -EBUSY) {
 		finding_add(found.problem, "%s", err.text);
 		err.code = 0;
 	}

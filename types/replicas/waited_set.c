@@ -32,7 +32,7 @@ struct ack_set waited_enough(nodeset replicas, nodeset beside, int acks, nodeset
 	return set;
 }
 
-static bool enough_have(struct ack_set set, const uint64_t has[], uint64_t mark)
+bool waited_have(struct ack_set set, const uint64_t has[], uint64_t mark)
 {
 	FOR_EACH_NODE(id, set.members)
 		set.acks -= has[id] >= mark;
@@ -59,5 +59,5 @@ enum waited_step waited_next(const struct waited_set *w, struct ack_set wanted, 
 		return WAITED_NOTHING;
 	if (!w->marked)
 		return WAITED_READ_MARK;
-	return enough_have(wanted, has, w->mark) ? WAITED_WRITE_RECORD : WAITED_NOTHING;
+	return waited_have(wanted, has, w->mark) ? WAITED_WRITE_RECORD : WAITED_NOTHING;
 }

@@ -30,3 +30,4 @@ struct ack_set one_of(nodeset members);
  * than `acks` other nodes.  Or the best one that these replicas allow.  beside: the nodes of that site.
  * present: the members until now, who win a tie. */
 struct ack_set waited_enough(nodeset replicas, nodeset beside, int acks, nodeset present);
+bool waited_have(struct ack_set set, const uint64_t has[], uint64_t mark); /* `acks` of them have it */

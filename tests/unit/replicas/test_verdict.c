@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 
-#include "base/macros.h"
+#include "base/buf.h"
 #include "health_check/verdict.h"
 
 #include <cmocka.h>
@@ -74,9 +74,22 @@ static void test_paths(void **state)
 	}
 }
 
+static void test_standby_leader(void **state)
+{
+	static const char *const passing[] = { "/standby-leader", "/standby_leader", "/leader", "/read-only",
+					       "/health" };
+	const struct facts leader = { RUNS, .leads = true };
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		assert_int_equal(check_status(&(struct check){ rows[i].check.path }, &leader) == STATUS_OK,
+				 IS_ONE_OF(rows[i].check.path, passing) ||
+					 strstr(rows[i].check.path, "ness"));
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_paths) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_paths),
+					    cmocka_unit_test(test_standby_leader) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -10,10 +10,10 @@
 #include "base/file.h"
 #include "base/hba.h"
 #include "base/log.h"
-#include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/peer.h"
 #include "replicas/postgresql/rules.h"
 
-#define OWN_LINES 5
+#define OWN_LINES (5 + PEER_HBA_LINES)
 #define RETRY_MS  30000 /* a rule may be refused only because a host name does not resolve now */
 
 /* Each text has rules of the user; NULL: none.  They outlast a server. */
@@ -80,14 +80,14 @@ static char *with_clients(const struct instance *in, const char *rules)
 /* A connection with replication=database counts as one to that database. */
 static int write_file(const struct instance *in, const char *rules, struct err *err)
 {
-	_cleanup_free_ char *theirs = with_clients(in, rules);
+	_cleanup_free_ char *theirs = with_clients(in, rules), *of_peer = peer_access_rules(in);
 	_cleanup_free_ char *text =
 		xasprintf("# Written by the cluster.  To change the rules: cluster database set --access\n"
 			  "local postgres \"%s\" peer\n"
 			  "host replication,postgres " REPLICATION_USER " all scram-sha-256\n"
 			  "local all " REPLICATION_USER " reject\n"
-			  "host all " REPLICATION_USER " all reject\n%s",
-			  in->user, theirs);
+			  "host all " REPLICATION_USER " all reject\n%s%s",
+			  in->user, of_peer, theirs);
 
 	return instance_write(in, "pg_hba.conf", text, err);
 }

@@ -5,7 +5,7 @@
 
 #include "base/clock.h"
 #include "base/scan.h"
-#include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/peer.h"
 
 #define DEBIAN_DIR "/usr/lib/postgresql"
 
@@ -60,32 +60,51 @@ static long debian_version(const struct instance *in)
 	return version ?: unknown;
 }
 
-char *pg_program(const struct instance *in, const char *name)
+char *pg_program_of(const struct instance *in, long version, const char *name)
 {
 	const char *dir = method_str(in->m, "Bin_dir", "");
 
-	return *dir ? xasprintf("%s/%s", dir, name)
-		    : xasprintf(DEBIAN_DIR "/%ld/bin/%s", debian_version(in), name);
+	return *dir ? xasprintf("%s/%s", dir, name) : xasprintf(DEBIAN_DIR "/%ld/bin/%s", version, name);
+}
+
+char *pg_program(const struct instance *in, const char *name)
+{
+	return pg_program_of(in, debian_version(in), name);
 }
 
 char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file,
 		  const char *application)
 {
 	_cleanup_free_ char *host = instance_host(in, node);
+	_cleanup_free_ char *of_peer = node == PEER ? peer_conninfo(in, host, application) : NULL;
 
-	return xasprintf("host=%s port=%d user=" REPLICATION_USER
-			 " dbname=postgres passfile=%s/%s gssencmode=disable "
+	if (of_peer)
+		return xasprintf("%s passfile=%s/%s", of_peer, in->run_dir, password_file);
+	return xasprintf("host=%s port=%d user=%s dbname=postgres passfile=%s/%s gssencmode=disable "
 			 "connect_timeout=5 application_name=%s%s",
-			 host, in->port, in->run_dir, password_file, in->names[in->self], application);
+			 host, in->port, pg_replication_user(in), in->run_dir, password_file,
+			 in->names[in->self], application);
+}
+
+static void add_password_field(struct buf *line, const char *text, const char *after)
+{
+	for (; *text; text++)
+		buf_printf(line, "%s%c", strchr(":\\", *text) ? "\\" : "", *text);
+	buf_puts(line, after);
 }
 
 /* The password is valid for one host, so a server with an old setting cannot return to an old primary. */
 int pg_write_password(const struct instance *in, const char *file, uint32_t node, struct err *err)
 {
-	_cleanup_free_ char *host = instance_host(in, node);
-	_cleanup_free_ char *line = xasprintf("%s:*:*:" REPLICATION_USER ":%s\n", host, in->secret);
+	int port;
+	_cleanup_free_ char *host =
+		node == PEER ? peer_split(in, in->names[PEER], &port) : instance_host(in, node);
+	_cleanup_(buf_done) struct buf line = { 0 };
 
-	return instance_write(in, file, line, err);
+	add_password_field(&line, host ?: "?", ":*:*:");
+	add_password_field(&line, pg_replication_user(in), ":");
+	add_password_field(&line, pg_replication_password(in), "\n");
+	return instance_write(in, file, line.s, err);
 }
 
 char *pg_standby_names(const struct instance *in, struct ack_set set)
@@ -182,9 +201,11 @@ int pg_write_settings(struct instance *in, struct err *err)
 			"wal_keep_size = 1GB\nwal_sender_timeout = 10s\nwal_receiver_timeout = 10s\n");
 	if (pg.upstream)
 		buf_puts(&text, "max_slot_wal_keep_size = 1GB\n"); /* for slots that have stayed here */
+	r = peer_add_defaults(in, &text, err);
 	pg_add_line(&text, "include_if_exists", theirs);
 	buf_puts(&text, "synchronous_commit = on\n");
-	r = pg_add_settings(in, &text, err);
+	r = r ?: pg_add_settings(in, &text, err);
+	peer_add_settings(in, &text);
 	if (pg.upstream)
 		conninfo = pg_conninfo(in, pg.upstream, PG_RECEIVER_PASSWORD,
 				       in->memory.state == DATA_COMPLETE ? "" : ":behind");

@@ -38,6 +38,7 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 	} else if (job != JOB_CREATE) {
 		strlist_take(&argv, pg_conninfo(in, primary, PG_JOB_PASSWORD, ":copy"));
 		strlist_take(&argv, xasprintf("%s/postgresql.conf", in->run_dir));
+		strlist_add(&argv, primary == PEER ? "peer" : "node");
 		r = r ?: pg_end_adoption(in, err) ?: MIN(pg_write_settings(in, err), 0);
 		r = r ?: pg_write_password(in, PG_JOB_PASSWORD, primary, err);
 	}
@@ -49,8 +50,8 @@ int pg_copied_percent(struct instance *in, uint32_t primary)
 	_cleanup_free_ char *sql =
 		xasprintf("select 100 * backup_streamed / backup_total"
 			  " from pg_stat_progress_basebackup join pg_stat_activity using (pid)"
-			  " where backup_total > 0 and application_name = '%s:copy'",
-			  in->names[in->self]);
+			  " where backup_total > 0 and application_name = '%s%s:copy'",
+			  primary == PEER ? "peer:" : "", in->names[in->self]);
 	_cleanup_rows_ PGresult *row = NULL;
 
 	if (pg_connect_remote(in, primary, NULL) < 0 ||

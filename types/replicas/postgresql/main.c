@@ -1,5 +1,5 @@
 /* PARHELION.postgresql_replica. */
-#include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/peer.h"
 
 struct pg pg;
 
@@ -11,6 +11,7 @@ int main(int argc, char **argv)
 				 "FATAL:  could not connect to the primary" },
 		.tables = &pg_tables,
 		.validate = pg_validate,
+		.peer_tool = peer_tool_run,
 		.inspect = pg_inspect,
 		.begin_job = pg_begin_job,
 		.copied_percent = pg_copied_percent,

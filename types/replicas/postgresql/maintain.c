@@ -3,12 +3,7 @@
 #include <errno.h>
 
 #include "base/log.h"
-#include "replicas/postgresql/pg.h"
-
-#define FUNCTIONS                                                                                    \
-	"pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text)," \
-	" pg_read_binary_file(text, bigint, bigint, boolean), pg_ls_waldir(), pg_control_system(),"  \
-	" pg_control_checkpoint()"
+#include "replicas/postgresql/peer.h"
 
 /* ---- the user for replication ---- */
 
@@ -24,7 +19,7 @@ int pg_set_up_user(struct instance *in, struct err *err)
 	text_printf(pg.verifier, sizeof pg.verifier, "%s", verifier);
 	sql = xasprintf("%s role " REPLICATION_USER " login replication connection limit -1"
 			" valid until 'infinity' password '%s';"
-			"grant execute on function " FUNCTIONS " to " REPLICATION_USER ";"
+			"grant execute on function " PG_COPY_FUNCTIONS " to " REPLICATION_USER ";"
 			"grant connect on database postgres to " REPLICATION_USER ";"
 			/* Replicas that have logged in as a user that was dropped would never count again. */
 			"select pg_terminate_backend(pid) from pg_stat_replication where usename is null",
@@ -39,7 +34,7 @@ static int check_user(struct instance *in, struct findings *ret, struct err *err
 		" and rolreplication and rolconnlimit < 0 and rolvaliduntil = 'infinity'"
 		" and has_database_privilege(oid, 'postgres', 'connect')"
 		" and (select bool_and(has_function_privilege(oid, name || ')', 'execute'))"
-		"  from unnest(string_to_array(rtrim('" FUNCTIONS "', ')'), '), ')) as name)";
+		"  from unnest(string_to_array(rtrim('" PG_COPY_FUNCTIONS "', ')'), '), ')) as name)";
 	_cleanup_rows_ PGresult *row = NULL;
 	struct err why = { 0 };
 	int r = pg_ask(in, sql, &row, err);
@@ -122,6 +117,7 @@ int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct 
 	pg_check_access(in, ret);
 	pg_check_unused(in, ret);
 	r = primary ? check_user(in, ret, err) : 0;
+	r = r ?: peer_maintain(in, primary, ret, err);
 	r = r ?: check_commits(in, ret, err) ?: check_slots(in, primary, ret, err);
 	if (!primary)
 		*ret->at_risk = '\0';

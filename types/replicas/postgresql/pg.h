@@ -49,7 +49,12 @@ int pg_log_in(struct instance *in, const char *database, enum login as, int64_t 
 	      struct err *err);
 int pg_connect_own(struct instance *in, PGconn **conn, struct err *err);
 int pg_connect_remote(struct instance *in, uint32_t node, struct err *err);
+int pg_connect_sender(struct instance *in, uint32_t node,
+		      struct err *err); /* it takes replication commands */
 void pg_close(PGconn **conn);
+/* These two leave the connection open. */
+int pg_await_input(const struct instance *in, PGconn *conn, int64_t end_ms);
+int pg_next_result(const struct instance *in, PGconn *conn, int64_t end_ms, PGresult **ret);
 /* *ret (may be NULL): the result of the last statement. */
 int pg_query(struct instance *in, PGconn **conn, const char *sql, int64_t timeout_ms, PGresult **ret,
 	     struct err *err);
@@ -64,6 +69,7 @@ extern const struct table_reader pg_tables; /* compare.c */
 
 long pg_data_version(const struct instance *in);	       /* 0: unknown */
 char *pg_program(const struct instance *in, const char *name); /* its path; caller frees */
+char *pg_program_of(const struct instance *in, long version, const char *name);
 char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file,
 		  const char *application);
 char *pg_standby_names(const struct instance *in, struct ack_set set);
@@ -113,6 +119,9 @@ int pg_put_file(const struct instance *in, const char *name, const char *text,
 struct control pg_read_control(const struct instance *in); /* zeros: there is none */
 char *pg_segment_of(const struct instance *in,
 		    uint64_t lsn); /* its name without the timeline; caller frees */
+void pg_set_position(struct log_position *position, uint64_t timeline, uint64_t lsn);
+/* Fails while pg_rewind would do wrong.  checkpointed: the source has a checkpoint in its timeline. */
+int pg_check_rewind(const struct instance *in, bool checkpointed, struct err *err);
 int pg_disconnect(struct instance *in, struct err *err);
 int pg_position(struct instance *in, struct log_position *ret, struct err *err);
 int pg_compare(struct instance *in, uint32_t primary, bool own, struct comparison *ret, struct err *err);
@@ -134,6 +143,11 @@ bool pg_end_sessions(struct instance *in, int64_t end_ms);
 
 #define PG_NOT_DURABLE	   "not in ('on', 'remote_apply', 'true', 'yes', '1')" /* of synchronous_commit */
 #define PG_COMMITS_AT_RISK "the last commits of %s, for which synchronous_commit is not on"
+
+#define PG_COPY_FUNCTIONS                                                                            \
+	"pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text)," \
+	" pg_read_binary_file(text, bigint, bigint, boolean), pg_ls_waldir(), pg_control_system(),"  \
+	" pg_control_checkpoint()"
 
 int pg_set_up_user(struct instance *in, struct err *err);
 int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err);

@@ -5,7 +5,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
-#include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/peer.h"
 
 #define SET_UP_AFTER_MS 500 /* the first commits of a new primary come first */
 #define ASK_EVERY_MS	1
@@ -130,6 +130,9 @@ int pg_promote(struct instance *in, const struct log_position *from, uint64_t ma
 			    ?: promote_server(in, from, (uint32_t)major, set, end_ms, err);
 	r = unlogged_reveal(in, r < 0 ? NULL : err) ?: r ?: check_promotion(in, from, (uint32_t)major, err);
 	pg.set_up_ms = monotonic_ms() + SET_UP_AFTER_MS;
+	if (r == 0 &&
+	    in->peer.promotion.id) /* the user may have the password of the peer's cluster, or be missing */
+		(void)pg_set_up_user(in, NULL);
 	return r;
 }
 
@@ -242,7 +245,36 @@ static void set_up(struct instance *in)
 	(void)run_checkpoints(in, NULL);
 }
 
-int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err)
+/* The last two columns of the rows are the name of a sender and its position. */
+static void add_senders(const struct instance *in, const PGresult *rows, struct replicas *ret)
+{
+	for (int i = 0, last = PQnfields(rows) - 1; i < PQntuples(rows); i++) {
+		uint32_t id = instance_node(in, PQgetvalue(rows, i, last - 1));
+
+		if (!id)
+			continue;
+		ret->streaming |= node_bit(id);
+		ret->has[id] = MAX(ret->has[id], lsn_parse(PQgetvalue(rows, i, last)));
+	}
+}
+
+static int look_as_leader(struct instance *in, struct replicas *ret, struct err *err)
+{
+	static const char sql[] =
+		"select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), application_name, "
+		"flush_lsn"
+		" from (select) as server left join pg_stat_replication on state = 'streaming'";
+	_cleanup_rows_ PGresult *rows = NULL;
+	int r = pg_ask(in, sql, &rows, err);
+
+	if (r < 0)
+		return r;
+	*ret = (struct replicas){ .flushed = lsn_parse(PQgetvalue(rows, 0, 0)), .waits_as_told = true };
+	add_senders(in, rows, ret);
+	return 0;
+}
+
+static int look_as_primary(struct instance *in, struct replicas *ret, struct err *err)
 {
 	static const char sql[] = "select substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8), "
 				  "pg_current_wal_flush_lsn(),"
@@ -266,16 +298,14 @@ int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *e
 				  .waits_as_told = streq(PQgetvalue(rows, 0, 2), names) };
 	if (!ret->waits_as_told)
 		pg.waited = one_of(0); /* so the next set comes into force with all precautions */
-	for (int i = 0; i < PQntuples(rows); i++) {
-		uint32_t id = instance_node(in, PQgetvalue(rows, i, 3));
-
-		if (!id)
-			continue;
-		ret->streaming |= node_bit(id);
-		ret->has[id] = MAX(ret->has[id], lsn_parse(PQgetvalue(rows, i, 4)));
-	}
+	add_senders(in, rows, ret);
 	set_up(in);
 	return 0;
+}
+
+int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err)
+{
+	return in->peer.leads ? look_as_leader(in, ret, err) : look_as_primary(in, ret, err);
 }
 
 /* The checkpoint of the shutdown then has little to write.  And the last segment is nearly empty, which each

@@ -7,7 +7,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/peer.h"
 
 #define DISCONNECT_MS 10000
 #define DELAY_TRIES   5
@@ -23,6 +23,7 @@ int pg_disconnect(struct instance *in, struct err *err)
 
 	if (unlink(password) < 0 && errno != ENOENT)
 		return err_set(err, -errno, "cannot remove %s: %s", password, strerror(errno));
+	peer_compare_end();
 	receiver = pg_find_process(in, "walreceiver", NULL);
 	fd = receiver ? pidfd_open(receiver, 0) : -1;
 	pg.upstream = 0;
@@ -35,7 +36,7 @@ int pg_disconnect(struct instance *in, struct err *err)
 	return r;
 }
 
-static void set_position(struct log_position *position, uint64_t timeline, uint64_t lsn)
+void pg_set_position(struct log_position *position, uint64_t timeline, uint64_t lsn)
 {
 	*position = (struct log_position){ .major = timeline, .minor = lsn };
 	text_printf(position->text, sizeof position->text, LSN_FORMAT " on timeline %" PRIu64, LSN(lsn),
@@ -59,7 +60,7 @@ static int read_position(struct instance *in, struct log_position *ret, bool *re
 	r = wal_find_end(in->data_dir, replayed, &end, err);
 	if (r < 0)
 		return r;
-	set_position(ret, end.timeline, end.lsn);
+	pg_set_position(ret, end.timeline, end.lsn);
 	*ret_behind = replayed && replayed < end.lsn;
 	pg.empty_timeline = in->server && wal_newest_timeline(in->data_dir) > end.timeline;
 	return 0;
@@ -101,6 +102,17 @@ struct control pg_read_control(const struct instance *in)
 	return control;
 }
 
+int pg_check_rewind(const struct instance *in, bool checkpointed, struct err *err)
+{
+	if (!checkpointed)
+		return err_set(err, -EAGAIN, "the rewind waits for the first checkpoint of the new primary");
+	/* pg_rewind takes back only the part of the log that the control file knows of. */
+	if (pg_read_control(in).state != CONTROL_IN_ARCHIVE_RECOVERY)
+		return err_set(err, -EINPROGRESS,
+			       "the rewind waits until the server has recovered from its crash");
+	return 0;
+}
+
 /* oldest: the first segment that the primary has.  checkpointed: pg_rewind would see its timeline. */
 static int find_fit(struct instance *in, const char *oldest, bool checkpointed, struct comparison *c,
 		    struct err *err)
@@ -124,13 +136,7 @@ static int find_fit(struct instance *in, const char *oldest, bool checkpointed, 
 		c->fit = strcmp(needed, oldest) < 0 ? FIT_TOO_OLD : FIT_FOLLOWS;
 	else
 		c->fit = c->fork && c->own.major != c->primary.major ? FIT_DIVERGED : FIT_DIVERGED_FAR;
-	if (c->fit == FIT_DIVERGED && !checkpointed)
-		return err_set(err, -EAGAIN, "the rewind waits for the first checkpoint of the new primary");
-	/* pg_rewind takes back only the part of the log that the control file knows of. */
-	if (c->fit == FIT_DIVERGED && pg_read_control(in).state != CONTROL_IN_ARCHIVE_RECOVERY)
-		return err_set(err, -EINPROGRESS,
-			       "the rewind waits until the server has recovered from its crash");
-	return 0;
+	return c->fit == FIT_DIVERGED ? pg_check_rewind(in, checkpointed, err) : 0;
 }
 
 /* The server would notice a diverged log by itself, but only after it had reported its position to the
@@ -145,15 +151,18 @@ int pg_compare(struct instance *in, uint32_t primary, bool own, struct compariso
 		" (select min(substr(name, 9) collate \"C\") from pg_ls_waldir() where length(name) = 24)"
 		" where not pg_is_in_recovery()";
 	_cleanup_rows_ PGresult *row = NULL;
-	int r = pg_connect_remote(in, primary, err) ?: pg_query(in, &pg.remote, sql, PG_ANSWER_MS, &row, err);
+	int r;
 
+	if (peer_may_have_written(in))
+		return peer_compare(in, primary, own, ret, err);
+	r = pg_connect_remote(in, primary, err) ?: pg_query(in, &pg.remote, sql, PG_ANSWER_MS, &row, err);
 	if (r < 0)
 		return r;
 	if (!PQntuples(row))
 		return err_set(err, -EAGAIN, "%s is not the primary yet", in->names[primary]);
 	*ret = (struct comparison){ .fit = FIT_FOLLOWS };
-	set_position(&ret->primary, strtoull(PQgetvalue(row, 0, 0), NULL, 16),
-		     lsn_parse(PQgetvalue(row, 0, 1)));
+	pg_set_position(&ret->primary, strtoull(PQgetvalue(row, 0, 0), NULL, 16),
+			lsn_parse(PQgetvalue(row, 0, 1)));
 	text_printf(ret->identity, sizeof ret->identity, "%llu", strtoull(PQgetvalue(row, 0, 2), NULL, 10));
 	if (own && !streq(ret->identity, in->memory.identity))
 		return err_set(err, -EEXIST, "%s has another database than the primary; move it away",
@@ -215,7 +224,9 @@ int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
 		"select received_tli, flushed_lsn, greatest(latest_end_lsn, flushed_lsn), replayed,"
 		" status = 'streaming',"
 		" flushed_lsn > replayed and not exists (select from pg_stat_activity"
-		"  where backend_type = 'startup' and wait_event = 'RecoveryWalStream')"
+		"  where backend_type = 'startup' and wait_event = 'RecoveryWalStream'), pid,"
+		" now() - last_msg_receipt_time > nullif(current_setting('wal_receiver_timeout')::interval, "
+		"'0')"
 		" from pg_last_wal_replay_lsn() as replayed left join pg_stat_wal_receiver on true";
 	_cleanup_rows_ PGresult *row = NULL;
 	uint64_t sent;
@@ -224,7 +235,11 @@ int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
 	if (r < 0)
 		return r;
 	ret->ready = true;
-	ret->streaming = *PQgetvalue(row, 0, 4) == 't';
+	ret->receiver = (pid_t)strtol(PQgetvalue(row, 0, 6), NULL, 10);
+	/* The receiver has no time limit while it asks a server that has died for its identity or its
+	 * history. */
+	ret->streaming =
+		*PQgetvalue(row, 0, 4) == 't' && !(in->peer.follows && *PQgetvalue(row, 0, 7) == 't');
 	ret->received = ret->applied = lsn_parse(PQgetvalue(row, 0, 3));
 	if (pg.hurries != (pg.upstream && !ret->streaming)) {
 		pg.hurries = !pg.hurries;

@@ -8,7 +8,7 @@
 #include "base/file.h"
 #include "base/scan.h"
 #include "replicas/postgresql/old_server.h"
-#include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/peer.h"
 
 #define SOCKET_DIR "/run/postgresql"
 #define LINGER_MS \
@@ -227,6 +227,7 @@ void pg_ended(struct instance *in)
 	pg_close(&pg.own);
 	pg_close(&pg.background);
 	pg_close(&pg.remote);
+	peer_compare_end();
 	pg = (struct pg){ 0 };
 }
 

@@ -5,7 +5,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/scan.h"
-#include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/peer.h"
 
 #define CLIENT_OPTIONS                                                            \
 	"-c statement_timeout=0 -c lock_timeout=1s -c search_path=pg_catalog -c " \
@@ -177,11 +177,15 @@ static int log_in_remote(struct instance *in, uint32_t node, bool reserved, stru
 					    "options", "gssencmode", "replication", NULL };
 	_cleanup_free_ char *host = instance_host(in, node), *port = xasprintf("%d", in->port);
 
-	pg.remote = PQconnectStartParams(keys,
-					 (const char *const[]){ host, port, REPLICATION_USER, in->secret,
-								"postgres", REMOTE_OPTIONS, "disable",
-								reserved ? "database" : "" },
-					 0);
+	pg.remote =
+		node == PEER
+			? peer_start_login(in, host, ":check")
+			: PQconnectStartParams(keys,
+					       (const char *const[]){ host, port, pg_replication_user(in),
+								      pg_replication_password(in), "postgres",
+								      REMOTE_OPTIONS, "disable",
+								      reserved ? "database" : "" },
+					       0);
 	return finish_connecting(in, &pg.remote, false, monotonic_ms() + PG_ANSWER_MS, err);
 }
 
@@ -200,6 +204,31 @@ int pg_connect_remote(struct instance *in, uint32_t node, struct err *err)
 	return r < 0 ? err_set(err, r, "cannot reach the primary %s: %s", in->names[node], why.text) : 0;
 }
 
+int pg_connect_sender(struct instance *in, uint32_t node, struct err *err)
+{
+	int r;
+
+	pg_close(&pg.remote);
+	pg.remote_node = node;
+	r = log_in_remote(in, node, true, err);
+	return r < 0 ? err_prefix(err, r, "cannot reach %s", in->names[node]) : 0;
+}
+
+int pg_await_input(const struct instance *in, PGconn *conn, int64_t end_ms)
+{
+	return await(in, conn, POLLIN, end_ms) ?: PQconsumeInput(conn) ? 0 : -EIO;
+}
+
+int pg_next_result(const struct instance *in, PGconn *conn, int64_t end_ms, PGresult **ret)
+{
+	int r = 0;
+
+	while (r == 0 && PQisBusy(conn))
+		r = pg_await_input(in, conn, end_ms);
+	*ret = r == 0 ? PQgetResult(conn) : NULL;
+	return r;
+}
+
 static bool is_good(const PGresult *result)
 {
 	return PQresultStatus(result) == PGRES_TUPLES_OK || PQresultStatus(result) == PGRES_COMMAND_OK;
@@ -215,14 +244,11 @@ int pg_query(struct instance *in, PGconn **conn, const char *sql, int64_t timeou
 		return fail(conn, -EIO, err);
 	for (;;) {
 		PGresult *next;
+		int r = pg_next_result(in, *conn, end_ms, &next);
 
-		while (PQisBusy(*conn)) {
-			int r = await(in, *conn, POLLIN, end_ms);
-
-			if (r < 0 || !PQconsumeInput(*conn))
-				return fail(conn, r ?: -EIO, err);
-		}
-		if (!(next = PQgetResult(*conn)))
+		if (r < 0)
+			return fail(conn, r, err);
+		if (!next)
 			break;
 		PQclear(last);
 		last = next;

@@ -9,7 +9,7 @@
 #include "base/scan.h"
 #include "replicas/postgresql/adoption_plan.h"
 #include "replicas/postgresql/old_server.h"
-#include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/peer.h"
 #include "replicas/postgresql/rules.h"
 #include "replicas/postgresql/trial.h"
 
@@ -283,8 +283,11 @@ static int check_debian_cluster(const struct instance *in, const char *version, 
 int pg_validate(struct instance *in, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist cautions = { 0 };
-	int r = check_data_version(in, err) ?: check_programs(in, err) ?: check_clients(in, err);
+	int r = peer_validate(in, err);
 
+	if (r < 0 || peer_is_promotion(in)) /* clients wait for that */
+		return r;
+	r = check_data_version(in, err) ?: check_programs(in, err) ?: check_clients(in, err);
 	r = r ?: check_libraries(in, err) ?: check_settings(in, err);
 	if (in->m->create || method_is_check(in->m))
 		FOR_NAMES(version, DEBIAN_CLUSTERS)

@@ -374,6 +374,24 @@ int wal_find_end(const char *data_dir, uint64_t from, struct wal_end *ret, struc
 	return r;
 }
 
+int wal_read_tail(const char *data_dir, struct wal_end end, uint64_t limit, struct wal_tail *ret,
+		  struct err *err)
+{
+	_cleanup_(reader_done) struct reader r;
+	uint64_t segment_at;
+
+	reader_init(&r, data_dir, end.timeline);
+	segment_at = r.segment_size ? (limit - 1) / r.segment_size * r.segment_size : limit;
+	for (r.at = limit - 1; r.at > segment_at && !load_page(&r); r.at = limit - 1)
+		limit = r.page_at;
+	ret->from = r.page_at > segment_at ? r.page_at - PAGE : segment_at;
+	ret->len = (size_t)(limit - ret->from);
+	if (limit <= segment_at ||
+	    pread(r.fd, ret->bytes, ret->len, (off_t)(ret->from - segment_at)) != (ssize_t)ret->len)
+		return err_set(err, -EIO, "cannot read the end of the log in %s/pg_wal", data_dir);
+	return 0;
+}
+
 /* The server would look for the end of its log in a segment that it had only begun to receive. */
 void wal_drop_empty_timelines(const char *data_dir)
 {

@@ -39,5 +39,13 @@ struct wal_end {
 /* The end of the last whole record, which is on the disk afterwards.  from: the end of some record; 0:
  * unknown. */
 int wal_find_end(const char *data_dir, uint64_t from, struct wal_end *ret, struct err *err);
+struct wal_tail {
+	uint64_t from;
+	size_t len;
+	char bytes[2 * 8192];
+};
+/* The last pages before `limit` of the log that ends at `end`, without the padding of a switched segment. */
+int wal_read_tail(const char *data_dir, struct wal_end end, uint64_t limit, struct wal_tail *ret,
+		  struct err *err);
 /* Removes the timelines of which this node has no record.  No server may run. */
 void wal_drop_empty_timelines(const char *data_dir);
