@@ -54,6 +54,18 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 *Network*
 	INTERCONNECT, the default, or PUBLIC: the network of the replication. A change counts from the next connection.
 
+*Peer*
+	Hosts outside the cluster, one of which is the primary to follow: HOST, HOST:PORT or [IPV6]:PORT. At most 16.
+
+*Peer_user*, *Peer_password_file*
+	The login for the replication from the peer. With the default, parhelion_peer, the peer is another cluster, and this one admits it with the same password.
+
+*Peer_ca_file*, *Peer_encryption*
+	A file on each node with the authority of the peer's certificate; by default that is not checked. FALSE allows a peer without TLS.
+
+*Follows*, *Ticket*, *Handover*, *Promotion*
+	Whether the database is a read-only copy of its peer, and the state of a handover. *cluster database follow*, *handover* and *promote* set them.
+
 *Clients*
 	Networks whose users may log in with a password, after the access rules: 10.0.0.0/8, samenet, all. Default: samenet.
 

@@ -178,11 +178,21 @@ _differences_ and _not\_compared_ have _why_, and _table_, _database_ and _node_
 
 *--deadline* is the time for each batch of tables; a very large table needs more than the default. The command needs root or the group cluster-admin, and an upgrade
 from 0.2.0 must be committed.
+@more database follow@
+For the old side after a disaster. Refuses unless the peer is a primary of the same database on a later timeline. Commits that only this side has are taken back;
+their log is kept. Asks first. After an interruption, run the command again.
+@more database handover@
+Run it in the cluster of the primary. Refuses unless the other cluster follows, lacks at most 64 MiB of the log, and admits this one. After an interruption, run the
+command again.
+@more database promote@
+Says what is known about the peer and about the loss, and asks. It does not stop the peer. After an interruption, run the command again.
 @more database log@
 Shows at most the last 60 kB of /var/cluster/logs/_DATABASE_.log. A log may have statements with data, so this needs root or the group cluster-admin.
 @more database create@
 Creates the groups _DATABASE_-instances-rg and _DATABASE_-rg, and waits until the replicas have their copies. *PARHELION.postgresql\_replica*(5) has the properties.
 *--dry-run* checks the steps as that of *service add* does.
+
+With *--follow* the database is a read-only copy of a PostgreSQL outside the cluster, and needs *--peer-password-file*.
 
 Without *--address* it prints the connection strings for the clients, and so does *database status*. *--health-port* and *--routed* are as for *service add*.
 @more database set@

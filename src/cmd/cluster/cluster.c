@@ -134,26 +134,30 @@ static const struct form service_remove_forms[] = {
 #define SETTING        { 's', "setting", "NAME=VALUE", "a setting of all servers, such as work_mem=64MB", true }
 #define OF_INSTANCES   { 'p', "property", "NAME=VALUE", "a property of the instances, such as Durability=ALWAYS", true }
 #define ACCESS         { 'a', "access", "FILE", "access rules of all PostgreSQL servers, in the format of pg_hba.conf" }
+#define PEER_LOGIN \
+	{ 'G', "peer-user", "USER", "user for the replication from a peer that is no cluster of this kind" }, \
+	{ 'P', "peer-password-file", "FILE", "file with the password for the replication between the database and its peer" }
 static const struct option_info database_create_options[] = {
 	{ '3', "address", "HOST", "host name for writers; its address moves with the primary (default: none)" },
 	{ '6', "readers", "HOST", "host name for readers; the cluster distributes them to the replicas" },
 	{ '4', "port", "PORT", "port of the servers (default: that of the database)" },
 	{ '8', "adopt", "NODE", "take over the database that this node has; its server must be stopped" },
 	{ 'U', "empty-unlogged", NULL, "adopt it even if that empties its unlogged tables" },
+	{ 'F', "follow", "HOST[,..]", "make a read-only copy of the primary among these hosts" }, PEER_LOGIN,
 	{ 'd', "data-dir", "DIRECTORY", "directory of the data on each node" },
 	{ 't', "type", "KIND", "postgresql (the default) or mariadb" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	CLIENT_OPTIONS, SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_create_forms[] = {
-	{ "", "36RCH48Udtnsap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create,
+	{ "", "36RCH48UFGPdtnsap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create,
 	  NULL, DATABASE, .plans = true },
 };
 static const struct option_info database_set_options[] = {
-	SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, OF_INSTANCES, ONLY_CHECK,
+	SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, PEER_LOGIN, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_set_forms[] = {
-	{ "", "suap52", "suap", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
+	{ "", "suapGP52", "suapGP", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
 };
 static const struct option_info database_switch_options[] = {
 	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: a ready replica with the least lag)" },
@@ -164,6 +168,21 @@ static const struct form database_switch_forms[] = {
 };
 static const struct form database_restart_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "restart the replicas one by one, then switch", cluster_database_restart, NULL, DATABASE },
+};
+#define PEER_HOSTS { 'F', "peer", "HOST[,..]", "the hosts of the other side (default: the property Peer)" }
+#define ONLY_LOOK  { '5', "dry-run", NULL, "only check, and say what would happen" }
+static const struct option_info database_follow_options[] = { PEER_HOSTS, { 'y', "yes", NULL, "do not ask" }, ONLY_LOOK };
+static const struct form database_follow_forms[] = {
+	{ "", "Fy5", NULL, PRIVILEGE_CHANGE, "make the old side a follower of the promoted one", cluster_database_follow, NULL, DATABASE },
+};
+static const struct option_info database_handover_options[] = { PEER_HOSTS, ONLY_LOOK };
+static const struct form database_handover_forms[] = {
+	{ "", "F5", NULL, PRIVILEGE_CHANGE, "swap the roles with the cluster that follows; no commit is lost", cluster_database_handover, NULL,
+	  DATABASE },
+};
+static const struct option_info database_promote_options[] = { { 'y', "yes", NULL, "do not ask" }, ONLY_LOOK };
+static const struct form database_promote_forms[] = {
+	{ "", "y5", NULL, PRIVILEGE_CHANGE, "make a follower writable; says what that loses", cluster_database_promote, NULL, DATABASE },
 };
 static const struct option_info database_restore_options[] = {
 	{ '8', "adopt", "NODE", "begin with the backup that is in the data directory of this node" },
@@ -366,7 +385,10 @@ static const struct command_info subcommands[] = {
 	{ "cluster database compare", "check that all copies of a database are equal", TABLE(database_status_options, database_compare_forms),
 	  .manager = MANAGER_ADMIN },
 	{ "cluster database create", "make a replicated database", TABLE(database_create_options, database_create_forms) },
+	{ "cluster database follow", "make a database follow its peer", TABLE(database_follow_options, database_follow_forms) },
+	{ "cluster database handover", "swap the roles of a database and its follower", TABLE(database_handover_options, database_handover_forms) },
 	{ "cluster database log", "show the log of a database server", TABLE(database_log_options, database_log_forms), .manager = MANAGER_ADMIN },
+	{ "cluster database promote", "make a database that follows writable", TABLE(database_promote_options, database_promote_forms) },
 	{ "cluster database recopy", "copy a replica anew", TABLE(database_recopy_options, database_recopy_forms) },
 	{ "cluster database remove", "stop a database and remove it from the configuration", TABLE(database_remove_options, database_remove_forms) },
 	{ "cluster database remove-node", "remove a node from a database", TABLE(database_node_options, database_remove_node_forms) },

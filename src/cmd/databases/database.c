@@ -143,20 +143,38 @@ const char *instance_value(const struct resource_on_node *on, const char *name)
 	return ju_str(on->values, name, "");
 }
 
+bool database_follows(const struct database *db)
+{
+	return strieq(resource_prop(db->config, "Follows")->value, "TRUE");
+}
+
+char *instance_progress(const struct resource_on_node *on)
+{
+	const char *percent = instance_value(on, "copied_percent");
+
+	return xasprintf("%s%s%s%s", on->message, *percent ? ": " : "", percent, *percent ? " %" : "");
+}
+
 /* ---- waiting ---- */
+
+static bool holds_role(const struct resource_on_node *on)
+{
+	return *instance_value(on, "protected");
+}
 
 static bool is_in_service(const struct database *db, const struct resource_on_node *on)
 {
+	const char *of_holder = database_follows(db) ? "standby_leader" : "primary";
+
 	return streq(instance_value(on, "role"),
-		     streq(on->node, db->primary ?: "") ? "primary" : "replica") &&
+		     streq(on->node, db->primary ?: "") ? of_holder : "replica") &&
 	       strtoll(instance_value(on, "term"), NULL, 10) == db->role->election.term &&
 	       !streq(instance_value(on, "ready"), "unknown");
 }
 
 static bool is_protected(const struct database *db, const struct resource_on_node *on)
 {
-	return is_in_service(db, on) && (!streq(instance_value(on, "role"), "primary") ||
-					 streq(instance_value(on, "protected"), "yes"));
+	return is_in_service(db, on) && (!holds_role(on) || streq(instance_value(on, "protected"), "yes"));
 }
 
 static bool has_data(const struct database *db, const struct resource_on_node *on)
@@ -169,19 +187,16 @@ static bool makes_progress(const struct resource_on_node *on, const struct resou
 {
 	static const char *const busy[] = { "creating", "copying", "rewinding", "catching_up" };
 
-	return !streq(on->status, "FAULTED") && (IS_ONE_OF(instance_value(on, "role"), busy) ||
-						 (streq(instance_value(faulted, "role"), "primary") &&
-						  streq(instance_value(on, "role"), "waiting")));
+	return !streq(on->status, "FAULTED") &&
+	       (IS_ONE_OF(instance_value(on, "role"), busy) ||
+		(holds_role(faulted) && streq(instance_value(on, "role"), "waiting")));
 }
 
 static void print_progress(json_t *said, const struct resource_on_node *on)
 {
-	const char *percent = instance_value(on, "copied_percent");
-	_cleanup_free_ char *text =
-		xasprintf("%s%s%s%s", on->message, *percent ? ": " : "", percent, *percent ? " %" : "");
+	_cleanup_free_ char *text = instance_progress(on);
 
-	if (!*on->message || streq(ju_str(said, on->node, ""), text) ||
-	    streq(instance_value(on, "role"), "primary"))
+	if (!*on->message || streq(ju_str(said, on->node, ""), text) || holds_role(on))
 		return;
 	(void)printf("  %s: %s\n", on->node, text);
 	(void)fflush(stdout);
@@ -210,7 +225,7 @@ static int await(const struct cmdline *line, const char *node,
 				print_progress(said, on);
 			open = is_ready(&db, on) ? open : on;
 			if (!is_ready(&db, on) && streq(on->status, "FAULTED") &&
-			    (!faulted || !streq(instance_value(on, "role"), "primary")))
+			    (!faulted || !holds_role(on)))
 				faulted = on;
 		}
 		if (!open)

@@ -5,11 +5,13 @@
 #define PRIMARY_TYPE   "PARHELION.primary"
 #define OPT_ONLY_PRINT '5'
 
+enum { OPT_PEER = 'F', OPT_PEER_USER = 'G', OPT_PEER_PASSWORD = 'P' };
+
 /* Borrowed from struct objects. */
 struct database {
 	const struct resource_config *config, *role_config; /* of the instances, of the role */
 	const struct resource_status *instances, *role;
-	const char *primary; /* node; NULL: there is none */
+	const char *primary; /* node, also that of a standby leader; NULL: there is none */
 };
 
 /* False: there is no database of this name. */
@@ -36,11 +38,19 @@ int database_check_resource_removal(const struct cmdline *line, const struct obj
 int database_check_service_removal(const struct cmdline *line, const struct objects *objects,
 				   const char *service, const char *group);
 const char *database_readers_group(const struct objects *objects, const struct database *db); /* "": none */
+bool database_follows(const struct database *db);
+/* Refuses unless a database of this type can have a peer in this cluster. */
+int database_need_peers(const struct cmdline *line, const struct objects *objects, const char *type);
+void database_add_following(struct strlist *words, const char *hosts); /* the properties of a follower */
+/* Adds the properties for --peer-user and --peer-password-file. */
+int database_add_peer_login(const struct cmdline *line, const struct objects *objects, const char *type,
+			    struct strlist *words);
 bool database_is_mariadb(const struct database *db);
 /* [{client, for, string}], empty if the database has an address for writers; caller decrefs. */
 json_t *database_connection_strings(const struct objects *objects, const struct database *db);
 void database_print_connection_strings(const struct objects *objects, const struct database *db);
 const char *instance_value(const struct resource_on_node *on, const char *name); /* "": none */
+char *instance_progress(const struct resource_on_node *on); /* its status, for people; caller frees */
 bool instance_can_take_over(const struct database *db, const struct resource_on_node *on);
 /* Runs "clresourcegroup SUBCOMMAND -n NODE GROUP" as a step. */
 int database_step_on_node(const struct cmdline *line, const char *subcommand, const char *node,
@@ -66,7 +76,10 @@ int databases_await_restored(const struct cmdline *line, const struct strlist *n
 int cluster_database_add_node(const struct cmdline *line);
 int cluster_database_compare(const struct cmdline *line);
 int cluster_database_create(const struct cmdline *line);
+int cluster_database_follow(const struct cmdline *line);
+int cluster_database_handover(const struct cmdline *line);
 int cluster_database_log(const struct cmdline *line);
+int cluster_database_promote(const struct cmdline *line);
 int cluster_database_recopy(const struct cmdline *line);
 int cluster_database_remove(const struct cmdline *line);
 int cluster_database_remove_node(const struct cmdline *line);

@@ -89,16 +89,17 @@ int cluster_database_set(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_free_ char *settings = NULL, *access = NULL;
-	struct strlist words = { 0 };
+	_cleanup_(strlist_done) struct strlist words = { 0 };
 	struct database db;
 	int code, r = database_read(line, "change", &objects, &db);
 
 	r = r ?: database_settings(line, resource_prop(db.config, "Settings")->value, &settings);
 	r = r ?: database_access(line, db.config->type, &access);
+	step_words(&words, "clresource set");
+	r = r ?: database_add_peer_login(line, &objects, db.config->type, &words);
 	if (r != EXIT_OK)
 		return r;
 	steps_begin(line);
-	step_words(&words, "clresource set");
 	if (cmdline_has(line, 's') || cmdline_has(line, 'u'))
 		step_property(&words, "Settings", settings);
 	if (access)

@@ -178,6 +178,10 @@ int cluster_database_compare(const struct cmdline *line)
 
 	if (r != EXIT_OK)
 		return r;
+	if (database_follows(&db))
+		return command_failed(line, EXIT_STATE, "compare the copies",
+				      "the database follows a peer, and only a primary can hold a table "
+				      "still; compare after a handover or a promotion");
 	c.primary = db.primary;
 	choose_replicas(&c, &db);
 	while (r == EXIT_OK && place && c.replicas.n) {

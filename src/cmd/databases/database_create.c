@@ -27,6 +27,7 @@ struct plan {
 	const char *name, *first;
 	char *group, *instances_group, *readers_group, *role, *address, *readers_address;
 	char *nodes, *settings, *access;
+	struct strlist peer_login; /* options of clresource */
 	size_t node_count;
 	bool knows_sites; /* the types of the cluster have the property Wait_for */
 };
@@ -58,6 +59,7 @@ static void plan_done(struct plan *p)
 	free(p->nodes);
 	free(p->settings);
 	free(p->access);
+	strlist_done(&p->peer_login);
 }
 
 /* ---- checks before the first step ---- */
@@ -110,6 +112,7 @@ static int check_plan(struct plan *p, const struct objects *objects)
 	const char *kind = cmdline_get(p->line, 't') ?: engines[0].name;
 	bool runs_here = steps_use_node(p->line, objects->status->self);
 	struct err err = { 0 };
+	int r;
 
 	for (size_t i = 0; i < ARRAY_SIZE(engines); i++)
 		if (strieq(engines[i].name, kind))
@@ -125,6 +128,8 @@ static int check_plan(struct plan *p, const struct objects *objects)
 	if (cmdline_has(p->line, OPT_EMPTY_UNLOGGED) &&
 	    (!cmdline_has(p->line, OPT_ADOPT) || p->engine != engines))
 		return command_usage(p->line, "--empty-unlogged is only for --adopt of PostgreSQL");
+	if (cmdline_has(p->line, OPT_PEER) && cmdline_has(p->line, OPT_ADOPT))
+		return command_usage(p->line, "--follow copies the data of the peer; leave out --adopt");
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++) {
 		_cleanup_free_ char *why = xasprintf("there is already a resource group %s", groups[i]);
 
@@ -137,9 +142,9 @@ static int check_plan(struct plan *p, const struct objects *objects)
 			    0)
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
 	p->knows_sites = objects->status->level >= 3;
-	return choose_nodes(p, objects->status, what)
-		       ?: database_settings(p->line, "", &p->settings)
-				  ?: database_access(p->line, p->engine->type, &p->access);
+	r = choose_nodes(p, objects->status, what) ?: database_settings(p->line, "", &p->settings);
+	r = r ?: database_access(p->line, p->engine->type, &p->access);
+	return r ?: database_add_peer_login(p->line, objects, p->engine->type, &p->peer_login);
 }
 
 /* ---- the steps; each returns the exit code of its command ---- */
@@ -229,6 +234,10 @@ static int make_instances(struct plan *p)
 	step_property(&words, "First_node", p->first);
 	if (cmdline_has(line, OPT_ADOPT))
 		step_property(&words, "Adopt", "TRUE");
+	if (cmdline_has(line, OPT_PEER))
+		database_add_following(&words, cmdline_get(line, OPT_PEER));
+	FOR_ALL(word, p->peer_login)
+		strlist_add(&words, word);
 	if (p->knows_sites && !has_property(line, "Wait_for="))
 		step_property(&words, "Wait_for", "ENOUGH_REPLICAS");
 	if (cmdline_has(line, OPT_EMPTY_UNLOGGED))
@@ -328,8 +337,10 @@ static void print_ready(const struct plan *p, const struct objects *now, const s
 {
 	const char *address = cmdline_get(p->line, OPT_ADDRESS);
 
-	(void)printf("Database %s is ready%s%s; its primary is %s.\n", p->name, address ? " at " : "",
-		     address ?: "", p->first);
+	(void)printf("Database %s is ready%s%s; its %s is %s.\n", p->name, address ? " at " : "",
+		     address ?: "", database_follows(db) ? "standby leader" : "primary", p->first);
+	if (database_follows(db))
+		(void)printf("It is read-only until: cluster database promote %s\n", p->name);
 	if (leaves_clients_to_data(p))
 		(void)printf(
 			"Only its own pg_hba.conf says who may log in.  To admit the networks of the nodes: "
@@ -364,8 +375,9 @@ int cluster_database_create(const struct cmdline *line)
 /* Its properties and settings are in the configuration of the cluster, not in the data. */
 static void print_adoption(const struct objects *objects, const struct database *db, const struct plan *p)
 {
-	static const char *const given_otherwise[] = { "Role",	"Data_dir",	  "First_node",
-						       "Adopt", "Empty_unlogged", "Settings" };
+	static const char *const given_otherwise[] = { "Role",		 "Data_dir", "First_node", "Adopt",
+						       "Empty_unlogged", "Settings", "Follows",	   "Ticket",
+						       "Handover",	 "Promotion" };
 	_cleanup_free_ char *health = xasprintf("%s-health", p->name);
 	const struct resource_config *address = resource_config(objects, p->address);
 	bool is_routed = strieq(resource_prop(address, "Routed")->value, "TRUE");

@@ -331,7 +331,7 @@ static int check_recopy(const struct change *c)
 	if (!on)
 		return refuse(c, EXIT_NO_OBJECT, "%s is none of its nodes: %s", c->node->name,
 			      group_prop(c->instances, "Nodelist"));
-	if (is_primary(c))
+	if (is_primary(c) && !database_follows(&c->db))
 		return refuse(c, EXIT_STATE, "%s is the primary; name a replica, or switch first", on->node);
 	if (!text_after(on->state, "ONLINE"))
 		return refuse(c, EXIT_STATE, "its instance on %s is not online; start it first", on->node);
@@ -365,7 +365,7 @@ int cluster_database_recopy(const struct cmdline *line)
 		return r;
 	(void)printf("The data in %s on %s %s replaced by a copy from %s.\n",
 		     resource_prop(c.db.config, "Data_dir")->value, c.node->name,
-		     only_prints(&c) ? "would be" : "will be", c.db.primary);
+		     only_prints(&c) ? "would be" : "will be", is_primary(&c) ? "the peer" : c.db.primary);
 	(void)fflush(stdout);
 	if (only_prints(&c))
 		return EXIT_OK;
@@ -374,6 +374,7 @@ int cluster_database_recopy(const struct cmdline *line)
 		return refuse(&c, EXIT_STATE, "%s", said);
 	r = r ?: await_replica(&c);
 	if (r == EXIT_OK)
-		(void)printf("%s is a replica again.\n", c.node->name);
+		(void)printf("%s is %s again.\n", c.node->name,
+			     is_primary(&c) ? "the standby leader" : "a replica");
 	return r;
 }

@@ -92,10 +92,11 @@ static void print_database(const struct objects *objects, const struct database 
 
 static json_t *database_json(const struct objects *objects, const struct database *db, json_t *forecast)
 {
-	return ju_pack("{ss,ss,ss,ss?,sO?,so,sO,so}", "name", db->config->name, "type", db->config->type,
+	return ju_pack("{ss,ss,ss,ss?,sb,sO?,so,sO,so}", "name", db->config->name, "type", db->config->type,
 		       "durability", resource_prop(db->config, "Durability")->value, "primary", db->primary,
-		       "election", db->role->election.json, "instances", LIST_JSON(db->instances->nodes),
-		       "forecast", forecast, "connect", database_connection_strings(objects, db));
+		       "follows", database_follows(db), "election", db->role->election.json, "instances",
+		       LIST_JSON(db->instances->nodes), "forecast", forecast, "connect",
+		       database_connection_strings(objects, db));
 }
 
 int cluster_database_status(const struct cmdline *line)

@@ -169,6 +169,20 @@ static json_t *takeover(const struct subject *s)
 	return result;
 }
 
+static json_t *of_follower(const struct subject *s)
+{
+	const char *node = s->primary->node;
+
+	if (!streq(value(s->primary, "peer"), "streaming"))
+		return answer("sick", "The database is read-only, and %s gets no log from its peer.", node);
+	return in_the_way(s)
+		       ?: answer("safe",
+				 "The database is read-only, and follows %s. If %s failed now, a replica "
+				 "would "
+				 "receive in its place.",
+				 value(s->primary, "upstream"), node);
+}
+
 /* An election can do without fewer than `acks` members.  NULL: no site and no minority takes more. */
 static char *exposure(const struct subject *s)
 {
@@ -209,6 +223,8 @@ json_t *database_forecast(const struct status_reply *status, const struct explai
 			s.primary = resource_on(instances, on->node);
 	if (!s.primary)
 		return answer("no_primary", "No primary: %s", s.group->why);
+	if (status_machine(status, s.primary->node)->member && *value(s.primary, "peer"))
+		return of_follower(&s);
 	if (!status_machine(status, s.primary->node)->member || !streq(value(s.primary, "role"), "primary"))
 		return answer("no_primary", "No primary: the role is on %s, but no server there has it.",
 			      s.primary->node);

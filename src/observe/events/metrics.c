@@ -52,6 +52,7 @@ enum family {
 	MEMBER, STALE, PROBLEMS, COMMIT, LEASE, TAKEOVER, VOTES, NODE_UP, NODE_VOTES, NODE_CLOCK, DEVICE_UP, LINK_UP, LINK_RTT, LINK_MTU, ADAPTER_UP,
 	DISK_UP, SPACE_LOW, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS,
 	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
+	DATABASE_PEER,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -87,6 +88,7 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[DATABASE_TIMELINE] = { "parhelion_database_timeline", "The timeline that the instance writes or receives." },
 	[DATABASE_LAG]    = { "parhelion_database_lag_bytes", "The log that the replica has not applied." },
 	[DATABASE_LAG_TIME] = { "parhelion_database_lag_seconds", "The age of the oldest log that the replica has not applied." },
+	[DATABASE_PEER]   = { "parhelion_database_peer_streams", "1 if the log flows between this instance and the peer of its database." },
 	[DATABASE_READY]  = { "parhelion_database_ready", "1 if the instance has passed its checks in the last seconds." },
 	[DATABASE_LOSS]   = { "parhelion_database_loss_bytes", "The log with acknowledged commits that only the primary has." },
 	[DATABASE_PROTECTED] = { "parhelion_database_protected", "1 if a replica could take over from the primary." },
@@ -226,6 +228,7 @@ static void add_instance(struct page *p, const char *name, const struct resource
 		{ "timeline", DATABASE_TIMELINE }, { "lag_bytes", DATABASE_LAG }, { "lag_seconds", DATABASE_LAG_TIME },
 		{ "loss_bytes", DATABASE_LOSS },
 	};
+	const char *peer = ju_str(on->values, "peer", ju_str(on->values, "follower", NULL));
 	const char *protected = ju_str(on->values, "protected", NULL);
 
 	if (!ju_str(on->values, "elected_by", NULL))
@@ -234,6 +237,8 @@ static void add_instance(struct page *p, const char *name, const struct resource
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
 		if (ju_str(on->values, numbers[i].value, NULL))
 			SAMPLE(p, numbers[i].family, strtod(ju_str(on->values, numbers[i].value, ""), NULL), "database", name, "node", on->node);
+	if (peer)
+		SAMPLE(p, DATABASE_PEER, streq(peer, "streaming"), "database", name, "node", on->node);
 	if (ju_str(on->values, "ready", NULL))
 		SAMPLE(p, DATABASE_READY, streq(ju_str(on->values, "ready", ""), "yes"), "database", name, "node", on->node);
 	if (protected)

@@ -32,6 +32,8 @@ static const char healthy[] =
 /* edits: PATH=VALUE|...  says: a part of the problems.  metric: a part of the metrics. */
 static const struct row { const char *edits, *events, *problems, *says, *metric; } rows[] = {
 	{ "paths.0.rtt_us=250", "", "", "", "parhelion_link_round_trip_seconds{a=\"n1:p1\",b=\"n2:p1\",link=\"1\"} 0.00025\n" },
+	{ APP "values={\"elected_by\":\"role\",\"peer\":\"absent\"}", "", "", "",
+	  "parhelion_database_peer_streams{database=\"app\",node=\"n1\"} 0\n" },
 	{ DOWN("1") CUT("0") CUT("2") "quorum.present=2", "warning: n2 is down|info: 2 of 3 votes are present, 2 are needed", "risk: n2 is down",
 	  "no other node can take web. If another node fails", "parhelion_node_up{node=\"n2\"} 0\n" },
 	{ N1_LOST, "info: n1 is lost, and may still run services", "motion: n1 does not answer", "may still run web",

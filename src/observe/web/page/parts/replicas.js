@@ -8,12 +8,12 @@ import { badge, table } from './widgets.js';
 const ROLES = {
   primary: ['run', 'primary'], replica: ['rest', 'replica'], catching_up: ['motion', 'catching up'],
   copying: ['motion', 'copying'], rewinding: ['motion', 'rewinding'], creating: ['motion', 'creating'],
-  waiting: ['motion', 'waiting'],
+  waiting: ['motion', 'waiting'], standby_leader: ['run', 'standby leader'],
 };
 
 export const isDatabase = ({ type }) => /^PARHELION\.\w+_replica\b/.test(type);
 export const roleLook = ({ values }) => ROLES[values?.role] ?? ['down', 'offline'];
-export const primaryOf = ({ nodes }) => nodes.find(({ values }) => values?.role === 'primary');
+export const primaryOf = ({ nodes }) => nodes.find(({ values }) => values?.role === 'primary' || values?.peer);
 
 // The resources of instances whose role is in the group, or that are in it themselves.
 function databasesOf(group, groups) {

@@ -44,6 +44,14 @@ function picture({ name, nodes }) {
   return html`<div class="graph"><div>${arcs(nodes.length, edges)}<ul class="columns">${nodes.map(column)}</ul></div></div>`;
 }
 
+// A dialog shows the dry run, and its button is the answer to the question of the command.
+function peerButtons({ name, nodes }) {
+  const has = (value) => nodes.some(({ values }) => values?.[value]);
+  const button = (label, ...words) => actionButton(label, { title: `${label}: ${name}`, argv: ['cluster', 'database', ...words, name], role: 'admin' });
+  if (has('peer')) return button('Promote', 'promote', '--yes');
+  return has('follower') ? button('Hand over to the peer', 'handover') : '';
+}
+
 function database(resource, { status, explain }, route) {
   const { name, nodes } = resource;
   const role = nodes.find(({ values }) => values?.elected_by)?.values.elected_by;
@@ -56,7 +64,7 @@ function database(resource, { status, explain }, route) {
     html`
       <div class="row apart">
         <p class="lead">${risk(resource)}</p>
-        <div class="row">${button('Compare the copies', 'compare')}${button('Restart', 'restart')}${button('Remove', 'remove')}</div>
+        <div class="row">${peerButtons(resource)}${button('Compare the copies', 'compare')}${button('Restart', 'restart')}${button('Remove', 'remove')}</div>
       </div>
       ${waits.map(({ what, cure }) => html`<p><b>Waits:</b> ${what}<br><span class="dim">Cure: ${cure}</span></p>`)}`,
     databaseFacts(name),
