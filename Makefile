@@ -162,6 +162,7 @@ bench-replicas: stage
 	@$(PYTHON) -B bench/replicas.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/sites.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/load_balancer.py $(STAGE) $(ROUNDS)
+	@$(PYTHON) -B bench/handover.py $(STAGE) $(ROUNDS)
 
 # The size and the delays of the page of the manager, relative to their budgets: bench-page [ROUNDS=9].
 bench-page: stage
