@@ -225,15 +225,6 @@ def test_commits_that_do_not_wait_are_named(db, owner, says):
     db.sql(db.primary, "select pg_reload_conf()")
 
 
-def test_a_slot_is_named_before_and_after_it_stays_behind(db):
-    db.sql(db.primary, "select pg_create_physical_replication_slot('feed', true)")
-    await_forecast(db, "it would lose the replication slot feed")
-    db.command("switch")
-    await_story(db, "the unused replication slot feed keeps old log on this node")
-    assert db.sql(db.primary, "show max_slot_wal_keep_size") == "1GB"
-    db.sql(db.primary, "select pg_drop_replication_slot('feed')")
-
-
 def test_unlogged_tables_are_named_and_survive_a_restart(db):
     db.sql(db.primary, "create unlogged table cart (n int primary key);"
                        "insert into cart select generate_series(1, 1000)")

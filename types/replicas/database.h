@@ -7,6 +7,7 @@
 #include "base/anchor.h"
 #include "base/buf.h"
 #include "base/json.h"
+#include "replicas/streams.h"
 #include "replicas/waited_set.h"
 
 #define REPLICATION_USER "parhelion"
@@ -88,6 +89,7 @@ struct instance {
 	struct peer peer;
 	char secret[65]; /* password of REPLICATION_USER */
 	struct memory memory;
+	struct streams streams;
 	pid_t server;	  /* 0: none runs */
 	int interrupt_fd; /* a wait for a database ends with -EINTR when this is readable; -1: it does not */
 	json_t *values;	  /* more values for the status; each change is published at once, so few change */
@@ -153,6 +155,9 @@ struct database {
 	/* Looks at what the cluster owns in the database, and repairs it.  Called as often.  After a failure
 	 * the last findings stay for a few seconds. */
 	int (*maintain)(struct instance *in, bool primary, struct findings *ret, struct err *err);
+	/* After maintain(): lets replication slots follow the primary.  May be NULL. */
+	int (*keep_slots)(struct instance *in, const struct slot_scene *scene, struct findings *ret,
+			  struct err *err);
 
 	/* These two run in the probe, a process of its own that may hang.  `server` is set; the state of the
 	 * keeper is not.  probe() logs in anew, as a client does, and changes nothing.  -EBUSY: the server is

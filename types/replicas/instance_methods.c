@@ -175,6 +175,8 @@ static int run_method(struct instance *in, const char *prefix, struct err *err)
 		return log_tail_run(in, err);
 	if (streq(name, "peer") && in->db->peer_tool)
 		return in->db->peer_tool(in, err);
+	if (streq(name, "slots"))
+		return slots_tool_run(in, err);
 	if (streq(name, "start"))
 		return start(in, err);
 	if (streq(name, "keeper"))

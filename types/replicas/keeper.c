@@ -269,6 +269,8 @@ static void step(struct keeper *k)
 		peer_take_direction(k->in);
 	do_chores(k);
 	check_new_server(k);
+	if (slots_are_due(k))
+		keeper_maintain(k);
 	primary_watch_role(k);
 	leader_watch_direction(k);
 	retry_start_with_space(k);

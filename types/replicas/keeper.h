@@ -129,6 +129,14 @@ void restore_claim(struct keeper *k);
 const char *restore_copy(const struct keeper *k); /* the identity of the data, "none" or "unknown" */
 int restore_prepare_answer(struct keeper *k, struct err *err);
 
+/* keeper_slots.c */
+int slots_maintain(struct keeper *k, struct findings *ret, struct err *err);
+bool slots_are_due(const struct keeper *k);
+/* Makes consumers wait for these nodes and for the record.  Returns those that have all that consumers got.
+ */
+nodeset slots_admit(struct keeper *k, nodeset wanted);
+int slots_tool_run(const struct instance *in, struct err *err);
+
 /* keeper_primary.c */
 enum durability keeper_durability(const struct keeper *k);
 int primary_promote(struct keeper *k, int64_t end_ms, struct err *err);

@@ -34,7 +34,8 @@ void keeper_maintain(struct keeper *k)
 
 	if (!k->report.server)
 		return;
-	if (k->in->db->maintain(k->in, k->primary.term != 0, &found, &err) == 0) {
+	if (k->in->db->maintain(k->in, k->primary.term != 0, &found, &err) == 0 &&
+	    slots_maintain(k, &found, &err) == 0) {
 		k->maintained.found = found;
 		k->maintained.about_ms = k->report.since_ms;
 		k->maintained.at_ms = k->now_ms;

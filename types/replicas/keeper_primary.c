@@ -249,7 +249,7 @@ static void record_close_replicas(struct keeper *k)
 			close |= node_bit(id);
 		else if (nodeset_has(waited->record.members, id))
 			k->primary.dropped_ms[id] = k->now_ms;
-	close = (close & fit_replicas(k)) ?: close;
+	close = slots_admit(k, (close & fit_replicas(k)) ?: close);
 	if (waited->database.acks)
 		(void)tell_database(k, one_of(0));
 	if (waited->unsure || !ack_set_equal(one_of(close), waited->record))
@@ -279,6 +279,8 @@ void primary_step(struct keeper *k)
 		record_close_replicas(k);
 	else
 		approach(k, wanted_set(k));
+	if (keeper_durability(k) != DURABILITY_ASYNC)
+		(void)slots_admit(k, 0); /* consumers wait for the same set as commits */
 }
 
 /* ---- the role comes and goes ---- */
@@ -376,6 +378,7 @@ int primary_promote(struct keeper *k, int64_t end_ms, struct err *err)
 	k->answer = (struct log_position){ 0 };
 	read_record(k);
 	k->primary.waited.database = first_set(k);
+	(void)slots_admit(k, 0); /* consumers wait for the record from the first moment */
 	peer_take_direction(k->in);
 	if (k->in->peer.follows)
 		leader_begin(k);

@@ -10,9 +10,10 @@ endforeach
 
 keeper = static_library('keeper', 'compare.c', 'log_tail.c', 'secrets.c', 'shared_data.c',
   'control.c', 'findings.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c', 'keeper_restore.c',
-  'health.c', 'keeper_checks.c', 'keeper_leader.c', 'peer.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c',
+  'health.c', 'keeper_checks.c', 'keeper_leader.c', 'peer.c', 'keeper_slots.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c',
   'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep, events_dep])
 replicas_pure = files('lag_clock.c', 'waited_set.c')
+replicas_slot = files('postgresql/slot.c')
 replicas_gtid = files('mariadb/gtid.c')
 replicas_wal = files('postgresql/wal.c')
 
@@ -21,6 +22,7 @@ foreach name, row : {
   'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls],
     ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'replica', 'rules', 'scram',
      'certificate', 'peer_compare', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
+     'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql',
      'server', 'sql', 'trial', 'unlogged', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
     ['accounts', 'adopt', 'config', 'copy', 'damage', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
@@ -38,7 +40,7 @@ foreach name, row : {
   foreach method : ['start', 'stop', 'validate', 'position', 'keeper', 'probe', 'recopy']
     install_symlink(name + '_replica_' + method, install_dir: dir, pointing_to: name + '_replica')
   endforeach
-  foreach tool : ['compare', 'log']
+  foreach tool : ['compare', 'slots', 'log']
     install_symlink(name + '_replica_' + tool, install_dir: dir, pointing_to: name + '_replica')
   endforeach
   install_data(name / name + '_data', install_dir: dir, install_mode: 'rwxr-xr-x')

@@ -206,6 +206,10 @@ static const struct form database_compare_forms[] = {
 	{ "", "2", NULL, PRIVILEGE_NONE, "compare each table of the replicas with the primary, as an administrator; clients go on",
 	  cluster_database_compare, NULL, DATABASE },
 };
+static const struct form database_slots_forms[] = {
+	{ "", "2", NULL, PRIVILEGE_NONE, "list the replication slots, and whether each would survive a failover; as an administrator",
+	  cluster_database_slots, NULL, DATABASE },
+};
 static const struct option_info database_node_options[] = {
 	ONLY_PRINT, { 'n', "node", "NODE", "a node of the cluster" },
 };
@@ -396,6 +400,8 @@ static const struct command_info subcommands[] = {
 	{ "cluster database restore", "start a database whose configuration was restored", TABLE(database_restore_options, database_restore_forms),
 	  .manager = MANAGER_NEVER },
 	{ "cluster database set", "change settings of a database", TABLE(database_set_options, database_set_forms) },
+	{ "cluster database slots", "show the replication slots of a database", TABLE(database_status_options, database_slots_forms),
+	  .manager = MANAGER_ADMIN },
 	{ "cluster database status", "show the primary and the replicas", TABLE(database_status_options, database_status_forms) },
 	{ "cluster database switch", "move the primary of a database", TABLE(database_switch_options, database_switch_forms),
 	  .manager = MANAGER_ANY },

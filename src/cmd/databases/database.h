@@ -49,6 +49,7 @@ bool database_is_mariadb(const struct database *db);
 /* [{client, for, string}], empty if the database has an address for writers; caller decrefs. */
 json_t *database_connection_strings(const struct objects *objects, const struct database *db);
 void database_print_connection_strings(const struct objects *objects, const struct database *db);
+void database_print_slot_summary(const struct database *db);
 const char *instance_value(const struct resource_on_node *on, const char *name); /* "": none */
 char *instance_progress(const struct resource_on_node *on); /* its status, for people; caller frees */
 bool instance_can_take_over(const struct database *db, const struct resource_on_node *on);
@@ -86,5 +87,6 @@ int cluster_database_remove_node(const struct cmdline *line);
 int cluster_database_restart(const struct cmdline *line);
 int cluster_database_restore(const struct cmdline *line);
 int cluster_database_set(const struct cmdline *line);
+int cluster_database_slots(const struct cmdline *line);
 int cluster_database_status(const struct cmdline *line);
 int cluster_database_switch(const struct cmdline *line);

@@ -87,6 +87,7 @@ static void print_database(const struct objects *objects, const struct database 
 	(void)printf("%s\n", ju_str(forecast, "text", ""));
 	if (ju_str(forecast, "exposure", NULL))
 		print_exposure(db, ju_str(forecast, "exposure", ""));
+	database_print_slot_summary(db);
 	database_print_connection_strings(objects, db);
 }
 

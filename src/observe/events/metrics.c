@@ -53,6 +53,7 @@ enum family {
 	DISK_UP, SPACE_LOW, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS,
 	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
 	DATABASE_PEER,
+	DATABASE_SLOTS, DATABASE_SLOTS_UNSAFE, DATABASE_SLOT_BYTES, DATABASE_SLOT_LIMIT,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -89,6 +90,10 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[DATABASE_LAG]    = { "parhelion_database_lag_bytes", "The log that the replica has not applied." },
 	[DATABASE_LAG_TIME] = { "parhelion_database_lag_seconds", "The age of the oldest log that the replica has not applied." },
 	[DATABASE_PEER]   = { "parhelion_database_peer_streams", "1 if the log flows between this instance and the peer of its database." },
+	[DATABASE_SLOTS]  = { "parhelion_database_slots", "Number of replication slots that users have on the primary." },
+	[DATABASE_SLOTS_UNSAFE] = { "parhelion_database_slots_unsafe", "Number of those slots that are lost, or that a failover might lose." },
+	[DATABASE_SLOT_BYTES] = { "parhelion_database_slot_bytes", "The most log that one of those slots keeps." },
+	[DATABASE_SLOT_LIMIT] = { "parhelion_database_slot_limit_bytes", "A slot that keeps more log is lost." },
 	[DATABASE_READY]  = { "parhelion_database_ready", "1 if the instance has passed its checks in the last seconds." },
 	[DATABASE_LOSS]   = { "parhelion_database_loss_bytes", "The log with acknowledged commits that only the primary has." },
 	[DATABASE_PROTECTED] = { "parhelion_database_protected", "1 if a replica could take over from the primary." },
@@ -226,6 +231,8 @@ static void add_instance(struct page *p, const char *name, const struct resource
 {
 	static const struct { const char *value; enum family family; } numbers[] = {
 		{ "timeline", DATABASE_TIMELINE }, { "lag_bytes", DATABASE_LAG }, { "lag_seconds", DATABASE_LAG_TIME },
+		{ "slots", DATABASE_SLOTS }, { "slots_unsafe", DATABASE_SLOTS_UNSAFE }, { "slot_bytes", DATABASE_SLOT_BYTES },
+		{ "slot_limit_bytes", DATABASE_SLOT_LIMIT },
 		{ "loss_bytes", DATABASE_LOSS },
 	};
 	const char *peer = ju_str(on->values, "peer", ju_str(on->values, "follower", NULL));

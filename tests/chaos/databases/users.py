@@ -83,12 +83,11 @@ class PostgresqlUsers(Users):
 
     def slot(self, primary: str, _: str) -> None:
         self.db.sql(primary, "select pg_create_physical_replication_slot('feed', true)")
-        self.await_forecast("the replication slot feed")
+        until(lambda: self.db.values(primary).get("slots_unsafe") == "0", self.db.story, NOTICE_S)
         drop = "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = 'feed'"
 
         def clean_up(now_primary: str) -> None:
-            if now_primary != primary and self.db.sql(primary, "select slot_name from pg_replication_slots"):
-                until(lambda: "unused replication slot feed" in self.db.story(), self.db.story, NOTICE_S)
+            self.db.sql(now_primary, drop)
             self.db.sql(primary, drop)
         self.cleanups.append(clean_up)
 

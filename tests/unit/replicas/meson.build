@@ -2,6 +2,8 @@ test('replicas', executable('test_replicas', 'test_replicas.c', replicas_pure, i
   dependencies: [base_dep, cmocka]), suite: ['unit', 'replicas'])
 test('wal', executable('test_wal', 'test_wal.c', replicas_wal, include_directories: [inc, types_inc],
   dependencies: [base_dep, cmocka]), suite: ['unit', 'replicas'])
+test('slot', executable('test_slot', 'test_slot.c', replicas_slot, include_directories: [inc, types_inc],
+  dependencies: [base_dep, cmocka]), suite: ['unit', 'replicas'])
 test('hba', executable('test_hba', 'test_hba.c', dependencies: [base_dep, cmocka]), suite: ['unit', 'replicas'])
 test('gtid', executable('test_gtid', 'test_gtid.c', replicas_gtid, include_directories: replicas_inc,
   dependencies: [method_dep, cmocka]), suite: ['unit', 'replicas'])

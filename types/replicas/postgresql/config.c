@@ -199,7 +199,7 @@ int pg_write_settings(struct instance *in, struct err *err)
 
 	buf_puts(&text, "# Written by the cluster.  To change a setting: cluster database set\n"
 			"wal_keep_size = 1GB\nwal_sender_timeout = 10s\nwal_receiver_timeout = 10s\n");
-	if (pg.upstream)
+	if (pg.upstream && !pg.slots.copies)
 		buf_puts(&text, "max_slot_wal_keep_size = 1GB\n"); /* for slots that have stayed here */
 	r = peer_add_defaults(in, &text, err);
 	pg_add_line(&text, "include_if_exists", theirs);
@@ -214,6 +214,7 @@ int pg_write_settings(struct instance *in, struct err *err)
 		pg_add_line(&text, "recovery_min_apply_delay", "0");
 	pg_add_line(&text, "primary_slot_name", "");
 	pg_add_line(&text, "synchronous_standby_names", names);
+	pg_add_slot_settings(in, &text);
 	pg_add_line(&text, "wal_retrieve_retry_interval",
 		    !pg.upstream			 ? "5s"
 		    : monotonic_ms() < pg.eager_until_ms ? "10ms"

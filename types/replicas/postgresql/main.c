@@ -22,6 +22,7 @@ int main(int argc, char **argv)
 		.leave = pg_leave_adoption,
 		.configure = pg_configure,
 		.maintain = pg_maintain,
+		.keep_slots = pg_keep_slots,
 		.probe = pg_probe,
 		.list_dirs = pg_list_dirs,
 		.disconnect = pg_disconnect,

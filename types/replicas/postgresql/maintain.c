@@ -82,34 +82,6 @@ static int check_commits(struct instance *in, struct findings *ret, struct err *
 	return r;
 }
 
-/* ---- replication slots ---- */
-
-/* On a replica, a slot that nobody uses has stayed there from its time as the primary. */
-static int check_slots(struct instance *in, bool primary, struct findings *ret, struct err *err)
-{
-	static const char sql[] =
-		"select slot_name, not active and (pg_is_in_recovery() or wal_status <> 'reserved')"
-		" from pg_replication_slots where not temporary and restart_lsn is not null"
-		" and wal_status <> 'lost' order by 1";
-	_cleanup_rows_ PGresult *rows = NULL;
-	int r = pg_ask(in, sql, &rows, err);
-
-	for (int i = 0; r == 0 && i < PQntuples(rows); i++) {
-		const char *name = PQgetvalue(rows, i, 0);
-
-		if (primary)
-			finding_add(ret->left_behind, "the replication slot %s", name);
-		if (*PQgetvalue(rows, i, 1) == 't')
-			finding_add(
-				ret->problem,
-				"the unused replication slot %s keeps old log on this node; to remove it: "
-				"select pg_drop_replication_slot('%s')",
-				name, name);
-	}
-	ret->restart_keeps = true;
-	return r;
-}
-
 int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err)
 {
 	int r;
@@ -118,7 +90,7 @@ int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct 
 	pg_check_unused(in, ret);
 	r = primary ? check_user(in, ret, err) : 0;
 	r = r ?: peer_maintain(in, primary, ret, err);
-	r = r ?: check_commits(in, ret, err) ?: check_slots(in, primary, ret, err);
+	r = r ?: check_commits(in, ret, err);
 	if (!primary)
 		*ret->at_risk = '\0';
 	return r;

@@ -11,6 +11,21 @@
 #define PG_STATE_DIR	     "/var/cluster/replicas"
 #define DEBIAN_CLUSTERS	     "/etc/postgresql"
 
+/* What the keeper knows of the replication slots of its server (slots.h). */
+struct pg_slots {
+	bool gated;	       /* it has slots for the other nodes, and as a primary makes consumers wait */
+	nodeset gate, covered; /* they wait for these nodes; those have all log that a consumer has got */
+	uint64_t mark;	       /* the end of the log after this gate came into force; 0: not read yet */
+	unsigned differed;     /* looks in a row at which the server had another gate */
+	int64_t unused_ms[NODE_ID_MAX + 1]; /* since when a node of the gate has not used its slot */
+	bool copies;			    /* of a replica: its primary may have slots */
+	bool attached, syncs; /* it receives through its slot; its server copies logical slots */
+	bool unread;	      /* two looks at the primary have failed in a row */
+	int64_t read_ms, retry_ms;
+	int64_t stop_ms; /* during a stop: since when the control file has stop_state */
+	int stop_state;
+};
+
 /* A process keeps one server. */
 extern struct pg {
 	PGconn *own;	    /* to this server */
@@ -19,6 +34,7 @@ extern struct pg {
 	uint32_t remote_node;
 	uint32_t upstream; /* 0: the server follows nobody */
 	struct ack_set waited;
+	struct pg_slots slots;
 	/* After `acks` has risen: a sender that has sent beyond this position counts anew.  0: all do. */
 	uint64_t recounted;
 	bool raised;	     /* some limits are above their settings, as a replica needs them */
@@ -138,6 +154,15 @@ int pg_waits_for(struct instance *in, struct ack_set set, struct err *err);
 int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);
 void pg_prepare_stop(struct instance *in, int64_t end_ms);
 bool pg_end_sessions(struct instance *in, int64_t end_ms);
+
+/* ---- slots.c, slots_gate.c ---- */
+
+int pg_keep_slots(struct instance *in, const struct slot_scene *scene, struct findings *ret, struct err *err);
+void pg_add_slot_settings(struct instance *in, struct buf *text);
+void pg_end_slot_sync(struct instance *in);
+void pg_forget_copies(struct instance *in); /* the replica does not know the primary's slots */
+void pg_forget_slots(struct instance *in);  /* the server has ended */
+void pg_end_consumers(struct instance *in); /* called often during a stop */
 
 /* ---- maintain.c, probe.c ---- */
 

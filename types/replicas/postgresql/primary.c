@@ -323,6 +323,7 @@ static bool shuts_down(struct instance *in, const struct log_position *from)
 	struct control control;
 	AS_USER(in);
 
+	pg_end_consumers(in);
 	return control_read(in->data_dir, false, &control, NULL) == 0 &&
 	       (control.state == CONTROL_SHUTTING_DOWN || control.state == CONTROL_SHUT_DOWN);
 }

@@ -27,6 +27,7 @@ int pg_disconnect(struct instance *in, struct err *err)
 	receiver = pg_find_process(in, "walreceiver", NULL);
 	fd = receiver ? pidfd_open(receiver, 0) : -1;
 	pg.upstream = 0;
+	pg_end_slot_sync(in);
 	r = pg_reload(in, err);
 	if (fd < 0)
 		return r;

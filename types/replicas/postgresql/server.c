@@ -216,6 +216,7 @@ void pg_stop(struct instance *in, int64_t waited_ms)
 	pg_close(&pg.own);
 	if (waited_ms)
 		end_silent_clients(in);
+	pg_end_consumers(in);
 	if (!pg.shut_down_ms && control_read(in->data_dir, false, &control, NULL) == 0 &&
 	    control.state == CONTROL_SHUT_DOWN && waited_ms)
 		pg.shut_down_ms = waited_ms;
@@ -228,6 +229,7 @@ void pg_ended(struct instance *in)
 	pg_close(&pg.background);
 	pg_close(&pg.remote);
 	peer_compare_end();
+	pg_forget_slots(in);
 	pg = (struct pg){ 0 };
 }
 

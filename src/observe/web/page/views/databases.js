@@ -4,6 +4,7 @@ import { count, fewNames, size } from '../core/words.js';
 import { arcs } from '../parts/arcs.js';
 import { actionButton } from '../parts/command.js';
 import { databaseFacts, logLink, serverLog } from '../parts/database_details.js';
+import { databaseSlots } from '../parts/database_slots.js';
 import { commandForm, eachLine, option } from '../parts/form.js';
 import { forecastOf, isDatabase, primaryOf, risk, roleLook, switchButton } from '../parts/replicas.js';
 import { badge, section } from '../parts/widgets.js';
@@ -69,6 +70,7 @@ function database(resource, { status, explain }, route) {
       ${waits.map(({ what, cure }) => html`<p><b>Waits:</b> ${what}<br><span class="dim">Cure: ${cure}</span></p>`)}`,
     databaseFacts(name),
     picture(resource),
+    databaseSlots(resource),
     logged ? serverLog(name, logged.node) : '',
   );
 }
