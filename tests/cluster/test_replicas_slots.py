@@ -12,6 +12,7 @@ from streams_lab import AS_POSTGRES, Streams
 pytestmark = pytest.mark.long
 SEGMENT = 4 << 20
 BURN = "select pg_logical_emit_message(true, 'test', 'x'); select pg_switch_wal();"
+CAUGHT_UP = "select active and restart_lsn >= pg_current_wal_flush_lsn() from pg_replication_slots"
 DROP_ALL = "select pg_drop_replication_slot(slot_name) from pg_replication_slots"
 
 
@@ -101,6 +102,26 @@ def test_pg_receivewal_has_no_gap_after_failovers(db):
     assert len(numbers) > 48 and numbers == list(range(numbers[0], numbers[-1] + 1))
     assert len({name[:8] for name in whole}) == 5
     assert db.lost(writer) == set()
+
+
+def test_pg_receivewal_may_be_ahead_of_the_next_primary(db):
+    """The limit that docs/databases-streams.md states, and its cure."""
+    receive(db, "/tmp/ahead")
+    db.command("set", "-p", "Replica_timeout=60")
+    primary = db.lose_log(f"set synchronous_commit = local; {BURN * 2}",
+                          lambda: db.sql(db.primary, CAUGHT_UP) == "t")
+    until(lambda: "is not in this server's history" in log(db, primary), db.slot_story)
+    timeline = db.sql(primary, "select substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)")
+    fork = db.lab.sh(primary, f"tail -n 1 {db.data_dir}/pg_wal/{timeline}.history").split()[1]
+    first = db.sql(primary, f"select substr(pg_walfile_name('{fork}'), 9)")
+    signal(db, "STOP")
+    for name in db.lab.sh("client1", "ls /tmp/ahead").split():
+        if "history" not in name and name[8:] >= first:
+            db.lab.sh("client1", f"rm /tmp/ahead/{name}")
+    signal(db, "CONT")
+    until(lambda: db.sql(primary, CAUGHT_UP) == "t", db.slot_story)
+    db.cluster.mend(60)
+    db.command("set", "-p", "Replica_timeout=2")
 
 
 @pytest.mark.parametrize("fault", ["stopped", "vanished"])

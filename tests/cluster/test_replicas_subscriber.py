@@ -35,11 +35,6 @@ def await_equal(db, primary):
     return wanted
 
 
-def signal_receivers(db, name):
-    for node in db.replicas:
-        db.lab.sh(node, f"kill -{name} {db.sql(node, 'select pid from pg_stat_wal_receiver')}")
-
-
 def test_a_dead_replica_does_not_stall_the_consumer(db):
     db.lab.crash(db.replicas[0])
     db.sql(db.primary, "insert into rows values (1)")
@@ -54,17 +49,9 @@ def test_the_consumer_never_sees_a_commit_that_the_next_primary_lacks(db, durabi
     db.settle()
     db.await_slot("feed", "safe")
     before = await_equal(db, db.primary)
-    signal_receivers(db, "STOP")
-    db.sql(db.primary, "set synchronous_commit = local; insert into rows values (-1)")
-    until(lambda: db.sql(db.primary, HELD) == "1" or -1 in db.subscriber.rows(), db.slot_story)
+    primary = db.lose_log("set synchronous_commit = local; insert into rows values (-1)",
+                          lambda: db.sql(db.primary, HELD) == "1" or -1 in db.subscriber.rows())
     assert db.subscriber.rows() == before
-    db.lab.crash(db.primary)
-    for node in db.replicas:    # the row is in the socket of the receiver, which must never read it
-        db.lab.crash(node)
-    for node in db.replicas:
-        db.lab.boot(node)
-    db.cluster.wait_members(db.replicas, db.replicas[0])
-    primary = db.settle(db.replicas)
     db.sql(primary, f"insert into rows values ({len(before) + 100})")
     assert await_equal(db, primary) == [*before, len(before) + 100]
     db.cluster.mend(60)

@@ -156,6 +156,10 @@ def test_make_and_switch_a_database(cluster, page, inspect):
     cluster.lab.sh("node2", "echo '<b>only on node2</b>' >>/var/cluster/logs/shop.log")
     page.click("Log of node2")
     page.see("<b>only on node2</b>", "pre")
+    cluster.lab.exec("node3", "runuser", "-u", "postgres", "--", "env", "-C", "/", "psql", "-c",
+                     "select pg_create_physical_replication_slot('feed', true)")
+    page.see("1 replication slot, all safe", "h3")
+    page.see("feed physical away", "tr")
     inspect("databases")
     page.click("Compare the copies")
     page.see("This command has no dry run.", "dialog")

@@ -1,7 +1,7 @@
 """Consumers of the replication slots of a database in a lab."""
 import json
 import subprocess
-from typing import Any
+from typing import Any, Callable
 
 from database_lab import Database, until
 
@@ -40,6 +40,21 @@ class Streams(Database):
         return self.story() + "".join(
             f"--- {node}\n" + self.lab.sh(node, "tail -n 12 /var/cluster/logs/db.log")
             for node in self.cluster.nodes() if self.lab.status(node).state == "up")
+
+    def lose_log(self, sql: str, is_sent: Callable[[], bool]) -> str:
+        """Runs the statements while no replica receives, and makes a replica the primary.  Returns it."""
+        primary = self.settle()
+        replicas = [node for node in self.cluster.nodes() if node != primary]
+        for node in replicas:
+            self.lab.sh(node, f"kill -STOP {self.sql(node, 'select pid from pg_stat_wal_receiver')}")
+        self.sql(primary, sql)
+        until(is_sent, self.slot_story)
+        for node in (primary, *replicas):   # the log is in the socket of each receiver
+            self.lab.crash(node)
+        for node in replicas:
+            self.lab.boot(node)
+        self.cluster.wait_members(replicas, replicas[0])
+        return self.settle(replicas)
 
     def consumer(self, program: str, *words: str) -> int:
         """Starts pg_receivewal or pg_recvlogical on the client, and returns its pid there."""
