@@ -160,6 +160,7 @@ bench-storage: stage
 bench-replicas: stage
 	@packaging/install-deps peer-packages
 	@$(PYTHON) -B bench/replicas.py $(STAGE) $(ROUNDS)
+	@$(PYTHON) -B bench/slots.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/sites.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/load_balancer.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/handover.py $(STAGE) $(ROUNDS)

@@ -186,6 +186,10 @@ Run it in the cluster of the primary. Refuses unless the other cluster follows, 
 command again.
 @more database promote@
 Says what is known about the peer and about the loss, and asks. It does not stop the peer. After an interruption, run the command again.
+@more database slots@
+A slot is _safe_ if each node that may win the next election has a usable copy of it, _syncing_ until then, _stays_ if it cannot follow the primary, and _lost_ if the server
+has removed what it needs. Physical slots follow the primary; logical ones do from PostgreSQL 17 on, if they were made with failover = true. The command needs root or the
+group cluster-admin, and an upgrade from 0.2.0 must be committed.
 @more database log@
 Shows at most the last 60 kB of /var/cluster/logs/_DATABASE_.log. A log may have statements with data, so this needs root or the group cluster-admin.
 @more database create@

@@ -12,7 +12,7 @@ def read_after(db, position):
     """The rows after that position, and the position after them."""
     text = db.lab.exec("client1", "mariadb-binlog", "--read-from-remote-server", "--to-last-log", "--verbose",
                        "--base64-output=decode-rows", "-h", db.address, "-u", "writer", "--password=secret",
-                       f"--start-position={','.join(position.values())}",
+                       "--skip-gtid-strict-mode", f"--start-position={','.join(position.values())}",
                        db.sql(db.settle(), "show binary logs").split()[0]).stdout
     gtids = re.findall(r"\tGTID ((\d+)-\d+-\d+)", text)
     rows = re.findall(r"### INSERT INTO `shop`.`numbers`\n### SET\n###   @1=(\d+)", text)
