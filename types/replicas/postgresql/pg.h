@@ -8,6 +8,7 @@
 #define PG_RECEIVER_PASSWORD "receiver.pgpass"
 #define PG_JOB_PASSWORD	     "job.pgpass"
 #define PG_ANSWER_MS	     2000
+#define PG_SAFE_SENDERS	     32
 #define PG_STATE_DIR	     "/var/cluster/replicas"
 #define DEBIAN_CLUSTERS	     "/etc/postgresql"
 
@@ -22,7 +23,8 @@ struct pg_slots {
 	bool attached, syncs; /* it receives through its slot; its server copies logical slots */
 	bool unread;	      /* two looks at the primary have failed in a row */
 	int64_t read_ms, retry_ms;
-	int64_t stop_ms; /* during a stop: since when the control file has stop_state */
+	pid_t safe_senders[PG_SAFE_SENDERS]; /* of the first logical slots that are safe; 0: none */
+	int64_t stop_ms;		     /* during a stop: since when the control file has stop_state */
 	int stop_state;
 };
 

@@ -13,6 +13,7 @@ struct slot {
 	bool losing;		     /* it is beyond the bound: the next checkpoint takes its log */
 	bool extended;		     /* it keeps more than max_wal_size */
 	uint64_t restart, confirmed; /* 0: none */
+	int user;		     /* the process that has it; 0: none */
 	int64_t idle_s;		     /* 0 before PostgreSQL 17 */
 };
 

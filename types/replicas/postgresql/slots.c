@@ -55,24 +55,38 @@ void pg_end_slot_sync(struct instance *in)
 	pg_forget_copies(in);
 }
 
+/* Such a consumer gets the rest from the next primary.  A subscriber would take its time to confirm it. */
+static bool is_safe_sender(pid_t pid)
+{
+	for (size_t i = 0; i < PG_SAFE_SENDERS; i++)
+		if (pg.slots.safe_senders[i] == pid)
+			return true;
+	return false;
+}
+
 /* The server waits for its senders before its last checkpoint, and again after it.  A sender whose socket is
  * full needs a second signal, so this is called until the server has ended. */
 void pg_end_consumers(struct instance *in)
 {
 	int state = (int)pg_read_control(in).state;
+	bool is_late;
 
 	if (!pg.slots.stop_ms || state != pg.slots.stop_state)
 		pg.slots.stop_ms = monotonic_ms();
 	pg.slots.stop_state = state;
-	if (state == CONTROL_SHUTTING_DOWN || monotonic_ms() - pg.slots.stop_ms < GRACE_MS)
+	is_late = monotonic_ms() - pg.slots.stop_ms >= GRACE_MS;
+	if (state == CONTROL_SHUTTING_DOWN || (!is_late && !*pg.slots.safe_senders))
 		return;
-	FOR_WORDS(pid, "/proc/%1$d/task/%1$d/children", in->server) {
+	FOR_WORDS(word, "/proc/%1$d/task/%1$d/children", in->server) {
+		pid_t pid = (pid_t)strtol(word, NULL, 10);
 		char title[256];
 		const char *user;
 
-		SCAN_LINE(title, sizeof title, "/proc/%s/cmdline", pid);
+		if (!is_late && !is_safe_sender(pid))
+			continue;
+		SCAN_LINE(title, sizeof title, "/proc/%d/cmdline", pid);
 		user = text_after(strstr(title, ": walsender ") ?: "", ": walsender ");
 		if (user && !text_after(user, REPLICATION_USER))
-			(void)kill((pid_t)strtol(pid, NULL, 10), SIGTERM);
+			(void)kill(pid, SIGTERM);
 	}
 }

@@ -154,27 +154,40 @@ static void publish(const struct look *l, json_t *list, int64_t at_ms)
 	(void)instance_write(l->in, SLOTS_FILE, text, NULL); /* the tool says that there is no new look */
 }
 
+/* Returns true if a replica lacks a copy of a logical slot that has a consumer. */
+static bool judge_slots(const struct look *l, json_t *list, struct findings *ret)
+{
+	bool awaited = false;
+	size_t senders = 0;
+
+	memset(pg.slots.safe_senders, 0, sizeof pg.slots.safe_senders);
+	for (const struct slot *slot = l->own->v; slot < l->own->v + l->own->n; slot++) {
+		json_t *one = slot_is_users(slot) ? describe(l, slot) : NULL;
+		bool safe = streq(ju_str(one, "state", ""), "safe");
+
+		if (!one)
+			continue;
+		name_trouble(l, slot, safe, ret);
+		if (safe && slot->failover && slot->active && senders < PG_SAFE_SENDERS)
+			pg.slots.safe_senders[senders++] = slot->user;
+		awaited |= slot->failover && slot->active && json_array_size(ju_arr(one, "missing_on"));
+		ju_push(list, one);
+	}
+	return awaited;
+}
+
 int slots_keep_primary(struct instance *in, const struct slot_scene *scene, const struct slots *own,
 		       struct findings *ret)
 {
 	_cleanup_json_ json_t *list = json_array();
 	struct look l = { in, scene, own };
-	bool awaited = false;
-	int r = gate_maintain(in, scene, own,
-			      scene->may_follow && !own->in_recovery && slots_have_failover(own), ret);
+	bool needs_gate = scene->may_follow && !own->in_recovery && slots_have_failover(own), awaited;
+	int r = gate_maintain(in, scene, own, needs_gate, ret);
 
 	for (const struct slot *slot = own->v; slot < own->v + own->n; slot++)
 		if (slot_is_users(slot) && slot_can_follow(slot))
 			slot_marks_add(&l.all, slot);
-	for (const struct slot *slot = own->v; slot < own->v + own->n; slot++) {
-		json_t *one = slot_is_users(slot) ? describe(&l, slot) : NULL;
-
-		if (!one)
-			continue;
-		name_trouble(&l, slot, streq(ju_str(one, "state", ""), "safe"), ret);
-		awaited |= slot->failover && slot->active && json_array_size(ju_arr(one, "missing_on"));
-		ju_push(list, one);
-	}
+	awaited = judge_slots(&l, list, ret);
 	publish(&l, list, pg.slots.read_ms);
 	/* A new copy becomes usable when the slot has passed such a record.  The server writes one each 15 s.
 	 */

@@ -17,7 +17,8 @@ static const char slots_sql[] =
 	" pg_size_bytes(current_setting('wal_keep_size')) as keep,"
 	" pg_size_bytes(current_setting('max_slot_wal_keep_size')) as bound,"
 	" current_setting('synchronized_standby_slots', true) as gate,"
-	" slot_name, database, plugin, active, temporary, restart_lsn, confirmed_flush_lsn, wal_status,"
+	" slot_name, database, plugin, active, active_pid, temporary,"
+	" restart_lsn, confirmed_flush_lsn, wal_status,"
 	" j->>'failover' as failover, j->>'synced' as synced,"
 	" j->>'conflicting' = 'true' or j->>'invalidation_reason' is not null as invalid,"
 	" extract(epoch from now() - (j->>'inactive_since')::timestamptz)::bigint as idle"
@@ -47,6 +48,7 @@ static struct slot parse_slot(const PGresult *rows, int i)
 		.extended = streq(status, "extended"),
 		.restart = lsn_parse(field(rows, i, "restart_lsn")),
 		.confirmed = lsn_parse(field(rows, i, "confirmed_flush_lsn")),
+		.user = (int)strtol(field(rows, i, "active_pid"), NULL, 10),
 		.idle_s = strtoll(field(rows, i, "idle"), NULL, 10),
 	};
 }
