@@ -25,7 +25,8 @@ def test_a_consumer_goes_on_from_its_gtid(make_cluster):
     db.sql(db.settle(), f"{SCHEMA}; grant replication slave, binlog monitor on *.* to writer")
     refused = db.command("slots", check=False)
     assert refused.returncode == 9 and "keeps its place as a GTID" in refused.stderr
-    position = {gtid.split("-")[0]: gtid for gtid in db.sql(db.settle(), "select @@gtid_binlog_pos").split(",")}
+    gtids = db.sql(db.settle(), "select @@gtid_binlog_pos").split(",")
+    position = {gtid.split("-")[0]: gtid for gtid in gtids}
     writer, seen = MariaWriter(db.lab, db.address), []
     for _ in range(2):
         timeline = writer.commit_after(time.monotonic()).timeline
@@ -37,4 +38,4 @@ def test_a_consumer_goes_on_from_its_gtid(make_cluster):
     writer.stop()
     db.settle()
     seen += read_after(db, position)[0]
-    assert sorted(seen) == list(map(int, db.sql(db.settle(), "select n from shop.numbers order by n").split()))
+    assert sorted(seen) == sorted(map(int, db.sql(db.settle(), "select n from shop.numbers").split()))

@@ -139,7 +139,7 @@ static int tidy_slots(struct instance *in, nodeset nodes, const struct slots *ow
 /* ---- what the gate has let through ---- */
 
 /* What consumers got before the gate was in force is before the mark.  Each sender reads a new setting before
- * it takes more log, and has been told to when this session has. */
+ * it takes more log, and gets that signal with the keeper's connection. */
 static void note_covered(struct instance *in, const struct slots *own, struct findings *ret)
 {
 	_cleanup_free_ char *gate = gate_text(in);
