@@ -36,7 +36,8 @@ int slots_maintain(struct keeper *k, struct findings *ret, struct err *err)
 	struct instance *in = k->in;
 	struct slot_scene scene = {
 		.primary = k->primary.term != 0,
-		.may_follow = *method_str(in->m, "Wait_for", "") != '\0', /* it comes with level 3 */
+		/* That property comes with level 3.  The slots of a peer stay there. */
+		.may_follow = *method_str(in->m, "Wait_for", "") && !in->peer.follows,
 		.upstream = k->replica.look.streaming ? k->replica.node : 0,
 		.others = k->nodes & ~node_bit(in->self),
 	};

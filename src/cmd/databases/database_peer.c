@@ -303,6 +303,10 @@ static int check_handover(const struct turn *t, const struct peer_server *leader
 	if (*instance_value(holder(&t->db), "left_behind"))
 		command_note(t->line, "Warning: by a handover, database %s would lose %s", t->name,
 			     instance_value(holder(&t->db), "left_behind"));
+	if (strtol(instance_value(holder(&t->db), "slots"), NULL, 10))
+		command_note(t->line,
+			     "Warning: replication slots stay on this side; see cluster database slots %s",
+			     t->name);
 	(void)printf("%s will become the primary when it has all commits.  This side will follow it.\n",
 		     leader->host);
 	return EXIT_OK;
