@@ -142,7 +142,8 @@ def test_a_consumer_does_not_hold_up_a_switch(db, fault):
     assert "database system is shut down" in said
     assert "immediate shutdown" not in said and "replication timeout" not in said
     assert list(db.slots()) == ["feed"]
-    await_story(db, "the unused replication slot changes keeps old log on this node")
+    # From version 16 on, the replay may invalidate the slot; then it keeps no log.
+    await_story(db, "on this node; to remove it: select pg_drop_replication_slot('changes')")
     db.sql(db.primary, "select pg_drop_replication_slot('changes')")
 
 

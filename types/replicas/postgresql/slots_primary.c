@@ -44,9 +44,9 @@ bool slot_check_room(const struct instance *in, const struct slots *own, const s
 void slot_name_unused(const struct slot *slot, struct findings *ret)
 {
 	finding_add(ret->problem,
-		    "the unused replication slot %s keeps old log on this node; to remove it: "
+		    "the unused replication slot %s %s on this node; to remove it: "
 		    "select pg_drop_replication_slot('%s')",
-		    slot->name, slot->name);
+		    slot->name, slot->lost ? "is left over" : "keeps old log", slot->name);
 }
 
 /* ---- the state of a slot ---- */

@@ -174,11 +174,11 @@ static void publish(const struct look *l)
 static void name_trouble(const struct look *l)
 {
 	for (const struct slot *slot = l->own->v; slot < l->own->v + l->own->n; slot++) {
-		if (!slot_is_users(slot) || slot->lost || !slot->restart)
+		if (!slot_is_users(slot) || (!slot->lost && !slot->restart))
 			continue;
 		if (!slot->active && !slot->synced && !original_of(l, slot) && !is_obsolete(l, slot))
 			slot_name_unused(slot, l->ret);
-		else
+		else if (!slot->lost)
 			(void)slot_check_room(l->in, l->own, slot, l->ret);
 	}
 }
