@@ -830,6 +830,7 @@ COMMON = {"--help", "--deadline", "--json", "-v", "--verbose", "--message"}
     ("scswitch -S -h al", {"alpha"}), ("scswitch -z -g n", {"nfs-rg"}), ("scswitch -e -j nfs-", {"nfs-ip", "nfs-res"}),
     ("clsetup ", set()), ("clsetup -", {"-f", "--file"}), ("scsetup --f", {"--file"}),
     ("cluster database res", {"restart", "restore"}), ("cluster database create --ad", {"--address", "--adopt"}),
+    ("cluster database upgrade --b", {"--back", "--bin-dir"}),
     ("cluster database rem", {"remove", "remove-node"}), ("cluster database add-node -n al", {"alpha"}),
     ("cluster database recopy --f", {"--force"}),
     ("scconf -", {"-" + c for c in "acrpvHChPqwABmDTS"}),

@@ -125,7 +125,7 @@ struct comparison {
 };
 
 /* Child processes; exit status 0 means success.  KEEP saves the diverged part of the log. */
-enum job { JOB_NONE, JOB_CREATE, JOB_KEEP, JOB_REWIND, JOB_COPY };
+enum job { JOB_NONE, JOB_CREATE, JOB_KEEP, JOB_UPGRADE, JOB_REWIND, JOB_COPY };
 
 struct database {
 	const char *error_marks[3]; /* a line of the log with one of these explains a failure */
@@ -133,6 +133,7 @@ struct database {
 	bool counts_transactions;   /* `minor` does, not bytes; so validate() must refuse Durability=ASYNC */
 	bool counts_acks;	    /* a commit can wait for more than one replica */
 	const struct table_reader *tables; /* compare.h */
+	const struct upgrader *upgrader;   /* upgrade.h; NULL if the type has no property Upgrade */
 	int (*validate)(struct instance *in, struct err *err);
 	int (*peer_tool)(struct instance *in, struct err *err); /* NULL: it cannot have a peer */
 	int (*inspect)(struct instance *in, struct data_facts *ret, struct err *err);

@@ -143,8 +143,10 @@ static bool has_record(const struct instance *in)
 static int validate(struct instance *in, struct err *err)
 {
 	const char *first = method_str(in->m, "First_node", ""), *ports = method_str(in->m, "Port_list", "");
-	int r;
+	int r = upgrade_validate(in, err);
 
+	if (r != 0)
+		return MIN(r, 0);
 	if (*in->data_dir != '/' || text_ends_with(in->data_dir, "/"))
 		return err_set(err, -EINVAL, "Data_dir must be a full path without a slash at its end");
 	if (strchr(ports, ',') || !strstr(ports, "/tcp"))
@@ -179,6 +181,8 @@ static int run_method(struct instance *in, const char *prefix, struct err *err)
 		return slots_tool_run(in, err);
 	if (streq(name, "start"))
 		return start(in, err);
+	if (streq(name, "upgrade") && in->db->upgrader)
+		return in->db->upgrader->run_tool(in, err);
 	if (streq(name, "keeper"))
 		return keeper_run(in, err);
 	if (streq(name, "probe"))

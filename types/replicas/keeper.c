@@ -119,7 +119,7 @@ static bool member_is_as_far(struct keeper *k)
 
 int keeper_position(struct keeper *k, char **ret_line, struct err *err)
 {
-	int r = keeper_look(k, err) ?: replica_disconnect(k, err);
+	int r = keeper_look(k, err) ?: upgrade_check_data(k->in, err) ?: replica_disconnect(k, err);
 	bool yields;
 
 	if (r < 0)
@@ -203,7 +203,7 @@ static void retry_start_with_space(struct keeper *k)
 static void start_server(struct keeper *k)
 {
 	if (k->in->server || k->job.kind != JOB_NONE || k->standing < STANDING_BEHIND ||
-	    k->now_ms < k->start_after_ms)
+	    k->now_ms < k->start_after_ms || upgrade_check_data(k->in, NULL) < 0)
 		return;
 	if (!replica_primary(k) && k->in->db->start_loses && k->in->db->start_loses(k->in))
 		return;
@@ -267,6 +267,11 @@ static void step(struct keeper *k)
 		return;
 	if (!k->primary.term && !k->in->peer.leads && !k->replica.node && k->job.kind == JOB_NONE)
 		peer_take_direction(k->in);
+	if (upgrade_step(k)) {
+		status_publish(k);
+		assert_invariants(k);
+		return;
+	}
 	do_chores(k);
 	check_new_server(k);
 	if (slots_are_due(k))
@@ -316,7 +321,8 @@ static bool serve(struct keeper *k, struct control_request *request)
 	if (stops) {
 		replica_end_job(k);
 		keeper_stop_server(k, request->end_ms);
-		(void)memory_judge(k->in, NULL);
+		if (upgrade_check_data(k->in, NULL) == 0)
+			(void)memory_judge(k->in, NULL);
 		if (k->in->db->leave)
 			k->in->db->leave(k->in);
 	}

@@ -4,6 +4,7 @@
 #include "replicas/health.h"
 #include "replicas/lag_clock.h"
 #include "replicas/memory.h"
+#include "replicas/upgrade.h"
 #include "replicas/waited_set.h"
 
 enum durability { DURABILITY_ALWAYS, DURABILITY_WHILE_POSSIBLE, DURABILITY_ASYNC };
@@ -44,6 +45,17 @@ struct keeper {
 		struct err failure; /* the last of them */
 		int64_t term, after_ms;
 	} job;
+
+	struct {
+		int64_t began, version; /* with `converts`: the goal that the rest is about */
+		bool converts;
+		const char *doing; /* for people; NULL: the keeper does its usual work */
+		bool bars_takeover, seed_failed;
+		enum upgrade_job job;
+		int64_t end; /* the checkpoint at which the old server has stopped */
+		struct err failure;
+		int64_t after_ms;
+	} upgrade;
 
 	struct {
 		uint32_t node; /* that the server follows; 0: none */
@@ -122,6 +134,9 @@ void leader_resign(struct keeper *k);
 bool leader_streams(const struct keeper *k);
 /* Asks for an election if this node holds the role in another way than the property Follows says. */
 void leader_watch_direction(struct keeper *k);
+
+/* keeper_upgrade.c */
+bool upgrade_step(struct keeper *k); /* true: the upgrade has the instance, so the usual step is left out */
 
 /* keeper_restore.c */
 bool keeper_is_restored(const struct keeper *k); /* there is no record, and no First_node */

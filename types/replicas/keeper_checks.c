@@ -102,6 +102,8 @@ enum readiness keeper_readiness(const struct keeper *k, struct findings *ret)
 	*ret = (struct findings){ .restart_keeps = true };
 	if (ailment)
 		finding_add(ret->obstacle, "%s", ailment->text);
+	if (k->upgrade.bars_takeover)
+		finding_add(ret->obstacle, "an upgrade of the database is under way");
 	if (k->replica.recopy_ms)
 		finding_add(ret->obstacle, "it gets a new copy");
 	if (maintained)

@@ -309,6 +309,8 @@ static int check_elected(struct keeper *k, struct err *err)
 		return err_set(err, -EPERM, "this node was not elected");
 	if (election->term == k->primary.last_term)
 		return err_set(err, -EPERM, "each promotion needs an election of its own");
+	if (upgrade_check_data(k->in, err) < 0)
+		return -ENODATA;
 	k->standing = memory_judge(k->in, err);
 	return k->standing == STANDING_COMPLETE && k->job.kind == JOB_NONE ? 0 : -ENODATA;
 }

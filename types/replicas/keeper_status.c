@@ -158,6 +158,16 @@ static void of_job(const struct keeper *k, struct status *s)
 		set_number(s->values, "copied_percent", (uint64_t)k->job.percent);
 }
 
+static void of_upgrade(const struct keeper *k, struct status *s)
+{
+	ju_set_str(s->values, "role", "upgrading");
+	buf_puts(&s->text, k->upgrade.doing);
+	if (k->upgrade.failure.code) {
+		buf_printf(&s->text, ": %s", k->upgrade.failure.text);
+		s->level = "FAULTED";
+	}
+}
+
 static void of_replica(struct keeper *k, struct status *s)
 {
 	const struct upstream *look = &k->replica.look;
@@ -275,6 +285,8 @@ void status_publish(struct keeper *k)
 	s.readiness = keeper_readiness(k, &s.found);
 	if (k->primary.term)
 		of_primary(k, &s);
+	else if (k->upgrade.doing)
+		of_upgrade(k, &s);
 	else if (k->job.kind != JOB_NONE || k->replica.recopy_ms)
 		of_job(k, &s);
 	else if (k->in->peer.leads)

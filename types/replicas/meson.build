@@ -10,6 +10,7 @@ endforeach
 
 keeper = static_library('keeper', 'compare.c', 'log_tail.c', 'secrets.c', 'shared_data.c',
   'control.c', 'findings.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c', 'keeper_restore.c',
+  'keeper_upgrade.c', 'upgrade.c',
   'health.c', 'keeper_checks.c', 'keeper_leader.c', 'peer.c', 'keeper_slots.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c',
   'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep, events_dep])
 replicas_pure = files('lag_clock.c', 'waited_set.c')
@@ -23,7 +24,7 @@ foreach name, row : {
     ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'replica', 'rules', 'scram',
      'certificate', 'peer_compare', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql',
-     'server', 'sql', 'trial', 'unlogged', 'validate', 'wal']],
+     'server', 'sql', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
     ['accounts', 'adopt', 'config', 'copy', 'damage', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
      'server', 'sessions', 'sql', 'validate']],
@@ -46,4 +47,6 @@ foreach name, row : {
   install_data(name / name + '_data', install_dir: dir, install_mode: 'rwxr-xr-x')
 endforeach
 install_symlink('postgresql_replica_peer', install_dir: dir, pointing_to: 'postgresql_replica')
+install_data('postgresql/postgresql_upgrade', install_dir: dir, install_mode: 'rwxr-xr-x')
+install_symlink('postgresql_replica_upgrade', install_dir: dir, pointing_to: 'postgresql_replica')
 executable('mariadb_transfer', 'mariadb/transfer.c', include_directories: inc, dependencies: [base_dep, nettle], install: true, install_dir: dir)

@@ -192,6 +192,16 @@ static const struct form database_restore_forms[] = {
 	{ "", "8", NULL, PRIVILEGE_CHANGE, "go on from the newest copy, or from a backup", cluster_database_restore, NULL, DATABASE },
 	{ "E", "", NULL, PRIVILEGE_CHANGE, "begin anew, if no node has a copy", cluster_database_restore, NULL, DATABASE },
 };
+static const struct option_info database_upgrade_options[] = {
+	{ '5', "dry-run", NULL, "only check, and say what would happen" }, { 't', "to", "VERSION", "the new major version of PostgreSQL" },
+	{ 'b', "bin-dir", "DIR", "the directory of the new programs (default: that of Debian)" },
+	{ '3', "confirm", NULL, "delete the old copy" }, { '4', "back", NULL, "go back to the old copy" }, { 'y', "yes", NULL, "do not ask" },
+};
+static const struct form database_upgrade_forms[] = {
+	{ "t", "b5", NULL, PRIVILEGE_CHANGE, "check all nodes, then upgrade; one old copy stays", cluster_database_upgrade, NULL, DATABASE },
+	{ "3", "5", NULL, PRIVILEGE_CHANGE, "keep the new version for good", cluster_database_upgrade_confirm, NULL, DATABASE },
+	{ "4", "y5", NULL, PRIVILEGE_CHANGE, "return to the old version; the commits since are lost", cluster_database_upgrade_back, NULL, DATABASE },
+};
 static const struct option_info database_remove_options[] = { ONLY_CHECK };
 static const struct form database_remove_forms[] = {
 	{ "", "52", NULL, PRIVILEGE_CHANGE, "stop it and remove it from the configuration; its data stay", cluster_database_remove, NULL, DATABASE,
@@ -405,6 +415,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster database status", "show the primary and the replicas", TABLE(database_status_options, database_status_forms) },
 	{ "cluster database switch", "move the primary of a database", TABLE(database_switch_options, database_switch_forms),
 	  .manager = MANAGER_ANY },
+	{ "cluster database upgrade", "take a database to a new major version", TABLE(database_upgrade_options, database_upgrade_forms) },
 	{ "cluster diff",          "show the changes between two commits",               NULL, 0, diff_forms, ARRAY_SIZE(diff_forms) },
 	{ "cluster export",        "export the configuration as XML or text",     TABLE(export_options, export_forms) },
 	{ "cluster force-quorum",  "go on without a majority that is gone for good",  TABLE(force_options, force_forms), .manager = MANAGER_NEVER },

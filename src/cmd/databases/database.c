@@ -185,7 +185,7 @@ static bool has_data(const struct database *db, const struct resource_on_node *o
 /* A primary whose commits wait is faulted, for as long as the first copy takes. */
 static bool makes_progress(const struct resource_on_node *on, const struct resource_on_node *faulted)
 {
-	static const char *const busy[] = { "creating", "copying", "rewinding", "catching_up" };
+	static const char *const busy[] = { "creating", "copying", "rewinding", "upgrading", "catching_up" };
 
 	return !streq(on->status, "FAULTED") &&
 	       (IS_ONE_OF(instance_value(on, "role"), busy) ||

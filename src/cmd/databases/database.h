@@ -46,6 +46,7 @@ void database_add_following(struct strlist *words, const char *hosts); /* the pr
 int database_add_peer_login(const struct cmdline *line, const struct objects *objects, const char *type,
 			    struct strlist *words);
 bool database_is_mariadb(const struct database *db);
+json_t *database_upgrade_json(const struct database *db); /* NULL: it has no upgrade; caller decrefs */
 /* [{client, for, string}], empty if the database has an address for writers; caller decrefs. */
 json_t *database_connection_strings(const struct objects *objects, const struct database *db);
 void database_print_connection_strings(const struct objects *objects, const struct database *db);
@@ -90,3 +91,6 @@ int cluster_database_set(const struct cmdline *line);
 int cluster_database_slots(const struct cmdline *line);
 int cluster_database_status(const struct cmdline *line);
 int cluster_database_switch(const struct cmdline *line);
+int cluster_database_upgrade(const struct cmdline *line);
+int cluster_database_upgrade_back(const struct cmdline *line);
+int cluster_database_upgrade_confirm(const struct cmdline *line);

@@ -72,6 +72,7 @@ static void print_database(const struct objects *objects, const struct database 
 	_cleanup_free_ char *title = xasprintf("Database %s, durability %s", db->config->name,
 					       resource_prop(db->config, "Durability")->value);
 	struct cl_table table = { columns, ARRAY_SIZE(columns) };
+	_cleanup_json_ json_t *upgrade = database_upgrade_json(db);
 
 	cl_title(title);
 	FOR_ALL(on, db->instances->nodes) {
@@ -88,6 +89,8 @@ static void print_database(const struct objects *objects, const struct database 
 	if (ju_str(forecast, "exposure", NULL))
 		print_exposure(db, ju_str(forecast, "exposure", ""));
 	database_print_slot_summary(db);
+	if (upgrade)
+		(void)printf("%s\n", ju_str(upgrade, "text", ""));
 	database_print_connection_strings(objects, db);
 }
 
@@ -121,6 +124,8 @@ int cluster_database_status(const struct cmdline *line)
 		if (r != EXIT_OK)
 			return r;
 		ju_push(all, database_json(&objects, &db, forecast));
+		(void)json_object_set_new(json_array_get(all, json_array_size(all) - 1), "upgrade",
+					  database_upgrade_json(&db)); /* left out if there is none */
 		if (!cmdline_has(line, OPT_JSON))
 			print_database(&objects, &db, forecast);
 	}

@@ -54,6 +54,7 @@ enum family {
 	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
 	DATABASE_PEER,
 	DATABASE_SLOTS, DATABASE_SLOTS_UNSAFE, DATABASE_SLOT_BYTES, DATABASE_SLOT_LIMIT,
+	DATABASE_UPGRADE,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -94,6 +95,7 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[DATABASE_SLOTS_UNSAFE] = { "parhelion_database_slots_unsafe", "Number of those slots that are lost, or that a failover might lose." },
 	[DATABASE_SLOT_BYTES] = { "parhelion_database_slot_bytes", "The most log that one of those slots keeps." },
 	[DATABASE_SLOT_LIMIT] = { "parhelion_database_slot_limit_bytes", "A slot that keeps more log is lost." },
+	[DATABASE_UPGRADE] = { "parhelion_database_upgrade", "1 for the phase of a major upgrade that has not ended." },
 	[DATABASE_READY]  = { "parhelion_database_ready", "1 if the instance has passed its checks in the last seconds." },
 	[DATABASE_LOSS]   = { "parhelion_database_loss_bytes", "The log with acknowledged commits that only the primary has." },
 	[DATABASE_PROTECTED] = { "parhelion_database_protected", "1 if a replica could take over from the primary." },
@@ -246,6 +248,8 @@ static void add_instance(struct page *p, const char *name, const struct resource
 			SAMPLE(p, numbers[i].family, strtod(ju_str(on->values, numbers[i].value, ""), NULL), "database", name, "node", on->node);
 	if (peer)
 		SAMPLE(p, DATABASE_PEER, streq(peer, "streaming"), "database", name, "node", on->node);
+	if (ju_str(on->values, "upgrade", NULL))
+		SAMPLE(p, DATABASE_UPGRADE, 1, "database", name, "node", on->node, "phase", ju_str(on->values, "upgrade", ""));
 	if (ju_str(on->values, "ready", NULL))
 		SAMPLE(p, DATABASE_READY, streq(ju_str(on->values, "ready", ""), "yes"), "database", name, "node", on->node);
 	if (protected)

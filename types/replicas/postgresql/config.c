@@ -6,8 +6,7 @@
 #include "base/clock.h"
 #include "base/scan.h"
 #include "replicas/postgresql/peer.h"
-
-#define DEBIAN_DIR "/usr/lib/postgresql"
+#include "replicas/upgrade.h"
 
 /* The keeper sets these; so does pg_add_fixed_settings(). */
 static const char *const own_names[] = { "primary_conninfo", "primary_slot_name", "synchronous_standby_names",
@@ -41,10 +40,12 @@ long pg_data_version(const struct instance *in)
 	return data_version(in->data_dir);
 }
 
-/* The version of the data; for new data the newest one, of those that we know if there are any. */
+/* The version of an upgrade, or else of the data; for new data the newest one, of those that we know if
+ * there are any. */
 static long debian_version(const struct instance *in)
 {
-	long version = pg_data_version(in), unknown = 0;
+	const struct major_upgrade upgrade = upgrade_read(in);
+	long version = (long)upgrade_version(&upgrade) ?: pg_data_version(in), unknown = 0;
 
 	if (version)
 		return version;

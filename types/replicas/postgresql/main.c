@@ -10,6 +10,7 @@ int main(int argc, char **argv)
 		.noise_marks = { "FATAL:  the database system is ",
 				 "FATAL:  could not connect to the primary" },
 		.tables = &pg_tables,
+		.upgrader = &pg_upgrader,
 		.validate = pg_validate,
 		.peer_tool = peer_tool_run,
 		.inspect = pg_inspect,

@@ -10,6 +10,7 @@
 #define PG_ANSWER_MS	     2000
 #define PG_SAFE_SENDERS	     32
 #define PG_STATE_DIR	     "/var/cluster/replicas"
+#define DEBIAN_DIR	     "/usr/lib/postgresql"
 #define DEBIAN_CLUSTERS	     "/etc/postgresql"
 
 /* What the keeper knows of the replication slots of its server (slots.h). */
@@ -82,6 +83,7 @@ int pg_has_ended(PGconn **conn, struct err *err);
 char *pg_pid_file_line(const struct instance *in, int number); /* "": none; caller frees */
 
 extern const struct table_reader pg_tables; /* compare.c */
+extern const struct upgrader pg_upgrader;   /* upgrade.c */
 
 /* ---- config.c: the files in run_dir ---- */
 

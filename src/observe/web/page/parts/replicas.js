@@ -8,7 +8,7 @@ import { badge, table } from './widgets.js';
 const ROLES = {
   primary: ['run', 'primary'], replica: ['rest', 'replica'], catching_up: ['motion', 'catching up'],
   copying: ['motion', 'copying'], rewinding: ['motion', 'rewinding'], creating: ['motion', 'creating'],
-  waiting: ['motion', 'waiting'], standby_leader: ['run', 'standby leader'],
+  upgrading: ['motion', 'upgrading'], waiting: ['motion', 'waiting'], standby_leader: ['run', 'standby leader'],
 };
 
 export const isDatabase = ({ type }) => /^PARHELION\.\w+_replica\b/.test(type);
