@@ -161,6 +161,7 @@ bench-replicas: stage
 	@packaging/install-deps peer-packages
 	@$(PYTHON) -B bench/replicas.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/slots.py $(STAGE) $(ROUNDS)
+	@$(PYTHON) -B bench/database_upgrade.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/sites.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/load_balancer.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/handover.py $(STAGE) $(ROUNDS)

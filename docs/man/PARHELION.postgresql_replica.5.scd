@@ -29,6 +29,9 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 *First_node*, *Adopt*
 	Before the first election: the node that creates the database or, with Adopt, has it already.
 
+*Upgrade*
+	The state of a major upgrade. Only *cluster database upgrade* sets it.
+
 *Empty_unlogged*
 	The adoption may empty unlogged tables that it cannot keep. Default: FALSE.
 

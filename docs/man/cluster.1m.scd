@@ -162,6 +162,11 @@ A primary and a replica must remain. After an interruption, run the command agai
 @more database recopy@
 Shows the progress, and returns when the node is a replica again. If it is the only replica and Durability is ALWAYS, this needs *--force*. An upgrade from 0.2.0
 must be committed.
+@more database upgrade@
+For PostgreSQL. *--to* checks each node, and changes nothing if one fails. Then the primary converts its data by *pg_upgrade*, while clients wait. One replica keeps its old
+data until *--confirm*. *--back* returns to them; it loses all commits since the upgrade, so it asks. If Bin_dir is set, *--to* needs *--bin-dir*.
+
+After an interruption, run the command again. A conversion that is not done within *--deadline* is taken back.
 @more database restore@
 *cluster restore* does this at its end. Shows the position of each copy, and waits until the newest one is the primary. If no node has a copy, put a backup
 into the data directory of one node and give *--adopt*, or give *--empty* and load a dump. Refused once the database has had a primary in this cluster.

@@ -62,12 +62,7 @@ static int clean_nodes(struct upgrade_run *run)
 {
 	int r = database_await_replicas(&run->line, NULL) ?: upgrade_look(run);
 
-	if (r != EXIT_OK)
-		return r;
-	FOR_ALL(on, run->db.instances->nodes)
-		if (r == EXIT_OK && upgrade_instance(run, on->node))
-			r = run_action(run, on->node, "clean");
-	return r;
+	return r ?: run_action(run, NULL, "clean");
 }
 
 /* Only the property keeps a node with data of the other version out of the elections.  So it stays until no

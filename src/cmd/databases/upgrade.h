@@ -28,7 +28,8 @@ const char *upgrade_step_on(const struct upgrade_run *run, const char *node);
 int upgrade_await(struct upgrade_run *run, int (*result)(struct upgrade_run *run));
 int upgrade_await_phase_seen(struct upgrade_run *run);
 int upgrade_store(struct upgrade_run *run, const struct major_upgrade *state);
-/* Takes the input.  *ret (may be NULL): the answer of the tool; caller decrefs. */
+/* node NULL: on all that are up, at the same time.  Takes the input.  *ret (may be NULL): the answer of each
+ * node by its name; caller decrefs. */
 int upgrade_run_tool(const struct upgrade_run *run, const char *node, json_t *input, json_t **ret);
 int upgrade_stop_primary(const struct upgrade_run *run);
 int upgrade_start_primary(struct upgrade_run *run); /* of the version that counts now */

@@ -67,51 +67,49 @@ static int check_instances(const struct upgrade_run *run)
 }
 
 /* The last replica that has the room, and may be the primary, keeps the old copy. */
-static int check_node(const struct upgrade_run *run, const struct resource_on_node *on,
-		      struct major_upgrade *plan)
+static void take_findings(const struct upgrade_run *run, const struct resource_on_node *on,
+			  const json_t *found, struct major_upgrade *plan)
 {
-	bool primary = streq(on->node, run->db.primary);
-	json_t *input = ju_pack("{ss,sI,ss,sb}", "do", "check", "to", (json_int_t)plan->to, "bin_dir",
-				plan->new_bin, "primary", primary);
-	_cleanup_json_ json_t *found = NULL;
-	int r = upgrade_run_tool(run, on->node, input, &found);
 	json_t *note;
 	size_t i;
 
-	if (r != EXIT_OK)
-		return r;
-	upgrade_say("  %s: passed", on->node);
 	json_array_foreach(ju_arr(found, "notes"), i, note) {
 		_cleanup_free_ char *text = plain_text(json_string_value(note) ?: "");
 
 		command_note(&run->line, "Warning: %s: %s", on->node, text);
 	}
-	if (primary) {
+	if (streq(on->node, run->db.primary)) {
 		plan->from = ju_int(found, "version", 0);
 		text_printf(plan->identity, sizeof plan->identity, "%s", ju_str(found, "identity", ""));
 		text_printf(plan->node, sizeof plan->node, "%s", on->node);
 	} else if (ju_bool(found, "room", false) && instance_can_take_over(&run->db, on)) {
 		text_printf(plan->kept, sizeof plan->kept, "%s", on->node);
 	}
-	return EXIT_OK;
 }
 
 int upgrade_check_nodes(struct upgrade_run *run, int to, struct major_upgrade *ret)
 {
 	struct major_upgrade plan = { .phase = UPGRADE_CONVERTING, .to = to };
+	_cleanup_json_ json_t *answers = NULL;
 	int r = check_bin_dir(run, &plan) ?: check_database(run) ?: check_instances(run);
 
 	if (r != EXIT_OK)
 		return r;
 	upgrade_say("Checking the nodes for PostgreSQL %d.", to);
+	r = upgrade_run_tool(run, NULL,
+			     ju_pack("{ss,si,ss,ss}", "do", "check", "to", to, "bin_dir", plan.new_bin,
+				     "primary", run->db.primary),
+			     &answers);
+	if (r != EXIT_OK)
+		return r;
 	FOR_ALL(on, run->db.instances->nodes)
-		r = r ?: check_node(run, on, &plan);
-	if (r == EXIT_OK && !*plan.kept)
+		take_findings(run, on, ju_obj(answers, on->node), &plan);
+	if (!*plan.kept)
 		return upgrade_refuse(
 			run, EXIT_STATE,
 			"no replica has room for the old copy beside the new one; make room for a "
 			"second copy of the data on one that can be the primary");
 	plan.began = time(NULL);
 	*ret = plan;
-	return r;
+	return EXIT_OK;
 }

@@ -11,7 +11,8 @@
 #include "cmd/groups/steps.h"
 
 #define LOOK_MS	     25
-#define LAST_LOOK_MS 2000 /* before the deadline */
+#define LAST_LOOK_MS 2000  /* before the deadline */
+#define ANSWER_MS    10000 /* for the answer, after the time of a tool is over */
 #define ELECTION_MS  30000
 
 int upgrade_look(struct upgrade_run *run)
@@ -125,17 +126,48 @@ int upgrade_store(struct upgrade_run *run, const struct major_upgrade *state)
 	return code ? EXIT_NUMBER + code : upgrade_look(run);
 }
 
+static int read_answers(const struct upgrade_run *run, const struct strlist *nodes,
+			const struct request_reply *reply, json_t *answers)
+{
+	int r = EXIT_OK;
+
+	FOR_ALL(node, *nodes) {
+		const struct tool_result *result = FIND(reply->tool_output, node, node);
+
+		if (result && result->ok)
+			ju_set_new(answers, node, json_loads(result->output, 0, NULL) ?: json_object());
+		else
+			r = upgrade_refuse(run, EXIT_STATE, "%s: %s", node,
+					   result ? result->output : "the node is down; start it");
+	}
+	return r;
+}
+
 int upgrade_run_tool(const struct upgrade_run *run, const char *node, json_t *input, json_t **ret)
 {
-	_cleanup_free_ char *text = ju_dump(input), *said = NULL;
-	bool ok = false;
-	int r = database_run_tool(&run->line, "upgrade", node, text, &ok, &said);
+	_cleanup_json_ json_t *answers = json_object();
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+	_cleanup_shape_ const struct request_reply *reply = NULL;
+	_cleanup_free_ char *text = ju_dump(input);
+	json_t *names = json_array(), *request;
+	struct cmdline line = run->line;
+	int r;
 
 	json_decref(input);
-	if (r == EXIT_OK && !ok)
-		return upgrade_refuse(run, EXIT_STATE, "%s: %s", node, said);
+	FOR_ALL(on, run->db.instances->nodes)
+		if (node ? streq(on->node, node) : upgrade_instance(run, on->node) != NULL) {
+			strlist_add(&nodes, on->node);
+			ju_push(names, ju_string(on->node));
+		}
+	request = ju_pack("{ss,ss,ss,ss,so,si}", "op", "resource_tool", "rs", run->db.config->name, "tool",
+			  "upgrade", "tool_input", text, "nodes", names, "seconds",
+			  client_time_left(&line) / 1000 + 1);
+	line.deadline_ms += ANSWER_MS;
+	r = CLIENT_READ(&line, run->what, "Request", ju_pack("{so,ss}", "request", request, "cmd", line.text),
+			request_reply, &reply);
+	r = r ?: read_answers(run, &nodes, reply, answers);
 	if (r == EXIT_OK && ret)
-		*ret = json_loads(said, 0, NULL);
+		*ret = TAKE_PTR(answers);
 	return r;
 }
 

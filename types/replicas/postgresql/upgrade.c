@@ -122,7 +122,7 @@ static int check(const struct instance *in, const json_t *input, json_t *output,
 {
 	const struct copy_facts data = look(in, in->data_dir);
 	struct major_upgrade u = { .from = data.version, .to = ju_int(input, "to", 0) };
-	bool primary = ju_bool(input, "primary", false);
+	bool primary = instance_node(in, ju_str(input, "primary", "")) == in->self;
 	int r = check_versions(&u, err) ?: primary ? check_unlogged(in, err) : 0;
 
 	text_printf(u.old_bin, sizeof u.old_bin, "%s", method_str(in->m, "Bin_dir", ""));
