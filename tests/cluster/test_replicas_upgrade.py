@@ -1,4 +1,5 @@
 """cluster database upgrade, from PostgreSQL 15 to 17 and back, with a client that commits all the time."""
+import contextlib
 import json
 import subprocess
 import time
@@ -6,6 +7,7 @@ import time
 import pytest
 from database_lab import Writer, client_sql, until
 from database_upgrade_lab import NEW, NEW_BIN, OLD, OLD_BIN, UpgradeDatabase
+from mariadb_lab import MariaDatabase
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(600)]
 HOME = "/var/lib/postgresql"
@@ -21,7 +23,7 @@ esac
 exec "$0.real" "$@"
 """
 WRAPPED = [f"{OLD_BIN}/pg_basebackup",
-           *(f"{NEW_BIN}/{name}" for name in ("initdb", "pg_upgrade", "pg_restore", "pg_resetwal", "vacuumdb"))]
+           *(f"{NEW_BIN}/{name}" for name in "initdb pg_upgrade pg_restore pg_resetwal vacuumdb".split())]
 CONTENTS = (f"create tablespace far location '{HOME}/far'",
             "create database \"o'd d\"",
             "create table far tablespace far as select n, md5(n::text) from generate_series(1, 20000) n",
@@ -98,8 +100,8 @@ def freeze_keeper(db, node):
 
 
 def digest(db, node, path):
-    return db.lab.sh(node, f"cd {path} && find -L . -path './pg_tblspc/*/PG_{NEW}_*' -prune -o -type f -print0 |"
-                           " sort -z | xargs -0 md5sum | md5sum")
+    return db.lab.sh(node, f"cd {path} && find -L . -path './pg_tblspc/*/PG_{NEW}_*' -prune -o"
+                           " -type f -print0 | sort -z | xargs -0 md5sum | md5sum")
 
 
 def log_of(db, node):
@@ -181,10 +183,11 @@ def test_upgrade_and_back(db, writer):
     check_sound(db, NEW, writer)
     assert digest(db, KEPT, f"{db.data_dir}.upgrade/data") == old_copy
 
-    asked = db.lab.exec(PRIMARY, "cluster", "database", "upgrade", "--back", db.name, input="no\n", check=False)
+    back = ("cluster", "database", "upgrade", "--back", db.name)
+    asked = db.lab.exec(PRIMARY, *back, input="no\n", check=False)
     assert asked.returncode != 0 and "loses every commit" in asked.stdout and db.phase() == "unconfirmed"
     new_timeline = writer.commit_after(time.monotonic()).timeline
-    db.lab.exec(PRIMARY, "cluster", "database", "upgrade", "--back", db.name, input="yes\n")
+    db.lab.exec(PRIMARY, *back, input="yes\n")
     assert check_sound(db, OLD) == KEPT
     assert writer.commit_after(time.monotonic()).timeline > new_timeline
     assert db.lost(writer) == {c.number for c in writer.commits if old_timeline < c.timeline <= new_timeline}
@@ -242,6 +245,39 @@ def test_a_refusal_changes_nothing(db, node, breaks, mends, words):
     check_no_trace(db, OLD)
 
 
+@contextlib.contextmanager
+def little_room(db, nodes, directory, free_kb):
+    def instances(verb):
+        db.cluster.cmd(PRIMARY, "clrg", verb, "-n", ",".join(nodes), "db-instances-rg", check=True)
+    instances("offline")
+    for node in nodes:
+        used_kb = int(db.lab.sh(node, f"du -sk {directory}").split()[0])
+        db.lab.small_disk(node, directory, f"{used_kb + free_kb}K")
+    instances("online")
+    db.await_ready()
+    yield
+    instances("offline")
+    for node in nodes:
+        db.lab.exec(node, "umount", "--lazy", directory)
+    instances("online")
+
+
+def test_refusals_for_space(db):
+    with little_room(db, [OTHER, KEPT], f"{HOME}/far", 1500):
+        assert "no replica has room" in refused(db)
+    with little_room(db, [OTHER], f"{HOME}/cluster", 60000):
+        assert f"node2: the disk of {db.data_dir} needs" in refused(db)
+    check_no_trace(db, OLD)
+
+
+def test_refusal_of_mariadb(db):
+    maria = MariaDatabase(db.cluster, "maria", None)
+    maria.create("-n", "node1,node2")
+    done = maria.command("upgrade", "--to", "11", check=False)
+    maria.command("remove")
+    assert done.returncode != 0 and "only PostgreSQL" in done.stderr and "load a dump" in done.stderr
+
+
 def test_refusals_of_the_command(db):
     assert "major version" in refused(db, "--to", "17.2")
     assert "name a later version" in refused(db, "--to", "15")
@@ -251,7 +287,8 @@ def test_refusals_of_the_command(db):
     assert "no unconfirmed upgrade" in refused(db, "--back", "-y")
     assert "no unconfirmed upgrade" in refused(db, "--confirm")
     for value in ("x", "phase=switched;from=15;to=17;node=node1;kept=node3"):
-        assert "only cluster database upgrade" in db.command("set", "-p", f"Upgrade={value}", check=False).stderr
+        done = db.command("set", "-p", f"Upgrade={value}", check=False)
+        assert done.returncode != 0 and "only cluster database upgrade" in done.stderr
     db.cluster.cmd(PRIMARY, "clrg", "suspend", "db-rg", check=True)
     assert "is suspended" in refused(db)
     db.cluster.cmd(PRIMARY, "clrg", "resume", "db-rg", check=True)
@@ -336,6 +373,10 @@ def test_a_cut_before_the_switch_goes_back(db, writer, step, victim):
 def test_a_killed_command_begins_anew(db, writer):
     cut(db, at_converted(db), [])
     assert "no node can become the primary" in db.command("status").stdout
+    history = json.loads(db.cluster.cmd(PRIMARY, "cluster", "history", "--json").stdout)["entries"]
+    commit = next(entry["n"] for entry in history if "phase=converting" in entry["cmd"])
+    assert db.cluster.cmd(PRIMARY, "cluster", "undo", str(commit)).returncode != 0
+    assert db.phase() == "converting"
     assert "begins anew" in db.upgrade("--to", "17").stdout
     check_sound(db, NEW, writer)
 

@@ -1,4 +1,4 @@
-"""A database of PostgreSQL 15 in a lab, with PostgreSQL 17 beside it, for tests and benchmarks of upgrades."""
+"""A database of PostgreSQL 15 in a lab, with PostgreSQL 17 beside it, to test and measure upgrades."""
 from typing import Any
 
 from database_lab import SOCKETS, Database, Writer, until

@@ -298,7 +298,7 @@ static int go_forward(struct upgrade_run *run, const struct major_upgrade *plan)
 	int r = convert_and_start(run, plan) ?: make_statistics(run) ?: clean_nodes(run);
 
 	if (r == EXIT_OK && run->state.phase == UPGRADE_SWITCHED)
-		r = enter(run, UPGRADE_UNCONFIRMED);
+		r = enter(run, UPGRADE_UNCONFIRMED) ?: upgrade_await_phase_seen(run);
 	if (r == EXIT_OK && run->state.phase == UPGRADE_UNCONFIRMED)
 		tell_choice(run);
 	else if (run->state.phase == UPGRADE_SWITCHED || run->state.phase == UPGRADE_CONVERTING)
