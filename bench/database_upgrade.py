@@ -77,8 +77,7 @@ def create(db: UpgradeDatabase, megabytes: int) -> None:
     db.cluster.up(nodes=3, clients=2, takeover_ms=2000)
     db.create()
     db.lab.exec(BY_HAND, "ln", "-sfn", conda_tree(f"postgresql={NEW}"), f"/usr/lib/postgresql/{NEW}")
-    db.lab.exec("node1", "cluster", "database", "set", "--access", "/dev/stdin", db.name,
-                input=f"local all all peer\nhost replication postgres {db.lab.address(BY_HAND)}/32 trust\n")
+    db.command("set", "-p", "Access_rules=local all all peer; host replication postgres samenet trust")
     primary = db.settle()
     db.sql(primary, "create table ballast (n serial primary key, filler text)")
     while int(db.sql(primary, BATCH)) < megabytes:

@@ -278,8 +278,29 @@ static int convert_and_start(struct upgrade_run *run, const struct major_upgrade
 	return r;
 }
 
-static int make_statistics(const struct upgrade_run *run)
+static int commits_can_go_on(struct upgrade_run *run)
 {
+	const struct resource_on_node *primary = upgrade_instance(run, run->db.primary ?: "");
+	bool has_replica = false, gets_replica = false;
+
+	FOR_ALL(on, run->db.instances->nodes) {
+		has_replica |= streq(instance_value(on, "role"), "replica");
+		gets_replica |=
+			on != primary && upgrade_instance(run, on->node) && !streq(on->status, "FAULTED");
+	}
+	if (!primary)
+		return upgrade_refuse(run, EXIT_STATE,
+				      "it has lost its primary; see cluster database status");
+	return commits_always_wait(run) && gets_replica && !has_replica ? UPGRADE_WAITS : EXIT_OK;
+}
+
+/* They write much log, which would delay the replica that commits wait for. */
+static int make_statistics(struct upgrade_run *run)
+{
+	int r = upgrade_await(run, commits_can_go_on);
+
+	if (r != EXIT_OK)
+		return r;
 	upgrade_say("Making the statistics for the planner.");
 	return run_action(run, run->db.primary, "analyze");
 }
