@@ -263,7 +263,7 @@ def little_room(db, nodes, directory, free_kb):
 
 
 def test_refusals_for_space(db):
-    with little_room(db, [OTHER, KEPT], f"{HOME}/far", 1500):
+    with little_room(db, [OTHER, KEPT], f"{HOME}/far", 1150):
         assert "no replica has room" in refused(db)
     with little_room(db, [OTHER], f"{HOME}/cluster", 60000):
         assert f"node2: the disk of {db.data_dir} needs" in refused(db)
