@@ -446,6 +446,7 @@ def check_cannot_win(db, stale):
     db.cluster.cmd(PRIMARY, "clrg", "offline", "db-rg", check=True)
     db.cluster.cmd(PRIMARY, "clrg", "offline", "-n", others, "db-instances-rg", check=True)
     db.cluster.mend()
+    db.cluster.cmd(PRIMARY, "clrg", "online", "-n", stale, "db-instances-rg", check=True)
     until(lambda: db.values(stale).get("upgrade_step") == "waiting", db.story)
     db.cluster.cmd(PRIMARY, "clrg", "online", "db-rg")
     answer = until(lambda: next((a for a in db.status()["election"]["answers"]
@@ -453,7 +454,7 @@ def check_cannot_win(db, stale):
     assert answer["answer"] == "refused" and "its data are of version" in answer["text"]
     db.cluster.cmd(PRIMARY, "clresource", "accept-loss", "-y", "db-primary")
     assert not db.status()["primary"] and db.status()["election"]["record"]["holder"] != stale
-    db.cluster.cmd(PRIMARY, "clrg", "online", "db-instances-rg", check=True)
+    db.cluster.cmd(PRIMARY, "clrg", "online", "-n", others, "db-instances-rg", check=True)
 
 
 def test_a_node_that_was_down_does_not_win(db, writer):
