@@ -109,6 +109,7 @@ def test_wrong_commands_change_nothing(pair):
         (pair.main, ["follow", "-y", "--peer", pair.main.address], "that is the old side"),
         (pair.follower, ["handover"], "run the command in the cluster of the primary"),
         (pair.follower, ["promote"], "it was not confirmed"),
+        (pair.follower, ["upgrade", "--to", "18"], "it follows a peer"),
         (pair.follower, ["compare"], "follows a peer"),
         (pair.follower, ["set", "-p", "Follows=FALSE"], "only cluster database promote"),
         (pair.follower, ["set", "-p", "Peer="], "needs the hosts of its Peer"),

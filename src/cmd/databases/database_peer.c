@@ -94,6 +94,8 @@ static int turn_begin(struct turn *t, const struct cmdline *line, const char *ve
 	if (r != EXIT_OK)
 		return r;
 	t->hosts = cmdline_get(line, OPT_PEER) ?: property(t, "Peer");
+	if (*property(t, "Upgrade"))
+		return refuse(t, EXIT_STATE, "its upgrade has not ended; see cluster database status");
 	if (group_status(&t->objects, t->db.role_config->group)->suspended)
 		return refuse(t, EXIT_STATE, "its group is suspended; run: clrg resume %s",
 			      t->db.role_config->group);

@@ -29,6 +29,14 @@ static int check_database(const struct upgrade_run *run)
 	if (group_status(&run->objects, group)->suspended)
 		return upgrade_refuse(run, EXIT_STATE,
 				      "it is suspended; end that with clresourcegroup resume %s", group);
+	if (database_follows(&run->db))
+		return upgrade_refuse(run, EXIT_STATE,
+				      "it follows a peer, and must have its version; upgrade the peer, and "
+				      "create this database anew");
+	if (*resource_prop(run->db.config, "Peer_password_file")->value &&
+	    streq(resource_prop(run->db.config, "Peer_user")->value, "parhelion_peer"))
+		command_note(&run->line, "Warning: a cluster that follows this database cannot follow the "
+					 "upgrade; create its database anew afterwards");
 	return database_need_primary(&run->line, "upgrade", &run->db);
 }
 
