@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/scan.h"
+#include "replicas/backup/backup.h"
 #include "replicas/compare.h"
 #include "replicas/control.h"
 #include "replicas/keeper.h"
@@ -57,7 +58,7 @@ static int stop(struct method *m, struct err *err)
 	if (r == 0 && method_load(m, NULL) == 0)
 		(void)control_ask(method_str(m, "Role", ""), "stop", method_int(m, "Stop_timeout", 0), NULL,
 				  NULL);
-	return r ?: pmf_stop(tag, SIGKILL, -1, err) ?: stop_probe(m, err);
+	return r ?: pmf_stop(tag, SIGKILL, -1, err) ?: stop_probe(m, err) ?: archiver_stop(m, err);
 }
 
 /* The caller holds the lock of the keeper, so no server runs. */
@@ -159,7 +160,7 @@ static int validate(struct instance *in, struct err *err)
 	/* A restored database that gets a First_node begins like a new one. */
 	in->m->create |= *first && method_given(in->m, "First_node") && !*method_old(in->m, "First_node") &&
 			 !has_record(in);
-	r = shared_data_check(in, err) ?: in->db->validate(in, err);
+	r = shared_data_check(in, err) ?: in->db->validate(in, err) ?: backup_validate(in, err);
 	if (r < 0 || !in->m->create)
 		return r;
 	r = check_port(in, err) ?: check_not_nested(in, err);
@@ -173,6 +174,10 @@ static int run_method(struct instance *in, const char *prefix, struct err *err)
 
 	if (streq(name, "compare"))
 		return compare_run(in, err);
+	if (streq(name, "archiver"))
+		return archiver_run(in, err);
+	if (streq(name, "backup"))
+		return backup_tool_run(in, err);
 	if (streq(name, "log"))
 		return log_tail_run(in, err);
 	if (streq(name, "peer") && in->db->peer_tool)

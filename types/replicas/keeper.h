@@ -25,6 +25,9 @@ struct keeper {
 	bool started_without_space;
 	pid_t served; /* the last server that has answered as a replica */
 
+	bool has_archiver;
+	int64_t archiver_heard_ms;
+
 	struct keeper_report report; /* the last one */
 	struct probe_report probe;   /* as of this step */
 	struct {

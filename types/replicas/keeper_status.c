@@ -3,6 +3,7 @@
 
 #include "api/lib/ask.h"
 #include "api/lib/optag.h"
+#include "replicas/backup/backup.h"
 #include "replicas/keeper.h"
 
 /* Each change goes into the journal of every member.  So numbers are rounded, and passing states left out. */
@@ -296,6 +297,7 @@ void status_publish(struct keeper *k)
 	if (k->in->peer.leads)
 		ju_set_str(values, "peer",
 			   leader_streams(k) && !k->replica.compared.offer.ticket ? "streaming" : "absent");
+	backup_add_status(k, &s.found);
 	add_checks(&s);
 	(void)json_object_update(values, k->in->values);
 	if (k->in->needs_restart && k->in->server) {

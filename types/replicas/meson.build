@@ -8,10 +8,19 @@ foreach method : ['position', 'promote', 'demote', 'validate']
   install_symlink('primary_' + method, install_dir: dir, pointing_to: 'primary')
 endforeach
 
+replicas_backup_pure = files('backup/catalog.c', 'backup/lineage.c')
+replicas_backup = replicas_backup_pure + files('backup/archiver.c', 'backup/place.c', 'backup/repository.c', 'backup/restore.c', 'backup/schedule.c',
+  'backup/status.c', 'backup/task.c', 'backup/tool.c')
+replicas_backup_of = {
+  'postgresql': files('postgresql/archive.c', 'postgresql/catch_up.c', 'postgresql/pgbackrest.c', 'postgresql/recovery.c', 'postgresql/segments.c'),
+  'mariadb': files('mariadb/archive.c', 'mariadb/binlog.c', 'mariadb/recovery.c', 'mariadb/store.c'),
+}
+install_data('postgresql/postgresql_pgbackrest', 'mariadb/mariadb_store', install_dir: dir, install_mode: 'rwxr-xr-x')
+
 keeper = static_library('keeper', 'compare.c', 'log_tail.c', 'secrets.c', 'shared_data.c',
   'control.c', 'findings.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c', 'keeper_restore.c',
   'keeper_upgrade.c', 'upgrade.c',
-  'health.c', 'keeper_checks.c', 'keeper_leader.c', 'peer.c', 'keeper_slots.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c',
+  'health.c', 'keeper_checks.c', 'keeper_leader.c', 'peer.c', 'keeper_slots.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c', replicas_backup,
   'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep, events_dep])
 replicas_pure = files('lag_clock.c', 'waited_set.c')
 replicas_slot = files('postgresql/slot.c')
@@ -31,14 +40,14 @@ foreach name, row : {
 }
   configure_file(input: 'instances.in', output: 'PARHELION.' + name + '_replica', install: true, install_dir: rtreg_dir,
     configuration: {'NAME': name, 'TITLE': row[0], 'PORT': row[1], 'USER': row[2], 'DIR': dir, 'PROPERTIES': fs.read(name / 'properties')})
-  sources = []
+  sources = replicas_backup_of[name]
   foreach source : row[4]
     sources += name / source + '.c'
   endforeach
   sources += name / 'compare.c'
   executable(name + '_replica', sources, include_directories: replicas_inc, link_with: [keeper, dsdl_static],
     dependencies: [method_dep, pmf_wire_dep, row[3]], install: true, install_dir: dir)
-  foreach method : ['start', 'stop', 'validate', 'position', 'keeper', 'probe', 'recopy']
+  foreach method : ['start', 'stop', 'archiver', 'backup', 'validate', 'position', 'keeper', 'probe', 'recopy']
     install_symlink(name + '_replica_' + method, install_dir: dir, pointing_to: name + '_replica')
   endforeach
   foreach tool : ['compare', 'slots', 'log']

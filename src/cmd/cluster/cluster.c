@@ -7,6 +7,7 @@
 #include "cmd/config/converge.h"
 #include "cmd/config/history.h"
 #include "cmd/config/xml.h"
+#include "cmd/databases/backup.h"
 #include "cmd/databases/database.h"
 #include "cmd/install/create_forms.h"
 
@@ -155,9 +156,10 @@ static const struct form database_create_forms[] = {
 };
 static const struct option_info database_set_options[] = {
 	SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, PEER_LOGIN, OF_INSTANCES, ONLY_CHECK,
+	{ OPT_BACKUP_KEY, "backup-key", "FILE", "a file with the line KEY_ID:SECRET for the S3 store of the backups" },
 };
 static const struct form database_set_forms[] = {
-	{ "", "suapGP52", "suapGP", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
+	{ "", "suapGPK52", "suapGPK", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
 };
 static const struct option_info database_switch_options[] = {
 	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: a ready replica with the least lag)" },
@@ -187,10 +189,27 @@ static const struct form database_promote_forms[] = {
 static const struct option_info database_restore_options[] = {
 	{ '8', "adopt", "NODE", "begin with the backup that is in the data directory of this node" },
 	{ 'E', "empty", NULL, "begin with an empty database, for a dump" },
+	{ 'T', "to", "TIME", "go back to this time, such as \"2030-01-31 14:05:00\"; latest: to the end of the archive" },
+	{ 'I', "into", "NAME", "make a new database of the result, and leave this one as it is" },
+	{ '3', "address", "HOST", "host name for the writers of the new database (default: none)" },
+	{ '4', "port", "PORT", "port of the new database (default: the next one after those in use)" },
+	{ 'n', "node", "NODE", "the node that recovers the backup, and becomes the primary (default: the last primary)" },
+	{ 'y', "yes", NULL, "do not ask" }, { '5', "dry-run", NULL, "only check, and say what would happen" },
 };
 static const struct form database_restore_forms[] = {
 	{ "", "8", NULL, PRIVILEGE_CHANGE, "go on from the newest copy, or from a backup", cluster_database_restore, NULL, DATABASE },
 	{ "E", "", NULL, PRIVILEGE_CHANGE, "begin anew, if no node has a copy", cluster_database_restore, NULL, DATABASE },
+	{ "T", "ny5", NULL, PRIVILEGE_CHANGE, "go back in time, by the backups and the archived log", cluster_database_recover, NULL, DATABASE },
+	{ "TI", "n345", NULL, PRIVILEGE_CHANGE, "the same into a new database beside this one", cluster_database_recover, NULL, DATABASE },
+};
+static const struct option_info database_backup_options[] = {
+	{ 'F', "full", NULL, "copy all data, not only what has changed since the last full backup" },
+	{ 'l', "list", NULL, "list the backups" }, { OPT_JSON, "json", NULL, "print as JSON" },
+	{ '5', "dry-run", NULL, "only check, and say what would happen" },
+};
+static const struct form database_backup_forms[] = {
+	{ "", "F5", NULL, PRIVILEGE_CHANGE, "take a backup now", cluster_database_backup, NULL, DATABASE },
+	{ "l", "2", NULL, PRIVILEGE_NONE, "list the backups, as an administrator", cluster_database_list_backups, NULL, DATABASE },
 };
 static const struct option_info database_upgrade_options[] = {
 	{ '5', "dry-run", NULL, "only check, and say what would happen" }, { 't', "to", "VERSION", "the new major version of PostgreSQL" },
@@ -396,6 +415,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster create", "make machines a cluster, or this machine a node", TABLE(create_options, create_forms), .manager = MANAGER_NEVER },
 	{ "cluster corosync-conf", "print the configuration of corosync",             TABLE(conf_options, conf_forms), .manager = MANAGER_NEVER },
 	{ "cluster database add-node", "add a node to a database", TABLE(database_node_options, database_add_node_forms) },
+	{ "cluster database backup", "take a backup of a database, or list its backups", TABLE(database_backup_options, database_backup_forms) },
 	{ "cluster database compare", "check that all copies of a database are equal", TABLE(database_status_options, database_compare_forms),
 	  .manager = MANAGER_ADMIN },
 	{ "cluster database create", "make a replicated database", TABLE(database_create_options, database_create_forms) },
@@ -407,7 +427,8 @@ static const struct command_info subcommands[] = {
 	{ "cluster database remove", "stop a database and remove it from the configuration", TABLE(database_remove_options, database_remove_forms) },
 	{ "cluster database remove-node", "remove a node from a database", TABLE(database_node_options, database_remove_node_forms) },
 	{ "cluster database restart", "restart the servers of a database in turn", database_switch_options, 1, database_restart_forms, 1 },
-	{ "cluster database restore", "start a database whose configuration was restored", TABLE(database_restore_options, database_restore_forms),
+	{ "cluster database restore", "go back in time, or start a database whose configuration was restored",
+	  TABLE(database_restore_options, database_restore_forms),
 	  .manager = MANAGER_NEVER },
 	{ "cluster database set", "change settings of a database", TABLE(database_set_options, database_set_forms) },
 	{ "cluster database slots", "show the replication slots of a database", TABLE(database_status_options, database_slots_forms),

@@ -8,6 +8,7 @@
 #include "base/settings.h"
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
+#include "cmd/databases/backup.h"
 #include "cmd/databases/database.h"
 #include "cmd/groups/steps.h"
 
@@ -88,12 +89,13 @@ static int await_configured(const struct cmdline *line, struct objects *objects)
 int cluster_database_set(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	_cleanup_free_ char *settings = NULL, *access = NULL;
+	_cleanup_free_ char *settings = NULL, *access = NULL, *backup_key = NULL;
 	_cleanup_(strlist_done) struct strlist words = { 0 };
 	struct database db;
 	int code, r = database_read(line, "change", &objects, &db);
 
 	r = r ?: database_settings(line, resource_prop(db.config, "Settings")->value, &settings);
+	r = r ?: backup_prepare_set(line, &objects, &backup_key);
 	r = r ?: database_access(line, db.config->type, &access);
 	step_words(&words, "clresource set");
 	r = r ?: database_add_peer_login(line, &objects, db.config->type, &words);
@@ -102,6 +104,8 @@ int cluster_database_set(const struct cmdline *line)
 	steps_begin(line);
 	if (cmdline_has(line, 's') || cmdline_has(line, 'u'))
 		step_property(&words, "Settings", settings);
+	if (backup_key)
+		step_property(&words, "Backup_key_file", backup_key);
 	if (access)
 		step_property(&words, "Access_rules", access);
 	FOR_ALL(property, line->values['p']) {

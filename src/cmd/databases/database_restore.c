@@ -184,7 +184,7 @@ int cluster_database_restore(const struct cmdline *line)
 		return command_failed(
 			line, EXIT_STATE, what,
 			"it has had a primary in this cluster; see cluster database status.  To go "
-			"back to a backup, remove the database, and adopt the backup");
+			"back to a backup, use --to TIME; or remove the database, and adopt the backup");
 	if (first)
 		first = (node_find(&objects.status->nodes, first) ?: &no_node_status)->name;
 	FOR_ALL(on, db.instances->nodes)

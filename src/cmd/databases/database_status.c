@@ -6,6 +6,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
+#include "cmd/databases/backup.h"
 #include "cmd/databases/database.h"
 #include "observe/events/databases.h"
 
@@ -91,6 +92,7 @@ static void print_database(const struct objects *objects, const struct database 
 	database_print_slot_summary(db);
 	if (upgrade)
 		(void)printf("%s\n", ju_str(upgrade, "text", ""));
+	backup_print_status(db);
 	database_print_connection_strings(objects, db);
 }
 
@@ -126,6 +128,7 @@ int cluster_database_status(const struct cmdline *line)
 		ju_push(all, database_json(&objects, &db, forecast));
 		(void)json_object_set_new(json_array_get(all, json_array_size(all) - 1), "upgrade",
 					  database_upgrade_json(&db)); /* left out if there is none */
+		backup_add_to_json(&db, json_array_get(all, json_array_size(all) - 1));
 		if (!cmdline_has(line, OPT_JSON))
 			print_database(&objects, &db, forecast);
 	}

@@ -51,6 +51,7 @@ void metrics_event(struct metrics *m, const struct event *event)
 enum family {
 	MEMBER, STALE, PROBLEMS, COMMIT, LEASE, TAKEOVER, VOTES, NODE_UP, NODE_VOTES, NODE_CLOCK, DEVICE_UP, LINK_UP, LINK_RTT, LINK_MTU, ADAPTER_UP,
 	DISK_UP, SPACE_LOW, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS,
+	DATABASE_ARCHIVE, DATABASE_BACKUP,
 	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
 	DATABASE_PEER,
 	DATABASE_SLOTS, DATABASE_SLOTS_UNSAFE, DATABASE_SLOT_BYTES, DATABASE_SLOT_LIMIT,
@@ -96,6 +97,8 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[DATABASE_SLOT_BYTES] = { "parhelion_database_slot_bytes", "The most log that one of those slots keeps." },
 	[DATABASE_SLOT_LIMIT] = { "parhelion_database_slot_limit_bytes", "A slot that keeps more log is lost." },
 	[DATABASE_UPGRADE] = { "parhelion_database_upgrade", "1 for the phase of a major upgrade that has not ended." },
+	[DATABASE_ARCHIVE] = { "parhelion_database_archive_ok", "1 if the primary is known to archive its log." },
+	[DATABASE_BACKUP] = { "parhelion_database_backup_timestamp_seconds", "When the last good backup has ended." },
 	[DATABASE_READY]  = { "parhelion_database_ready", "1 if the instance has passed its checks in the last seconds." },
 	[DATABASE_LOSS]   = { "parhelion_database_loss_bytes", "The log with acknowledged commits that only the primary has." },
 	[DATABASE_PROTECTED] = { "parhelion_database_protected", "1 if a replica could take over from the primary." },
@@ -235,7 +238,7 @@ static void add_instance(struct page *p, const char *name, const struct resource
 		{ "timeline", DATABASE_TIMELINE }, { "lag_bytes", DATABASE_LAG }, { "lag_seconds", DATABASE_LAG_TIME },
 		{ "slots", DATABASE_SLOTS }, { "slots_unsafe", DATABASE_SLOTS_UNSAFE }, { "slot_bytes", DATABASE_SLOT_BYTES },
 		{ "slot_limit_bytes", DATABASE_SLOT_LIMIT },
-		{ "loss_bytes", DATABASE_LOSS },
+		{ "loss_bytes", DATABASE_LOSS }, { "backup_at", DATABASE_BACKUP },
 	};
 	const char *peer = ju_str(on->values, "peer", ju_str(on->values, "follower", NULL));
 	const char *protected = ju_str(on->values, "protected", NULL);
@@ -250,6 +253,8 @@ static void add_instance(struct page *p, const char *name, const struct resource
 		SAMPLE(p, DATABASE_PEER, streq(peer, "streaming"), "database", name, "node", on->node);
 	if (ju_str(on->values, "upgrade", NULL))
 		SAMPLE(p, DATABASE_UPGRADE, 1, "database", name, "node", on->node, "phase", ju_str(on->values, "upgrade", ""));
+	if (ju_str(on->values, "archive", NULL))
+		SAMPLE(p, DATABASE_ARCHIVE, streq(ju_str(on->values, "archive", ""), "ok"), "database", name, "node", on->node);
 	if (ju_str(on->values, "ready", NULL))
 		SAMPLE(p, DATABASE_READY, streq(ju_str(on->values, "ready", ""), "yes"), "database", name, "node", on->node);
 	if (protected)

@@ -1,5 +1,6 @@
 /* PARHELION.mariadb_replica. */
 #include "replicas/mariadb/maria.h"
+#include "replicas/mariadb/store.h"
 
 struct maria maria;
 
@@ -9,6 +10,7 @@ int main(int argc, char **argv)
 		.error_marks = { "ERROR", "error:", "FATAL:" },
 		.counts_transactions = true,
 		.tables = &maria_tables,
+		.backups = &maria_backups,
 		.validate = maria_validate,
 		.inspect = maria_inspect,
 		.begin_job = maria_begin_job,

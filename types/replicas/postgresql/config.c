@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/scan.h"
 #include "replicas/postgresql/peer.h"
+#include "replicas/postgresql/pgbackrest.h"
 #include "replicas/upgrade.h"
 
 /* The keeper sets these; so does pg_add_fixed_settings(). */
@@ -205,6 +206,7 @@ int pg_write_settings(struct instance *in, struct err *err)
 	r = peer_add_defaults(in, &text, err);
 	pg_add_line(&text, "include_if_exists", theirs);
 	buf_puts(&text, "synchronous_commit = on\n");
+	pg_add_archive_settings(in, &text);
 	r = r ?: pg_add_settings(in, &text, err);
 	peer_add_settings(in, &text);
 	if (pg.upstream)

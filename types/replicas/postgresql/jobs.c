@@ -6,6 +6,7 @@
 
 #include "base/scan.h"
 #include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/pgbackrest.h"
 
 pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
 		   struct err *err)
@@ -42,6 +43,8 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 		r = r ?: pg_end_adoption(in, err) ?: MIN(pg_write_settings(in, err), 0);
 		r = r ?: pg_write_password(in, PG_JOB_PASSWORD, primary, err);
 	}
+	if (r >= 0 && job == JOB_COPY)
+		return pg_begin_copy(in, primary, with, (const char *const *)argv.v, err);
 	return r < 0 ? r : instance_spawn(in, (const char *const *)argv.v, NULL, SIGKILL, err);
 }
 

@@ -1,5 +1,6 @@
 /* PARHELION.postgresql_replica. */
 #include "replicas/postgresql/peer.h"
+#include "replicas/postgresql/pgbackrest.h"
 
 struct pg pg;
 
@@ -11,6 +12,7 @@ int main(int argc, char **argv)
 				 "FATAL:  could not connect to the primary" },
 		.tables = &pg_tables,
 		.upgrader = &pg_upgrader,
+		.backups = &pg_backups,
 		.validate = pg_validate,
 		.peer_tool = peer_tool_run,
 		.inspect = pg_inspect,

@@ -41,6 +41,7 @@ extern struct pg {
 	/* After `acks` has risen: a sender that has sent beyond this position counts anew.  0: all do. */
 	uint64_t recounted;
 	bool raised;	     /* some limits are above their settings, as a replica needs them */
+	bool archives;	     /* it may have archive_mode from the property Backup */
 	bool cold;	     /* it has started without hot_standby */
 	bool empty_timeline; /* at the last position, the server had the history of a later timeline */
 	bool set_up;	     /* the primary has its user for replication, and a checkpoint in its timeline */

@@ -9,6 +9,7 @@
 #include "base/scan.h"
 #include "replicas/postgresql/old_server.h"
 #include "replicas/postgresql/peer.h"
+#include "replicas/postgresql/pgbackrest.h"
 
 #define SOCKET_DIR "/run/postgresql"
 #define LINGER_MS \
@@ -214,6 +215,7 @@ void pg_stop(struct instance *in, int64_t waited_ms)
 	AS_USER(in);
 
 	pg_close(&pg.own);
+	pg_stop_archiving(in);
 	if (waited_ms)
 		end_silent_clients(in);
 	pg_end_consumers(in);

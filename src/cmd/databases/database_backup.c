@@ -1,0 +1,249 @@
+/* cluster database backup, and what set and status do for backups. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <time.h>
+
+#include "base/json.h"
+#include "base/plain.h"
+#include "cmd/common/cl_print.h"
+#include "cmd/common/client.h"
+#include "cmd/common/print.h"
+#include "cmd/common/view.h"
+#include "cmd/databases/backup.h"
+
+#define LEVEL	     3
+#define LAST_LOOK_MS 3000 /* before the deadline */
+
+enum { OPT_FULL = 'F' };
+
+char *backup_time_text(int64_t seconds)
+{
+	time_t when = (time_t)seconds;
+	struct tm tm = { 0 };
+	char text[40] = "";
+
+	(void)strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S%z", localtime_r(&when, &tm) ?: &tm);
+	return xstrdup(text);
+}
+
+static const char *place_of(const struct database *db)
+{
+	return resource_prop(db->config, "Backup")->value;
+}
+
+static int need_level(const struct cmdline *line, const char *what, const struct objects *objects)
+{
+	return objects->status->level >= LEVEL
+		       ? EXIT_OK
+		       : command_failed(line, EXIT_STATE, what,
+					"backups need the new level of the cluster; commit it with scversions -c");
+}
+
+int backup_need_place(const struct cmdline *line, const char *what, const struct objects *objects,
+		      const struct database *db)
+{
+	_cleanup_free_ char *why = xasprintf(
+		"it has no place for backups; name one with cluster database set -p Backup=PLACE %s", db->config->name);
+
+	return need_level(line, what, objects) ?: *place_of(db) ? EXIT_OK : command_failed(line, EXIT_STATE, what, why);
+}
+
+/* ---- the tool ---- */
+
+static int fail_on(const struct cmdline *line, const char *what, const char *node, const char *said)
+{
+	_cleanup_free_ char *plain = plain_text(said), *why = xasprintf("on %s: %s", node, plain);
+
+	if (what && client_time_left(line) < LAST_LOOK_MS)
+		return command_failed(line, EXIT_TIMEOUT, what,
+				      "it is not done yet; the cluster goes on, and --deadline gives more time");
+	if (what)
+		return command_failed(line, EXIT_STATE, what, why);
+	command_note(line, "Warning: %s", why);
+	return EXIT_STATE;
+}
+
+int backup_run_step(const struct cmdline *line, const char *what, const char *node, const char *step,
+		    json_t *request, json_t **ret)
+{
+	_cleanup_free_ char *input = NULL, *output = NULL;
+	_cleanup_json_ json_t *answer = NULL;
+	bool ok = false;
+	int r;
+
+	ju_set_str(request, "do", step);
+	input = ju_dump(request);
+	r = database_run_tool(line, "backup", node, input, &ok, &output);
+	if (r != EXIT_OK)
+		return r;
+	answer = ok ? json_loads(output, 0, NULL) : NULL;
+	if (!answer)
+		return fail_on(line, what, node, output);
+	if (ret)
+		*ret = TAKE_PTR(answer);
+	return EXIT_OK;
+}
+
+int backup_run_task(const struct cmdline *line, const char *what, const char *node, const char *task,
+		    const json_t *given)
+{
+	_cleanup_json_ json_t *request = json_deep_copy(given);
+
+	for (;;) {
+		_cleanup_json_ json_t *report = NULL;
+		int r = backup_run_step(line, what, node, task, request, &report);
+		const char *state = ju_str(report, "state", ""), *text = ju_str(report, "text", "");
+
+		if (r != EXIT_OK || streq(state, "done"))
+			return r;
+		if (!streq(state, "running") || client_time_left(line) < LAST_LOOK_MS)
+			return fail_on(line, what, node, text);
+		if (!streq(text, ju_str(request, "seen", "")))
+			(void)printf("  %s: %s\n", node, text);
+		(void)fflush(stdout);
+		ju_set_str(request, "seen", text);
+	}
+}
+
+/* ---- cluster database backup ---- */
+
+static int read_list(const struct cmdline *line, const char *what, const struct objects *objects,
+		     const struct database *db, json_t **ret)
+{
+	_cleanup_json_ json_t *request = json_object();
+	const char *node = db->primary;
+
+	FOR_ALL(on, db->instances->nodes)
+		if (!node && (node_find(&objects->status->nodes, on->node) ?: &no_node_status)->member)
+			node = on->node;
+	if (!node)
+		return command_failed(line, EXIT_STATE, what, "none of its nodes is a member; start one");
+	return backup_run_step(line, what, node, "list", request, ret);
+}
+
+static void print_list(const struct database *db, const json_t *list)
+{
+	static const struct cl_column columns[] = { { "Backup", 35 }, { "Kind", 14 },	  { "Ended", 26 },
+						    { "Size", 12 },   { "Timeline", 10 }, { "Version", 7 } };
+	_cleanup_free_ char *title = xasprintf("Backups of %s in %s", db->config->name, place_of(db));
+	struct cl_table table = { columns, ARRAY_SIZE(columns) };
+	const json_t *backup;
+	size_t i;
+
+	cl_title(title);
+	json_array_foreach(ju_arr(list, "backups"), i, backup) {
+		_cleanup_free_ char *ended = backup_time_text(ju_int(backup, "ended", 0));
+		_cleanup_free_ char *size = xasprintf("%" PRId64 " MiB", ju_int(backup, "bytes", 0) >> 20);
+		_cleanup_free_ char *timeline = xasprintf("%" PRId64, ju_int(backup, "timeline", 0));
+		const char *const cells[] = { ju_str(backup, "label", ""), ju_str(backup, "kind", ""), ended, size,
+					      timeline, ju_str(backup, "version", "") };
+
+		for (size_t cell = 0; cell < ARRAY_SIZE(cells); cell++)
+			cl_cell(&table, cells[cell]);
+	}
+	cl_table_print(&table);
+	if (ju_int(list, "left_out", 0))
+		(void)printf("%" PRId64 " older backups are not shown.\n", ju_int(list, "left_out", 0));
+}
+
+int cluster_database_list_backups(const struct cmdline *line)
+{
+	_cleanup_free_ char *what = xasprintf("list the backups of database %s", line->operands.v[0]);
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_json_ json_t *list = NULL;
+	struct database db;
+	int r = database_read(line, "list the backups of", &objects, &db);
+
+	r = r ?: backup_need_place(line, what, &objects, &db) ?: read_list(line, what, &objects, &db, &list);
+	if (r == EXIT_OK && cmdline_has(line, OPT_JSON))
+		print_json(list);
+	else if (r == EXIT_OK)
+		print_list(&db, list);
+	return r;
+}
+
+int cluster_database_backup(const struct cmdline *line)
+{
+	_cleanup_free_ char *what = xasprintf("back up database %s", line->operands.v[0]);
+	_cleanup_free_ char *id = xasprintf("%" PRId64, line->run);
+	_cleanup_json_ json_t *request = ju_pack("{ss,sb}", "id", id, "full", cmdline_has(line, OPT_FULL));
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_json_ json_t *list = NULL;
+	const json_t *backups;
+	struct database db;
+	int r = database_read(line, "back up", &objects, &db);
+
+	r = r ?: backup_need_place(line, what, &objects, &db) ?: database_need_primary(line, "back up", &db);
+	r = r ?: read_list(line, what, &objects, &db, &list);
+	if (r != EXIT_OK)
+		return r;
+	(void)printf("%s %s a backup to %s.\n", db.primary, cmdline_has(line, OPT_ONLY_PRINT) ? "would write" : "writes",
+		     place_of(&db));
+	(void)fflush(stdout);
+	if (cmdline_has(line, OPT_ONLY_PRINT))
+		return EXIT_OK;
+	json_decref(TAKE_PTR(list));
+	r = backup_run_task(line, what, db.primary, "backup", request) ?: read_list(line, what, &objects, &db, &list);
+	backups = ju_arr(list, "backups");
+	if (r == EXIT_OK)
+		(void)printf("The backup %s is complete.\n",
+			     ju_str(json_array_get(backups, json_array_size(backups) - 1), "label", ""));
+	return r;
+}
+
+/* ---- set and status ---- */
+
+int backup_prepare_set(const struct cmdline *line, const struct objects *objects, char **ret_key_file)
+{
+	const char *key = cmdline_get(line, OPT_BACKUP_KEY);
+	bool is_about_backups = key;
+
+	FOR_ALL(property, line->values['p'])
+		is_about_backups |= strncasecmp(property, "Backup", strlen("Backup")) == 0;
+	if (!is_about_backups)
+		return EXIT_OK;
+	return need_level(line, "set up backups", objects) ?: key ? database_store_secret(line, key, ret_key_file) : EXIT_OK;
+}
+
+/* NULL: the database has no backups. */
+static json_t *status_json(const struct database *db)
+{
+	const struct resource_on_node *primary = resource_on(db->instances, db->primary ?: "");
+	int64_t last = strtoll(instance_value(primary, "backup_at"), NULL, 10);
+	json_t *tasks;
+
+	if (!*place_of(db))
+		return NULL;
+	tasks = json_object();
+	FOR_ALL(on, db->instances->nodes)
+		if (*instance_value(on, "backup_task"))
+			ju_set_str(tasks, on->node, instance_value(on, "backup_task"));
+	return ju_pack("{ss,ss,so?,so}", "place", place_of(db), "archive", ju_str(primary->values, "archive", "unknown"),
+		       "last_backup_at", last ? json_integer(last) : NULL, "tasks", tasks);
+}
+
+void backup_add_to_json(const struct database *db, json_t *database)
+{
+	if (*place_of(db))
+		ju_set_new(database, "backup", status_json(db));
+}
+
+void backup_print_status(const struct database *db)
+{
+	_cleanup_json_ json_t *status = status_json(db);
+	_cleanup_free_ char *last = backup_time_text(ju_int(status, "last_backup_at", 0));
+	const char *archive = ju_str(status, "archive", ""), *node;
+	bool has_backup = ju_int(status, "last_backup_at", 0);
+	json_t *task;
+
+	if (!status)
+		return;
+	(void)printf("%s %s. %s%s.\n",
+		     streq(archive, "ok")	 ? "The log is archived to"
+		     : streq(archive, "unknown") ? "It is not known whether the log is archived to"
+						 : "The log is NOT archived to",
+		     place_of(db), has_backup ? "The last good backup has ended at " : "No good backup is known",
+		     has_backup ? last : "");
+	json_object_foreach(ju_obj(status, "tasks"), node, task)
+		(void)printf("A %s runs on %s.\n", json_string_value(task), node);
+}

@@ -1,0 +1,440 @@
+"""Backups and restores of both databases, with the real programs.  The tests of one database build on each
+other, and each ends with a whole database."""
+import datetime
+import json
+import re
+import subprocess
+import time
+
+import pytest
+from backup_lab import SECRET, S3Server, install_pgbackrest, shared_directory
+from cluster_lab import Cluster
+from clusterlab_lib import Lab
+from database_lab import Database, Writer, until
+from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
+
+from conftest import BUILD
+
+pytestmark = [pytest.mark.long, pytest.mark.timeout(480)]
+POSTGRESQL_15 = pytest.mark.parametrize("db", ["pg15-dir"], indirect=True)
+IN_DIRECTORY = pytest.mark.parametrize("db", ["pg15-dir", "maria-dir"], indirect=True)
+IN_S3 = pytest.mark.parametrize("db", ["pg17-s3", "maria-s3"], indirect=True)
+
+
+def debian_13():
+    script = BUILD.parent / "packaging/fresh-debian"
+    return subprocess.run([script, "trixie", "postgresql", "pgbackrest"], check=True, text=True,
+                          stdout=subprocess.PIPE).stdout.strip()
+
+
+def create(cluster, kind):
+    if kind == "maria":
+        db = MariaDatabase(cluster)
+        db.create()
+        db.sql(db.settle(), SCHEMA)
+    else:
+        db = Database(cluster, version=int(kind[2:]))
+        if kind == "pg17":
+            install_pgbackrest(db, debian_13())
+        db.create()
+    db.table = "shop.numbers" if kind == "maria" else "rows"
+    return db
+
+
+@pytest.fixture(scope="module")
+def databases(lab_name):
+    """Keeps the lab of the last database that a test has asked for."""
+    made = {}
+
+    def end():
+        for db in made.values():
+            if db.s3:
+                db.s3.stop()
+        made.clear()
+        Lab(lab_name).down()
+
+    def make(name):
+        if name not in made:
+            end()
+            cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
+            cluster.up(nodes=3, takeover_ms=2000)
+            db = create(cluster, name.split("-")[0])
+            db.s3 = S3Server(db.lab) if name.endswith("s3") else None
+            if db.s3:
+                db.s3.start()
+            switch_on(db, db.s3.options(db, "a/b") if db.s3 else shared_directory(db, "backups"))
+            made[name] = db
+        return made[name]
+
+    yield make
+    end()
+
+
+@pytest.fixture(scope="module", params=["pg15-dir", "maria-dir", "pg17-s3", "maria-s3"])
+def db(request, databases):
+    return databases(request.param)
+
+
+def command(db, *words, ok=True):
+    done = db.command(*words, check=False)
+    assert (done.returncode == 0) == ok, done.stdout + done.stderr + db.story()
+    print(done.stdout + done.stderr)
+    return done.stdout + done.stderr
+
+
+def backup_status(db):
+    return db.status().get("backup", {})
+
+
+def backups(db):
+    return json.loads(db.command("backup", "--list", "--json").stdout)["backups"]
+
+
+def await_sound(db, nodes=None):
+    """The archive works, a backup exists, and no instance has a problem."""
+    def is_sound():
+        status = db.status()
+        backup = status.get("backup", {})
+        return (backup.get("archive") == "ok" and backup["last_backup_at"] and not backup["tasks"] and
+                all(i["status"] == "OK" for i in status["instances"] if not nodes or i["node"] in nodes))
+    db.settle(nodes)
+    until(is_sound, db.story, 120)
+
+
+def switch_on(db, options):
+    said = command(db, "set", *options)
+    assert ("needs a restart" in said) == (db.engine == "postgresql")
+    if db.engine == "postgresql":
+        until(lambda: "archive_mode needs cluster database restart" in db.story(), db.story)
+        assert "The log is NOT archived" in command(db, "status")
+        command(db, "restart")
+    await_sound(db)
+
+
+def rows(db, node=None):
+    return set(map(int, db.sql(node or db.settle(), f"select n from {db.table}").split()))
+
+
+def start_writer(db):
+    writer = Writer(db.lab, db.address, pause_ms=20) if db.engine == "postgresql" else MariaWriter(db.lab, "app1")
+    writer.commit_after(time.monotonic())
+    return writer
+
+
+class Moment:
+    """A time that a restore can name: for MariaDB the next whole second."""
+
+    def __init__(self, db):
+        if db.engine == "mariadb":
+            time.sleep(1 - time.time() % 1)
+        self.before = time.monotonic()
+        wall = time.time()
+        self.after = time.monotonic()
+        if db.engine == "mariadb":
+            self.before -= wall % 1 + 0.01      # the server reads a coarse clock
+            wall = int(wall)
+        self.text = datetime.datetime.fromtimestamp(wall, datetime.timezone.utc).isoformat()
+
+    def check(self, found, writer):
+        """Each commit that had ended is there, and none that began later."""
+        earlier = {c.number for c in writer.commits if c.ended < self.before}
+        later = {c.number for c in writer.commits if c.began > self.after + 0.01}
+        assert earlier and later
+        assert (earlier - found, later & found) == (set(), set())
+
+
+def mark(db, number, nodes=None):
+    """Commits a row, and returns a moment after it."""
+    db.sql(db.settle(nodes), f"insert into {db.table} values ({number})")
+    time.sleep(1 - time.time() % 1)     # a backup that has just ended is usable from the next second on
+    return Moment(db)
+
+
+def flush(db):
+    """Returns when the archive has all commits, as it would a minute later."""
+    tool = f"/usr/cluster/lib/rgm/types/replicas/{db.engine}_replica_backup"
+    request = json.dumps({"do": "flush", "id": str(time.time())})
+    done = db.lab.exec(db.settle(), tool, "-R", "db", "-T", f"PARHELION.{db.engine}_replica:1",
+                       "-G", "db-instances-rg", "-x", f"Input={request}")
+    assert json.loads(done.stdout)["state"] == "done"
+
+
+def crash_primary(db):
+    old = db.settle()
+    db.lab.crash(old)
+    return old, [node for node in db.cluster.nodes() if node != old]
+
+
+def fail_over(db, writer):
+    timeline = writer.commits[-1].timeline
+    crash_primary(db)
+    writer.commit_after(time.monotonic(), timeline)
+    db.cluster.mend(60)
+    db.settle(timeout=180)
+
+
+def assert_copies_equal(db):
+    wanted = rows(db)
+    for node in db.cluster.nodes():
+        until(lambda: rows(db, node) == wanted, db.story)
+
+
+def in_background(db, node, *words):
+    return db.lab.popen(node, "cluster", "database", *words, db.name, stdout=subprocess.PIPE,
+                        stderr=subprocess.STDOUT, text=True)
+
+
+def read_until(process, text):
+    said = ""
+    for line in process.stdout:
+        said += line
+        if text in line:
+            return
+    raise AssertionError(f"the command has not printed {text!r}:\n{said}")
+
+
+# ---- going back ----
+
+def test_restore_to_a_moment_across_two_failovers(db):
+    first, writer = backups(db), start_writer(db)
+    try:
+        fail_over(db, writer)
+        fail_over(db, writer)
+        moment = Moment(db)
+        writer.commit_after(time.monotonic() + 1)
+    finally:
+        writer.stop()
+    await_sound(db)
+    assert backups(db) == first, "a gap would have caused a new backup"
+    everything, end = rows(db), mark(db, 1)
+    assert "all later commits are taken back" in command(db, "restore", "--to", moment.text, "--dry-run")
+    assert "not confirmed" in command(db, "restore", "--to", moment.text, ok=False)
+    assert rows(db) == everything | {1}
+
+    said = command(db, "restore", "--to", moment.text, "-y")
+    moment.check(rows(db), writer)
+    assert_copies_equal(db)
+    await_sound(db)
+    assert f"{db.data_dir}.before-restore-" in said
+    assert [b["kind"] for b in backups(db)[len(first):]] == ["full"]
+
+    # The log that was taken back is still there, and the restored database can fail over.
+    command(db, "restore", "--to", end.text, "-y")
+    assert rows(db) == everything | {1}
+    mark(db, 2)
+    _, others = crash_primary(db)
+    assert rows(db, db.settle(others)) == everything | {1, 2}
+    db.cluster.mend(60)
+    await_sound(db)
+
+
+@IN_DIRECTORY
+def test_restore_into_a_new_database(db):
+    moment = mark(db, 10)
+    mark(db, 11)
+    assert "already" in command(db, "restore", "--to", moment.text, "--into", "db", ok=False)
+    command(db, "restore", "--to", moment.text, "--into", "past")
+    past = type(db)(db.cluster, "past", None)
+    client = ("runuser -u postgres -- psql -XAt -p 5433 -c" if db.engine == "postgresql" else
+              "mariadb -S /run/mysqld/mysqld-3307.sock -Ne")
+    past.settle()
+    for node in db.cluster.nodes():
+        assert db.lab.sh(node, f"cd /; {client} 'select n from {db.table} where n in (10, 11)'") == "10\n"
+    assert {10, 11} <= rows(db)
+    past.command("remove")
+
+
+@IN_DIRECTORY
+def test_the_next_primary_archives_what_a_dead_one_has_not(db):
+    """The dead primary has finished files of the log that the archive lacks."""
+    first, old = backups(db), db.settle()
+    db.lab.sh(old, "mount --bind /mnt /shared/backups")
+    for number in (20, 21):
+        moment = mark(db, number)
+        db.sql(old, "select pg_switch_wal()" if db.engine == "postgresql" else "flush local binary logs")
+    until(lambda: backup_status(db)["archive"] == "failing", db.story)
+    assert "mount the directory of the backups" in command(db, "status")
+    assert "the log is not archived" in db.cluster.cmd(old, "cluster", "status").stdout
+    _, others = crash_primary(db)
+    mark(db, 22, others)
+    await_sound(db, others)
+    assert backups(db) == first
+
+    # The node is still away during the restore.
+    assert f"{old} is not a member" in command(db, "restore", "--to", moment.text, "-y")
+    db.cluster.mend(60)
+    await_sound(db)
+    assert rows(db) & {20, 21, 22} == {20, 21}
+    assert_copies_equal(db)
+
+
+@IN_DIRECTORY
+def test_a_restore_goes_on_after_an_interruption_and_a_lost_node(db):
+    moment = mark(db, 30)
+    mark(db, 31)
+    words = ("restore", "--to", moment.text, "-y")
+
+    # The node dies while it recovers: nothing has changed.
+    old = db.settle()
+    process = in_background(db, next(n for n in db.cluster.nodes() if n != old), *words)
+    until(lambda: db.lab.exec(old, "test", "-d", f"{db.data_dir}.restore", check=False).returncode == 0, db.story)
+    db.lab.crash(old)
+    assert "are unchanged" in process.communicate()[0] and process.returncode
+    db.cluster.mend(60)
+    assert {30, 31} <= rows(db)
+
+    # The command dies while the database is stopped, and then the node that has the restored data.
+    old = db.settle()
+    other = next(n for n in db.cluster.nodes() if n != old)
+    process = in_background(db, other, *words, "-n", old)
+    read_until(process, "offline db-instances-rg")
+    process.kill()
+    process.wait()
+    process = in_background(db, other, *words, "-n", old)
+    db.lab.sh(old, f"while [ -d {db.data_dir}.restore ]; do sleep 0.01; done", timeout=120)
+    db.lab.crash(old)
+    process.communicate()
+    assert process.returncode
+    command(db, *words)
+    mark(db, 32, [n for n in db.cluster.nodes() if n != old])
+    db.cluster.mend(60)
+    await_sound(db)
+    assert rows(db) & {30, 31, 32} == {30, 32}
+    assert_copies_equal(db)
+
+
+@IN_DIRECTORY
+def test_bad_times_and_places_are_refused(db):
+    before = rows(db)
+    for text, why in (("yesterday", "takes a time such as"), ("2020-02-30 10:00", "takes a time such as"),
+                      ("2999-01-01 00:00", "still to come"), ("2001-01-01 00:00Z", "the earliest time is")):
+        assert why in command(db, "restore", "--to", text, "-y", ok=False)
+    for node in db.cluster.nodes():
+        db.lab.sh(node, "install -d -m 777 /var/not-shared")
+    for value, why in (("Backup=/var/not-shared", "all nodes must share"), ("Backup=/missing", "cannot write"),
+                       ("Backup=relative", "full path"), ("Backup=s3://b/p", "Backup_endpoint"),
+                       ("Backup_interval=daily", "such as 30m"), ("Backup_keep=0d", "such as 30m")):
+        assert why in command(db, "set", "-p", value, ok=False)
+    assert backup_status(db)["place"] == "/shared/backups"
+    assert rows(db) == before
+
+
+@IN_S3
+def test_wrong_keys_are_refused_and_the_right_ones_stay_secret(db):
+    assert "cannot read s3://backups/a/b" in command(db, "set", *db.s3.options(db, "a/b", "wrong"), ok=False)
+    command(db, "backup")
+    for node in db.cluster.nodes():
+        found = db.lab.exec(node, "grep", "-rlF", SECRET, "/etc/cluster", "/var/cluster", "/var/log/cluster",
+                            check=False).stdout.split()
+        assert found and all(path.startswith("/etc/cluster/secrets/") for path in found)
+
+
+# ---- backups ----
+
+@IN_DIRECTORY
+def test_a_backup_is_taken_again_after_the_loss_of_its_node(db):
+    old, count = db.settle(), len(backups(db))
+    program = "pgbackrest" if db.engine == "postgresql" else "mariadb-backup"
+    assert "would write" in command(db, "backup", "--dry-run")
+    process = in_background(db, next(n for n in db.cluster.nodes() if n != old), "backup", "--full")
+    db.lab.sh(old, f"until pkill -STOP -f '^/usr/bin/+{program} .*(-backup| backup) '; do sleep 0.01; done",
+              timeout=60)
+    until(lambda: backup_status(db)["tasks"] == {old: "backup"}, db.story)
+    db.lab.crash(old)
+    process.communicate()
+    assert process.returncode
+    db.cluster.mend(60)
+    await_sound(db)
+    assert len(backups(db)) == count
+    assert "is complete" in command(db, "backup")
+    assert backups(db)[count]["kind"] == ("differential" if db.engine == "postgresql" else "full")
+
+
+@POSTGRESQL_15
+def test_replicas_take_what_they_can_from_the_archive(db):
+    command(db, "set", "-s", "wal_keep_size=0", "-s", "min_wal_size=8MB")
+    primary = db.settle()
+    behind, new = [node for node in db.cluster.nodes() if node != primary]
+    db.cluster.cmd(primary, "clrg", "offline", "-n", behind, "db-instances-rg", check=True)
+    needed = db.sql(primary, "select pg_walfile_name(pg_current_wal_lsn())")
+    for number in range(40, 44):
+        db.sql(primary, f"insert into rows values ({number})")
+        db.sql(primary, "select pg_switch_wal()")
+    until(lambda: db.sql(primary, f"checkpoint; select count(*) from pg_ls_waldir() where name = '{needed}'") == "0",
+          db.story)
+    db.cluster.cmd(primary, "clrg", "online", "-n", behind, "db-instances-rg", check=True)
+    db.settle()
+    db.cluster.cmd(primary, "clrg", "offline", "-n", new, "db-instances-rg", check=True)
+    db.lab.sh(new, f"rm -rf {db.data_dir}")
+    db.cluster.cmd(primary, "clrg", "online", "-n", new, "db-instances-rg", check=True)
+    await_sound(db)
+    for node, what in ((behind, "taken [0-9]* segments"), (new, "taken a backup and")):
+        last = db.lab.sh(node, "grep -E 'from the archive' /var/cluster/logs/db.log | tail -n 1")
+        assert re.search(what, last), last
+        assert db.sql(node, "show restore_command") == ""
+    assert_copies_equal(db)
+    command(db, "compare")
+    command(db, "set", "-s", "wal_keep_size=128MB")
+
+
+@IN_DIRECTORY
+def test_log_that_was_never_acknowledged_is_not_restored(db):
+    """The primary archives a commit that no replica has, and dies."""
+    command(db, "set", "-p", "Durability=ALWAYS")
+    old = db.settle()
+    others = [node for node in db.cluster.nodes() if node != old]
+    mark(db, 50)
+    port = 5432 if db.engine == "postgresql" else 3306
+    db.lab.sh(old, "nft add table inet cut; nft add chain inet cut out '{ type filter hook output priority 0; }';"
+              f"nft add rule inet cut out tcp sport {port} drop")
+    files = "find /shared/backups -type f ! -name '*.tmp' ! -name '*.part' | wc -l"
+    count = int(db.lab.sh(old, files))
+    if db.engine == "postgresql":
+        db.sql(old, "set synchronous_commit = local; insert into rows values (51)")
+        db.sql(old, "select pg_switch_wal()")
+    else:
+        db.sql(old, "set global rpl_semi_sync_master_enabled = 0; insert into shop.numbers values (51);"
+               "flush local binary logs")
+    until(lambda: int(db.lab.sh(old, files)) > count, db.story)
+    db.lab.crash(old)
+    moment = mark(db, 52, others)
+    assert 51 not in rows(db, db.settle(others))
+    db.cluster.mend(60)
+    await_sound(db)
+    command(db, "restore", "--to", moment.text, "-y")
+    assert rows(db) & {50, 51, 52} == {50, 52}
+    command(db, "set", "-p", "Durability=WHILE_POSSIBLE")
+
+
+def test_a_new_cluster_needs_only_the_repository_and_an_export(db):
+    mark(db, 60)
+    wanted, export = rows(db), db.cluster.cmd("node1", "cluster", "export", "--text", check=True).stdout
+    command(db, "backup")
+    mark(db, 61)
+    count = len(backups(db))
+    flush(db)
+    command(db, "remove")
+    for node in db.cluster.nodes():
+        db.lab.sh(node, f"rm -rf {db.data_dir}* /var/cluster/replicas /run/cluster/replicas /etc/cluster/secrets/*")
+    done = db.lab.exec("node1", "cluster", "restore", "-", input=export, check=False, timeout=200)
+    assert "no node has a copy" in done.stderr, done.stdout + done.stderr
+    if db.s3:
+        assert "--backup-key" in command(db, "restore", "--to", "latest", "-y", ok=False)
+        command(db, "set", "--backup-key", db.s3.key_file(db.member()))
+    command(db, "restore", "--to", "latest", "-y")
+    assert rows(db) == wanted | {61}
+    assert_copies_equal(db)
+    await_sound(db)
+    assert len(backups(db)) == count + 1
+
+
+def test_the_schedule_takes_backups_and_old_ones_expire(db):
+    old = {backup["label"] for backup in backups(db)}
+    command(db, "set", "-p", "Backup_interval=1s", "-p", "Backup_keep=1s")
+    until(lambda: not old & {backup["label"] for backup in backups(db)}, db.story, 120)
+    command(db, "set", "-p", "Backup_interval=1d")
+    await_sound(db)
+    moment = mark(db, 70)
+    mark(db, 71)
+    command(db, "restore", "--to", moment.text, "-y")
+    assert rows(db) & {70, 71} == {70}
