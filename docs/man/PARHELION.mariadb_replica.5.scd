@@ -26,6 +26,16 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 *Durability*
 	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC is refused, and so is a change of *Max_loss*.
 
+*Backup*
+	Where the backups and the archived log go: a directory that all nodes share, or s3://BUCKET/PATH. Default: empty; there are none.
+
+*Backup_interval*, *Backup_keep*
+	The time from one backup to the next, and how far back a restore can go: a number with s, m, h or d. Defaults: 1d and 14d.
+
+*Backup_endpoint*, *Backup_region*, *Backup_key_file*, *Backup_ca_file*
+	For S3: HOST[:PORT], which speaks HTTPS; the region, by default us-east-1; a file with the line KEY\_ID:SECRET, which *cluster database set --backup-key* gives to all nodes;
+	the certificate of the authority, by default those of the system.
+
 *Wait_for*
 	Which replica a commit waits for; MariaDB cannot wait for several. ONE_REPLICA, the default of the type: any one. ENOUGH_REPLICAS, which *cluster database
 	create* sets: one in another site, while there is one. OWN_SITE: one in the site of the primary, while there is one.

@@ -38,6 +38,16 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 *Durability*
 	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC: it does not wait.
 
+*Backup*
+	Where the backups and the archived log go: a directory that all nodes share, or s3://BUCKET/PATH. Default: empty; there are none.
+
+*Backup_interval*, *Backup_keep*
+	The time from one backup to the next, and how far back a restore can go: a number with s, m, h or d. Defaults: 1d and 14d.
+
+*Backup_endpoint*, *Backup_region*, *Backup_key_file*, *Backup_ca_file*
+	For S3: HOST[:PORT], which speaks HTTPS; the region, by default us-east-1; a file with the line KEY\_ID:SECRET, which *cluster database set --backup-key* gives to all nodes;
+	the certificate of the authority, by default those of the system.
+
 *Wait_for*
 	Which replicas a commit waits for. ONE_REPLICA, the default of the type: any one. ENOUGH_REPLICAS, which *cluster database create* sets: so many that
 	the loss of a site, or of a minority of the copies, needs no person. OWN_SITE: one in the site of the primary, while there is one.

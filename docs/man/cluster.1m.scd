@@ -169,7 +169,14 @@ data until *--confirm*. *--back* returns to them; it loses all commits since the
 After an interruption, run the command again. A conversion that is not done within *--deadline* is taken back.
 @more database restore@
 *cluster restore* does this at its end. Shows the position of each copy, and waits until the newest one is the primary. If no node has a copy, put a backup
-into the data directory of one node and give *--adopt*, or give *--empty* and load a dump. Refused once the database has had a primary in this cluster.
+into the data directory of one node and give *--adopt*, or give *--empty* and load a dump. Without *--to* it is refused once the database has had a primary in this cluster.
+
+With *--to*, one node recovers a backup beside its data, while the database runs. Only when that has succeeded does the database stop, and go on with the result; the former
+data of that node are kept. With *--into* the result becomes a new database instead. _TIME_ is local time, unless it ends with Z or an offset. After an interruption or the loss
+of a node, run the same command again. See /usr/share/doc/parhelion/databases-backup.md.
+@more database backup@
+The database needs the property Backup. Its primary takes the backup, and deletes those that are older than Backup_keep needs. The backup goes on if the command is interrupted.
+*--list* shows the newest 250 backups; with *--json*, their times are seconds since 1970. It needs root or the group cluster-admin.
 @more database compare@
 Reads each table on the primary and on all replicas, and compares the digests of their rows. It names each table that differs, and each that it could not compare:
 all those of a node without a replica, unlogged tables, and tables of the engine MEMORY. It does not look at indexes, views, materialized views, triggers, routines, events, the

@@ -179,6 +179,15 @@ def assert_copies_equal(db):
         until(lambda: rows(db, node) == wanted, db.story)
 
 
+def replace_cluster(db, export, script):
+    """The nodes forget all about the database, run the script, and get the configuration back."""
+    command(db, "remove")
+    for node in db.cluster.nodes():
+        db.lab.sh(node, f"rm -rf /var/cluster/replicas /run/cluster/replicas; {script}")
+    done = db.lab.exec("node1", "cluster", "restore", "-", input=export, check=False, timeout=200)
+    return done.stdout + done.stderr
+
+
 def in_background(db, node, *words):
     return db.lab.popen(node, "cluster", "database", *words, db.name, stdout=subprocess.PIPE,
                         stderr=subprocess.STDOUT, text=True)
@@ -397,6 +406,9 @@ def test_log_that_was_never_acknowledged_is_not_restored(db):
                "flush local binary logs")
     until(lambda: int(db.lab.sh(old, files)) > count, db.story)
     db.lab.crash(old)
+    if db.engine == "mariadb":      # its keeper may have noticed that commits did not wait
+        until(lambda: db.status().get("primary") in others or
+              not db.cluster.cmd(others[0], "clresource", "accept-loss", "-y", "db-primary").returncode, db.story)
     moment = mark(db, 52, others)
     assert 51 not in rows(db, db.settle(others))
     db.cluster.mend(60)
@@ -413,11 +425,8 @@ def test_a_new_cluster_needs_only_the_repository_and_an_export(db):
     mark(db, 61)
     count = len(backups(db))
     flush(db)
-    command(db, "remove")
-    for node in db.cluster.nodes():
-        db.lab.sh(node, f"rm -rf {db.data_dir}* /var/cluster/replicas /run/cluster/replicas /etc/cluster/secrets/*")
-    done = db.lab.exec("node1", "cluster", "restore", "-", input=export, check=False, timeout=200)
-    assert "no node has a copy" in done.stderr, done.stdout + done.stderr
+    said = replace_cluster(db, export, f"rm -rf {db.data_dir}* /etc/cluster/secrets/*")
+    assert "no node has a copy.  To take it from the backups" in said
     if db.s3:
         assert "--backup-key" in command(db, "restore", "--to", "latest", "-y", ok=False)
         command(db, "set", "--backup-key", db.s3.key_file(db.member()))
@@ -438,3 +447,43 @@ def test_the_schedule_takes_backups_and_old_ones_expire(db):
     mark(db, 71)
     command(db, "restore", "--to", moment.text, "-y")
     assert rows(db) & {70, 71} == {70}
+
+
+@POSTGRESQL_15
+def test_a_new_identity_gets_a_full_backup_and_so_does_the_way_back(db):
+    """As by an upgrade that is taken back."""
+    command(db, "set", "-p", "Backup_keep=14d")
+    export, count = db.cluster.cmd("node1", "cluster", "export", "--text", check=True).stdout, len(backups(db))
+    early = mark(db, 80)
+    mark(db, 81)
+    flush(db)
+    assert_copies_equal(db)
+    replace_cluster(db, export, f"mv {db.data_dir} {db.data_dir}.first")
+    command(db, "restore", "--empty")
+    await_sound(db)
+    assert "another identity" in command(db, "restore", "--to", early.text, "-y", ok=False)
+    replace_cluster(db, export, f"rm -rf {db.data_dir}; mv {db.data_dir}.first {db.data_dir}")
+    await_sound(db)
+    assert [backup["kind"] for backup in backups(db)[count:]] == ["full", "full"]
+    assert db.lab.sh("node1", "ls /shared/backups/archive/db").split()[:3] == ["15-1", "15-2", "15-3"]
+    command(db, "restore", "--to", early.text, "-y")
+    assert rows(db) & {80, 81} == {80}
+    await_sound(db)
+
+
+@POSTGRESQL_15
+def test_an_old_backup_is_a_problem_and_backups_can_be_switched_off(db):
+    primary = db.settle()
+    db.lab.sh(primary, "mount --bind /mnt /shared/backups")
+    db.sql(primary, "insert into rows values (90); select pg_switch_wal()")
+    command(db, "set", "-p", "Backup_interval=1s")
+    assert "mount the directory" in command(db, "backup", ok=False)
+    until(lambda: "the last good backup is of" in db.story(), db.story, 90)
+
+    waiting = "select count(*) from pg_ls_archive_statusdir() where name like '%.ready'"
+    assert db.sql(primary, waiting) != "0"
+    command(db, "set", "-p", "Backup=")
+    for node in db.cluster.nodes():
+        until(lambda: db.sql(node, waiting) == "0", db.story)
+    assert "backup" not in db.status()
+    assert "no place for backups" in command(db, "backup", ok=False)

@@ -832,6 +832,7 @@ COMMON = {"--help", "--deadline", "--json", "-v", "--verbose", "--message"}
     ("cluster database res", {"restart", "restore"}), ("cluster database create --ad", {"--address", "--adopt"}),
     ("cluster database upgrade --b", {"--back", "--bin-dir"}),
     ("cluster database rem", {"remove", "remove-node"}), ("cluster database add-node -n al", {"alpha"}),
+    ("cluster database backup --l", {"--list"}), ("cluster database restore --in", {"--into"}),
     ("cluster database recopy --f", {"--force"}),
     ("scconf -", {"-" + c for c in "acrpvHChPqwABmDTS"}),
 ])

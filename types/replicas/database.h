@@ -132,7 +132,7 @@ struct database {
 	const char *noise_marks[2]; /* unless it has one of these */
 	bool counts_transactions;   /* `minor` does, not bytes; so validate() must refuse Durability=ASYNC */
 	bool counts_acks;	    /* a commit can wait for more than one replica */
-	const struct table_reader *tables; /* compare.h */
+	const struct table_reader *tables;   /* compare.h */
 	const struct upgrader *upgrader;   /* upgrade.h; NULL if the type has no property Upgrade */
 	const struct backup_engine *backups; /* backup/backup.h */
 	int (*validate)(struct instance *in, struct err *err);

@@ -35,17 +35,21 @@ static int need_level(const struct cmdline *line, const char *what, const struct
 {
 	return objects->status->level >= LEVEL
 		       ? EXIT_OK
-		       : command_failed(line, EXIT_STATE, what,
-					"backups need the new level of the cluster; commit it with scversions -c");
+		       : command_failed(
+				 line, EXIT_STATE, what,
+				 "backups need the new level of the cluster; commit it with scversions -c");
 }
 
 int backup_need_place(const struct cmdline *line, const char *what, const struct objects *objects,
 		      const struct database *db)
 {
 	_cleanup_free_ char *why = xasprintf(
-		"it has no place for backups; name one with cluster database set -p Backup=PLACE %s", db->config->name);
+		"it has no place for backups; name one with cluster database set -p Backup=PLACE %s",
+		db->config->name);
 
-	return need_level(line, what, objects) ?: *place_of(db) ? EXIT_OK : command_failed(line, EXIT_STATE, what, why);
+	return need_level(line, what, objects)
+		       ?: *place_of(db) ? EXIT_OK
+					: command_failed(line, EXIT_STATE, what, why);
 }
 
 /* ---- the tool ---- */
@@ -55,8 +59,9 @@ static int fail_on(const struct cmdline *line, const char *what, const char *nod
 	_cleanup_free_ char *plain = plain_text(said), *why = xasprintf("on %s: %s", node, plain);
 
 	if (what && client_time_left(line) < LAST_LOOK_MS)
-		return command_failed(line, EXIT_TIMEOUT, what,
-				      "it is not done yet; the cluster goes on, and --deadline gives more time");
+		return command_failed(
+			line, EXIT_TIMEOUT, what,
+			"it is not done yet; the cluster goes on, and --deadline gives more time");
 	if (what)
 		return command_failed(line, EXIT_STATE, what, why);
 	command_note(line, "Warning: %s", why);
@@ -135,8 +140,10 @@ static void print_list(const struct database *db, const json_t *list)
 		_cleanup_free_ char *ended = backup_time_text(ju_int(backup, "ended", 0));
 		_cleanup_free_ char *size = xasprintf("%" PRId64 " MiB", ju_int(backup, "bytes", 0) >> 20);
 		_cleanup_free_ char *timeline = xasprintf("%" PRId64, ju_int(backup, "timeline", 0));
-		const char *const cells[] = { ju_str(backup, "label", ""), ju_str(backup, "kind", ""), ended, size,
-					      timeline, ju_str(backup, "version", "") };
+		const char *const cells[] = {
+			ju_str(backup, "label", ""),  ju_str(backup, "kind", ""), ended, size, timeline,
+			ju_str(backup, "version", "")
+		};
 
 		for (size_t cell = 0; cell < ARRAY_SIZE(cells); cell++)
 			cl_cell(&table, cells[cell]);
@@ -177,13 +184,14 @@ int cluster_database_backup(const struct cmdline *line)
 	r = r ?: read_list(line, what, &objects, &db, &list);
 	if (r != EXIT_OK)
 		return r;
-	(void)printf("%s %s a backup to %s.\n", db.primary, cmdline_has(line, OPT_ONLY_PRINT) ? "would write" : "writes",
-		     place_of(&db));
+	(void)printf("%s %s a backup to %s.\n", db.primary,
+		     cmdline_has(line, OPT_ONLY_PRINT) ? "would write" : "writes", place_of(&db));
 	(void)fflush(stdout);
 	if (cmdline_has(line, OPT_ONLY_PRINT))
 		return EXIT_OK;
 	json_decref(TAKE_PTR(list));
-	r = backup_run_task(line, what, db.primary, "backup", request) ?: read_list(line, what, &objects, &db, &list);
+	r = backup_run_task(line, what, db.primary, "backup", request)
+		    ?: read_list(line, what, &objects, &db, &list);
 	backups = ju_arr(list, "backups");
 	if (r == EXIT_OK)
 		(void)printf("The backup %s is complete.\n",
@@ -202,7 +210,9 @@ int backup_prepare_set(const struct cmdline *line, const struct objects *objects
 		is_about_backups |= strncasecmp(property, "Backup", strlen("Backup")) == 0;
 	if (!is_about_backups)
 		return EXIT_OK;
-	return need_level(line, "set up backups", objects) ?: key ? database_store_secret(line, key, ret_key_file) : EXIT_OK;
+	return need_level(line, "set up backups", objects)
+		       ?: key ? database_store_secret(line, key, ret_key_file)
+			      : EXIT_OK;
 }
 
 /* NULL: the database has no backups. */
@@ -218,8 +228,9 @@ static json_t *status_json(const struct database *db)
 	FOR_ALL(on, db->instances->nodes)
 		if (*instance_value(on, "backup_task"))
 			ju_set_str(tasks, on->node, instance_value(on, "backup_task"));
-	return ju_pack("{ss,ss,so?,so}", "place", place_of(db), "archive", ju_str(primary->values, "archive", "unknown"),
-		       "last_backup_at", last ? json_integer(last) : NULL, "tasks", tasks);
+	return ju_pack("{ss,ss,so?,so}", "place", place_of(db), "archive",
+		       ju_str(primary->values, "archive", "unknown"), "last_backup_at",
+		       last ? json_integer(last) : NULL, "tasks", tasks);
 }
 
 void backup_add_to_json(const struct database *db, json_t *database)
@@ -242,7 +253,8 @@ void backup_print_status(const struct database *db)
 		     streq(archive, "ok")	 ? "The log is archived to"
 		     : streq(archive, "unknown") ? "It is not known whether the log is archived to"
 						 : "The log is NOT archived to",
-		     place_of(db), has_backup ? "The last good backup has ended at " : "No good backup is known",
+		     place_of(db),
+		     has_backup ? "The last good backup has ended at " : "No good backup is known",
 		     has_backup ? last : "");
 	json_object_foreach(ju_obj(status, "tasks"), node, task)
 		(void)printf("A %s runs on %s.\n", json_string_value(task), node);

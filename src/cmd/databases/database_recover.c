@@ -85,14 +85,18 @@ static int read_time(struct restore *p)
 	int r = streq(text, "latest") ? 0 : moment_parse(text, &to_us);
 
 	if (r == -ENOTUNIQ)
-		return refuse(p, EXIT_INVALID, "the clock has shown that time twice; add its offset, such as +02");
+		return refuse(p, EXIT_INVALID,
+			      "the clock has shown that time twice; add its offset, such as +02");
 	if (r < 0)
 		return refuse(p, EXIT_INVALID,
-			      "--to takes a time such as \"2030-01-31 14:05:00\" or 2030-01-31T13:05:00Z, or latest");
+			      "--to takes a time such as \"2030-01-31 14:05:00\" or 2030-01-31T13:05:00Z, or "
+			      "latest");
 	if (to_us / 1000 > realtime_ms())
-		return refuse(p, EXIT_INVALID, "that time is still to come; check its time zone, or use --to latest");
+		return refuse(p, EXIT_INVALID,
+			      "that time is still to come; check its time zone, or use --to latest");
 	if (to_us % 1000000 && database_is_mariadb(&p->db))
-		return refuse(p, EXIT_INVALID, "the log of MariaDB has whole seconds; leave out the fraction");
+		return refuse(p, EXIT_INVALID,
+			      "the log of MariaDB has whole seconds; leave out the fraction");
 	id = xasprintf("%" PRId64 " %s", to_us, p->into ?: "");
 	p->request = ju_pack("{ss,ss*}", "id", id, "into", p->into);
 	if (to_us)
@@ -105,8 +109,8 @@ static bool is_committed(const struct restore *p, const json_t *state)
 {
 	const struct election_record *record = &p->db.role->election.record;
 
-	return json_object_get(state, "term") &&
-	       (p->into || record->term == ju_int(state, "term", 0) || record->major == ju_int(state, "major", 0));
+	return json_object_get(state, "term") && (p->into || record->term == ju_int(state, "term", 0) ||
+						  record->major == ju_int(state, "major", 0));
 }
 
 /* Asks each node which majors it may have used, and whether it has begun this restore. */
@@ -116,14 +120,16 @@ static int survey(struct restore *p)
 
 	FOR_ALL(on, p->db.instances->nodes) {
 		_cleanup_json_ json_t *state = NULL;
-		int r = is_member(p, on->node) ? backup_run_step(p->line, p->what, on->node, "state", p->request, &state)
-					       : EXIT_OK;
+		int r = is_member(p, on->node)
+				? backup_run_step(p->line, p->what, on->node, "state", p->request, &state)
+				: EXIT_OK;
 
 		if (r != EXIT_OK)
 			return r;
 		used = MAX(used, ju_int(state, "used", 0));
 		if (p->node ? streq(p->node, on->node)
-			    : json_object_get(state, "major") && (!json_object_get(state, "term") || is_committed(p, state))) {
+			    : json_object_get(state, "major") &&
+				      (!json_object_get(state, "term") || is_committed(p, state))) {
 			p->node = p->node ?: xstrdup(on->node);
 			json_decref(p->state);
 			p->state = TAKE_PTR(state);
@@ -136,7 +142,9 @@ static int survey(struct restore *p)
 static int take_named_node(struct restore *p)
 {
 	const char *node = NULL;
-	int r = cmdline_has(p->line, 'n') ? database_named_node(p->line, "restore", &p->objects, &p->db, &node) : EXIT_OK;
+	int r = cmdline_has(p->line, 'n')
+			? database_named_node(p->line, "restore", &p->objects, &p->db, &node)
+			: EXIT_OK;
 
 	if (r != EXIT_OK || !node)
 		return r;
@@ -174,7 +182,8 @@ static int choose_port(const struct restore *p, int *ret)
 		int port = (int)strtol(resource_prop(rs, "Port_list")->value, NULL, 10);
 
 		if (given && port == *ret && *resource_prop(rs, "Role")->value)
-			return refuse(p, EXIT_EXISTS, "database %s has the port %d; choose another", rs->name, port);
+			return refuse(p, EXIT_EXISTS, "database %s has the port %d; choose another", rs->name,
+				      port);
 		highest = streq(rs->type, p->db.config->type) ? MAX(highest, port) : highest;
 	}
 	*ret = given ? *ret : highest + 1;
@@ -187,9 +196,11 @@ static int check_new_database(const struct restore *p)
 	int port = 0;
 
 	if (!object_name_valid(p->into))
-		return refuse(p, EXIT_INVALID, "a name has letters, digits, - and _, and begins with a letter");
+		return refuse(p, EXIT_INVALID,
+			      "a name has letters, digits, - and _, and begins with a letter");
 	if (*resource_config(&p->objects, p->into)->name || *group_config(&p->objects, group)->name)
-		return refuse(p, EXIT_EXISTS, "there is already a resource or a group for %s; choose another name", p->into);
+		return refuse(p, EXIT_EXISTS,
+			      "there is already a resource or a group for %s; choose another name", p->into);
 	return choose_port(p, &port);
 }
 
@@ -208,7 +219,8 @@ static void add_settings(const struct restore *p, struct strlist *words)
 	json_t *value;
 
 	(void)settings_parse(resource_prop(p->db.config, "Settings")->value, &settings, NULL);
-	ju_set_str(settings, is_mariadb ? "event_scheduler" : "max_logical_replication_workers", is_mariadb ? "OFF" : "0");
+	ju_set_str(settings, is_mariadb ? "event_scheduler" : "max_logical_replication_workers",
+		   is_mariadb ? "OFF" : "0");
 	json_object_foreach(settings, name, value) {
 		strlist_add(words, "-s");
 		strlist_take(words, xasprintf("%s=%s", name, json_string_value(value)));
@@ -271,9 +283,10 @@ static int make_new_database(struct restore *p)
 	r = database_find(&p->objects, p->into, &made) ? start_database(p, &made) : create_database(p);
 	r = r ?: run_step(p, "finish");
 	if (r == EXIT_OK)
-		(void)printf("Database %s has the data of %s as of %s.  It takes no backups, and runs no %s.\n", p->into,
-			     p->db.config->name, cmdline_get(p->line, OPT_TO),
-			     database_is_mariadb(&p->db) ? "events" : "subscriptions");
+		(void)printf(
+			"Database %s has the data of %s as of %s.  It takes no backups, and runs no %s.\n",
+			p->into, p->db.config->name, cmdline_get(p->line, OPT_TO),
+			database_is_mariadb(&p->db) ? "events" : "subscriptions");
 	return r;
 }
 
@@ -288,10 +301,14 @@ static int print_plan(struct restore *p)
 	if (r != EXIT_OK)
 		return r;
 	ended = backup_time_text(ju_int(plan, "ended", 0));
-	(void)printf("%s recovers the backup %s (%" PRId64 " MiB, of %s) to %s.\n", p->node, ju_str(plan, "label", ""),
-		     ju_int(plan, "bytes", 0) >> 20, ended, cmdline_get(p->line, OPT_TO));
+	(void)printf("%s recovers the backup %s (%" PRId64 " MiB, of %s) to %s.\n", p->node,
+		     ju_str(plan, "label", ""), ju_int(plan, "bytes", 0) >> 20, ended,
+		     cmdline_get(p->line, OPT_TO));
+	if (ju_bool(plan, "restored_since", false))
+		(void)puts("A later restore was followed by no backup, so this is the state before that restore.");
 	if (p->into)
-		(void)printf("The result becomes the new database %s; %s stays as it is.\n", p->into, p->db.config->name);
+		(void)printf("The result becomes the new database %s; %s stays as it is.\n", p->into,
+			     p->db.config->name);
 	else
 		(void)printf("Then %s stops, and goes on with the result: all later commits are taken back.\n"
 			     "The present data of %s are kept.  The other nodes get new copies.\n",
@@ -320,7 +337,8 @@ static int prepare(struct restore *p)
 		archive_last_commits(p);
 	r = r ?: backup_run_task(p->line, p->what, p->node, "restore", p->request) ?: look(p) ?: survey(p);
 	if (r == EXIT_OK && !p->into && ju_int(p->state, "major", 0) <= ju_int(p->request, "used", 0))
-		return refuse(p, EXIT_STATE, "the database has had too many elections meanwhile; run the command again");
+		return refuse(p, EXIT_STATE,
+			      "the database has had too many elections meanwhile; run the command again");
 	return r;
 }
 
@@ -341,7 +359,8 @@ static int exchange_data(struct restore *p)
 	ju_set_int(p->request, "major", ju_int(p->state, "major", 0));
 	FOR_ALL(on, p->db.instances->nodes)
 		if (!is_member(p, on->node))
-			command_note(p->line, "%s is not a member; it gets a new copy when it returns", on->node);
+			command_note(p->line, "%s is not a member; it gets a new copy when it returns",
+				     on->node);
 		else if (r == EXIT_OK && !streq(on->node, p->node))
 			r = backup_run_step(p->line, p->what, on->node, "yield", p->request, NULL);
 	return r ?: run_step(p, "install");
@@ -371,12 +390,13 @@ static int elect(struct restore *p)
 
 		if (has_answered(p))
 			(void)request_run(&quiet,
-					  ju_pack("{ss,ss,sI}", "op", "accept_loss", "rs", p->db.role->name, "term",
-						  (json_int_t)election->term),
+					  ju_pack("{ss,ss,sI}", "op", "accept_loss", "rs", p->db.role->name,
+						  "term", (json_int_t)election->term),
 					  "elect");
 		if (client_time_left(p->line) < LAST_LOOK_MS || !is_member(p, p->node) ||
 		    (monotonic_ms() > end_ms && !*election->primary))
-			return refuse(p, EXIT_STATE, "the restored data have not started; see cluster database status");
+			return refuse(p, EXIT_STATE,
+				      "the restored data have not started; see cluster database status");
 	}
 	if (r == EXIT_OK && p->db.role->election.record.major < ju_int(p->state, "major", 0))
 		return refuse(p, EXIT_STATE, "%s was elected with the former data", p->db.primary);
@@ -390,7 +410,8 @@ static int take_first_backup(const struct restore *p)
 	_cleanup_json_ json_t *request = ju_pack("{ss,sb}", "id", id, "if_needed", true);
 
 	return database_need_primary(p->line, "back up", &p->db)
-		       ?: backup_run_task(p->line, "take a backup of the restored data", p->db.primary, "backup", request);
+		       ?: backup_run_task(p->line, "take a backup of the restored data", p->db.primary,
+					  "backup", request);
 }
 
 static int replace_database(struct restore *p)
@@ -404,8 +425,9 @@ static int replace_database(struct restore *p)
 	(void)printf("Database %s is back at %s; its primary is %s.\n", p->db.config->name,
 		     cmdline_get(p->line, OPT_TO), p->db.primary);
 	if (*ju_str(p->state, "dir", ""))
-		(void)printf("Its former data are in %s on %s; delete them when you do not need them any more.\n",
-			     ju_str(p->state, "dir", ""), p->node);
+		(void)printf(
+			"Its former data are in %s on %s; delete them when you do not need them any more.\n",
+			ju_str(p->state, "dir", ""), p->node);
 	(void)fflush(stdout);
 	return database_await_replicas(p->line, NULL) ?: look(p) ?: take_first_backup(p) ?: run_step(p, "finish");
 }
@@ -429,12 +451,15 @@ int cluster_database_recover(const struct cmdline *line)
 {
 	_cleanup_(restore_done) struct restore p = { .line = line,
 						     .into = cmdline_get(line, OPT_INTO),
-						     .what = xasprintf("restore database %s", line->operands.v[0]) };
+						     .what = xasprintf("restore database %s",
+								       line->operands.v[0]) };
 	int r = look(&p) ?: backup_need_place(line, p.what, &p.objects, &p.db) ?: read_time(&p);
 
 	r = r ?: take_named_node(&p) ?: survey(&p) ?: choose_node(&p);
 	if (r == EXIT_OK && is_committed(&p, p.state))
-		(void)printf("This restore was interrupted; it goes on with the data that %s has recovered.\n", p.node);
+		(void)printf(
+			"This restore was interrupted; it goes on with the data that %s has recovered.\n",
+			p.node);
 	else
 		r = r ?: begin(&p);
 	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))

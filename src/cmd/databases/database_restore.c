@@ -90,6 +90,11 @@ static char *cure(const struct database *db)
 			"the nodes have different databases in %s; move the wrong ones away, and run: "
 			"cluster database restore %s",
 			dir, name);
+	if (!c.identity && *resource_prop(db->config, "Backup")->value)
+		return xasprintf(
+			"no node%s has a copy.  To take it from the backups: cluster database restore "
+			"--to latest %s",
+			c.silent ? " that answers" : "", name);
 	if (c.identity)
 		return xasprintf("a node without a position may have the newest copy; start it, or move its "
 				 "unknown data away.  To go on without it: clresource accept-loss %s",

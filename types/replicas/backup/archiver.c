@@ -103,6 +103,7 @@ int archiver_run(struct instance *in, struct err *err)
 	struct archiver a = { .in = in };
 
 	(void)signal(SIGPIPE, SIG_IGN);
+	a.restore = task_start(in, NULL, restore_remove_remains, NULL);
 	for (;; (void)poll(NULL, 0, LOOK_MS)) {
 		if (method_load(in->m, NULL) < 0)
 			continue;

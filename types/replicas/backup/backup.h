@@ -11,9 +11,9 @@
 struct repository {
 	struct instance *in;
 	char *place;
-	char *bucket, *path;	  /* bucket NULL: the path is a directory */
+	char *bucket, *path;	   /* bucket NULL: the path is a directory */
 	char *key_id, *key_secret; /* for S3 */
-	char *config;		  /* the file for the programs that use it */
+	char *config;		   /* the file for the programs that use it */
 	/* Called each second while such a program runs.  May be NULL. */
 	void (*tick)(struct repository *repo);
 	const void *tick_data;
@@ -57,13 +57,14 @@ struct backup_engine {
 	/* On a replica, called each second.  May be NULL. */
 	int (*stand_by)(struct repository *repo, uint32_t primary, struct err *err);
 	/* 1: the archive has the log from that backup on, up to the files that wait to be archived. */
-	int (*has_log_since)(struct repository *repo, const struct source *source, const struct backup *backup,
-			     struct err *err);
+	int (*has_log_since)(struct repository *repo, const struct source *source,
+			     const struct backup *backup, struct err *err);
 	int (*take)(struct repository *repo, const struct source *source, bool full, struct err *err);
 	/* Deletes the first `count` backups, and the log that only they need. */
 	int (*expire)(struct repository *repo, const struct backups *backups, size_t count, struct err *err);
 
-	/* Fails if a recovery on this node could not work, or could write into the present data. */
+	/* Fails if a recovery on this node could not work, or could write into the present data.
+	 * backup NULL: of any backup. */
 	int (*check_recovery)(struct instance *in, const struct backup *backup, struct err *err);
 	int (*unpack)(struct repository *repo, const struct recovery *recovery, struct err *err);
 	/* Replays the log, and leaves a database that was shut down in order. */
@@ -104,7 +105,7 @@ int backup_validate(struct instance *in, struct err *err);
 typedef int task_fn(struct instance *in, const json_t *request, struct err *err);
 /* name NULL: the task writes no reports.  No process of a task outlives it, or its parent. */
 pid_t task_start(struct instance *in, const char *name, task_fn *work, const json_t *request);
-bool task_has_ended(pid_t *pid); /* then *pid is 0 */
+bool task_has_ended(pid_t *pid);			 /* then *pid is 0 */
 void task_progress(const char *fmt, ...) _printf_(1, 2); /* within a task */
 /* {id, state, text, pid}; the state is "running", "done" or "failed".  NULL: none.  Caller decrefs. */
 json_t *task_report(const struct instance *in, const char *name);
@@ -129,7 +130,7 @@ task_fn schedule_run;
 /* ---- restore.c ---- */
 
 int restore_plan(struct instance *in, const json_t *request, json_t **ret, struct err *err);
-task_fn restore_prepare;
+task_fn restore_prepare, restore_remove_remains;
 int restore_state(struct instance *in, const json_t *request, json_t **ret, struct err *err);
 int restore_commit(struct instance *in, const json_t *request, json_t **ret, struct err *err);
 int restore_yield(struct instance *in, const json_t *request, json_t **ret, struct err *err);

@@ -151,12 +151,15 @@ static int check_place(struct instance *in, struct err *err)
 	_cleanup_(repository_done) struct repository repo = { 0 };
 	_cleanup_(backups_done) struct backups backups = { 0 };
 	_cleanup_free_ char *mark = NULL;
+	struct err limit = { 0 };
 	int r = repository_init(&repo, in, NULL, err) ?: in->db->backups->validate(&repo, err);
 
 	if (r == 0 && !repo.bucket)
 		r = make_mark(&repo, err) ?: place_read_mark(&repo, &mark, err);
 	if (r == 0 && (r = in->db->backups->list(&repo, &backups, err)) < 0)
 		return err_prefix(err, r, "cannot read %s", repo.place);
+	if (r == 0 && in->db->backups->check_recovery(in, NULL, &limit) < 0)
+		(void)printf("caution: restore --to will refuse: %s\n", limit.text);
 	if (r == 0 && mark)
 		(void)printf("same: %s, which all nodes must share, is the directory %s\n", repo.path, mark);
 	return r ?: streq(method_old(in->m, "Backup"), repo.place) ? 0 : refuse_strangers(in, &backups, err);

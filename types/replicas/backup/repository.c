@@ -165,17 +165,6 @@ static int refuse_time(const struct repository *repo, const struct backups *back
 		       first);
 }
 
-static int check_is_newest(struct repository *repo, const struct recovery *recovery, struct err *err)
-{
-	uint64_t newest = 0;
-	int r = repository_newest_major(repo, recovery->backup.series, &newest, err);
-
-	if (r == 0 && newest > lineage_major(&recovery->lineage))
-		return err_set(err, -ENOENT,
-			       "there is no backup since the last restore; name a time before that restore");
-	return r;
-}
-
 /* A backup is passed over if its end was never acknowledged, so that the next primary did not have it. */
 int repository_plan(struct repository *repo, int64_t to_us, struct recovery *ret, struct err *err)
 {
@@ -192,7 +181,7 @@ int repository_plan(struct repository *repo, int64_t to_us, struct recovery *ret
 		if (r == 0 && lineage_has(&ret->lineage, backup->major, backup->last)) {
 			ret->backup = *backup;
 			ret->to_us = to_us;
-			return to_us == RESTORE_TO_END ? check_is_newest(repo, ret, err) : 0;
+			return 0;
 		}
 		lineage_done(&ret->lineage);
 	}

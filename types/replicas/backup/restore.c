@@ -183,18 +183,22 @@ static void recovery_done(struct recovery *recovery)
 	lineage_done(&recovery->lineage);
 }
 
+/* `restored_since`: the database was restored once more, and the archive has no usable backup of that. */
 int restore_plan(struct instance *in, const json_t *request, json_t **ret, struct err *err)
 {
 	_cleanup_(repository_done) struct repository repo = { 0 };
 	_cleanup_(recovery_done) struct recovery plan = { 0 };
 	_cleanup_free_ char *stage = stage_dir(in);
 	int r = repository_init(&repo, in, NULL, err) ?: make_plan(&repo, request, &plan, err);
+	uint64_t newest = 0;
 
+	if (r == 0 && plan.to_us == RESTORE_TO_END)
+		r = repository_newest_major(&repo, plan.backup.series, &newest, err);
 	if (r == 0 && !inode_of(stage))
 		r = check_room(in, plan.backup.bytes, err);
 	if (r == 0)
-		*ret = ju_pack("{ss,sI,sI}", "label", plan.backup.label, "ended", (json_int_t)plan.backup.ended,
-			       "bytes", (json_int_t)plan.backup.bytes);
+		*ret = ju_pack("{sb,ss,sI,sI}", "restored_since", newest > lineage_major(&plan.lineage), "label", plan.backup.label, "ended",
+			       (json_int_t)plan.backup.ended, "bytes", (json_int_t)plan.backup.bytes);
 	return r;
 }
 
@@ -246,7 +250,8 @@ static int sync_dir(const char *dir, struct err *err)
 static int recover(struct repository *repo, const struct recovery *plan, struct err *err)
 {
 	const struct backup_engine *engine = repo->in->db->backups;
-	int r = check_room(repo->in, plan->backup.bytes, err) ?: instance_make_dir(repo->in, plan->dir, 0700, err);
+	int r = check_room(repo->in, plan->backup.bytes, err)
+			?: instance_make_dir(repo->in, plan->dir, 0700, err);
 
 	repo->tick = tell_percent;
 	repo->tick_data = plan;
@@ -285,10 +290,18 @@ int restore_prepare(struct instance *in, const json_t *request, struct err *err)
 	r = r ?: recover(&repo, &plan, err);
 	if (r < 0)
 		return r;
-	state = ju_pack("{si,ss,sI,ss,sI}", "version", STATE_VERSION, "id", ju_str(request, "id", ""), "major",
-			(json_int_t)plan.major, "identity", plan.backup.identity, "inode",
+	state = ju_pack("{si,ss,sI,ss,sI}", "version", STATE_VERSION, "id", ju_str(request, "id", ""),
+			"major", (json_int_t)plan.major, "identity", plan.backup.identity, "inode",
 			(json_int_t)inode_of(stage));
 	return write_state(in, state, err);
+}
+
+/* Without a state, the directory is what a recovery has left when its node failed. */
+int restore_remove_remains(struct instance *in, const json_t *request, struct err *err)
+{
+	_cleanup_free_ char *stage = stage_dir(in), *state = state_path(in);
+
+	return access(state, F_OK) == 0 ? 0 : repository_remove_dir(&(struct repository){ .in = in }, stage, err);
 }
 
 /* ---- the database is stopped ---- */

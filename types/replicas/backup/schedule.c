@@ -9,9 +9,9 @@
 #include "replicas/backup/backup.h"
 
 #define ROUND_MS 500
-#define OPEN_MS	 3000	 /* pause after a failure */
-#define LIST_MS	 600000	 /* somebody may delete backups, or a quiet store may go down */
-#define RETRY_MS 60000	 /* after a backup has failed */
+#define OPEN_MS	 3000	/* pause after a failure */
+#define LIST_MS	 600000 /* somebody may delete backups, or a quiet store may go down */
+#define RETRY_MS 60000	/* after a backup has failed */
 
 struct schedule {
 	struct instance *in;
@@ -25,10 +25,10 @@ struct schedule {
 	bool drained;	    /* it has all finished files */
 	json_t *flush;	    /* a request that waits for that */
 
-	int64_t list_ms;     /* when the list must be read again */
-	bool listed;	     /* it was read at least once */
+	int64_t list_ms;      /* when the list must be read again */
+	bool listed;	      /* it was read at least once */
 	struct backup newest; /* of this lineage; ended 0: none */
-	bool covered;	     /* the log since then is complete */
+	bool covered;	      /* the log since then is complete */
 	bool needs_full;
 
 	pid_t backup;
@@ -114,8 +114,9 @@ static int read_list(struct schedule *s, struct err *err)
 		return r;
 	s->newest = newest ? *newest : (struct backup){ 0 };
 	s->covered = r == 1;
-	s->needs_full = !s->engine->has_differential || !s->covered || newest != &backups.v[backups.n - 1] ||
-			backups_need_full(&backups, realtime_ms() / 1000, duration_s(s->in, "Backup_interval"));
+	s->needs_full =
+		!s->engine->has_differential || !s->covered || newest != &backups.v[backups.n - 1] ||
+		backups_need_full(&backups, realtime_ms() / 1000, duration_s(s->in, "Backup_interval"));
 	s->listed = true;
 	s->list_ms = monotonic_ms() + LIST_MS;
 	return 0;
@@ -180,7 +181,8 @@ static void begin_backup(struct schedule *s)
 	if (!request && ((s->covered && !is_old) || monotonic_ms() < s->retry_ms))
 		return;
 	if (s->newest.ended && !s->covered)
-		log_warn("the archive lacks log since the backup %s, so a full backup begins", s->newest.label);
+		log_warn("the archive lacks log since the backup %s, so a full backup begins",
+			 s->newest.label);
 	inherited = s;
 	s->backup = task_start(s->in, "backup", take_backup, request);
 }
@@ -215,12 +217,12 @@ static void write_report(const struct schedule *s)
 		finding_add(problem, "the archive has a gap since the last backup");
 	finding_add(problem, "%s", s->failure);
 	restore_find_remains(s->in, problem);
-	report = ju_pack("{sI,sI,ss,ss,ss,sI}", "since_ms", (json_int_t)ju_int(s->duty, "since_ms", 0), "at_ms",
-			 (json_int_t)monotonic_ms(), "archive",
-			 s->trouble.code == -EAGAIN	    ? "off"
-			 : s->trouble.code		    ? "failing"
+	report = ju_pack("{sI,sI,ss,ss,ss,sI}", "since_ms", (json_int_t)ju_int(s->duty, "since_ms", 0),
+			 "at_ms", (json_int_t)monotonic_ms(), "archive",
+			 s->trouble.code == -EAGAIN    ? "off"
+			 : s->trouble.code	       ? "failing"
 			 : s->listed || !is_primary(s) ? "ok"
-							    : "unknown",
+						       : "unknown",
 			 "problem", problem, "mark", s->mark ?: "", "backup_at", (json_int_t)s->newest.ended);
 	run_file_write(s->in, "archive", "report", report);
 }

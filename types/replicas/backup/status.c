@@ -5,7 +5,7 @@
 #include "replicas/backup/backup.h"
 #include "replicas/keeper.h"
 
-#define SILENT_MS      60000
+#define SILENT_MS	60000
 #define LEAST_OVERDUE_S 60
 
 static void set_value(struct instance *in, const char *name, const char *text)
@@ -22,10 +22,12 @@ static void check_age(const struct instance *in, int64_t backup_at, struct findi
 	int64_t interval_s = duration_parse(method_str(in->m, "Backup_interval", ""));
 	_cleanup_free_ char *when = NULL;
 
-	if (!backup_at || realtime_ms() / 1000 - backup_at < interval_s + MAX(interval_s, (int64_t)LEAST_OVERDUE_S))
+	if (!backup_at ||
+	    realtime_ms() / 1000 - backup_at < interval_s + MAX(interval_s, (int64_t)LEAST_OVERDUE_S))
 		return;
 	when = time_text(backup_at);
-	finding_add(found->problem, "the last good backup is of %s; take one with cluster database backup", when);
+	finding_add(found->problem, "the last good backup is of %s; take one with cluster database backup",
+		    when);
 }
 
 static void compare_marks(const struct keeper *k, const char *own, struct findings *found)
@@ -57,13 +59,17 @@ void backup_add_status(struct keeper *k, struct findings *found)
 	k->archiver_heard_ms = is_set ? MAX(k->archiver_heard_ms, ju_int(report, "at_ms", 0)) : k->now_ms;
 	is_fresh = k->now_ms - MAX(k->archiver_heard_ms, k->report.since_ms) < SILENT_MS;
 	if (!is_fresh && k->report.server)
-		finding_add(found->problem, "%s has not answered for a minute", method_str(in->m, "Backup", ""));
+		finding_add(found->problem, "%s has not answered for a minute",
+			    method_str(in->m, "Backup", ""));
 	finding_add(found->problem, "%s", ju_str(report, "problem", ""));
 	check_age(in, ju_int(report, "backup_at", 0), found);
 	compare_marks(k, ju_str(report, "mark", ""), found);
 
 	backup_at = xasprintf("%.0" PRId64, ju_int(report, "backup_at", 0)); /* 0 gives "" */
-	set_value(in, "archive", !is_primary ? "" : is_fresh ? ju_str(report, "archive", "unknown") : "unknown");
+	set_value(in, "archive",
+		  !is_primary ? ""
+		  : is_fresh  ? ju_str(report, "archive", "unknown")
+			      : "unknown");
 	set_value(in, "backup_at", backup_at);
 	set_value(in, "backup_mark", is_primary ? ju_str(report, "mark", "") : "");
 	set_value(in, "backup_task", is_set ? running_task(in) : "");

@@ -201,5 +201,6 @@ int task_await(const struct instance *in, const char *name, const json_t *reques
 			break;
 	}
 	run_file_write(in, name, "request", NULL);
-	return err_set(err, -ETIMEDOUT, "the archiver of this node does not answer; see cluster database status");
+	return err_set(err, -ETIMEDOUT,
+		       "the archiver of this node does not answer; see cluster database status");
 }

@@ -24,10 +24,12 @@ static void list_binlogs(const struct instance *in, struct strlist *ret)
 	AS_USER(in);
 
 	FOR_LINES(name, "%s/binlog.index", in->data_dir)
-		strlist_take(ret, xasprintf("%s/%s", in->data_dir, strrchr(name, '/') ? strrchr(name, '/') + 1 : name));
+		strlist_take(ret, xasprintf("%s/%s", in->data_dir,
+					    strrchr(name, '/') ? strrchr(name, '/') + 1 : name));
 }
 
-static int read_beginning(const struct instance *in, const char *path, struct log_position *ret, struct err *err)
+static int read_beginning(const struct instance *in, const char *path, struct log_position *ret,
+			  struct err *err)
 {
 	_cleanup_(binlog_done) struct binlog log = { 0 };
 	AS_USER(in);
@@ -37,7 +39,8 @@ static int read_beginning(const struct instance *in, const char *path, struct lo
 	return r;
 }
 
-/* Each row names the major before its own.  The major of restored data has no row, so a lineage begins there. */
+/* Each row names the major before its own.  The major of restored data has no row, so a lineage begins there.
+ */
 static int read_lineage(struct instance *in, struct lineage *ret, struct err *err)
 {
 	_cleanup_rows_ MYSQL_RES *gtids = NULL, *rows = NULL;
@@ -45,7 +48,10 @@ static int read_lineage(struct instance *in, struct lineage *ret, struct err *er
 	int r = maria_ask(in, "select @@gtid_binlog_pos as gtids", &gtids, err);
 	uint64_t last, major;
 
-	r = r ?: maria_ask(in, "select major, from_major, from_minor from " MARIA_TERMS " order by 1 desc", &rows, err);
+	r = r
+		    ?: maria_ask(in,
+				 "select major, from_major, from_minor from " MARIA_TERMS " order by 1 desc",
+				 &rows, err);
 	if (r < 0)
 		return r;
 	last = major = maria_parse_position(maria_text(gtids, "gtids")).major;
@@ -57,7 +63,8 @@ static int read_lineage(struct instance *in, struct lineage *ret, struct err *er
 			continue;
 		major = strtoull(row[1], NULL, 10);
 		later = text;
-		text = xasprintf("%" PRIu64 "\t%X/%X\n%s", major, (unsigned)(end >> 32), (unsigned)end, later);
+		text = xasprintf("%" PRIu64 "\t%X/%X\n%s", major, (unsigned)(end >> 32), (unsigned)end,
+				 later);
 	}
 	lineage_parse(text, last, ret);
 	return 0;
@@ -97,7 +104,8 @@ static int flush(struct instance *in, struct err *err)
 {
 	archive.flushed_ms = monotonic_ms();
 	return maria_connect_own(in, &maria.own, MARIA_ANSWER_MS, err)
-		       ?: maria_query_until(&maria.own, "flush local binary logs", monotonic_ms() + FLUSH_MS, NULL, err);
+		       ?: maria_query_until(&maria.own, "flush local binary logs", monotonic_ms() + FLUSH_MS,
+					    NULL, err);
 }
 
 /* A commit would wait for a replica, so an empty file in the archive notes the time instead. */
@@ -118,7 +126,8 @@ static int flush_if_due(struct instance *in, struct err *err)
 	if (monotonic_ms() - archive.flushed_ms < FILE_MS)
 		return 0;
 	r = maria_ask(in, "select @@gtid_binlog_pos as gtids", &row, err);
-	return r == 0 && maria_parse_position(maria_text(row, "gtids")).minor > archive.done ? flush(in, err) : r;
+	return r == 0 && maria_parse_position(maria_text(row, "gtids")).minor > archive.done ? flush(in, err)
+											     : r;
 }
 
 static int put(struct repository *repo, const struct source *source, const struct log_file *file,
@@ -142,8 +151,10 @@ static int put_finished_files(struct repository *repo, const struct source *sour
 		r = read_beginning(repo->in, files.v[--i], &begin, err);
 	for (; r == 0 && i + 1 < files.n; i++, begin = end) {
 		r = read_beginning(repo->in, files.v[i + 1], &end, err);
-		if (r == 0 && log_files_reach(&archive.before, &source->lineage, MAX(begin.minor, archive.done)) < end.minor)
-			r = put(repo, source, &(struct log_file){ end.major, begin.minor, end.minor }, files.v[i], err);
+		if (r == 0 && log_files_reach(&archive.before, &source->lineage,
+					      MAX(begin.minor, archive.done)) < end.minor)
+			r = put(repo, source, &(struct log_file){ end.major, begin.minor, end.minor },
+				files.v[i], err);
 		if (r == 0)
 			archive.done = MAX(archive.done, end.minor);
 	}
@@ -153,7 +164,8 @@ static int put_finished_files(struct repository *repo, const struct source *sour
 int maria_archive(struct repository *repo, const struct source *source, struct err *err)
 {
 	int r = put_finished_files(repo, source, err);
-	const struct log_file note = { lineage_major(&source->lineage), archive.done, archive.done, archive.until };
+	const struct log_file note = { lineage_major(&source->lineage), archive.done, archive.done,
+				       archive.until };
 
 	if (r == 0 && archive.until && (r = put(repo, source, &note, "/dev/null", err)) == 0)
 		archive.until = 0;
@@ -168,7 +180,8 @@ int maria_has_log_since(struct repository *repo, const struct source *source, co
 	_cleanup_(log_files_done) struct log_files files = { 0 };
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	_cleanup_free_ char *gtids = NULL;
-	int r = store_list_log(repo, source->series, &files, err) ?: store_read_gtids(repo, backup, &gtids, err);
+	int r = store_list_log(repo, source->series, &files, err)
+			?: store_read_gtids(repo, backup, &gtids, err);
 	struct gtid own;
 
 	r = r ?: maria_ask(repo->in, "select @@gtid_binlog_pos as gtids", &row, err);

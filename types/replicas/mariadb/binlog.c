@@ -7,7 +7,9 @@
 
 #include <errno.h>
 
-#define MAGIC "\xFE" "bin"
+#define MAGIC  \
+	"\xFE" \
+	"bin"
 
 enum { HEADER_BYTES = 19, EVENT_GTID = 162, EVENT_GTID_LIST = 163, EVENT_START_ENCRYPTION = 164 };
 
@@ -120,7 +122,9 @@ int binlog_next(struct binlog *log, struct transaction *ret, struct err *err)
 		;
 	if (r <= 0)
 		return r;
-	*ret = (struct transaction){ .offset = event.offset, .time = event.time, .gtid.server = event.server };
+	*ret = (struct transaction){ .offset = event.offset,
+				     .time = event.time,
+				     .gtid.server = event.server };
 	ret->gtid.number = read_number(log, 8);
 	ret->gtid.domain = (uint32_t)read_number(log, 4);
 	return feof(log->file) || !gtid_state_add(&log->state, ret->gtid) ? refuse_damage(err) : 1;

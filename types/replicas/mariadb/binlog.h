@@ -1,4 +1,5 @@
-/* Reads where the transactions of a binary log begin, and their GTIDs.  The caller has the rights to read it. */
+/* Reads where the transactions of a binary log begin, and their GTIDs.  The caller has the rights to read it.
+ */
 #pragma once
 #include <stdio.h>
 
@@ -11,7 +12,7 @@ struct gtid_state {
 	struct gtid v[DOMAINS_MAX];
 	size_t n;
 };
-bool gtid_state_add(struct gtid_state *state, struct gtid gtid); /* false: it has too many domains */
+bool gtid_state_add(struct gtid_state *state, struct gtid gtid);	 /* false: it has too many domains */
 struct log_position gtid_state_position(const struct gtid_state *state); /* without a text */
 
 struct binlog {

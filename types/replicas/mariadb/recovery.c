@@ -53,8 +53,8 @@ int maria_check_recovery(struct instance *in, const struct backup *backup, struc
 
 	maria_setting_dirs(in, &dirs);
 	if (dirs.n)
-		return err_set(err, -ENOTSUP, "a setting puts files of the database into %s; restore it by hand",
-			       dirs.v[0]);
+		return err_set(err, -ENOTSUP,
+			       "a setting puts files of the database into %s; restore it by hand", dirs.v[0]);
 	if (!maria_has_backup(in))
 		return err_set(err, -ENOENT, "this node has no mariadb-backup; install it");
 	return 0;
@@ -158,7 +158,8 @@ static int replay_file(struct replay *p, const struct log_file *file, struct err
 	int r = STORE(p->repo, NULL, err, "get", path, p->binlog) ?: find_part(p, end, &start, &stop, err);
 
 	if (r == 0 && !p->reached && gtid_state_position(&p->state).minor != end)
-		return err_set(err, -EBADMSG, "%s in the archive lacks transactions; choose an earlier time", path);
+		return err_set(err, -EBADMSG, "%s in the archive lacks transactions; choose an earlier time",
+			       path);
 	if (r < 0 || !start)
 		return r;
 	from = xasprintf("%" PRIu64, start);
@@ -182,7 +183,8 @@ static int check_end(const struct replay *p, struct err *err)
 	if (has_later)
 		return err_set(err, -ENODATA, "the archive has a gap after %s; choose an earlier time", last);
 	return err_set(err, -ENODATA,
-		       "the archive has no commit after that time, and ends at %s; choose an earlier time, or --to latest",
+		       "the archive has no commit after that time, and ends at %s; choose an earlier time, "
+		       "or --to latest",
 		       last);
 }
 
@@ -215,7 +217,8 @@ static int write_position(struct replay *p, struct err *err)
 	_cleanup_free_ char *identity = xasprintf("%s\n", p->plan->backup.identity);
 	_cleanup_(buf_done) struct buf text = { 0 };
 
-	(void)gtid_state_add(&p->state, (struct gtid){ MARIA_TERM_DOMAIN, 1, p->plan->major }); /* it has that one */
+	(void)gtid_state_add(&p->state,
+			     (struct gtid){ MARIA_TERM_DOMAIN, 1, p->plan->major }); /* it has that one */
 	for (const struct gtid *gtid = p->state.v; gtid < p->state.v + p->state.n; gtid++)
 		if (gtid->domain != MARIA_OWN_DOMAIN)
 			buf_printf(&text, "%u-%u-%" PRIu64 "\n", gtid->domain, gtid->server, gtid->number);

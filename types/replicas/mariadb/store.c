@@ -30,11 +30,13 @@ static int validate(struct repository *repo, struct err *err)
 	const char *encrypts = ju_str(settings, "encrypt_binlog", "OFF");
 
 	if (!strieq(encrypts, "OFF") && !streq(encrypts, "0"))
-		return err_set(err, -ENOTSUP, "backups do not work with encrypt_binlog; remove one of the two");
+		return err_set(err, -ENOTSUP,
+			       "backups do not work with encrypt_binlog; remove one of the two");
 	if (repo->config && !maria_has_backup(repo->in))
 		return err_set(err, -ENOENT, "this node has no mariadb-backup; install it");
 	if (repo->bucket && access(RCLONE, X_OK) < 0)
-		return err_set(err, -ENOENT, "this node has no " RCLONE ", which MariaDB needs for S3; install rclone");
+		return err_set(err, -ENOENT,
+			       "this node has no " RCLONE ", which MariaDB needs for S3; install rclone");
 	return r;
 }
 
@@ -177,7 +179,8 @@ static int parse_description(const char *line, struct backups *backups, struct e
 				 .last = at.minor };
 
 	if (ju_int(json, "version", 0) != FORMAT_VERSION)
-		return err_set(err, -EBADMSG, "the description of a backup is damaged, or of a newer release");
+		return err_set(err, -EBADMSG,
+			       "the description of a backup is damaged, or of a newer release");
 	text_printf(backup.label, sizeof backup.label, "%s", ju_str(json, "label", ""));
 	text_printf(backup.identity, sizeof backup.identity, "%s", ju_str(json, "identity", ""));
 	text_printf(backup.series, sizeof backup.series, "%s", backup.identity);
@@ -216,8 +219,10 @@ static int describe(struct instance *in, const char *place, json_t *description,
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	char *rest;
 	uint64_t number = strtoull(place, &rest, 10), offset = strtoull(rest, &rest, 10);
-	_cleanup_free_ char *sql = xasprintf("select binlog_gtid_pos('binlog.%06" PRIu64 "', %" PRIu64 ") as gtids,"
-					     " substring_index(@@version, '-', 1) as server", number, offset);
+	_cleanup_free_ char *sql =
+		xasprintf("select binlog_gtid_pos('binlog.%06" PRIu64 "', %" PRIu64 ") as gtids,"
+			  " substring_index(@@version, '-', 1) as server",
+			  number, offset);
 	int r = maria_connect_own(in, &conn, ASK_MS, err);
 
 	r = r ?: maria_query_until(&conn, sql, monotonic_ms() + ASK_MS, &row, err);
@@ -244,8 +249,8 @@ static int take(struct repository *repo, const struct source *source, bool full,
 
 	(void)strftime(day, sizeof day, "%Y%m%d-%H%M%S", gmtime_r(&began, &(struct tm){ 0 }));
 	text_printf(label, sizeof label, "%s-%03d", day, (int)(began_ms % 1000));
-	description = ju_pack("{si,ss,ss,sI}", "version", FORMAT_VERSION, "label", label, "identity", source->series,
-			      "began", (json_int_t)began);
+	description = ju_pack("{si,ss,ss,sI}", "version", FORMAT_VERSION, "label", label, "identity",
+			      source->series, "began", (json_int_t)began);
 	r = STORE(repo, &place, err, "backup", label, socket, work, in->data_dir);
 	r = r ?: describe(in, place, description, err);
 	if (r < 0)

@@ -20,7 +20,8 @@ extern const struct backup_engine maria_backups;
 struct log_file {
 	uint64_t major; /* at its end */
 	uint64_t from, to;
-	int64_t until; /* not 0: the file is empty, and says that no commit before this time lies beyond `to` */
+	int64_t until; /* not 0: the file is empty, and says that no commit before this time lies beyond `to`
+			*/
 };
 struct log_files {
 	struct log_file *v;

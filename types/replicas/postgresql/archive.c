@@ -6,7 +6,8 @@
  *     SEGMENT                 only segments before this one may go
  *     TIMELINE LIMIT ...      the lineage; other segments are dropped
  *
- * On a replica, SEGMENT is the first one that the primary has not archived.  So the replica only fills gaps. */
+ * On a replica, SEGMENT is the first one that the primary has not archived.  So the replica only fills gaps.
+ */
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
@@ -24,7 +25,8 @@
 
 static char *archive_command(const struct instance *in)
 {
-	return xasprintf("exec %s/postgresql_pgbackrest push %s %s %%p", in->m->bin_dir, in->run_dir, in->m->rs);
+	return xasprintf("exec %s/postgresql_pgbackrest push %s %s %%p", in->m->bin_dir, in->run_dir,
+			 in->m->rs);
 }
 
 /* Without a command, a server that still has archive_mode would keep its log for ever. */
@@ -101,7 +103,8 @@ static int check_settings(struct instance *in, struct err *err)
 	if (!streq(PQgetvalue(row, 0, 0), "always"))
 		return err_set(err, -EAGAIN, "archive_mode needs cluster database restart %s", in->m->rs);
 	if (!streq(PQgetvalue(row, 0, 1), command) || *PQgetvalue(row, 0, 2))
-		return err_set(err, -EINVAL, "the server has another archive_command or archive_library; reset it");
+		return err_set(err, -EINVAL,
+			       "the server has another archive_command or archive_library; reset it");
 	return 0;
 }
 
@@ -141,7 +144,8 @@ int pg_archive(struct repository *repo, const struct source *source, struct err 
 int pg_finish_segment(struct instance *in, struct err *err)
 {
 	return pg_connect_own(in, &pg.own, err)
-		       ?: pg_query(in, &pg.own, "begin; select pg_current_xact_id(); commit; select pg_switch_wal()",
+		       ?: pg_query(in, &pg.own,
+				   "begin; select pg_current_xact_id(); commit; select pg_switch_wal()",
 				   SWITCH_MS, NULL, err);
 }
 
@@ -160,14 +164,17 @@ int pg_read_primary_lineage(struct instance *in, uint64_t timeline, struct linea
 /* The position is read first: a segment has its file in archive_status before the position is beyond it. */
 static int follow_archive_of_primary(struct instance *in, uint32_t primary, struct err *err)
 {
-	static const char position[] = "select substr(pg_walfile_name(lsn), 1, 8), lsn from"
-				       " pg_current_wal_flush_lsn() lsn where current_setting('archive_mode') <> 'off'";
-	static const char backlog[] = "select min(left(name, 24) collate \"C\") from pg_ls_dir('pg_wal/archive_status',"
-				      " true, false) name where name ~ '^[0-9A-F]{24}.ready$'";
+	static const char position[] =
+		"select substr(pg_walfile_name(lsn), 1, 8), lsn from"
+		" pg_current_wal_flush_lsn() lsn where current_setting('archive_mode') <> 'off'";
+	static const char backlog[] =
+		"select min(left(name, 24) collate \"C\") from pg_ls_dir('pg_wal/archive_status',"
+		" true, false) name where name ~ '^[0-9A-F]{24}.ready$'";
 	_cleanup_(lineage_done) struct lineage lineage = { 0 };
 	_cleanup_rows_ PGresult *at = NULL, *oldest = NULL;
 	_cleanup_free_ char *segment = NULL, *present = NULL;
-	int r = pg_connect_remote(in, primary, err) ?: pg_query(in, &pg.remote, position, PG_ANSWER_MS, &at, err);
+	int r = pg_connect_remote(in, primary, err)
+			?: pg_query(in, &pg.remote, position, PG_ANSWER_MS, &at, err);
 
 	if (r < 0 || !PQntuples(at))
 		return r;
@@ -175,7 +182,9 @@ static int follow_archive_of_primary(struct instance *in, uint32_t primary, stru
 	present = xasprintf("%s%s", PQgetvalue(at, 0, 0), segment);
 	r = pg_query(in, &pg.remote, backlog, PG_ANSWER_MS, &oldest, err);
 	r = r ?: pg_read_primary_lineage(in, strtoull(PQgetvalue(at, 0, 0), NULL, 16), &lineage, err);
-	return r ?: write_gate(in, *PQgetvalue(oldest, 0, 0) ? PQgetvalue(oldest, 0, 0) : present, &lineage, err);
+	return r
+		       ?: write_gate(in, *PQgetvalue(oldest, 0, 0) ? PQgetvalue(oldest, 0, 0) : present,
+				     &lineage, err);
 }
 
 /* The keeper reports a primary that cannot be reached. */

@@ -27,12 +27,13 @@ struct catch_up {
 
 static int look_at_primary(struct catch_up *c, uint32_t primary, struct err *err)
 {
-	static const char sql[] =
-		"select (select min(substr(name, 9) collate \"C\") from pg_ls_waldir() where length(name) = 24),"
-		" (select setting from pg_settings where name = 'wal_segment_size'),"
-		" (select count(*) from pg_tablespace)";
+	static const char sql[] = "select (select min(substr(name, 9) collate \"C\") from pg_ls_waldir() "
+				  "where length(name) = 24),"
+				  " (select setting from pg_settings where name = 'wal_segment_size'),"
+				  " (select count(*) from pg_tablespace)";
 	_cleanup_rows_ PGresult *row = NULL;
-	int r = pg_connect_remote(c->in, primary, err) ?: pg_query(c->in, &pg.remote, sql, PG_ANSWER_MS, &row, err);
+	int r = pg_connect_remote(c->in, primary, err)
+			?: pg_query(c->in, &pg.remote, sql, PG_ANSWER_MS, &row, err);
 
 	if (r < 0)
 		return r;
@@ -56,7 +57,8 @@ static int plan(struct catch_up *c, struct err *err)
 
 	if (r < 0)
 		return r;
-	if (!streq(backup->identity, c->with->identity) || !lineage_has(&c->lineage, backup->major, backup->last) ||
+	if (!streq(backup->identity, c->with->identity) ||
+	    !lineage_has(&c->lineage, backup->major, backup->last) ||
 	    (own->minor && !lineage_has(&c->lineage, own->major, own->minor)))
 		return err_set(err, -ENOENT, "it has another history");
 	c->segments.first = (own->minor ?: backup->first) / c->segments.size;
@@ -64,8 +66,10 @@ static int plan(struct catch_up *c, struct err *err)
 	segment_name(&c->segments, c->segments.missing, missing);
 	if (r == 0 && (c->segments.missing == c->segments.first || strcmp(missing + 8, c->oldest) < 0))
 		return err_set(err, -ENOENT, "it lacks the segment %s", missing);
-	bytes = (c->segments.missing - c->segments.first) * c->segments.size + (own->minor ? 0 : backup->bytes);
-	if (r == 0 && statvfs(c->in->data_dir, &space) == 0 && space.f_bavail * space.f_frsize < bytes + bytes / 2)
+	bytes = (c->segments.missing - c->segments.first) * c->segments.size +
+		(own->minor ? 0 : backup->bytes);
+	if (r == 0 && statvfs(c->in->data_dir, &space) == 0 &&
+	    space.f_bavail * space.f_frsize < bytes + bytes / 2)
 		return err_set(err, -ENOSPC, "the disk has no room for its log");
 	return r;
 }
@@ -75,7 +79,8 @@ static int copy_small_files(const struct catch_up *c, struct err *err)
 {
 	_cleanup_free_ char *sql = xasprintf(
 		"select path, encode(pg_read_binary_file(path), 'hex') from (select 'pg_wal/' || name from"
-		" pg_ls_waldir() where name ~ '^[0-9A-F]{8}.history$' union all select name from pg_ls_dir('.',"
+		" pg_ls_waldir() where name ~ '^[0-9A-F]{8}.history$' union all select name from "
+		"pg_ls_dir('.',"
 		" true, false) name where name ~ '[.](conf|crl|crt|key|pem)$' and %s) as files (path)",
 		c->with->own.minor ? "false" : "true");
 	_cleanup_rows_ PGresult *rows = NULL;
@@ -88,7 +93,8 @@ static int copy_small_files(const struct catch_up *c, struct err *err)
 		unsigned char *bytes = PQunescapeBytea((unsigned char *)hex, &len);
 		AS_USER(c->in);
 
-		r = bytes ? file_write(path, bytes, len, 0600, true, err) : err_set(err, -ENOMEM, "no memory");
+		r = bytes ? file_write(path, bytes, len, 0600, true, err)
+			  : err_set(err, -ENOMEM, "no memory");
 		PQfreemem(bytes);
 	}
 	return r;
@@ -107,7 +113,9 @@ static int fetch_segments(struct catch_up *c, struct err *err)
 		path = xasprintf("%s%s", log, name);
 		r = PGBACKREST(&c->repo, NULL, err, "archive-get", name, path);
 	}
-	return r ?: repository_run(&c->repo, (const char *const[]){ "/bin/sync", "-f", log, NULL }, NULL, err);
+	return r
+		       ?: repository_run(&c->repo, (const char *const[]){ "/bin/sync", "-f", log, NULL },
+					 NULL, err);
 }
 
 static int take_from_archive(struct catch_up *c, uint32_t primary, struct err *err)
@@ -121,7 +129,8 @@ static int take_from_archive(struct catch_up *c, uint32_t primary, struct err *e
 }
 
 /* This process is a fork of the keeper.  It leaves the keeper's connections alone, and frees nothing. */
-static int run_job(struct instance *in, uint32_t primary, const struct comparison *with, const char *const copy[])
+static int run_job(struct instance *in, uint32_t primary, const struct comparison *with,
+		   const char *const copy[])
 {
 	struct catch_up c = { .in = in, .with = with };
 	int log = open(in->log_path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0640), status = 1;
@@ -160,6 +169,7 @@ pid_t pg_begin_copy(struct instance *in, uint32_t primary, const struct comparis
 	tried_from = with->own.minor;
 	pid = fork();
 	if (pid == 0)
-		_exit(prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != keeper || run_job(in, primary, with, copy));
+		_exit(prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != keeper ||
+		      run_job(in, primary, with, copy));
 	return pid < 0 ? err_set(err, -errno, "cannot start the copy: %s", strerror(errno)) : pid;
 }

@@ -8,10 +8,10 @@
 #include "base/file.h"
 #include "base/scan.h"
 
-#define PROGRAM	       "/usr/bin/pgbackrest"
-#define NO_RETENTION   "9999999" /* the highest value; schedule.c decides what expires */
-#define SOCKET_DIR_LINE 5	 /* of postmaster.pid */
-#define SETTINGS_MAX (1 << 20)
+#define PROGRAM		"/usr/bin/pgbackrest"
+#define NO_RETENTION	"9999999" /* the highest value; schedule.c decides what expires */
+#define SOCKET_DIR_LINE 5	  /* of postmaster.pid */
+#define SETTINGS_MAX	(1 << 20)
 
 enum { INFO_OK = 0, INFO_NO_STANZA = 1, INFO_NO_BACKUP = 2, INFO_NO_STANZA_DATA = 3 };
 
@@ -36,8 +36,8 @@ static int validate(struct repository *repo, struct err *err)
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		if (ju_get_nocase(settings, names[i]))
-			return err_set(err, -EINVAL, "with Backup the cluster sets %s itself; remove it with -u",
-				       names[i]);
+			return err_set(err, -EINVAL,
+				       "with Backup the cluster sets %s itself; remove it with -u", names[i]);
 	if (repo->config && access(PROGRAM, X_OK) < 0)
 		return err_set(err, -ENOENT, "this node has no " PROGRAM "; install pgbackrest");
 	return r;
@@ -99,7 +99,8 @@ static int read_info(struct repository *repo, json_t **ret, struct err *err)
 	int r = PGBACKREST(repo, &output, err, "info", "--output=json");
 	_cleanup_json_ json_t *all = r < 0 ? NULL : parse_info(output);
 	json_t *stanza = json_array_get(all, 0);
-	const json_t *status = ju_obj(json_array_get(ju_arr(stanza, "repo"), 0), "status") ?: ju_obj(stanza, "status");
+	const json_t *status =
+		ju_obj(json_array_get(ju_arr(stanza, "repo"), 0), "status") ?: ju_obj(stanza, "status");
 	int64_t code = ju_int(status, "code", -1);
 	const char *why = ju_str(status, "message", "pgbackrest info has printed no status");
 
@@ -220,7 +221,8 @@ int pgbackrest_open_stanza(struct repository *repo, char series[static 64], stru
 	int r = read_info(repo, &info, err);
 
 	if (r == 0 && !stanza_fits(repo->in, info)) {
-		r = PGBACKREST(repo, NULL, err, present_database(info) ? "stanza-upgrade" : "stanza-create", socket);
+		r = PGBACKREST(repo, NULL, err, present_database(info) ? "stanza-upgrade" : "stanza-create",
+			       socket);
 		json_decref(TAKE_PTR(info));
 		r = r ?: read_info(repo, &info, err);
 	}
@@ -272,7 +274,8 @@ static int remove_recovery(const struct instance *in, const char *dir, struct er
  * recovery, pgBackRest would refuse a backup that is no ancestor of the newest timeline. */
 int pgbackrest_unpack(struct repository *repo, const struct backup *backup, const char *dir, struct err *err)
 {
-	_cleanup_free_ char *set = xasprintf("--set=%s", backup->label), *to = xasprintf("--pg1-path=%s", dir);
+	_cleanup_free_ char *set = xasprintf("--set=%s", backup->label),
+			    *to = xasprintf("--pg1-path=%s", dir);
 	_cleanup_free_ char *spaces = xasprintf("--tablespace-map-all=%s/tablespaces", dir);
 	int r = PGBACKREST(repo, NULL, err, "restore", "--type=immediate", set, to, spaces);
 

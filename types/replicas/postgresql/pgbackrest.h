@@ -11,7 +11,8 @@ extern const struct backup_engine pg_backups;
 
 /* ---- pgbackrest.c: the repository ---- */
 
-int pgbackrest_run(struct repository *repo, const char *const arguments[], char **ret_output, struct err *err);
+int pgbackrest_run(struct repository *repo, const char *const arguments[], char **ret_output,
+		   struct err *err);
 /* Creates or upgrades the stanza, if this node's data need that. */
 int pgbackrest_open_stanza(struct repository *repo, char series[static 64], struct err *err);
 /* Unpacks a backup into an empty directory.  Fails if it has tablespaces. */

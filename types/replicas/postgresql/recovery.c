@@ -73,13 +73,16 @@ static char *bin_dir_for(const struct instance *in, const struct backup *backup)
 /* The replay of CREATE TABLESPACE would write into the directory that the running database has there. */
 int pg_check_recovery(struct instance *in, const struct backup *backup, struct err *err)
 {
-	_cleanup_free_ char *dir = bin_dir_for(in, backup), *server = xasprintf("%s/postgres", dir);
+	_cleanup_free_ char *dir = backup ? bin_dir_for(in, backup) : NULL;
+	_cleanup_free_ char *server = dir ? xasprintf("%s/postgres", dir) : NULL;
 
 	FOR_NAMES(name, "%s/pg_tblspc", in->data_dir)
-		return err_set(err, -ENOTSUP,
-			       "the database has tablespaces; restore it by hand on another machine, and adopt it");
-	if (access(server, X_OK) < 0)
-		return err_set(err, -ENOENT, "the backup needs %s; install PostgreSQL %s", server, backup->version);
+		return err_set(
+			err, -ENOTSUP,
+			"the database has tablespaces; restore it by hand on another machine, and adopt it");
+	if (backup && access(server, X_OK) < 0)
+		return err_set(err, -ENOENT, "the backup needs %s; install PostgreSQL %s", server,
+			       backup->version);
 	return 0;
 }
 
@@ -104,7 +107,8 @@ static int put_histories(const struct replay *p, struct err *err)
 
 	for (uint64_t timeline = 2; r == 0 && timeline < p->plan->major; timeline++)
 		r = put_history(p, timeline,
-				timeline == target ? p->plan->lineage.text : "# This number is not used.\n", err);
+				timeline == target ? p->plan->lineage.text : "# This number is not used.\n",
+				err);
 	return r;
 }
 
@@ -117,7 +121,8 @@ static int write_files(struct replay *p, struct err *err)
 
 	pg_add_line(&settings, "include_if_exists", theirs);
 	segments_add_limits(&p->plan->lineage, p->segments.size, &limits);
-	r = pg_add_settings(in, &settings, err) ?: MIN(instance_write(in, "recovery.conf", settings.s, err), 0);
+	r = pg_add_settings(in, &settings, err)
+		    ?: MIN(instance_write(in, "recovery.conf", settings.s, err), 0);
 	r = r ?: MIN(instance_write(in, "recovery.hba", "local all all reject\n", err), 0);
 	r = r ?: MIN(instance_write(in, "restore.limits", limits.s, err), 0);
 	return r ?: put_histories(p, err) ?: pg_put_file(&p->stage, "recovery.signal", "", err);
@@ -148,7 +153,8 @@ static int start_server(struct replay *p, struct err *err)
 	strlist_take(&argv, xasprintf("--unix_socket_directories=%s", p->work));
 	strlist_take(&argv, xasprintf("--restore_command=%s/postgresql_pgbackrest get %s %s %%f %%p",
 				      in->m->bin_dir, in->run_dir, in->m->rs));
-	strlist_take(&argv, xasprintf("--recovery_target_timeline=%" PRIu64, lineage_major(&p->plan->lineage)));
+	strlist_take(&argv,
+		     xasprintf("--recovery_target_timeline=%" PRIu64, lineage_major(&p->plan->lineage)));
 	if (p->plan->to_us != RESTORE_TO_END)
 		strlist_take(&argv, target_option(p->plan->to_us));
 	(void)unlink(p->stage.log_path);
@@ -189,9 +195,10 @@ static int explain_end(const struct replay *p, struct err *err)
 	if (p->segments.has_later)
 		return refuse_gap(p, err);
 	last = strstr(log, LAST_COMMIT) ? strstr(log, LAST_COMMIT) + strlen(LAST_COMMIT) : "";
-	return err_set(err, -ENODATA,
-		       "the archive has no commit after that time%s%.*s; choose an earlier time, or --to latest",
-		       *last ? ", its last one is of " : "", (int)strcspn(last, "\n"), last);
+	return err_set(
+		err, -ENODATA,
+		"the archive has no commit after that time%s%.*s; choose an earlier time, or --to latest",
+		*last ? ", its last one is of " : "", (int)strcspn(last, "\n"), last);
 }
 
 static int run_server(struct replay *p, struct err *err)
@@ -224,7 +231,8 @@ static int check_result(const struct replay *p, struct err *err)
 	if (control.state != CONTROL_SHUT_DOWN || control.timeline != p->plan->major || !history)
 		return err_set(err, -EIO, "the recovery has not begun timeline %" PRIu64, p->plan->major);
 	FOR_NAMES(name, "%s/pg_tblspc", p->plan->dir)
-		return err_set(err, -ENOTSUP, "at that time the database had tablespaces; restore it by hand");
+		return err_set(err, -ENOTSUP,
+			       "at that time the database had tablespaces; restore it by hand");
 	lineage_parse(history, p->plan->major, &lineage);
 	end = lineage.n > 1 ? lineage.v[lineage.n - 2].end : 0;
 	if (p->plan->to_us == RESTORE_TO_END && end / p->segments.size + 1 < p->segments.missing)

@@ -21,7 +21,8 @@ void segments_add_limits(const struct lineage *lineage, uint64_t size, struct bu
 {
 	for (size_t i = 0; i < lineage->n; i++)
 		buf_printf(text, "%08X %08X%08X\n", (unsigned)lineage->v[i].major,
-			   (unsigned)(lineage->v[i].end >> 32), (unsigned)((lineage->v[i].end & UINT32_MAX) / size));
+			   (unsigned)(lineage->v[i].end >> 32),
+			   (unsigned)((lineage->v[i].end & UINT32_MAX) / size));
 }
 
 /* The number in the eight digits at this offset. */
@@ -63,7 +64,8 @@ int segments_find(struct repository *repo, const char *series, struct segments *
 		_cleanup_free_ char *path = xasprintf("%s/%s", series, dir);
 
 		if (r == 0 && strspn(dir, "0123456789ABCDEF") == DIR_NAME_BYTES &&
-		    strncmp(dir, name, DIR_NAME_BYTES) >= 0 && lineage_end_of(segments->lineage, part_of(dir, 0)))
+		    strncmp(dir, name, DIR_NAME_BYTES) >= 0 &&
+		    lineage_end_of(segments->lineage, part_of(dir, 0)))
 			r = pg_backups.list_series(repo, path, &files, err);
 		note_files(segments, &files, found);
 	}

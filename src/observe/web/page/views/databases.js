@@ -3,6 +3,7 @@ import { html } from '../vendor/lit-html.js';
 import { count, fewNames, size } from '../core/words.js';
 import { arcs } from '../parts/arcs.js';
 import { actionButton } from '../parts/command.js';
+import { backups } from '../parts/database_backups.js';
 import { databaseFacts, logLink, serverLog } from '../parts/database_details.js';
 import { databaseSlots } from '../parts/database_slots.js';
 import { upgradeNotice } from '../parts/database_upgrade.js';
@@ -71,6 +72,7 @@ function database(resource, { status, explain }, route) {
       ${waits.map(({ what, cure }) => html`<p><b>Waits:</b> ${what}<br><span class="dim">Cure: ${cure}</span></p>`)}`,
     upgradeNotice(resource),
     databaseFacts(name),
+    backups(resource),
     picture(resource),
     databaseSlots(resource),
     logged ? serverLog(name, logged.node) : '',

@@ -1,0 +1,24 @@
+// Whether a database archives its log, and how old its last backup is.
+import { html } from '../vendor/lit-html.js';
+import { actionButton } from './command.js';
+
+const ARCHIVE = {
+  ok: 'The log is archived.',
+  failing: 'The log is NOT archived.',
+  off: 'The log is NOT archived until the servers restart.',
+  unknown: 'It is not known whether the log is archived.',
+};
+
+// Only a primary with the property Backup has the value "archive".
+export function backups({ name, nodes }) {
+  const { archive, backup_at: at } = nodes.find(({ values }) => values?.archive)?.values ?? {};
+  if (!archive) return '';
+  const last = at ? `The last good backup has ended at ${new Date(at * 1000).toLocaleString()}.` : 'No good backup is known.';
+  const tasks = nodes.filter(({ values }) => values?.backup_task).map(({ node, values }) => ` A ${values.backup_task} runs on ${node}.`);
+  const proposal = { title: `Back up now: ${name}`, argv: ['cluster', 'database', 'backup', name], role: 'admin' };
+  return html`
+    <div class="row apart">
+      <p><b>Backups:</b> ${ARCHIVE[archive]} ${last}${tasks}</p>
+      ${actionButton('Back up now', proposal)}
+    </div>`;
+}
