@@ -116,7 +116,7 @@ def rows(db, node=None):
 
 
 def start_writer(db):
-    writer = Writer(db.lab, db.address, pause_ms=20) if db.engine == "postgresql" else MariaWriter(db.lab, "app1")
+    writer = MariaWriter(db.lab, "app1") if db.engine == "mariadb" else Writer(db.lab, "app1", pause_ms=20)
     writer.commit_after(time.monotonic())
     return writer
 
@@ -177,6 +177,10 @@ def assert_copies_equal(db):
     wanted = rows(db)
     for node in db.cluster.nodes():
         until(lambda: rows(db, node) == wanted, db.story)
+
+
+def read_export(db):
+    return db.cluster.cmd("node1", "cluster", "export", "--text", check=True).stdout
 
 
 def replace_cluster(db, export, script):
@@ -286,7 +290,7 @@ def test_a_restore_goes_on_after_an_interruption_and_a_lost_node(db):
     # The node dies while it recovers: nothing has changed.
     old = db.settle()
     process = in_background(db, next(n for n in db.cluster.nodes() if n != old), *words)
-    until(lambda: db.lab.exec(old, "test", "-d", f"{db.data_dir}.restore", check=False).returncode == 0, db.story)
+    db.lab.sh(old, f"until [ -d {db.data_dir}.restore ]; do sleep 0.01; done", timeout=120)
     db.lab.crash(old)
     assert "are unchanged" in process.communicate()[0] and process.returncode
     db.cluster.mend(60)
@@ -320,7 +324,7 @@ def test_bad_times_and_places_are_refused(db):
         assert why in command(db, "restore", "--to", text, "-y", ok=False)
     for node in db.cluster.nodes():
         db.lab.sh(node, "install -d -m 777 /var/not-shared")
-    for value, why in (("Backup=/var/not-shared", "all nodes must share"), ("Backup=/missing", "cannot write"),
+    for value, why in (("Backup=/var/not-shared", "nodes must share"), ("Backup=/missing", "cannot write"),
                        ("Backup=relative", "full path"), ("Backup=s3://b/p", "Backup_endpoint"),
                        ("Backup_interval=daily", "such as 30m"), ("Backup_keep=0d", "such as 30m")):
         assert why in command(db, "set", "-p", value, ok=False)
@@ -369,8 +373,8 @@ def test_replicas_take_what_they_can_from_the_archive(db):
     for number in range(40, 44):
         db.sql(primary, f"insert into rows values ({number})")
         db.sql(primary, "select pg_switch_wal()")
-    until(lambda: db.sql(primary, f"checkpoint; select count(*) from pg_ls_waldir() where name = '{needed}'") == "0",
-          db.story)
+    is_there = f"checkpoint; select count(*) from pg_ls_waldir() where name = '{needed}'"
+    until(lambda: db.sql(primary, is_there) == "0", db.story)
     db.cluster.cmd(primary, "clrg", "online", "-n", behind, "db-instances-rg", check=True)
     db.settle()
     db.cluster.cmd(primary, "clrg", "offline", "-n", new, "db-instances-rg", check=True)
@@ -394,7 +398,8 @@ def test_log_that_was_never_acknowledged_is_not_restored(db):
     others = [node for node in db.cluster.nodes() if node != old]
     mark(db, 50)
     port = 5432 if db.engine == "postgresql" else 3306
-    db.lab.sh(old, "nft add table inet cut; nft add chain inet cut out '{ type filter hook output priority 0; }';"
+    db.lab.sh(old, "nft add table inet cut;"
+              "nft add chain inet cut out '{ type filter hook output priority 0; }';"
               f"nft add rule inet cut out tcp sport {port} drop")
     files = "find /shared/backups -type f ! -name '*.tmp' ! -name '*.part' | wc -l"
     count = int(db.lab.sh(old, files))
@@ -407,8 +412,9 @@ def test_log_that_was_never_acknowledged_is_not_restored(db):
     until(lambda: int(db.lab.sh(old, files)) > count, db.story)
     db.lab.crash(old)
     if db.engine == "mariadb":      # its keeper may have noticed that commits did not wait
+        accept = ("clresource", "accept-loss", "-y", "db-primary")
         until(lambda: db.status().get("primary") in others or
-              not db.cluster.cmd(others[0], "clresource", "accept-loss", "-y", "db-primary").returncode, db.story)
+              not db.cluster.cmd(others[0], *accept).returncode, db.story)
     moment = mark(db, 52, others)
     assert 51 not in rows(db, db.settle(others))
     db.cluster.mend(60)
@@ -420,7 +426,7 @@ def test_log_that_was_never_acknowledged_is_not_restored(db):
 
 def test_a_new_cluster_needs_only_the_repository_and_an_export(db):
     mark(db, 60)
-    wanted, export = rows(db), db.cluster.cmd("node1", "cluster", "export", "--text", check=True).stdout
+    wanted, export = rows(db), read_export(db)
     command(db, "backup")
     mark(db, 61)
     count = len(backups(db))
@@ -453,7 +459,7 @@ def test_the_schedule_takes_backups_and_old_ones_expire(db):
 def test_a_new_identity_gets_a_full_backup_and_so_does_the_way_back(db):
     """As by an upgrade that is taken back."""
     command(db, "set", "-p", "Backup_keep=14d")
-    export, count = db.cluster.cmd("node1", "cluster", "export", "--text", check=True).stdout, len(backups(db))
+    export, count = read_export(db), len(backups(db))
     early = mark(db, 80)
     mark(db, 81)
     flush(db)

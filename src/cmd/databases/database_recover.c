@@ -305,7 +305,8 @@ static int print_plan(struct restore *p)
 		     ju_str(plan, "label", ""), ju_int(plan, "bytes", 0) >> 20, ended,
 		     cmdline_get(p->line, OPT_TO));
 	if (ju_bool(plan, "restored_since", false))
-		(void)puts("A later restore was followed by no backup, so this is the state before that restore.");
+		(void)puts("A later restore was followed by no backup, so this is the state before that "
+			   "restore.");
 	if (p->into)
 		(void)printf("The result becomes the new database %s; %s stays as it is.\n", p->into,
 			     p->db.config->name);

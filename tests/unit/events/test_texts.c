@@ -72,6 +72,9 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	  "cannot reach n1", "parhelion_public_adapter_up{adapter=\"eth0\",node=\"n1\"} 0\n" },
 	{ "disks.0.paths.0.status=Fail", "warning: disk d1 of n2 has failed", "risk: n2 cannot use disk d1", "cldevice status",
 	  "parhelion_disk_path_up{disk=\"d1\",node=\"n2\"} 0\n" },
+	{ APP "values={\"elected_by\":\"role\",\"archive\":\"unknown\"}", "", "", "", "_database_archive_ok{database=\"app\",node=\"n1\"} 0\n" },
+	{ APP "values={\"elected_by\":\"role\",\"backup_at\":\"1900000001\"}", "", "", "",
+	  "_backup_timestamp_seconds{database=\"app\",node=\"n1\"} 1900000001\n" },
 	{ "nodes.0.clock_ms=-2500", "", "risk: The clock of n1 is 2.5 s behind that of n3", "chronyc", "_offset_seconds{node=\"n1\"} -2.5\n" },
 };
 

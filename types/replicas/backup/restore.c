@@ -197,8 +197,9 @@ int restore_plan(struct instance *in, const json_t *request, json_t **ret, struc
 	if (r == 0 && !inode_of(stage))
 		r = check_room(in, plan.backup.bytes, err);
 	if (r == 0)
-		*ret = ju_pack("{sb,ss,sI,sI}", "restored_since", newest > lineage_major(&plan.lineage), "label", plan.backup.label, "ended",
-			       (json_int_t)plan.backup.ended, "bytes", (json_int_t)plan.backup.bytes);
+		*ret = ju_pack("{sb,ss,sI,sI}", "restored_since", newest > lineage_major(&plan.lineage),
+			       "label", plan.backup.label, "ended", (json_int_t)plan.backup.ended, "bytes",
+			       (json_int_t)plan.backup.bytes);
 	return r;
 }
 
@@ -301,7 +302,8 @@ int restore_remove_remains(struct instance *in, const json_t *request, struct er
 {
 	_cleanup_free_ char *stage = stage_dir(in), *state = state_path(in);
 
-	return access(state, F_OK) == 0 ? 0 : repository_remove_dir(&(struct repository){ .in = in }, stage, err);
+	return access(state, F_OK) == 0 ? 0
+					: repository_remove_dir(&(struct repository){ .in = in }, stage, err);
 }
 
 /* ---- the database is stopped ---- */

@@ -50,6 +50,19 @@ void pg_stop_archiving(const struct instance *in)
 		(void)kill(-archiver, SIGTERM);
 }
 
+/* A promotion would rename the last segment to .partial.  A replica that is two timelines behind needs it
+ * under its old name. */
+int pg_keep_last_segment(const struct instance *in, const struct log_position *end, struct err *err)
+{
+	_cleanup_free_ char *segment = NULL, *status = NULL;
+
+	if (!pg.archives || end->minor % (pg_segment_size(in) ?: 1) == 0)
+		return 0;
+	segment = pg_segment_of(in, end->minor);
+	status = xasprintf("pg_wal/archive_status/%08X%s.done", (unsigned)end->major, segment);
+	return pg_put_file(in, status, "", err);
+}
+
 /* ---- in the archiver ---- */
 
 static int write_gate(const struct instance *in, const char *segment, const struct lineage *lineage,

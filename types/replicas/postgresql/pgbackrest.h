@@ -42,6 +42,7 @@ int pg_read_segment_size(struct repository *repo, const char *bin_dir, const cha
 
 void pg_add_archive_settings(const struct instance *in, struct buf *text);
 void pg_stop_archiving(const struct instance *in);
+int pg_keep_last_segment(const struct instance *in, const struct log_position *end, struct err *err);
 int pg_open_archive(struct repository *repo, struct source *ret, struct err *err);
 int pg_archive(struct repository *repo, const struct source *source, struct err *err);
 int pg_finish_segment(struct instance *in, struct err *err);

@@ -6,6 +6,7 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "replicas/postgresql/peer.h"
+#include "replicas/postgresql/pgbackrest.h"
 
 #define SET_UP_AFTER_MS 500 /* the first commits of a new primary come first */
 #define ASK_EVERY_MS	1
@@ -106,6 +107,7 @@ static int promote_server(struct instance *in, const struct log_position *from, 
 	pg.waited = set;
 	r = pg_reload(in, err) ?: await(in, reads_its_log, from, end_ms, err);
 	r = r ?: reserve_timelines(in, (uint32_t)from->major, timeline, err);
+	r = r ?: pg_keep_last_segment(in, from, err);
 	r = r ?: pg_put_file(in, "promote", "", err);
 	if (r < 0)
 		return r;
