@@ -16,9 +16,6 @@ from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 from conftest import BUILD
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(480)]
-POSTGRESQL_15 = pytest.mark.parametrize("db", ["pg15-dir"], indirect=True)
-IN_DIRECTORY = pytest.mark.parametrize("db", ["pg15-dir", "maria-dir"], indirect=True)
-IN_S3 = pytest.mark.parametrize("db", ["pg17-s3", "maria-s3"], indirect=True)
 
 
 def debian_13():
@@ -41,38 +38,22 @@ def create(cluster, kind):
     return db
 
 
-@pytest.fixture(scope="module")
-def databases(lab_name):
-    """Keeps the lab of the last database that a test has asked for."""
-    made = {}
-
-    def end():
-        for db in made.values():
-            if db.s3:
-                db.s3.stop()
-        made.clear()
-        Lab(lab_name).down()
-
-    def make(name):
-        if name not in made:
-            end()
-            cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
-            cluster.up(nodes=3, takeover_ms=2000)
-            db = create(cluster, name.split("-")[0])
-            db.s3 = S3Server(db.lab) if name.endswith("s3") else None
-            if db.s3:
-                db.s3.start()
-            switch_on(db, db.s3.options(db, "a/b") if db.s3 else shared_directory(db, "backups"))
-            made[name] = db
-        return made[name]
-
-    yield make
-    end()
-
-
-@pytest.fixture(scope="module", params=["pg15-dir", "maria-dir", "pg17-s3", "maria-s3"])
-def db(request, databases):
-    return databases(request.param)
+@pytest.fixture(scope="class")
+def db(request, lab_name):
+    cluster, s3 = Cluster(Lab(lab_name), str(BUILD / "stage")), None
+    try:
+        cluster.up(nodes=3, takeover_ms=2000)
+        if request.cls.in_s3:
+            s3 = S3Server(cluster.lab)
+            s3.start()
+        made = create(cluster, request.cls.kind)
+        made.s3 = s3
+        switch_on(made, s3.options(made, "a/b") if s3 else shared_directory(made, "backups"))
+        yield made
+    finally:
+        if s3 and s3.process:
+            s3.stop()
+        cluster.lab.down()
 
 
 def command(db, *words, ok=True):
@@ -208,7 +189,7 @@ def read_until(process, text):
 
 # ---- going back ----
 
-def test_restore_to_a_moment_across_two_failovers(db):
+def restore_to_a_moment_across_two_failovers(db):
     first, writer = backups(db), start_writer(db)
     try:
         fail_over(db, writer)
@@ -241,8 +222,7 @@ def test_restore_to_a_moment_across_two_failovers(db):
     await_sound(db)
 
 
-@IN_DIRECTORY
-def test_restore_into_a_new_database(db):
+def restore_into_a_new_database(db):
     moment = mark(db, 10)
     mark(db, 11)
     assert "already" in command(db, "restore", "--to", moment.text, "--into", "db", ok=False)
@@ -257,8 +237,7 @@ def test_restore_into_a_new_database(db):
     past.command("remove")
 
 
-@IN_DIRECTORY
-def test_the_next_primary_archives_what_a_dead_one_has_not(db):
+def the_next_primary_archives_what_a_dead_one_has_not(db):
     """The dead primary has finished files of the log that the archive lacks."""
     first, old = backups(db), db.settle()
     db.lab.sh(old, "mount --bind /mnt /shared/backups")
@@ -281,8 +260,7 @@ def test_the_next_primary_archives_what_a_dead_one_has_not(db):
     assert_copies_equal(db)
 
 
-@IN_DIRECTORY
-def test_a_restore_goes_on_after_an_interruption_and_a_lost_node(db):
+def a_restore_goes_on_after_an_interruption_and_a_lost_node(db):
     moment = mark(db, 30)
     mark(db, 31)
     words = ("restore", "--to", moment.text, "-y")
@@ -316,8 +294,7 @@ def test_a_restore_goes_on_after_an_interruption_and_a_lost_node(db):
     assert_copies_equal(db)
 
 
-@IN_DIRECTORY
-def test_bad_times_and_places_are_refused(db):
+def bad_times_and_places_are_refused(db):
     before = rows(db)
     for text, why in (("yesterday", "takes a time such as"), ("2020-02-30 10:00", "takes a time such as"),
                       ("2999-01-01 00:00", "still to come"), ("2001-01-01 00:00Z", "the earliest time is")):
@@ -332,8 +309,7 @@ def test_bad_times_and_places_are_refused(db):
     assert rows(db) == before
 
 
-@IN_S3
-def test_wrong_keys_are_refused_and_the_right_ones_stay_secret(db):
+def wrong_keys_are_refused_and_the_right_ones_stay_secret(db):
     assert "cannot read s3://backups/a/b" in command(db, "set", *db.s3.options(db, "a/b", "wrong"), ok=False)
     command(db, "backup")
     for node in db.cluster.nodes():
@@ -344,8 +320,7 @@ def test_wrong_keys_are_refused_and_the_right_ones_stay_secret(db):
 
 # ---- backups ----
 
-@IN_DIRECTORY
-def test_a_backup_is_taken_again_after_the_loss_of_its_node(db):
+def a_backup_is_taken_again_after_the_loss_of_its_node(db):
     old, count = db.settle(), len(backups(db))
     program = "pgbackrest" if db.engine == "postgresql" else "mariadb-backup"
     assert "would write" in command(db, "backup", "--dry-run")
@@ -363,8 +338,7 @@ def test_a_backup_is_taken_again_after_the_loss_of_its_node(db):
     assert backups(db)[count]["kind"] == ("differential" if db.engine == "postgresql" else "full")
 
 
-@POSTGRESQL_15
-def test_replicas_take_what_they_can_from_the_archive(db):
+def replicas_take_what_they_can_from_the_archive(db):
     command(db, "set", "-s", "wal_keep_size=0", "-s", "min_wal_size=8MB")
     primary = db.settle()
     behind, new = [node for node in db.cluster.nodes() if node != primary]
@@ -390,8 +364,7 @@ def test_replicas_take_what_they_can_from_the_archive(db):
     command(db, "set", "-s", "wal_keep_size=128MB")
 
 
-@IN_DIRECTORY
-def test_log_that_was_never_acknowledged_is_not_restored(db):
+def log_that_was_never_acknowledged_is_not_restored(db):
     """The primary archives a commit that no replica has, and dies."""
     command(db, "set", "-p", "Durability=ALWAYS")
     old = db.settle()
@@ -424,7 +397,7 @@ def test_log_that_was_never_acknowledged_is_not_restored(db):
     command(db, "set", "-p", "Durability=WHILE_POSSIBLE")
 
 
-def test_a_new_cluster_needs_only_the_repository_and_an_export(db):
+def a_new_cluster_needs_only_the_repository_and_an_export(db):
     mark(db, 60)
     wanted, export = rows(db), read_export(db)
     command(db, "backup")
@@ -443,11 +416,11 @@ def test_a_new_cluster_needs_only_the_repository_and_an_export(db):
     assert len(backups(db)) == count + 1
 
 
-def test_the_schedule_takes_backups_and_old_ones_expire(db):
+def the_schedule_takes_backups_and_old_ones_expire(db):
     old = {backup["label"] for backup in backups(db)}
     command(db, "set", "-p", "Backup_interval=1s", "-p", "Backup_keep=1s")
     until(lambda: not old & {backup["label"] for backup in backups(db)}, db.story, 120)
-    command(db, "set", "-p", "Backup_interval=1d")
+    command(db, "set", "-p", "Backup_interval=1d", "-p", "Backup_keep=14d")
     await_sound(db)
     moment = mark(db, 70)
     mark(db, 71)
@@ -455,10 +428,8 @@ def test_the_schedule_takes_backups_and_old_ones_expire(db):
     assert rows(db) & {70, 71} == {70}
 
 
-@POSTGRESQL_15
-def test_a_new_identity_gets_a_full_backup_and_so_does_the_way_back(db):
+def a_new_identity_gets_a_full_backup_and_so_does_the_way_back(db):
     """As by an upgrade that is taken back."""
-    command(db, "set", "-p", "Backup_keep=14d")
     export, count = read_export(db), len(backups(db))
     early = mark(db, 80)
     mark(db, 81)
@@ -477,8 +448,7 @@ def test_a_new_identity_gets_a_full_backup_and_so_does_the_way_back(db):
     await_sound(db)
 
 
-@POSTGRESQL_15
-def test_an_old_backup_is_a_problem_and_backups_can_be_switched_off(db):
+def an_old_backup_is_a_problem_and_backups_can_be_switched_off(db):
     primary = db.settle()
     db.lab.sh(primary, "mount --bind /mnt /shared/backups")
     db.sql(primary, "insert into rows values (90); select pg_switch_wal()")
@@ -493,3 +463,28 @@ def test_an_old_backup_is_a_problem_and_backups_can_be_switched_off(db):
         until(lambda: db.sql(node, waiting) == "0", db.story)
     assert "backup" not in db.status()
     assert "no place for backups" in command(db, "backup", ok=False)
+
+
+# ---- which database runs which tests ----
+
+def suite(kind, in_s3, *tests):
+    """A class of tests that share one lab."""
+    members = {f"test_{test.__name__}": staticmethod(test) for test in tests}
+    return type(kind, (), {"kind": kind, "in_s3": in_s3, **members})
+
+
+EVERYWHERE = (restore_to_a_moment_across_two_failovers, a_new_cluster_needs_only_the_repository_and_an_export,
+              the_schedule_takes_backups_and_old_ones_expire)
+IN_S3 = (wrong_keys_are_refused_and_the_right_ones_stay_secret, *EVERYWHERE)
+IN_DIRECTORY = (bad_times_and_places_are_refused, restore_into_a_new_database,
+                the_next_primary_archives_what_a_dead_one_has_not,
+                a_restore_goes_on_after_an_interruption_and_a_lost_node,
+                a_backup_is_taken_again_after_the_loss_of_its_node,
+                log_that_was_never_acknowledged_is_not_restored, *EVERYWHERE)
+
+TestPg15Directory = suite("pg15", False, *IN_DIRECTORY, replicas_take_what_they_can_from_the_archive,
+                          a_new_identity_gets_a_full_backup_and_so_does_the_way_back,
+                          an_old_backup_is_a_problem_and_backups_can_be_switched_off)
+TestPg17S3 = suite("pg17", True, *IN_S3)
+TestMariaDirectory = suite("maria", False, *IN_DIRECTORY)
+TestMariaS3 = suite("maria", True, *IN_S3)

@@ -35,8 +35,8 @@ class S3Server:
         lab.exec(S3_HOST, "sh", "-c", "mkdir -p /var/s3; cat >/var/s3/users.json",
                  input=json.dumps({"identities": [identity]}))
         lab.sh(S3_HOST, "chmod 755 /shared; openssl req -x509 -newkey rsa:2048 -nodes -keyout /var/s3/key.pem"
-               f" -out /shared/s3.pem -subj /CN={S3_HOST} -addext subjectAltName=DNS:{S3_HOST};"
-               "chmod 644 /shared/s3.pem")
+               f" -out /var/s3/s3.pem -subj /CN={S3_HOST} -addext subjectAltName=DNS:{S3_HOST};"
+               "install -m 644 /var/s3/s3.pem /shared")
 
     def request(self, *options: str) -> bool:
         done = self.lab.exec(S3_HOST, "curl", "-sf", "--noproxy", "*", "--cacert", "/shared/s3.pem",
@@ -49,7 +49,7 @@ class S3Server:
             S3_HOST, self.weed, "server", "-dir=/var/s3", "-ip=127.0.0.1", "-master.telemetry=false",
             "-master.volumeSizeLimitMB=256", "-volume.max=30", "-volume.minFreeSpace=0", "-s3",
             "-s3.ip.bind=0.0.0.0", f"-s3.port={S3_PORT}", "-s3.port.iceberg=0",
-            "-s3.config=/var/s3/users.json", "-s3.cert.file=/shared/s3.pem", "-s3.key.file=/var/s3/key.pem",
+            "-s3.config=/var/s3/users.json", "-s3.cert.file=/var/s3/s3.pem", "-s3.key.file=/var/s3/key.pem",
             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         bucket = f"https://{S3_HOST}:{S3_PORT}/backups"
         until(lambda: self.request("-X", "PUT", bucket), lambda: "the S3 server makes a bucket")

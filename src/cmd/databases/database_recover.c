@@ -328,16 +328,24 @@ static void archive_last_commits(const struct restore *p)
 		(void)backup_run_task(p->line, NULL, p->db.primary, "flush", request);
 }
 
+static bool has_new_major(const struct restore *p)
+{
+	return p->into || ju_int(p->state, "major", 0) > ju_int(p->request, "used", 0);
+}
+
+/* The end of the archive moves, so only a recovery to a time can be used again. */
 static int prepare(struct restore *p)
 {
 	int r = EXIT_OK;
 
-	if (!text_after(resource_on(p->db.instances, p->node)->state, "ONLINE"))
+	if (ju_bool(p->state, "is_prepared", false) && json_object_get(p->request, "to_us") && has_new_major(p))
+		return EXIT_OK;
+	if (!p->db.primary || !text_after(resource_on(p->db.instances, p->node)->state, "ONLINE"))
 		r = run_command(p, "clresourcegroup online -eM", p->db.config->group);
 	if (r == EXIT_OK)
 		archive_last_commits(p);
 	r = r ?: backup_run_task(p->line, p->what, p->node, "restore", p->request) ?: look(p) ?: survey(p);
-	if (r == EXIT_OK && !p->into && ju_int(p->state, "major", 0) <= ju_int(p->request, "used", 0))
+	if (r == EXIT_OK && !has_new_major(p))
 		return refuse(p, EXIT_STATE,
 			      "the database has had too many elections meanwhile; run the command again");
 	return r;

@@ -115,6 +115,7 @@ static int read_term(const struct instance *in, int64_t *ret_term, int64_t *ret_
 /* `used`: no election so far can have given a higher major to this node (rule 7). */
 int restore_state(struct instance *in, const json_t *request, json_t **ret, struct err *err)
 {
+	_cleanup_free_ char *stage = stage_dir(in);
 	int64_t term = 0, major = 0;
 	int r = read_term(in, &term, &major, err);
 
@@ -122,6 +123,7 @@ int restore_state(struct instance *in, const json_t *request, json_t **ret, stru
 		return r;
 	memory_load(in);
 	*ret = read_state(in, request) ?: json_object();
+	ju_set_bool(*ret, "is_prepared", ju_int(*ret, "inode", -1) == inode_of(stage));
 	ju_set_int(*ret, "used", MAX(major, in->memory.major_offset + term));
 	return 0;
 }
@@ -264,14 +266,6 @@ static int recover(struct repository *repo, const struct recovery *plan, struct 
 	return r;
 }
 
-static bool is_prepared(const struct instance *in, const json_t *request, const char *stage)
-{
-	_cleanup_json_ json_t *state = read_state(in, request);
-
-	return state && json_object_get(request, "to_us") && ju_int(state, "inode", -1) == inode_of(stage) &&
-	       ju_int(state, "major", 0) > ju_int(request, "used", 0);
-}
-
 /* The result gets a major that neither an election nor the archive has. */
 int restore_prepare(struct instance *in, const json_t *request, struct err *err)
 {
@@ -282,8 +276,6 @@ int restore_prepare(struct instance *in, const json_t *request, struct err *err)
 	uint64_t archived = 0;
 	int r;
 
-	if (is_prepared(in, request, stage))
-		return 0;
 	r = repository_init(&repo, in, "restore.conf", err) ?: make_plan(&repo, request, &plan, err);
 	r = r ?: repository_newest_major(&repo, plan.backup.series, &archived, err);
 	r = r ?: write_state(in, NULL, err) ?: repository_remove_dir(&repo, stage, err);
