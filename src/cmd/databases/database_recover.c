@@ -338,7 +338,8 @@ static int prepare(struct restore *p)
 {
 	int r = EXIT_OK;
 
-	if (ju_bool(p->state, "is_prepared", false) && json_object_get(p->request, "to_us") && has_new_major(p))
+	if (ju_bool(p->state, "is_prepared", false) && json_object_get(p->request, "to_us") &&
+	    has_new_major(p))
 		return EXIT_OK;
 	if (!p->db.primary || !text_after(resource_on(p->db.instances, p->node)->state, "ONLINE"))
 		r = run_command(p, "clresourcegroup online -eM", p->db.config->group);

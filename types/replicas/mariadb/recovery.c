@@ -227,7 +227,8 @@ static int write_position(struct replay *p, struct err *err)
 
 		(void)unlink(p->binlog);
 	}
-	return put_file(p, "binlog.state", text.s ?: "", err) ?: put_file(p, "parhelion_identity", identity, err);
+	return put_file(p, "binlog.state", text.s ?: "", err)
+		       ?: put_file(p, "parhelion_identity", identity, err);
 }
 
 int maria_replay(struct repository *repo, const struct recovery *recovery, struct err *err)

@@ -103,9 +103,10 @@ static int read_info(struct repository *repo, json_t **ret, struct err *err)
 		ju_obj(json_array_get(ju_arr(stanza, "repo"), 0), "status") ?: ju_obj(stanza, "status");
 	int64_t code = ju_int(status, "code", -1);
 	const char *why = ju_str(status, "message", "pgbackrest info has printed no status");
+	size_t len = strcspn(why, "\n");
 
 	if (r == 0 && (code < INFO_OK || code > INFO_NO_STANZA_DATA))
-		return err_set(err, -EIO, "%.*s", (int)strcspn(why, "\n"), why);
+		return err_set(err, -EIO, "%.*s", (int)(len - (len && why[len - 1] == ':')), why);
 	if (r == 0)
 		*ret = json_incref(stanza);
 	return r;
