@@ -80,7 +80,7 @@ int pg_check_recovery(struct instance *in, const struct backup *backup, struct e
 		return err_set(
 			err, -ENOTSUP,
 			"the database has tablespaces; restore it by hand on another machine, and adopt it");
-	if (backup && access(server, X_OK) < 0)
+	if (server && access(server, X_OK) < 0)
 		return err_set(err, -ENOENT, "the backup needs %s; install PostgreSQL %s", server,
 			       backup->version);
 	return 0;
