@@ -1,4 +1,4 @@
-/* The pure parts of backups: lineages, the schedule and the retention, and times. */
+/* Backups: lineages, the schedule and the retention, and times. */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
