@@ -370,6 +370,10 @@ def log_that_was_never_acknowledged_is_not_restored(db):
     old = db.settle()
     others = [node for node in db.cluster.nodes() if node != old]
     mark(db, 50)
+    if db.engine == "mariadb":      # so the next primary archives no file that has this row
+        assert_copies_equal(db)
+        for node in others:
+            db.sql(node, "flush local binary logs")
     port = 5432 if db.engine == "postgresql" else 3306
     db.lab.sh(old, "nft add table inet cut;"
               "nft add chain inet cut out '{ type filter hook output priority 0; }';"
