@@ -133,7 +133,7 @@ struct database {
 	bool counts_transactions;   /* `minor` does, not bytes; so validate() must refuse Durability=ASYNC */
 	bool counts_acks;	    /* a commit can wait for more than one replica */
 	const struct table_reader *tables;   /* compare.h */
-	const struct upgrader *upgrader;   /* upgrade.h; NULL if the type has no property Upgrade */
+	const struct upgrader *upgrader;     /* upgrade.h; NULL if the type has no property Upgrade */
 	const struct backup_engine *backups; /* backup/backup.h */
 	int (*validate)(struct instance *in, struct err *err);
 	int (*peer_tool)(struct instance *in, struct err *err); /* NULL: it cannot have a peer */

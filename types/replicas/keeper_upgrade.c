@@ -80,7 +80,9 @@ static enum step take_spare(struct keeper *k, int state)
 {
 	struct instance *in = k->in;
 	const struct copy_facts spare = look_at_spare(in);
-	struct memory memory = { .state = state, .major_offset = in->memory.major_offset };
+	struct memory memory = { .state = state,
+				 .major_offset = in->memory.major_offset,
+				 .promotion = in->memory.promotion };
 	struct err *err = &k->upgrade.failure;
 
 	text_printf(memory.identity, sizeof memory.identity, "%s",

@@ -16,6 +16,9 @@ int backup_run_step(const struct cmdline *line, const char *what, const char *no
 /* The same for a task: prints its progress until it has ended. */
 int backup_run_task(const struct cmdline *line, const char *what, const char *node, const char *task,
 		    const json_t *request);
+int backup_need_writable(const struct cmdline *line, const char *what, const struct database *db);
+/* Archives the last commits, if the database has backups.  A failure is only a warning. */
+void backup_flush(const struct cmdline *line, const struct database *db);
 char *backup_time_text(int64_t seconds); /* in the local time zone; caller frees */
 /* For cluster database set.  *ret_key_file: the value of Backup_key_file, or NULL; caller frees. */
 int backup_prepare_set(const struct cmdline *line, const struct objects *objects, char **ret_key_file);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/plain.h"
 #include "cmd/common/cl_print.h"
@@ -50,6 +51,14 @@ int backup_need_place(const struct cmdline *line, const char *what, const struct
 	return need_level(line, what, objects)
 		       ?: *place_of(db) ? EXIT_OK
 					: command_failed(line, EXIT_STATE, what, why);
+}
+
+int backup_need_writable(const struct cmdline *line, const char *what, const struct database *db)
+{
+	return database_follows(db)
+		       ? command_failed(line, EXIT_STATE, what,
+					"it follows a peer; run the command where the primary is")
+		       : EXIT_OK;
 }
 
 /* ---- the tool ---- */
@@ -108,6 +117,15 @@ int backup_run_task(const struct cmdline *line, const char *what, const char *no
 		(void)fflush(stdout);
 		ju_set_str(request, "seen", text);
 	}
+}
+
+void backup_flush(const struct cmdline *line, const struct database *db)
+{
+	_cleanup_free_ char *id = xasprintf("%" PRId64, realtime_ms());
+	_cleanup_json_ json_t *request = ju_pack("{ss}", "id", id);
+
+	if (db->primary && *place_of(db) && !cmdline_has(line, OPT_ONLY_PRINT))
+		(void)backup_run_task(line, NULL, db->primary, "flush", request);
 }
 
 /* ---- cluster database backup ---- */
@@ -181,7 +199,7 @@ int cluster_database_backup(const struct cmdline *line)
 	int r = database_read(line, "back up", &objects, &db);
 
 	r = r ?: backup_need_place(line, what, &objects, &db) ?: database_need_primary(line, "back up", &db);
-	r = r ?: read_list(line, what, &objects, &db, &list);
+	r = r ?: backup_need_writable(line, what, &db) ?: read_list(line, what, &objects, &db, &list);
 	if (r != EXIT_OK)
 		return r;
 	(void)printf("%s %s a backup to %s.\n", db.primary,
@@ -229,8 +247,8 @@ static json_t *status_json(const struct database *db)
 		if (*instance_value(on, "backup_task"))
 			ju_set_str(tasks, on->node, instance_value(on, "backup_task"));
 	return ju_pack("{ss,ss,so?,so}", "place", place_of(db), "archive",
-		       ju_str(primary->values, "archive", "unknown"), "last_backup_at",
-		       last ? json_integer(last) : NULL, "tasks", tasks);
+		       database_follows(db) ? "rests" : ju_str(primary->values, "archive", "unknown"),
+		       "last_backup_at", last ? json_integer(last) : NULL, "tasks", tasks);
 }
 
 void backup_add_to_json(const struct database *db, json_t *database)
@@ -247,7 +265,9 @@ void backup_print_status(const struct database *db)
 	bool has_backup = ju_int(status, "last_backup_at", 0);
 	json_t *task;
 
-	if (!status)
+	if (status && database_follows(db))
+		(void)printf("Backups to %s rest while the database follows its peer.\n", place_of(db));
+	if (!status || database_follows(db))
 		return;
 	(void)printf("%s %s. %s%s.\n",
 		     streq(archive, "ok")	 ? "The log is archived to"

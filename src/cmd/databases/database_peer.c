@@ -11,7 +11,7 @@
 #include "base/shapes/commands.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
-#include "cmd/databases/database.h"
+#include "cmd/databases/backup.h"
 #include "cmd/groups/steps.h"
 #include "observe/events/databases.h"
 
@@ -329,6 +329,7 @@ static int hand_over(struct turn *t)
 		return r;
 	handover = anchor_format(
 		(struct anchor){ leader->ticket, t->report->timeline, t->db.role->election.record.term });
+	backup_flush(t->line, &t->db);
 	return begin_following(t, handover);
 }
 

@@ -318,16 +318,6 @@ static int print_plan(struct restore *p)
 	return EXIT_OK;
 }
 
-/* An archive that fails must not prevent a restore.  The recovery notices if it lacks log. */
-static void archive_last_commits(const struct restore *p)
-{
-	_cleanup_free_ char *id = xasprintf("%" PRId64, realtime_ms());
-	_cleanup_json_ json_t *request = ju_pack("{ss}", "id", id);
-
-	if (p->db.primary)
-		(void)backup_run_task(p->line, NULL, p->db.primary, "flush", request);
-}
-
 static bool has_new_major(const struct restore *p)
 {
 	return p->into || ju_int(p->state, "major", 0) > ju_int(p->request, "used", 0);
@@ -344,7 +334,7 @@ static int prepare(struct restore *p)
 	if (!p->db.primary || !text_after(resource_on(p->db.instances, p->node)->state, "ONLINE"))
 		r = run_command(p, "clresourcegroup online -eM", p->db.config->group);
 	if (r == EXIT_OK)
-		archive_last_commits(p);
+		backup_flush(p->line, &p->db); /* the recovery notices if it lacks log */
 	r = r ?: backup_run_task(p->line, p->what, p->node, "restore", p->request) ?: look(p) ?: survey(p);
 	if (r == EXIT_OK && !has_new_major(p))
 		return refuse(p, EXIT_STATE,
@@ -359,7 +349,7 @@ static int exchange_data(struct restore *p)
 {
 	int r;
 
-	archive_last_commits(p);
+	backup_flush(p->line, &p->db); /* the recovery notices if it lacks log */
 	r = run_command(p, "clresourcegroup offline", p->db.role_config->group);
 	r = r ?: run_command(p, "clresourcegroup offline", p->db.config->group) ?: look(p);
 	if (r != EXIT_OK)
@@ -465,6 +455,10 @@ int cluster_database_recover(const struct cmdline *line)
 								       line->operands.v[0]) };
 	int r = look(&p) ?: backup_need_place(line, p.what, &p.objects, &p.db) ?: read_time(&p);
 
+	r = r ?: backup_need_writable(line, p.what, &p.db);
+	if (r == EXIT_OK && !p.into && *resource_prop(p.db.config, "Upgrade")->value)
+		return refuse(&p, EXIT_STATE,
+			      "its upgrade has not ended; confirm it or take it back first, or use --into");
 	r = r ?: take_named_node(&p) ?: survey(&p) ?: choose_node(&p);
 	if (r == EXIT_OK && is_committed(&p, p.state))
 		(void)printf(

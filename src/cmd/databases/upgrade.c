@@ -10,6 +10,7 @@
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/config/change.h"
+#include "cmd/databases/backup.h"
 
 #define VERSION_MAX  999
 #define OLD_COPY_MS  5000   /* that clients wait for the old copy, after the conversion */
@@ -220,6 +221,7 @@ static int convert(struct upgrade_run *run)
 				      run->state.node);
 	if (r != EXIT_OK)
 		return r;
+	backup_flush(&run->line, &run->db);
 	upgrade_say("Stopping PostgreSQL %" PRId64 ".  Clients wait from now on.", run->state.from);
 	r = upgrade_stop_primary(run) ?: upgrade_await(run, conversion_has_ended);
 	r = r ?: upgrade_await(run, old_copy_is_final);

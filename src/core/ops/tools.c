@@ -12,7 +12,9 @@
 
 int start_resource_tool(struct rgm *rgm, struct op *op, struct core_update *u)
 {
-	static const char *const tools[] = { "backup", "compare", "slots", "log", "peer", "upgrade", "recopy" };
+	static const char *const tools[] = {
+		"backup", "compare", "slots", "log", "peer", "upgrade", "recopy"
+	};
 	const struct rgm_rs *rs = need_rs(rgm, op);
 	struct run run = { .method = METHOD_COUNT, .program = TOOL, .mode = op->args.tool };
 

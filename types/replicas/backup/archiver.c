@@ -51,7 +51,7 @@ static json_t *find_duty(struct instance *in, const struct get_resource_reply *r
 	bool was_last = !*election->primary && instance_node(in, election->record.holder) == in->self;
 	const struct method *m = in->m;
 
-	if (!backup_is_set(in) || !keeper.server)
+	if (!backup_is_active(in) || !keeper.server)
 		return NULL;
 	return ju_pack("{sI,si,sb,si,s[sssss]}", "since_ms", (json_int_t)keeper.since_ms, "server",
 		       keeper.server, "archives", keeper.primary || was_last, "primary",

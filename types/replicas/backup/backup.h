@@ -78,6 +78,12 @@ static inline bool backup_is_set(const struct instance *in)
 	return *method_str(in->m, "Backup", "");
 }
 
+/* The log of a follower is its peer's to archive. */
+static inline bool backup_is_active(const struct instance *in)
+{
+	return backup_is_set(in) && !method_bool(in->m, "Follows", false);
+}
+
 /* ---- repository.c ---- */
 
 /* name: of the file of the configuration in run_dir; NULL: one for this process, which is removed again. */

@@ -47,7 +47,7 @@ static const char *running_task(const struct instance *in)
 void backup_add_status(struct keeper *k, struct findings *found)
 {
 	struct instance *in = k->in;
-	bool is_set = backup_is_set(in), is_primary = is_set && k->primary.term;
+	bool is_set = backup_is_active(in), is_primary = is_set && k->primary.term;
 	_cleanup_json_ json_t *report = is_set ? run_file_read(in, "archive", "report") : NULL;
 	_cleanup_free_ char *backup_at = NULL;
 	bool is_fresh;

@@ -36,7 +36,7 @@ void pg_add_archive_settings(const struct instance *in, struct buf *text)
 
 	pg.archives |= backup_is_set(in);
 	if (pg.archives)
-		pg_add_line(text, "archive_command", backup_is_set(in) ? command : "/bin/true");
+		pg_add_line(text, "archive_command", backup_is_active(in) ? command : "/bin/true");
 	if (backup_is_set(in))
 		buf_puts(text, "archive_mode = always\narchive_timeout = 60s\n");
 }

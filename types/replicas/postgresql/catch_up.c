@@ -164,7 +164,7 @@ pid_t pg_begin_copy(struct instance *in, uint32_t primary, const struct comparis
 	bool lacks_log = with->fit == FIT_TOO_OLD && with->own.minor && with->own.minor != tried_from;
 	pid_t keeper = getpid(), pid;
 
-	if (!backup_is_set(in) || !(with->own.minor ? lacks_log : is_empty(in)))
+	if (!backup_is_active(in) || primary == PEER || !(with->own.minor ? lacks_log : is_empty(in)))
 		return instance_spawn(in, copy, NULL, SIGKILL, err);
 	tried_from = with->own.minor;
 	pid = fork();
