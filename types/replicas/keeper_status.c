@@ -1,4 +1,4 @@
-/* The status of an instance, and its values for programs.  docs/databases.md lists them. */
+/* The status of an instance, and its values for programs.  docs/databases-health.md lists them. */
 #include <inttypes.h>
 
 #include "api/lib/ask.h"
