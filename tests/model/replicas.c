@@ -86,7 +86,7 @@ struct bounds {
 	const char *name;
 	/* Not 0: the first record has all other nodes and so many acks.  A later set has at least
 	 * `fewest` members, and no more acks. */
-	int acks, fewest;
+	short acks, fewest;
 	enum peer peer;
 };
 
