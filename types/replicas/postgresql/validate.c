@@ -57,6 +57,22 @@ static int check_version(const struct instance *in, long version, struct err *er
 	return 0;
 }
 
+/* A node that has several versions, and is still to get its copy, will run the version of that copy. */
+static bool version_is_open(const struct instance *in)
+{
+	bool all_begin_empty =
+		in->m->create && !method_bool(in->m, "Adopt", false) && !method_bool(in->m, "Follows", false);
+	int installed = 0;
+
+	FOR_NAMES(name, DEBIAN_DIR) {
+		_cleanup_free_ char *path = xasprintf(DEBIAN_DIR "/%s/bin/postgres", name);
+
+		installed += access(path, X_OK) == 0;
+	}
+	return installed > 1 && !all_begin_empty && !pg_data_version(in) &&
+	       !*method_str(in->m, "Bin_dir", "");
+}
+
 static int check_programs(const struct instance *in, struct err *err)
 {
 	static const char *const names[] = { "postgres",  "initdb",	    "pg_basebackup",
@@ -76,7 +92,9 @@ static int check_programs(const struct instance *in, struct err *err)
 	version = strtol(output + strcspn(output, "0123456789"), NULL, 10);
 	if (check_version(in, version, err) < 0)
 		return -ENOTSUP;
-	(void)printf("same: PostgreSQL has the version %ld\ncompare: the server is %s\n", version, output);
+	if (!version_is_open(in))
+		(void)printf("same: PostgreSQL has the version %ld\ncompare: the server is %s\n", version,
+			     output);
 	return 0;
 }
 
