@@ -15,6 +15,7 @@
 #include "cmd/common/view.h"
 #include "cmd/databases/backup.h"
 #include "cmd/databases/moment.h"
+#include "cmd/groups/address_check.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt_impl.h"
 
@@ -190,6 +191,24 @@ static int choose_port(const struct restore *p, int *ret)
 	return EXIT_OK;
 }
 
+/* The recovery may take hours, so this does not wait for Validate. */
+static int check_new_address(const struct restore *p)
+{
+	_cleanup_list_ struct resource_config_list resources = objects_resources(&p->objects);
+	const char *host = cmdline_get(p->line, OPT_NEW_ADDRESS);
+	struct err err = { 0 };
+
+	if (!host)
+		return EXIT_OK;
+	FOR_ALL(rs, resources)
+		if (text_has_word(resource_prop(rs, "HostnameList")->value, ",", host))
+			return refuse(p, EXIT_EXISTS, "resource %s has the address %s; choose another",
+				      rs->name, host);
+	if (node_find(&p->objects.status->nodes, host))
+		return refuse(p, EXIT_INVALID, "%s is a node; --address needs a free address", host);
+	return address_check(host, false, &err) < 0 ? refuse(p, EXIT_INVALID, "%s", err.text) : EXIT_OK;
+}
+
 static int check_new_database(const struct restore *p)
 {
 	_cleanup_free_ char *group = xasprintf("%s-rg", p->into);
@@ -201,7 +220,7 @@ static int check_new_database(const struct restore *p)
 	if (*resource_config(&p->objects, p->into)->name || *group_config(&p->objects, group)->name)
 		return refuse(p, EXIT_EXISTS,
 			      "there is already a resource or a group for %s; choose another name", p->into);
-	return choose_port(p, &port);
+	return check_new_address(p) ?: choose_port(p, &port);
 }
 
 static void add_option(struct strlist *words, const char *option, const char *value)
@@ -314,6 +333,8 @@ static int print_plan(struct restore *p)
 		(void)printf("Then %s stops, and goes on with the result: all later commits are taken back.\n"
 			     "The present data of %s are kept.  The other nodes get new copies.\n",
 			     p->db.config->name, p->node);
+	if (!p->into && *instance_value(resource_on(p->db.instances, p->db.primary ?: ""), "slots"))
+		(void)puts("Its replication slots are lost, and their consumers must begin anew.");
 	(void)fflush(stdout);
 	return EXIT_OK;
 }

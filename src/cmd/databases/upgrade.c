@@ -420,7 +420,8 @@ int cluster_database_upgrade_confirm(const struct cmdline *line)
 
 	if (r != EXIT_OK)
 		return r;
-	upgrade_say("The copy of PostgreSQL %" PRId64 " on %s %s deleted.  Then only a backup leads back.",
+	upgrade_say("The copy of PostgreSQL %" PRId64
+		    " on %s %s deleted.  Without it, only a backup leads back.",
 		    run.state.from, run.state.kept, only_prints(&run) ? "would be" : "is");
 	return only_prints(&run) ? EXIT_OK : enter(&run, UPGRADE_CONFIRMED) ?: end_upgrade(&run);
 }

@@ -28,6 +28,24 @@ int pgbackrest_run(struct repository *repo, const char *const arguments[], char 
 	return repository_run(repo, (const char *const *)argv.v, ret_output, err);
 }
 
+/* An older one would only say that it finds no primary. */
+int pgbackrest_check_version(const struct instance *in, long server_version, struct err *err)
+{
+	int needed = server_version >= 18 ? 55 : server_version == 17 ? 52 : server_version == 16 ? 46 : 0;
+	_cleanup_free_ char *said = NULL;
+	const char *minor;
+
+	if (!needed || instance_run(in, (const char *const[]){ PROGRAM, "version", NULL }, &said, NULL) != 0)
+		return 0;
+	minor = text_after(said, "pgBackRest 2.");
+	if (minor && strtol(minor, NULL, 10) < needed)
+		return err_set(err, -ENOTSUP,
+			       "PostgreSQL %ld needs pgBackRest 2.%d for its backups, and this node has %s; "
+			       "install a newer one",
+			       server_version, needed, said);
+	return 0;
+}
+
 static int validate(struct repository *repo, struct err *err)
 {
 	static const char *const names[] = { "archive_mode", "archive_command", "archive_library" };
@@ -40,7 +58,7 @@ static int validate(struct repository *repo, struct err *err)
 				       "with Backup the cluster sets %s itself; remove it with -u", names[i]);
 	if (repo->config && access(PROGRAM, X_OK) < 0)
 		return err_set(err, -ENOENT, "this node has no " PROGRAM "; install pgbackrest");
-	return r;
+	return r ?: repo->config ? pgbackrest_check_version(repo->in, pg_data_version(repo->in), err) : 0;
 }
 
 /* The keys are explicit, so pgBackRest asks no other host for them. */

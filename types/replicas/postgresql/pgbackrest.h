@@ -14,6 +14,7 @@ extern const struct backup_engine pg_backups;
 int pgbackrest_run(struct repository *repo, const char *const arguments[], char **ret_output,
 		   struct err *err);
 /* Creates or upgrades the stanza, if this node's data need that. */
+int pgbackrest_check_version(const struct instance *in, long server_version, struct err *err);
 int pgbackrest_open_stanza(struct repository *repo, char series[static 64], struct err *err);
 /* Unpacks a backup into an empty directory.  Fails if it has tablespaces. */
 int pgbackrest_unpack(struct repository *repo, const struct backup *backup, const char *dir, struct err *err);

@@ -7,7 +7,7 @@
 #include <signal.h>
 #include <stdio.h>
 
-#include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/pgbackrest.h"
 
 #define OLDEST_TARGET 15 /* from this version on, pg_upgrade keeps the names of the files */
 
@@ -129,6 +129,7 @@ static int check(const struct instance *in, const json_t *input, json_t *output,
 	text_printf(u.new_bin, sizeof u.new_bin, "%s", ju_str(input, "bin_dir", ""));
 	ju_set_int(output, "version", data.version);
 	ju_set_str(output, "identity", data.identity);
+	r = r ?: backup_is_set(in) ? pgbackrest_check_version(in, (long)u.to, err) : 0;
 	r = r ?: run_script(in, &u, "check", primary ? "primary" : "replica", output, err);
 	r = r ?: spare_check_swap(in, err);
 	spare_remove_dirs(in);
