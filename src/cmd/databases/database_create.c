@@ -377,7 +377,7 @@ static void print_adoption(const struct objects *objects, const struct database 
 {
 	static const char *const given_otherwise[] = { "Role",		 "Data_dir", "First_node", "Adopt",
 						       "Empty_unlogged", "Settings", "Follows",	   "Ticket",
-						       "Handover",	 "Promotion" };
+						       "Handover",	 "Upgrade",  "Promotion" };
 	_cleanup_free_ char *health = xasprintf("%s-health", p->name);
 	const struct resource_config *address = resource_config(objects, p->address);
 	bool is_routed = strieq(resource_prop(address, "Routed")->value, "TRUE");
@@ -438,7 +438,7 @@ int cluster_database_remove(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(plan_done) struct plan p;
-	const char *role_group;
+	const char *role_group, *last;
 	struct database db;
 	int r = find_remains(line, &objects, &db);
 
@@ -453,9 +453,13 @@ int cluster_database_remove(const struct cmdline *line)
 				  NULL });
 	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
 		return r;
+	last = database_follows(&db) ? NULL : db.primary;
 	(void)printf("The data stay in %s on each node%s%s.\n", resource_prop(db.config, "Data_dir")->value,
-		     db.primary ? "; the last primary was " : "", db.primary ?: "");
-	if (*db.role_config->group)
+		     last ? "; the last primary was " : "", last ?: "");
+	if (database_follows(&db))
+		(void)printf("It was a follower.  To follow again, empty that directory on each node, and "
+			     "use cluster database create --follow.\n");
+	else if (*db.role_config->group)
 		print_adoption(&objects, &db, &p);
 	return EXIT_OK;
 }

@@ -276,7 +276,7 @@ static int check_follow(const struct turn *t)
 int cluster_database_follow(const struct cmdline *line)
 {
 	_cleanup_(turn_done) struct turn t;
-	int r = turn_begin(&t, line, "turn") ?: need_link(&t);
+	int r = turn_begin(&t, line, "demote") ?: need_link(&t);
 
 	if (r == EXIT_OK && database_follows(&t.db) && !streq(t.hosts, property(&t, "Peer")))
 		return refuse(&t, EXIT_STATE,
@@ -294,6 +294,11 @@ static int check_handover(const struct turn *t, const struct peer_server *leader
 
 	if (!leader || !leader->ticket)
 		return refuse(t, EXIT_STATE, "its peer has no standby leader of this database (%s)", hosts);
+	if (!leader->has_our_password)
+		return refuse(t, EXIT_STATE,
+			      "%s has another password, and could not log in here; give both sides the same "
+			      "with cluster database set --peer-password-file",
+			      leader->host);
 	if (!t->report->is_followed)
 		return refuse(t, EXIT_STATE,
 			      "%s does not get the log of this side; see cluster database status there",
@@ -306,9 +311,8 @@ static int check_handover(const struct turn *t, const struct peer_server *leader
 		command_note(t->line, "Warning: by a handover, database %s would lose %s", t->name,
 			     instance_value(holder(&t->db), "left_behind"));
 	if (strtol(instance_value(holder(&t->db), "slots"), NULL, 10))
-		command_note(t->line,
-			     "Warning: replication slots stay on this side; see cluster database slots %s",
-			     t->name);
+		command_note(t->line, "Warning: replication slots stay on this side; their consumers get "
+				      "nothing from the new primary");
 	(void)printf("%s will become the primary when it has all commits.  This side will follow it.\n",
 		     leader->host);
 	return EXIT_OK;
@@ -392,9 +396,9 @@ static void print_silent_peer(const struct turn *t)
 			"Commits that the peer has made after that position are lost; how many is not "
 			"known.\n"
 			"If only the line is cut, the peer is still writable.  Keep its clients away.\n");
-	if (*property(t, "Handover"))
-		(void)printf("This side has offered a handover.  If the peer has taken it, both will be "
-			     "writable.\n");
+	if (*property(t, "Handover") && !lost_at)
+		(void)printf("This side has handed over.  If the peer has become the primary by that, both "
+			     "will be writable.\n");
 }
 
 static int promote(struct turn *t)

@@ -60,6 +60,9 @@ int cluster_database_slots(const struct cmdline *line)
 		return command_failed(
 			line, EXIT_STATE, what,
 			"MariaDB has none; a consumer of its binary log keeps its place as a GTID");
+	if (r == EXIT_OK && database_follows(&db))
+		return command_failed(line, EXIT_STATE, what,
+				      "it follows a peer; run the command where the primary is");
 	r = r ?: database_need_primary(line, verb, &db);
 	r = r ?: database_run_tool(line, "slots", db.primary, NULL, &ok, &output);
 	if (r != EXIT_OK)

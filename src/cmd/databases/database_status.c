@@ -72,6 +72,7 @@ static void print_database(const struct objects *objects, const struct database 
 	};
 	_cleanup_free_ char *title = xasprintf("Database %s, durability %s", db->config->name,
 					       resource_prop(db->config, "Durability")->value);
+	const char *follower = instance_value(resource_on(db->instances, db->primary ?: ""), "follower");
 	struct cl_table table = { columns, ARRAY_SIZE(columns) };
 	_cleanup_json_ json_t *upgrade = database_upgrade_json(db);
 
@@ -89,6 +90,10 @@ static void print_database(const struct objects *objects, const struct database 
 	(void)printf("%s\n", ju_str(forecast, "text", ""));
 	if (ju_str(forecast, "exposure", NULL))
 		print_exposure(db, ju_str(forecast, "exposure", ""));
+	if (*follower)
+		(void)puts(streq(follower, "streaming")
+				   ? "Another cluster follows it."
+				   : "It admits another cluster, but none follows it now.");
 	database_print_slot_summary(db);
 	if (upgrade)
 		(void)printf("%s\n", ju_str(upgrade, "text", ""));

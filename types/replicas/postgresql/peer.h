@@ -16,6 +16,7 @@ const char *pg_replication_password(const struct instance *in);
 char *peer_split(const struct instance *in, const char *item, int *ret_port);
 char *peer_conninfo(const struct instance *in, const char *item, const char *application); /* caller frees */
 PGconn *peer_start_login(const struct instance *in, const char *item, const char *application);
+char *peer_password_digest(const struct instance *in); /* "": none; caller frees */
 /* Lines of postgresql.conf: those that the user's file may change, and the others. */
 int peer_add_defaults(const struct instance *in, struct buf *text, struct err *err);
 void peer_add_settings(const struct instance *in, struct buf *text);
@@ -35,6 +36,7 @@ struct server_facts {
 	bool in_recovery, leads;
 	bool has_superuser; /* of the name of our property User */
 	int64_t ticket;
+	bool has_our_password;
 	struct offer offer;
 	uint64_t timeline, lsn; /* in recovery the timeline is unknown: 0 */
 	uint64_t checkpoint_timeline;

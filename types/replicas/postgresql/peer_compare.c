@@ -211,6 +211,8 @@ int peer_compare(struct instance *in, uint32_t upstream, bool own, struct compar
 	    !streq(facts.identity, in->memory.identity))
 		return err_set(err, -EEXIST, "%s has another database than %s; %s", in->data_dir,
 			       in->names[upstream],
-			       upstream == PEER ? "correct the property Peer" : "move it away");
+			       upstream == PEER ? "if the peer was upgraded, create this database anew; else "
+						  "correct the property Peer"
+						: "move it away");
 	return own ? find_fit(in, upstream, &facts, ret, err) : 0;
 }

@@ -1,6 +1,7 @@
 /* The link to the peer: how this server logs in there, and how it lets the peer in. */
 #include <errno.h>
 #include <inttypes.h>
+#include <nettle/sha2.h>
 
 #include "base/clock.h"
 #include "replicas/postgresql/peer.h"
@@ -82,16 +83,35 @@ int peer_add_defaults(const struct instance *in, struct buf *text, struct err *e
 	return certificate_make(&pem, err) ?: MIN(instance_write(in, CERTIFICATE, pem, err), 0);
 }
 
-/* Other servers read the last three; see peer_search.c. */
+/* Every user can read it, so it is only for the long random password between clusters. */
+char *peer_password_digest(const struct instance *in)
+{
+	struct sha256_ctx sha;
+	uint8_t digest[8];
+	struct buf text = { 0 };
+
+	if (!peer_is_cluster(in) || !in->peer.password)
+		return xstrdup("");
+	sha256_init(&sha);
+	sha256_update(&sha, strlen(in->peer.password), (const uint8_t *)in->peer.password);
+	sha256_digest(&sha, sizeof digest, digest);
+	for (size_t i = 0; i < sizeof digest; i++)
+		buf_printf(&text, "%02x", digest[i]);
+	return buf_take(&text);
+}
+
+/* Other servers read the settings parhelion.*; see peer_search.c. */
 void peer_add_settings(const struct instance *in, struct buf *text)
 {
 	bool leads = in->peer.leads && in->memory.state == DATA_COMPLETE;
 	const struct offer offer = leads ? in->peer.offer : (struct offer){ 0 };
+	_cleanup_free_ char *digest = peer_password_digest(in);
 
 	if (peer_is_cluster(in))
 		pg_add_line(text, "ssl", "on");
 	if (!*method_str(in->m, "Peer_password_file", ""))
 		return;
+	pg_add_line(text, "parhelion.digest", digest);
 	pg_add_line(text, "parhelion.leads", leads ? "yes" : "no");
 	buf_printf(text, "parhelion.ticket = '%" PRId64 "'\n", method_int(in->m, "Ticket", 0));
 	buf_printf(text, "parhelion.offer = '%" PRId64 " %" PRIu64 " %" PRIu64 " %" PRIu64 "'\n",
@@ -135,17 +155,17 @@ static int set_up_user(struct instance *in, const char *stored, struct err *err)
 	return pg_ask(in, sql, NULL, err);
 }
 
+static int64_t absent_ms; /* since when no follower gets the log of this primary */
+
 static void note_follower(struct instance *in, bool streams, struct findings *ret)
 {
-	static int64_t absent_ms;
-
 	absent_ms = streams ? 0 : absent_ms ?: monotonic_ms();
 	ju_set_str(in->values, "follower", streams ? "streaming" : "absent");
 	if (*method_str(in->m, "Peer", "") && absent_ms && monotonic_ms() - absent_ms > ABSENT_TOLD_MS)
 		finding_add(
 			ret->problem,
-			"its peer does not follow it, and may be writable, too; run there: cluster database "
-			"follow.  If it is gone for good: cluster database set -p Peer= %s",
+			"its peer does not follow it; see the status there.  If that is writable, too, run "
+			"there: cluster database follow.  If it is gone: cluster database set -p Peer= %s",
 			in->m->rs);
 }
 
@@ -165,8 +185,10 @@ int peer_maintain(struct instance *in, bool primary, struct findings *ret, struc
 	if (in->peer.trouble.code)
 		finding_add(ret->problem, "%s; give it again with cluster database set --peer-password-file",
 			    in->peer.trouble.text);
-	if (!primary || !peer_is_cluster(in))
+	if (!primary || !peer_is_cluster(in)) {
 		json_object_del(in->values, "follower");
+		absent_ms = 0;
+	}
 	if (!primary)
 		return 0;
 	r = pg_ask(in, look, &row, err);

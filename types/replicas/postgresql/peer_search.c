@@ -20,7 +20,8 @@ static const char question[] =
 	" case when in_recovery then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())"
 	"  else pg_current_wal_flush_lsn() end,"
 	" (select timeline_id from pg_control_checkpoint()),"
-	" array(select rolname from pg_roles where rolsuper and rolcanlogin)"
+	" array(select rolname from pg_roles where rolsuper and rolcanlogin), "
+	"current_setting('parhelion.digest', true)"
 	" from pg_control_system(), pg_is_in_recovery() as in_recovery";
 
 static struct offer parse_offer(const char *text)
@@ -38,7 +39,9 @@ static struct offer parse_offer(const char *text)
 static int parse_facts(const struct instance *in, const PGresult *row, struct server_facts *ret,
 		       struct err *err)
 {
-	if (PQresultStatus(row) != PGRES_TUPLES_OK || PQntuples(row) != 1 || PQnfields(row) != 10)
+	_cleanup_free_ char *digest = peer_password_digest(in);
+
+	if (PQresultStatus(row) != PGRES_TUPLES_OK || PQntuples(row) != 1 || PQnfields(row) != 11)
 		return err_set(err, -EIO, "%.*s", (int)strcspn(PQresultErrorMessage(row), "\n"),
 			       PQresultErrorMessage(row));
 	*ret = (struct server_facts){
@@ -46,6 +49,7 @@ static int parse_facts(const struct instance *in, const PGresult *row, struct se
 		.in_recovery = *PQgetvalue(row, 0, 2) == 't',
 		.leads = streq(PQgetvalue(row, 0, 3), "yes"),
 		.ticket = strtoll(PQgetvalue(row, 0, 4), NULL, 10),
+		.has_our_password = *digest && streq(PQgetvalue(row, 0, 10), digest),
 		.offer = parse_offer(PQgetvalue(row, 0, 5)),
 		.timeline = strtoull(PQgetvalue(row, 0, 6), NULL, 16),
 		.lsn = lsn_parse(PQgetvalue(row, 0, 7)),
@@ -196,22 +200,20 @@ void peer_search_all(struct instance *in, struct peer_search *search)
 	}
 }
 
+static const char *answer_of(const struct sounding *s)
+{
+	return !s->is_done ? "no answer yet" : s->err.code ? s->err.text : "it is not a primary";
+}
+
 /* One line must do for all hosts, so those with the same answer share it. */
 void peer_explain(const struct peer_search *search, struct err *err)
 {
 	_cleanup_(buf_done) struct buf text = { 0 };
-	const char *whys[PEER_HOSTS_MAX];
 
-	for (size_t i = 0; i < search->count; i++) {
-		const struct sounding *s = &search->hosts[i];
-
-		whys[i] = !s->is_done ? "no answer yet" : s->err.code ? s->err.text : "it is not a primary";
-	}
-	for (size_t i = 0; i < search->count; i++) {
-		bool last = i + 1 == search->count, shares = !last && streq(whys[i], whys[i + 1]);
-
-		buf_printf(&text, "%s%s%s%s", search->hosts[i].host, shares ? ", " : ": ",
-			   shares ? "" : whys[i], shares || last ? "" : "; ");
-	}
+	for (const struct sounding *s = search->hosts, *end = s + search->count; s < end; s++)
+		if (s + 1 < end && streq(answer_of(s), answer_of(s + 1)))
+			buf_printf(&text, "%s, ", s->host);
+		else
+			buf_printf(&text, "%s: %s%s", s->host, answer_of(s), s + 1 < end ? "; " : "");
 	(void)err_set(err, -EAGAIN, "%s", text.s ?: "the property Peer is empty");
 }

@@ -19,6 +19,7 @@ static json_t *server_json(const struct sounding *s)
 				       .is_primary = !s->err.code && !s->facts.in_recovery,
 				       .leads = !s->err.code && s->facts.in_recovery && s->facts.leads,
 				       .ticket = s->facts.ticket,
+				       .has_our_password = s->facts.has_our_password,
 				       .timeline = (int64_t)s->facts.timeline,
 				       .lsn = (int64_t)s->facts.lsn });
 }

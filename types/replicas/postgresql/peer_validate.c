@@ -106,7 +106,8 @@ static int check_password(struct instance *in, struct err *err)
 	if (password && (strlen(password) < PASSWORD_LEAST || password[strspn(password, LETTERS "+/=")]))
 		return err_set(
 			err, -EINVAL,
-			"the password between two clusters needs %d random letters and digits; make one "
+			"the password between two clusters needs %d random letters and digits, and no blank; "
+			"make one "
 			"with: "
 			"head -c 30 /dev/urandom | base64.  For another kind of server, give --peer-user",
 			PASSWORD_LEAST);
@@ -141,19 +142,20 @@ static int check_server(const struct instance *in, const struct sounding *primar
 static int check_reach(struct instance *in, struct err *err)
 {
 	_cleanup_(peer_search_end) struct peer_search search;
+	struct err why = { 0 };
 
 	peer_search_begin(in, &search);
 	peer_search_all(in, &search);
 	for (size_t i = 0; i < search.count; i++)
 		if (!search.hosts[i].err.code && !search.hosts[i].facts.in_recovery)
 			return check_server(in, &search.hosts[i], err);
-	peer_explain(&search, err);
-	return err_prefix(err, -EAGAIN, "%s",
-			  peer_is_cluster(in)
-				  ? "no primary to follow; it needs the same password, by cluster database "
-				    "set --peer-password-file"
-				  : "no primary to follow; it must admit this node with encryption, to "
-				    "replication and to the database postgres");
+	peer_explain(&search, &why);
+	return err_set(
+		err, -EAGAIN, "no primary to follow (%s); check the hosts, and %s", why.text,
+		peer_is_cluster(in)
+			? "that cluster database set --peer-password-file has given it the same password"
+			: "that they admit this node with encryption, to replication and to the database "
+			  "postgres");
 }
 
 int peer_validate(struct instance *in, struct err *err)
