@@ -39,7 +39,8 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 	} else if (job != JOB_CREATE) {
 		strlist_take(&argv, pg_conninfo(in, primary, PG_JOB_PASSWORD, ":copy"));
 		strlist_take(&argv, xasprintf("%s/postgresql.conf", in->run_dir));
-		strlist_add(&argv, primary == PEER ? "peer" : "node");
+		if (primary == PEER)
+			strlist_add(&argv, "peer");
 		r = r ?: pg_end_adoption(in, err) ?: MIN(pg_write_settings(in, err), 0);
 		r = r ?: pg_write_password(in, PG_JOB_PASSWORD, primary, err);
 	}
