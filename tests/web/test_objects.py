@@ -159,7 +159,8 @@ def test_make_and_switch_a_database(cluster, page, inspect):
     cluster.lab.exec("node3", "runuser", "-u", "postgres", "--", "env", "-C", "/", "psql", "-c",
                      "select pg_create_physical_replication_slot('feed', true)")
     page.see("1 replication slot, all safe", "h3")
-    cluster.lab.sh("node1", "chmod 755 /shared; install -d -o postgres /shared/backups; umask 077; printf %040d 7 >/root/peer")
+    cluster.lab.sh("node1", "chmod 755 /shared; install -d -o postgres /shared/backups")
+    cluster.lab.sh("node1", "umask 077; printf %040d 7 >/root/peer")
     do(cluster, "cluster database set -p Backup=/shared/backups --peer-password-file /root/peer shop")
     page.see("The log is NOT archived until the servers restart.", "p")
     page.see("Hand over to the peer", "button")
