@@ -63,7 +63,7 @@ static void of_primary(const struct keeper *k, struct status *s)
 	ju_set_str(s->values, "role", "primary");
 	ju_set_str(s->values, "serves", "last");
 	ju_set_str(s->values, "protected", primary_is_protected(k) ? "yes" : "no");
-	/* With an obstacle there is no takeover, and no room for one more value. */
+	/* With an obstacle there is no takeover, and nodes of 0.2.0 take only 16 values. */
 	if (keeper_durability(k) == DURABILITY_ALWAYS && s->readiness != READY_NO)
 		ju_set_str(s->values, "always_waits", "yes");
 	set_number(s->values, "timeline", k->primary.look.major);
