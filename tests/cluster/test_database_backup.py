@@ -338,6 +338,23 @@ def a_backup_is_taken_again_after_the_loss_of_its_node(db):
     assert backups(db)[count]["kind"] == ("differential" if db.engine == "postgresql" else "full")
 
 
+def a_new_copy_that_takes_over_leaves_no_gap(db):
+    """It has none of the log from before the copy."""
+    primary, first = db.settle(), backups(db)
+    new, other = [node for node in db.cluster.nodes() if node != primary]
+    flush(db)
+    mark(db, 77)
+    command(db, "recopy", "-n", new)
+    db.cluster.cmd(primary, "clrg", "offline", "-n", other, "db-instances-rg", check=True)
+    db.settle([primary, new])
+    db.lab.crash(primary)
+    assert db.settle([new]) == new
+    db.cluster.mend(60)
+    db.cluster.cmd(new, "clrg", "online", "-n", other, "db-instances-rg", check=True)
+    await_sound(db)
+    assert backups(db) == first, "a gap would have caused a new backup"
+
+
 def replicas_take_what_they_can_from_the_archive(db):
     command(db, "set", "-s", "wal_keep_size=0", "-s", "min_wal_size=8MB")
     primary = db.settle()
@@ -490,5 +507,5 @@ TestPg15Directory = suite("pg15", False, *IN_DIRECTORY, replicas_take_what_they_
                           a_new_identity_gets_a_full_backup_and_so_does_the_way_back,
                           an_old_backup_is_a_problem_and_backups_can_be_switched_off)
 TestPg17S3 = suite("pg17", True, *IN_S3)
-TestMariaDirectory = suite("maria", False, *IN_DIRECTORY)
+TestMariaDirectory = suite("maria", False, *IN_DIRECTORY, a_new_copy_that_takes_over_leaves_no_gap)
 TestMariaS3 = suite("maria", True, *IN_S3)

@@ -118,12 +118,21 @@ int maria_finish_file(struct instance *in, struct err *err)
 	return r;
 }
 
+void maria_archive_soon(const struct instance *in)
+{
+	_cleanup_json_ json_t *wish = ju_pack("{sI}", "at_ms", (json_int_t)monotonic_ms());
+
+	if (backup_is_set(in))
+		run_file_write(in, "archive", "soon", wish);
+}
+
 static int flush_if_due(struct instance *in, struct err *err)
 {
+	_cleanup_json_ json_t *wish = run_file_read(in, "archive", "soon");
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	int r;
 
-	if (monotonic_ms() - archive.flushed_ms < FILE_MS)
+	if (monotonic_ms() - archive.flushed_ms < FILE_MS && ju_int(wish, "at_ms", 0) < archive.flushed_ms)
 		return 0;
 	r = maria_ask(in, "select @@gtid_binlog_pos as gtids", &row, err);
 	return r == 0 && maria_parse_position(maria_text(row, "gtids")).minor > archive.done ? flush(in, err)

@@ -7,7 +7,7 @@
 #include <sys/wait.h>
 
 #include "base/log.h"
-#include "replicas/mariadb/maria.h"
+#include "replicas/mariadb/store.h"
 
 #define SIGN "copy"
 
@@ -109,6 +109,12 @@ void maria_offer_copies(struct instance *in)
 			NULL, NULL); /* maria_maintain() does it again */
 }
 
+static void note_copy_sent(const struct instance *in)
+{
+	maria.copies_cut = 0;
+	maria_archive_soon(in);
+}
+
 /* A sender leads a group of processes, and the keeper inherits those that outlive it. */
 static void reap_sender(struct instance *in, uint32_t node)
 {
@@ -118,7 +124,7 @@ static void reap_sender(struct instance *in, uint32_t node)
 
 	while ((ended = waitpid(-pid, &status, WNOHANG)) > 0)
 		if (ended == pid && status == 0)
-			maria.copies_cut = 0;
+			note_copy_sent(in);
 		else if (ended == pid)
 			log_warn("the copy for %s has failed; see %s", in->names[node] ?: "a node",
 				 in->log_path);

@@ -47,6 +47,8 @@ uint64_t log_files_reach(const struct log_files *files, const struct lineage *li
 
 int maria_open_archive(struct repository *repo, struct source *ret, struct err *err);
 int maria_archive(struct repository *repo, const struct source *source, struct err *err);
+/* For the keeper.  A new copy has no binary log of the time before, so the archive must have that. */
+void maria_archive_soon(const struct instance *in);
 int maria_finish_file(struct instance *in, struct err *err);
 int maria_has_log_since(struct repository *repo, const struct source *source, const struct backup *backup,
 			struct err *err);
