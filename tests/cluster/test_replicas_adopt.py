@@ -86,8 +86,8 @@ def old_server_is_back(db):
 def test_an_adoption_that_fails_leaves_the_old_server_as_it_was(db):
     before = db.lab.sh("node2", FILES)
     failed = db.command(*ADOPT, "-s", "unix_socket_directories=/none", check=False)
-    assert "it has no primary" in failed.stderr and db.lab.sh("node2", FILES) != before, failed
-    db.command("remove")
+    assert "the server has ended" in failed.stderr, "the adoption has come as far as a start"
+    assert "its configuration is removed" in failed.stdout and not db.status(), failed
     assert db.lab.sh("node2", FILES) == before
     old_server_is_back(db)
 
