@@ -26,7 +26,7 @@ enum upgrade_job {
 struct upgrader {
 	struct copy_facts (*look)(const struct instance *in, const char *dir);
 	pid_t (*begin_job)(struct instance *in, enum upgrade_job job, uint32_t primary, struct err *err);
-	int (*run_tool)(struct instance *in, struct err *err); /* for cluster database upgrade */
+	int (*run_tool)(struct instance *in, struct err *err); /* the tool "upgrade" */
 };
 
 /* ---- upgrade.c ---- */

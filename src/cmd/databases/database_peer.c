@@ -18,10 +18,9 @@
 #define LOOK_MS	     50
 #define LAST_LOOK_MS 2000  /* before the deadline */
 #define STUCK_MS     30000 /* a holder that is faulted so long will not mend by itself */
-#define UNSEEN_TIMELINES                                                                   \
-	100 /* that the peer may use, or have given to an absent node, without our knowing \
-	     */
-#define HANDOVER_LAG (INT64_C(64) << 20) /* clients would wait while the follower fetches more */
+/* A promotion skips so many timelines: the peer may have used them without this cluster's knowing. */
+#define UNSEEN_TIMELINES 100
+#define HANDOVER_LAG	 (INT64_C(64) << 20) /* clients would wait while the follower fetches more */
 
 struct turn {
 	const struct cmdline *line;
@@ -97,8 +96,8 @@ static int turn_begin(struct turn *t, const struct cmdline *line, const char *ve
 	if (*property(t, "Upgrade"))
 		return refuse(t, EXIT_STATE, "its upgrade has not ended; see cluster database status");
 	if (group_status(&t->objects, t->db.role_config->group)->suspended)
-		return refuse(t, EXIT_STATE, "its group is suspended; run: clrg resume %s",
-			      t->db.role_config->group);
+		return refuse(t, EXIT_STATE, "group %s is suspended; run: clrg resume %s",
+			      t->db.role_config->group, t->db.role_config->group);
 	return EXIT_OK;
 }
 

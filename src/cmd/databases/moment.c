@@ -5,7 +5,7 @@
 
 #include "base/buf.h"
 
-/* Reads the character `before`, unless it is 0, and then exactly so many digits. */
+/* Reads the separator `before` (0: none), then a number of exactly `digits` digits. */
 static bool read_field(const char **text, char before, size_t digits, int *ret)
 {
 	const char *at = *text + (before != 0);

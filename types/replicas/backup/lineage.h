@@ -22,7 +22,9 @@ struct lineage {
 
 void lineage_parse(const char *text, uint64_t major, struct lineage *ret);
 void lineage_done(struct lineage *lineage);
-uint64_t lineage_major(const struct lineage *lineage);			/* the last one */
-uint64_t lineage_end_of(const struct lineage *lineage, uint64_t major); /* 0: it is no part of it */
+uint64_t lineage_major(const struct lineage *lineage); /* the newest major */
+/* The `minor` at which this major ends; 0: the lineage lacks the major. */
+uint64_t lineage_end_of(const struct lineage *lineage, uint64_t major);
 bool lineage_has(const struct lineage *lineage, uint64_t major, uint64_t minor);
-uint64_t lineage_major_at(const struct lineage *lineage, uint64_t minor); /* that wrote from there on */
+/* The major that wrote the log at this `minor`. */
+uint64_t lineage_major_at(const struct lineage *lineage, uint64_t minor);

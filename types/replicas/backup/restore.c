@@ -130,7 +130,7 @@ int restore_state(struct instance *in, const json_t *request, json_t **ret, stru
 
 /* ---- plan and prepare ---- */
 
-/* The directory of a new database is beside that of the old one. */
+/* For --into: the new data directory has the same parent as data_dir. */
 static char *dir_beside(const struct instance *in, const char *name)
 {
 	return xasprintf("%.*s/%s", (int)(strrchr(in->data_dir, '/') - in->data_dir), in->data_dir, name);

@@ -22,13 +22,13 @@ struct schedule {
 	char *mark;
 
 	struct err trouble; /* of the archive */
-	bool drained;	    /* it has all finished files */
-	json_t *flush;	    /* a request that waits for that */
+	bool drained;	    /* the archive has all finished log files */
+	json_t *flush;	    /* a request that waits for `drained` */
 
-	int64_t list_ms;      /* when the list must be read again */
-	bool listed;	      /* it was read at least once */
+	int64_t list_ms;      /* when the list of backups must be read again */
+	bool listed;	      /* that list was read at least once */
 	struct backup newest; /* of this lineage; ended 0: none */
-	bool covered;	      /* the log since then is complete */
+	bool covered;	      /* the archive has all log since `newest` */
 	bool needs_full;
 
 	pid_t backup;

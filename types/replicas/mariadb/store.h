@@ -18,7 +18,7 @@ extern const struct backup_engine maria_backups;
 
 /* A binary log of any node, so files may overlap.  `from` and `to` are the `minor` before and after it. */
 struct log_file {
-	uint64_t major; /* at its end */
+	uint64_t major; /* of the last transaction in the file */
 	uint64_t from, to;
 	int64_t until; /* not 0: the file is empty, and says that no commit before this time lies beyond `to`
 			*/

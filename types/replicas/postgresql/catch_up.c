@@ -22,7 +22,7 @@ struct catch_up {
 	struct recovery newest;
 	struct lineage lineage; /* of the primary */
 	struct segments segments;
-	char oldest[SEGMENT_NAME_BYTES]; /* that the primary has, without its timeline */
+	char oldest[SEGMENT_NAME_BYTES]; /* name of the primary's oldest segment, less the timeline */
 };
 
 static int look_at_primary(struct catch_up *c, uint32_t primary, struct err *err)

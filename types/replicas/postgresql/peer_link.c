@@ -83,7 +83,7 @@ int peer_add_defaults(const struct instance *in, struct buf *text, struct err *e
 	return certificate_make(&pem, err) ?: MIN(instance_write(in, CERTIFICATE, pem, err), 0);
 }
 
-/* Every user can read it, so it is only for the long random password between clusters. */
+/* Every user can read the digest, so only the long random password between clusters gets one. */
 char *peer_password_digest(const struct instance *in)
 {
 	struct sha256_ctx sha;
@@ -132,7 +132,7 @@ char *peer_access_rules(const struct instance *in)
 			 admission);
 }
 
-/* It has the rights of the user for replication, because it becomes that when the direction changes. */
+/* PEER_USER gets the rights of REPLICATION_USER, whose place it takes when the database follows. */
 static int set_up_user(struct instance *in, const char *stored, struct err *err)
 {
 	static char *verifier, *password;
@@ -164,8 +164,8 @@ static void note_follower(struct instance *in, bool streams, struct findings *re
 	if (*method_str(in->m, "Peer", "") && absent_ms && monotonic_ms() - absent_ms > ABSENT_TOLD_MS)
 		finding_add(
 			ret->problem,
-			"its peer does not follow it; see the status there.  If that is writable, too, run "
-			"there: cluster database follow.  If it is gone: cluster database set -p Peer= %s",
+			"its peer does not follow it.  If the peer is writable, too, run cluster database "
+			"follow on the peer.  If the peer is gone, run: cluster database set -p Peer= %s",
 			in->m->rs);
 }
 

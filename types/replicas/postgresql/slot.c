@@ -15,10 +15,10 @@ bool slot_copy_is_good(const struct slot *slot, const struct slot *copy, uint64_
 	if (!copy || !slot_can_follow(slot) || !slot_can_follow(copy) || copy->losing ||
 	    !streq(copy->database, slot->database) || !streq(copy->plugin, slot->plugin))
 		return false;
-	/* The server never moves such a copy beyond what the consumer has confirmed. */
+	/* The server never moves a synchronized copy beyond what the consumer has confirmed. */
 	if (slot_is_logical(slot))
 		return copy->synced;
-	/* A slot keeps whole segments. */
+	/* The server removes log by whole segments, so the copy may begin later within the same segment. */
 	return !slot->restart ||
 	       (copy->restart && copy->restart / segment_bytes <= slot->restart / segment_bytes);
 }

@@ -189,8 +189,8 @@ int slots_keep_primary(struct instance *in, const struct slot_scene *scene, cons
 			slot_marks_add(&l.all, slot);
 	awaited = judge_slots(&l, list, ret);
 	publish(&l, list, pg.slots.read_ms);
-	/* A new copy becomes usable when the slot has passed such a record.  The server writes one each 15 s.
-	 */
+	/* A new copy of a logical slot is usable once the slot has passed a snapshot record.
+	 * By itself the server writes such a record only every 15 s. */
 	if (r == 0 && awaited && pg.slots.gated)
 		r = slots_change(in, ret, "select pg_log_standby_snapshot()");
 	return r;
