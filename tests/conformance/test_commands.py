@@ -363,7 +363,7 @@ LISTINGS = [
 
 # The sample has two nodes.  Neither of them could continue alone.
 NO_DEVICE = ("scstat:  The cluster has two nodes and no quorum device: when one node fails, the other one stops, too. Add a device: clquorum add "
-             "-t quorum_server -p qshost=HOST NAME, or for a shared disk clquorum add -p path=DEVICE NAME\n")
+             "-t quorum_server -p qshost=HOST -p secret_file=/etc/scqsd/secret NAME, or for a shared disk clquorum add -p path=DEVICE NAME\n")
 
 
 @pytest.mark.parametrize("line, name", LISTINGS, ids=[line for line, _ in LISTINGS])

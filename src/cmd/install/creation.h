@@ -24,6 +24,8 @@ void creation_finish(const struct creation *c, struct strlist *notes);
 int creation_read_tables(json_t **ret_table, json_t **ret_initial, struct err *err);
 
 #define CREATION_CLEAN_UP "delete /etc/cluster, /etc/corosync/authkey and /var/cluster"
-#define CREATION_PAIR_ADVICE                                                                    \
-	"With two nodes and no quorum device, a failure of one node stops the other one, too. " \
-	"When the cluster runs, add a device:\n    " QUORUM_ADD_EXAMPLE "\n"
+#define CREATION_PAIR_ADVICE                                                                        \
+	"With two nodes and no quorum device, a failure of one node stops the other one, too. "     \
+	"When the cluster runs, add a device.\nA disk that both nodes reach:\n    " QUORUM_ADD_DISK \
+	"\nOr a quorum server; scqsd(1m) says how to set it up, and to make its secret:\n   "       \
+	" " QUORUM_ADD_SERVER "\n"

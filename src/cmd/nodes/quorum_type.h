@@ -5,7 +5,9 @@
 #include "cmd/common/view.h"
 
 /* For who has none. */
-#define QUORUM_ADD_EXAMPLE "clquorum add -t quorum_server -p qshost=HOST NAME, or for a shared disk clquorum add -p path=DEVICE NAME"
+#define QUORUM_ADD_SERVER  "clquorum add -t quorum_server -p qshost=HOST -p secret_file=/etc/scqsd/secret NAME"
+#define QUORUM_ADD_DISK    "clquorum add -p path=DEVICE NAME"
+#define QUORUM_ADD_EXAMPLE QUORUM_ADD_SERVER ", or for a shared disk " QUORUM_ADD_DISK
 
 /* Converts the type of the command line.  -EINVAL: unknown type; -ENOTSUP: not built yet. */
 int quorum_type_read(const char *given, const char **ret, struct err *err);
