@@ -13,9 +13,10 @@ Give a node by its name or its id. _+_ means all nodes.
 
 @more add@
 Run this command on a member of the running cluster. All other nodes must be members, too. The new node gets its vote at once, or at the end of install
-mode.
+mode. A group that was created without a Nodelist has all nodes, so it gets the new one, too; the command names these groups.
 
-Without *-e* the command does everything, as *cluster create --nodes* does, and needs root. It logs in to the machine by *ssh*(1), and takes its IPv4 address
+Without *-e* the command does everything, as *cluster create --nodes* does. Run it as root, by *sudo*(8), or as a member of cluster-admin
+with sudo without a password on both machines. It logs in to the machine by *ssh*(1), and takes its IPv4 address
 in each network of the interconnect; in another subnet, that of the adapter with the same name as on this node. It checks the machine, and its links to this node. Then it adds the node, copies the key, starts the cluster software,
 and waits until the node is a member. After a failure or Ctrl-C before the start, the machine and the configuration are as they were. A cluster of one
 node needs install mode for this, and one restart; the command prints the steps.

@@ -49,7 +49,8 @@ Passwords stay as they are. A file without the table infrastructure changes only
 cluster; that of *clresourcegroup export* or *cluster export -t* is refused.
 @more create@
 With *--nodes*, run the command once, on one of the machines or on another one with the same release. It logs in to each other machine by *ssh*(1), with
-your keys and your configuration; a user other than root needs *sudo*(8) without a password there. The names become the node names. The cluster is
+your keys and your configuration; a user other than root needs *sudo*(8) without a password there. If you run the command by sudo, it logs in with your own
+keys, and if that fails with those of root; an agent needs *sudo --preserve-env=SSH\_AUTH\_SOCK*. The names become the node names. The cluster is
 named _cluster_ unless you give a name. *--sites* names the site of each node, as *clnode set -p site=* does later; with *-i* a node has the member _site_.
 
 The interconnect is up to two private IPv4 networks in which all machines have an address. A network is not private if it has the default route, the
@@ -113,8 +114,8 @@ another way or is not needed. "Left out" has what is lost. If anything is left o
 The command only adds: it refuses a group or a resource that exists already. If a step is refused, it undoes the steps before. It starts nothing: the groups
 are unmanaged, and it prints the commands that bring them online. *--dry-run* does not run Validate methods, and also works without a cluster.
 @more report@
-The archive has the state, the configuration, the history, the journal and the logs of this node. It includes another node if root can log in there by
-*ssh* without a password. The command reports which nodes are missing. Passwords and keys are left out, but check the archive before you send it to
+The archive has the state, the configuration, the history, the journal and the logs of this node. It includes another node if *ssh* logs in there
+without a password, as root or as a user with *sudo*(8) without a password. Under sudo, the user who ran it logs in; if that fails, root does. The command reports which nodes are missing. Passwords and keys are left out, but check the archive before you send it to
 others.
 @more check@
 It asks whether each managed group would start on each of its nodes: it runs Validate there, and compares the nodes. *list-checks* lists the checks. It also

@@ -99,12 +99,25 @@ static int choose_links(struct addition *a)
 	return EXIT_OK;
 }
 
+/* The other end of the connection runs as root, also if this command does not. */
+static int fetch_key(struct addition *a, struct share *share)
+{
+	struct target *sponsor = &a->rollout.targets[0];
+	struct err err = { 0 };
+	int code;
+
+	sponsor->request = ju_pack("{ss}", "op", "key");
+	code = rollout_exchange(&a->rollout);
+	if (code == EXIT_OK && key_from_hex(sponsor->reply->authkey, share->key, &err) < 0)
+		return rollout_fail(&a->rollout, "%s", err.text);
+	return code;
+}
+
 /* The machine is checked against the table as it will be. */
 static int check_machine(struct addition *a, struct share *share)
 {
 	const struct target *machine = &a->rollout.targets[1];
 	const json_t *present = machine->facts->table;
-	struct err err = { 0 };
 	int code;
 
 	if (present)
@@ -112,9 +125,7 @@ static int check_machine(struct addition *a, struct share *share)
 				    "%s already is a node of cluster %s; if it was removed there, stop its "
 				    "cluster software, " CREATION_CLEAN_UP " on it, and try again",
 				    a->name, infra_cluster(present, CLUSTER_NAME));
-	if (share_read_key(share, &err) < 0)
-		return rollout_fail(&a->rollout, "%s; only root can add a machine", err.text);
-	code = choose_links(a);
+	code = fetch_key(a, share) ?: choose_links(a);
 	if (code != EXIT_OK)
 		return code;
 	rollout_say(&a->rollout, "Node %d of cluster %s, with this interconnect:\n", a->id,
@@ -181,10 +192,7 @@ static int start(struct addition *a)
 		return code;
 	}
 	if (before > 1)
-		rollout_say(&a->rollout,
-			    "Node %s is a member. To let an existing group run there: clrg add-node -n %s "
-			    "GROUP\n",
-			    a->name, a->name);
+		rollout_say(&a->rollout, "Node %s is a member.\n", a->name);
 	else
 		rollout_say(
 			&a->rollout,
@@ -193,7 +201,7 @@ static int start(struct addition *a)
 			"    " PREFIX_SC "/node-service stop\n    " PREFIX_SC "/node-service start\n"
 			"    cluster set -p installmode=disabled\n" CREATION_PAIR_ADVICE,
 			a->name);
-	return EXIT_OK;
+	return join_tell_groups(a->rollout.line, a->name);
 }
 
 static int add(struct addition *a)

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "cmd/install/infrastructure.h"
 #include "cmd/common/client.h"
+#include "cmd/common/objects.h"
 
 #define DESCRIPTION_MAX (1u << 20)
 #define JOIN_DIR        "/var/cluster"
@@ -24,7 +25,7 @@ static int hex_digit(char c)
 	return isdigit((unsigned char)c) ? c - '0' : isxdigit((unsigned char)c) ? tolower((unsigned char)c) - 'a' + 10 : -1;
 }
 
-static int parse_key(const char *hex, unsigned char key[AUTHKEY_BYTES], struct err *err)
+int key_from_hex(const char *hex, unsigned char key[AUTHKEY_BYTES], struct err *err)
 {
 	if (strlen(hex) != 2 * AUTHKEY_BYTES || strspn(hex, "0123456789abcdefABCDEF") != 2 * AUTHKEY_BYTES)
 		return err_set(err, -EINVAL, "\"authkey\" must be %d hexadecimal digits", 2 * AUTHKEY_BYTES);
@@ -67,7 +68,7 @@ static int find_key(const json_t *description, const char *file, struct share *s
 	if (given->has.authkey && given->has.authkey_file)
 		return err_set(err, -EINVAL, "\"authkey\" and \"authkey_file\" exclude each other");
 	if (given->has.authkey)
-		return parse_key(given->authkey, s->key, err);
+		return key_from_hex(given->authkey, s->key, err);
 	if (given->has.authkey_file) {
 		beside = *name == '/' ? xstrdup(name) : xasprintf("%s/%s", dirname(copy), name);
 		return read_key(beside, s->key, err);
@@ -126,7 +127,7 @@ int share_from_join(const struct join_description *join, struct share *ret, stru
 	*ret = (struct share) { .has_key = true };
 	r = read_join(join, ret, err);
 	if (r == 0)
-		r = parse_key(join->authkey, ret->key, err);
+		r = key_from_hex(join->authkey, ret->key, err);
 	return r < 0 ? r : find_own_id(ret, err);
 }
 
@@ -211,5 +212,30 @@ int join_describe(const struct cmdline *line, const char *name)
 		     "    cluster create -i /root/join-%s.json\n"
 		     "The file holds the key of the interconnect: remove it from both machines afterwards.\n",
 		     name, path_hostname(), path, name);
+	return EXIT_OK;
+}
+
+int join_tell_groups(const struct cmdline *line, const char *name)
+{
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_(strlist_done) struct strlist with = { 0 };
+	_cleanup_free_ char *names = NULL;
+	int r = objects_read_config(line, &objects);
+
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(group, objects.config->groups) {
+		_cleanup_(strlist_done) struct strlist nodes = { 0 };
+
+		strlist_split(&nodes, group_prop(group, "Nodelist"), ",");
+		if (strlist_has(&nodes, name))
+			strlist_add(&with, group->name);
+	}
+	names = strlist_join(&with, ", ");
+	if (with.n)
+		(void)printf("These groups have the default Nodelist, all nodes, so they may now run on %s: %s\n"
+			     "Install their applications there, or keep a group off with: clrg remove-node -n %s GROUP\n", name, names, name);
+	if (with.n < objects.config->groups.n)
+		(void)printf("To let %s group run there: clrg add-node -n %s GROUP\n", with.n ? "another" : "an existing", name);
 	return EXIT_OK;
 }

@@ -25,8 +25,11 @@ int  share_from_join(const struct join_description *join, struct share *ret, str
 /* Reads the key of this machine into the share. */
 int  share_read_key(struct share *share, struct err *err);
 void share_done(struct share *share);
+int   key_from_hex(const char *hex, unsigned char key[AUTHKEY_BYTES], struct err *err);
 char *key_to_hex(const unsigned char key[AUTHKEY_BYTES]);       /* caller frees */
 
 /* After a node was added: writes its join description, and prints the steps on its machine.  Returns 0 with a warning if the key cannot be read,
  * because the node is added. */
 int join_describe(const struct cmdline *line, const char *name);
+/* Says which groups may run on a node that was just added.  Returns the exit code. */
+int join_tell_groups(const struct cmdline *line, const char *name);

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <pwd.h>
 #include <signal.h>
 #include <spawn.h>
 #include <sys/mman.h>
@@ -18,19 +19,48 @@
 #define NOT_FOUND      127
 #define UNKNOWN_OPTION 3
 
-static int spawn(struct remote *remote, const char *host, int socket)
+/* The user who has run this command by sudo; NULL: there is none. */
+static const struct passwd *sudo_user(void)
 {
-	/* We set time-outs only.  The login name and all keys come from the user's ssh configuration. */
-	static const char command[] = PREFIX_BIN "/cluster create --serve";
-	const char *const ssh[] = {
-		"ssh", "-T", "-oConnectTimeout=10", "-oServerAliveInterval=5", "--", host, command, NULL
-	};
-	const char *const here[] = { "cluster", "create", "--serve", NULL };
+	const char *name = geteuid() == 0 ? getenv("SUDO_USER") : NULL;
+	const struct passwd *user = name ? getpwnam(name) : NULL;
+
+	return user && user->pw_uid != 0 ? user : NULL;
+}
+
+/* We set time-outs only.  The login name and all keys come from the user's ssh configuration. */
+static void add_ssh(struct strlist *argv, const char *host, const struct passwd *user)
+{
+	if (user) {
+		strlist_add(argv, "setpriv");
+		strlist_take(argv, xasprintf("--reuid=%u", user->pw_uid));
+		strlist_take(argv, xasprintf("--regid=%u", user->pw_gid));
+		strlist_split(argv, "--init-groups ssh -oBatchMode=yes", " ");
+	} else {
+		strlist_add(argv, "ssh");
+	}
+	strlist_split(argv, "-T -oConnectTimeout=10 -oServerAliveInterval=5 --", " ");
+	strlist_add(argv, host);
+	strlist_add(argv, PREFIX_BIN "/cluster create --serve");
+}
+
+/* user: runs ssh; NULL: this process's own. */
+static int spawn(struct remote *remote, const char *host, const struct passwd *user, int socket)
+{
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+	_cleanup_free_ char **argv = NULL;
 	posix_spawn_file_actions_t actions;
 	posix_spawnattr_t attributes;
 	sigset_t blocked;
 	int r;
 
+	if (host)
+		add_ssh(&words, host, user);
+	else
+		strlist_split(&words, "cluster create --serve", " ");
+	argv = xcalloc(words.n + 1, sizeof *argv);
+	for (size_t i = 0; i < words.n; i++)
+		argv[i] = words.v[i];
 	/* Ctrl-C must not cut the connection: this program still has to undo its work. */
 	(void)sigemptyset(&blocked);
 	(void)sigaddset(&blocked, SIGINT);
@@ -41,8 +71,8 @@ static int spawn(struct remote *remote, const char *host, int socket)
 	posix_spawn_file_actions_adddup2(&actions, socket, STDIN_FILENO);
 	posix_spawn_file_actions_adddup2(&actions, socket, STDOUT_FILENO);
 	posix_spawn_file_actions_adddup2(&actions, remote->errors, STDERR_FILENO);
-	r = posix_spawnp(&remote->pid, host ? "ssh" : "/proc/self/exe", &actions, &attributes,
-			 (char *const *)(host ? ssh : here), environ);
+	r = posix_spawnp(&remote->pid, host ? argv[0] : "/proc/self/exe", &actions, &attributes, argv,
+			 environ);
 	posix_spawn_file_actions_destroy(&actions);
 	posix_spawnattr_destroy(&attributes);
 	return -r;
@@ -143,7 +173,8 @@ static int fail_to_open(struct remote *remote, const char *host, struct err *err
 		       words);
 }
 
-int remote_open(struct remote *remote, const char *host, struct patience patience, struct err *err)
+static int open_as(struct remote *remote, const char *host, const struct passwd *user,
+		   struct patience patience, struct err *err)
 {
 	_cleanup_close_ int errors = memfd_create("errors", MFD_CLOEXEC);
 	_cleanup_shape_ const struct serve_greeting *greeting = NULL;
@@ -153,7 +184,7 @@ int remote_open(struct remote *remote, const char *host, struct patience patienc
 	if (errors < 0 || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0)
 		return err_set(err, -errno, "cannot open a socket: %s", strerror(errno));
 	*remote = (struct remote){ .socket = pair[0], .errors = errors };
-	r = spawn(remote, host, pair[1]);
+	r = spawn(remote, host, user, pair[1]);
 	closep(&pair[1]);
 	if (r < 0) {
 		closep(&pair[0]);
@@ -177,6 +208,23 @@ int remote_open(struct remote *remote, const char *host, struct patience patienc
 			       ": install the same release on all machines",
 			       greeting->parhelion);
 	return 0;
+}
+
+int remote_open(struct remote *remote, const char *host, struct patience patience, struct err *err)
+{
+	const struct passwd *user = host ? sudo_user() : NULL;
+	struct err as_user = { 0 }, as_root = { 0 };
+	int r;
+
+	if (!user)
+		return open_as(remote, host, NULL, patience, err);
+	r = open_as(remote, host, user, patience, &as_user);
+	if (r != -EIO)
+		return r < 0 ? err_set(err, r, "%s", as_user.text) : 0;
+	r = open_as(remote, host, NULL, patience, &as_root);
+	if (r == -EIO)
+		return err_set(err, r, "as %s: %s; as root it fails, too", user->pw_name, as_user.text);
+	return r < 0 ? err_set(err, r, "%s", as_root.text) : 0;
 }
 
 void remote_send(struct remote *remote, const json_t *request)

@@ -19,7 +19,8 @@ struct patience {
 	int ms, interrupt;
 };
 
-/* Connects, and checks the release there.  host NULL: this machine, without ssh.  Errors as below. */
+/* Connects, and checks the release there.  host NULL: this machine, without ssh.  Under sudo, the user who
+ * ran sudo logs in; if that fails, root does.  Errors as below. */
 int remote_open(struct remote *remote, const char *host, struct patience patience, struct err *err);
 /* A failure shows when the reply is read. */
 void remote_send(struct remote *remote, const json_t *request);

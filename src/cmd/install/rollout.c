@@ -86,8 +86,7 @@ static void print_notes(const struct rollout *rollout)
 	}
 }
 
-/* Sends the request of each target that has one, and waits for the replies. */
-static int exchange(struct rollout *rollout)
+int rollout_exchange(struct rollout *rollout)
 {
 	int code = rollout_check_interrupt(rollout);
 
@@ -155,7 +154,7 @@ int rollout_open(struct rollout *rollout)
 				     t->sponsor ? NULL : strings_json(&names));
 	}
 	if (code == EXIT_OK)
-		code = exchange(rollout);
+		code = rollout_exchange(rollout);
 	FOR_EACH_TARGET(t, rollout) {
 		shape_free(t->facts);
 		t->facts = machine_facts_read(t->reply->facts.json);
@@ -254,14 +253,14 @@ static int send_and_hear(struct rollout *rollout, const char *token, bool anew)
 			if (t->sponsor == sponsors)
 				t->request = ju_pack("{ss, ss, so}", "op", "send", "token", token, "to",
 						     others_of(rollout, t));
-		code = exchange(rollout);
+		code = rollout_exchange(rollout);
 	}
 	if (code != EXIT_OK)
 		return code;
 	FOR_EACH_TARGET(t, rollout)
 		t->request = ju_pack("{ss, ss, sb, si}", "op", "hear", "token", token, "anew", anew,
 				     "expected", (int)((rollout->n - 1) * t->link_count));
-	return exchange(rollout);
+	return rollout_exchange(rollout);
 }
 
 /* Finds the machine and the link that miss the most datagrams, because the fault is most likely there.
@@ -299,7 +298,7 @@ int rollout_test_links(struct rollout *rollout)
 	FOR_EACH_TARGET(t, rollout)
 		t->request = ju_pack("{ss, so, si}", "op", "listen", "links", target_links(t), "port",
 				     t->sponsor ? 0 : (int)INTERCONNECT_PORT);
-	code = exchange(rollout);
+	code = rollout_exchange(rollout);
 	FOR_EACH_TARGET(t, rollout)
 		for (size_t k = 0; k < MIN(t->reply->ports.n, t->link_count); k++)
 			t->ports[k] = t->reply->ports.v[k];
@@ -366,7 +365,7 @@ static int send_share(struct rollout *rollout, const char *op, const struct shar
 	FOR_EACH_TARGET(t, rollout)
 		if (!t->sponsor)
 			t->request = ju_pack("{ss, so}", "op", op, "share", share_to_json(share, t->name));
-	return exchange(rollout);
+	return rollout_exchange(rollout);
 }
 
 int rollout_check(struct rollout *rollout, const struct share *share)
@@ -386,7 +385,7 @@ int rollout_install(struct rollout *rollout, const struct share *share)
 	FOR_EACH_TARGET(t, rollout)
 		if (t->installed)
 			t->request = ju_pack("{ss}", "op", "keep");
-	return exchange(rollout);
+	return rollout_exchange(rollout);
 }
 
 /* A node whose software has run before is left alone: it may be down for maintenance. */
@@ -418,11 +417,11 @@ int rollout_start(struct rollout *rollout)
 		if (t->facts->units.n)
 			t->request =
 				ju_pack("{ss, so}", "op", "disable", "units", strings_json(&t->facts->units));
-	disabled = exchange(rollout);
+	disabled = rollout_exchange(rollout);
 	FOR_EACH_TARGET(t, rollout)
 		if (needs_start(t))
 			t->request = ju_pack("{ss}", "op", "start");
-	started = disabled == EXIT_DEADLINE ? disabled : exchange(rollout);
+	started = disabled == EXIT_DEADLINE ? disabled : rollout_exchange(rollout);
 	rollout->interrupt = interrupt;
 	return disabled != EXIT_OK ? disabled : started;
 }
@@ -437,7 +436,7 @@ int rollout_wait(struct rollout *rollout)
 		FOR_EACH_TARGET(t, rollout)
 			if (is_new(t))
 				t->request = ju_pack("{ss}", "op", "status");
-		code = exchange(rollout);
+		code = rollout_exchange(rollout);
 		FOR_EACH_TARGET(t, rollout)
 			if (!late && is_new(t) && !t->reply->ready)
 				late = t;

@@ -54,6 +54,8 @@ int rollout_start(struct rollout *rollout);
 int rollout_wait(struct rollout *rollout);
 void rollout_close(struct rollout *rollout);
 
+/* Sends the request of each target that has one, and waits for the replies. */
+int rollout_exchange(struct rollout *rollout);
 /* Fails if Ctrl-C was pressed.  Each step does this, too. */
 int rollout_check_interrupt(const struct rollout *rollout);
 /* Would rollout_start() change anything? */

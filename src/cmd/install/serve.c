@@ -138,6 +138,19 @@ static int tell_status(struct server *s, const struct serve_request *request, js
 	return 0;
 }
 
+static int tell_key(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
+{
+	_cleanup_(share_done) struct share share = { 0 };
+	_cleanup_free_ char *hex = NULL;
+	int r = share_read_key(&share, err);
+
+	if (r < 0)
+		return r;
+	hex = key_to_hex(share.key);
+	ju_set_str(reply, "authkey", hex);
+	return 0;
+}
+
 /* ---- testing the links ---- */
 
 static int open_links(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
@@ -240,7 +253,7 @@ static int carry_out(struct server *s, const struct serve_request *request, json
 		{ "inspect", inspect },	 { "check", check },	    { "listen", open_links },
 		{ "send", send_tokens }, { "hear", hear_tokens },   { "install", install },
 		{ "keep", keep },	 { "undo", undo },	    { "disable", disable },
-		{ "start", start },	 { "status", tell_status },
+		{ "start", start },	 { "status", tell_status }, { "key", tell_key },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ops); i++)

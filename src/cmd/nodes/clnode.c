@@ -298,7 +298,7 @@ static int add_node(const struct cmdline *line)
 		r = request_run(line, body, "%s", what);
 	}
 	if (r == EXIT_OK)
-		r = join_describe(line, name);
+		r = join_describe(line, name) ?: join_tell_groups(line, name);
 	if (r == EXIT_OK && view.status->nodes.n == 1)
 		command_note(line, "This cluster had one node and used no interconnect: restart the cluster software on this node once");
 	json_decref(links);
