@@ -126,9 +126,11 @@ If the Failover_mode of the clone is RESTART_ONLY or LOG_ONLY, the role does not
 # TOOLS OF PACEMAKER
 
 Only the agent of a promotable clone finds these stand-ins, and they know only its clone. They have the long forms of their options, too. Any other option gives
-the exit code 64, and an attribute that is not set gives 105.
+the exit code 64, and an attribute that is not set gives 105. The code 64 is also the only answer of crm\_resource, crm\_failcount, crm\_standby, crm\_ticket, crmadmin and stonith\_admin.
 
-*crm_attribute* -n _NAME_ | -p [-G [-d _DEFAULT_] | -v _VALUE_ | -D] [-N _NODE_] [-l reboot|forever] [-t status|nodes|crm_config] [-s _SET_] [-q | -Q]
+Most agents discard these errors. So after a refused call the instance is Degraded until its next start, and its status names the tool and the reason.
+
+*crm_attribute* -n _NAME_ | -p [_INSTANCE_] [-G [-d _DEFAULT_] | -v _VALUE_ | -D] [-N _NODE_] [-l reboot|forever] [-t status|nodes|crm_config] [-s _SET_] [-q | -Q]
 	With -p it is about the promotion score. The set is a part of the name.
 
 *crm_master*
@@ -145,6 +147,9 @@ the exit code 64, and an attribute that is not set gives 105.
 
 *cibadmin* -Q
 	Only the nodes.
+
+*pacemakerd* --version
+	2.1.5, the version whose tools these imitate.
 
 The score and other transient attributes (-l reboot) end with their instance, and only its node can change them. A node has at most 6, besides the score.
 A clone has at most 4 lasting ones, deleted ones included. They are in /var/cluster/ocf until the resource is deleted or unmanaged. Name and value together may have

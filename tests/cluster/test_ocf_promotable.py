@@ -200,6 +200,8 @@ def test_tools(cluster: Cluster) -> None:
             ("crm_attribute --type crm_config --name c -s set -v 3 -q", ""),
             ("crm_attribute -l forever -n d -v 4", ""), ("crm_node -n", "node1"), ("crm_node -i", "1"),
             ("crm_node -p", "node1 node2 node3"), ("crm_master -N node3 -l reboot -G --quiet", "5"),
+            ("crm_attribute -p kit -v 8", ""), ("crm_attribute --promotion kit -G -q", "8"),
+            ("crm_attribute --promotion -v 9", ""), ("pacemakerd -$", "Pacemaker 2.1.5"),
             ("crm_attribute -p -G", "scope=status  name=master-kit value=9"),
             ("crm_attribute -l reboot -n none -d 0 -q", "0")):
         done = tool(cluster, "kit", line)
@@ -228,6 +230,25 @@ def test_tools(cluster: Cluster) -> None:
     assert tool(cluster, "kit", "crm_attribute -N node1 -n d -q", "node2").stdout == "4\n"
     do(cluster, "clrg delete -F kit-role-rg kit-rg")
     do(cluster, "test -e /var/cluster/ocf/kit.attributes", 1, "node2")
+
+
+@pytest.mark.long
+def test_a_refused_call_shows_in_the_status_until_the_next_start(cluster: Cluster) -> None:
+    def shown(node: str, text: str) -> None:
+        cluster.wait_for(lambda status: instances(status, "odd")[node]["status"] == "DEGRADED"
+                         and text in do(cluster, "clrs status odd"))
+
+    prepare(cluster, "odd", ("9", "7", "5"))
+    assert online(cluster, "odd") == "node1"
+    assert tool(cluster, "odd", "crm_attribute -l reboot -n none").returncode == 105
+    assert tool(cluster, "odd", "crm_resource --locate").returncode == 64
+    shown("node1", "Promoted; the agent's call of crm_resource was refused")
+    write(cluster, "node2", "/run/odd.start", "crm_attribute --frob 2>/dev/null")
+    do(cluster, "clrg restart -n node2 odd-rg")
+    shown("node2", "Unpromoted; the agent's call of crm_attribute was refused")
+    do(cluster, "rm /run/odd.start", node="node2")
+    do(cluster, "clrg restart odd-rg")
+    wait_promoted(cluster, "odd")
 
 
 @pytest.mark.long

@@ -67,8 +67,11 @@ static void judge_by_role(const struct ocf_resource *rs, struct ocf_result *resu
 			    promoted ? "is not promoted any more" : "is promoted, but was not elected",
 			    result->code);
 	} else if (result->state == OCF_IS_RUNNING) {
-		text_printf(result->text, sizeof result->text, "%s",
-			    promoted ? TEXT_PROMOTED : TEXT_UNPROMOTED);
+		const char *role = promoted ? TEXT_PROMOTED : TEXT_UNPROMOTED;
+		_cleanup_free_ char *refused = clone_with_refusal(rs->m->rs, role);
+
+		result->state = refused ? OCF_IS_DEGRADED : OCF_IS_RUNNING;
+		text_printf(result->text, sizeof result->text, "%s", refused ?: role);
 	}
 }
 
@@ -248,6 +251,7 @@ int clone_before_start(struct ocf_resource *rs, int64_t end, struct err *err)
 {
 	int r = clone_stop_listener(rs, end, err);
 
+	clone_forget_refusal(rs->m->rs);
 	r = r ?: reset_values(rs, err);
 	if (r == 0)
 		clone_announce(rs, "pre", "start", end);

@@ -6,12 +6,16 @@
 #include <sys/file.h>
 
 #include "api/dsdl/command.h"
+#include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/plain.h"
 #include "compat/foreign/ocf_agent.h"
 
 #define LOCK_VALUES_MS 60000
 #define LOCK_AGAIN_MS  5
+#define REFUSAL_FILE   "refused"
+#define REFUSAL_BYTES  400
 
 const char *const clone_role_names[ROLE_COUNT] = { "", "starting", "unpromoted", "promoted", "stopping" };
 
@@ -78,6 +82,34 @@ int clone_lock(const char *rs, const char *suffix, int64_t end)
 	return fd;
 }
 
+void clone_record_refusal(const char *rs, const char *tool, const char *why)
+{
+	_cleanup_free_ char *path = clone_run_path(rs, REFUSAL_FILE);
+	_cleanup_free_ char *raw = xasprintf("the agent's call of %s was refused: %s", tool, why);
+	char text[REFUSAL_BYTES];
+
+	plain_copy(text, sizeof text, raw);
+	/* The caller has printed the refusal, and can do no more about an error. */
+	if (access(path, F_OK) < 0 && file_write(path, text, strlen(text), 0600, false, NULL) == 0)
+		(void)clone_publish(rs, json_object(), NULL, NULL, &(struct err){ 0 });
+}
+
+void clone_forget_refusal(const char *rs)
+{
+	_cleanup_free_ char *path = clone_run_path(rs, REFUSAL_FILE);
+
+	(void)unlink(path);
+}
+
+char *clone_with_refusal(const char *rs, const char *text)
+{
+	_cleanup_free_ char *path = clone_run_path(rs, REFUSAL_FILE), *refusal = NULL;
+	size_t len;
+
+	return file_read(path, REFUSAL_BYTES, &refusal, &len, NULL) < 0 ? NULL
+									: xasprintf("%s; %s", text, refusal);
+}
+
 int clone_edit_begin(struct clone_edit *edit, const char *rs, struct err *err)
 {
 	const struct resource_instance *here;
@@ -100,14 +132,16 @@ int clone_edit_begin(struct clone_edit *edit, const char *rs, struct err *err)
 int clone_edit_commit(const struct clone_edit *edit, struct err *err)
 {
 	const struct resource_instance *here = clone_here(edit->clone);
+	_cleanup_free_ char *refused =
+		streq(edit->status, "OK") ? clone_with_refusal(edit->clone->name, edit->text) : NULL;
+	const char *status = refused ? "DEGRADED" : edit->status, *text = refused ?: edit->text;
 	json_t *request;
 
-	if (json_equal(edit->values, here->values) && streq(edit->status, here->status) &&
-	    streq(edit->text, here->message))
+	if (json_equal(edit->values, here->values) && streq(status, here->status) &&
+	    streq(text, here->message))
 		return 0;
-	request =
-		ju_pack("{s{ss,ss,ss,ss,ss,sO}}", "request", "op", "status", "rg", edit->clone->group, "rs",
-			edit->clone->name, "status", edit->status, "msg", edit->text, "values", edit->values);
+	request = ju_pack("{s{ss,ss,ss,ss,ss,sO}}", "request", "op", "status", "rg", edit->clone->group, "rs",
+			  edit->clone->name, "status", status, "msg", text, "values", edit->values);
 	if (ask_cluster(ASK_CLUSTER("Request"), request, ASK_TIMEOUT_MS, NULL, err) != SCHA_ERR_NOERR)
 		return err_prefix(err, -EIO, "cannot publish the state of resource %s", edit->clone->name);
 	return 0;

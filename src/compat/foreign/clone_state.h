@@ -34,6 +34,13 @@ char *clone_run_path(const char *rs, const char *suffix);
  * descriptor, or a negative errno. */
 int clone_lock(const char *rs, const char *suffix, int64_t end);
 
+/* Agents discard the errors of the tools.  So from the first call that a stand-in refuses until the next
+ * start, the instance is DEGRADED instead of OK. */
+void clone_record_refusal(const char *rs, const char *tool, const char *why);
+void clone_forget_refusal(const char *rs);
+/* text, followed by the refusal.  NULL: there was none.  Caller frees. */
+char *clone_with_refusal(const char *rs, const char *text);
+
 /* A change of the values of this node.  Several processes make them, so one waits for the other. */
 struct clone_edit {
 	int lock;

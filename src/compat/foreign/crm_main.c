@@ -48,6 +48,8 @@ static const struct option mon_options[] = {
 };
 static const struct option cib_options[] = { FLAG("query", 'Q'), { 0 } };
 
+static const struct option daemon_options[] = { FLAG("version", '$'), { 0 } };
+
 static const struct tool {
 	const char *name, *letters;
 	const struct option *options;
@@ -59,6 +61,7 @@ static const struct tool {
 	{ "crm_node", ":nilp", node_options, crm_node },
 	{ "crm_mon", ":1X", mon_options, crm_mon },
 	{ "cibadmin", ":Q", cib_options, cibadmin },
+	{ "pacemakerd", ":$", daemon_options, pacemakerd },
 };
 
 int crm_choice(const struct crm_call *call, const char *letters)
@@ -86,6 +89,10 @@ static enum crm_exit read_options(const struct tool *tool, int argc, char **argv
 				"this stand-in for the tool of Pacemaker has no option %.*s; OCF(5) lists "
 				"those that an agent can use",
 				(int)strcspn(word, "="), word);
+		/* Pacemaker takes the next word for an optional argument; getopt() does not. */
+		if (c == 'p' && tool->run == crm_attribute && !optarg && optind < argc &&
+		    *argv[optind] != '-')
+			optarg = argv[optind++];
 		call->given[c] = optarg ?: "";
 	}
 	return optind < argc ? CRM_FAIL(err, CRM_USAGE, "it takes only options; see OCF(5)") : CRM_OK;
@@ -101,7 +108,15 @@ static enum crm_exit run(const char *name, int argc, char **argv, struct err *er
 	for (size_t i = 0; i < ARRAY_SIZE(tools); i++)
 		if (streq(name, tools[i].name))
 			return read_options(&tools[i], argc, argv, &call, err) ?: tools[i].run(&call, err);
-	return CRM_FAIL(err, CRM_USAGE, "call it by the name of a tool, such as crm_attribute");
+	return CRM_FAIL(err, CRM_USAGE, "this tool of Pacemaker has no stand-in; OCF(5) lists those that do");
+}
+
+/* As opposed to a missing attribute, or a cluster that does not answer now. */
+static bool is_refusal(enum crm_exit code, const struct err *err)
+{
+	return code != CRM_NOT_FOUND &&
+	       (err->code == -EINVAL || err->code == -EPERM || err->code == -ENOTSUP || err->code == -E2BIG ||
+		err->code == -ENOSPC);
 }
 
 int main(int argc, char **argv)
@@ -111,5 +126,7 @@ int main(int argc, char **argv)
 
 	if (err.code)
 		(void)fprintf(stderr, "%s: %s\n", program_invocation_short_name, err.text);
+	if (getenv(CLONE_ENV) && is_refusal(code, &err))
+		clone_record_refusal(getenv(CLONE_ENV), program_invocation_short_name, err.text);
 	return fflush(stdout) == 0 ? (int)code : CRM_ERROR;
 }

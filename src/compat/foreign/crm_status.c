@@ -102,3 +102,12 @@ enum crm_exit cibadmin(const struct crm_call *call, struct err *err)
 	(void)puts("    </nodes>\n  </configuration>\n</cib>");
 	return CRM_OK;
 }
+
+/* The shell library of the agents asks crm_node for the name of the node only if this answers. */
+enum crm_exit pacemakerd(const struct crm_call *call, struct err *err)
+{
+	if (!call->given['$'])
+		return CRM_FAIL(err, CRM_USAGE, "this stand-in only prints a version; give --version");
+	(void)puts("Pacemaker 2.1.5");
+	return CRM_OK;
+}

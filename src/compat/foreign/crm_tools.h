@@ -16,7 +16,7 @@ struct crm_call {
 /* Each returns an exit code.  err is printed if it is set. */
 typedef enum crm_exit crm_tool_fn(const struct crm_call *call, struct err *err);
 crm_tool_fn crm_attribute, crm_master, attrd_updater; /* crm_attribute.c */
-crm_tool_fn crm_node, crm_mon, cibadmin;	      /* crm_status.c */
+crm_tool_fn crm_node, crm_mon, cibadmin, pacemakerd;  /* crm_status.c */
 
 /* The one of these options that is given; 0: none; -1: several. */
 int crm_choice(const struct crm_call *call, const char *letters);

@@ -11,7 +11,9 @@ executable('ocf', 'ocf_main.c', 'ocf_probe.c', 'ocf_resource.c', 'clone_instance
   link_with: foreign_methods, dependencies: [dsdl_static_dep], install: true, install_dir: dir)
 executable('crm', 'crm_main.c', 'crm_attribute.c', 'crm_status.c', include_directories: inc, link_with: foreign_methods,
   dependencies: [dsdl_static_dep], install: true, install_dir: dir)
-foreach name : ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_master', 'crm_mon', 'crm_node']
+# The second line only refuses, so that the status shows the call.
+foreach name : ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_master', 'crm_mon', 'crm_node', 'pacemakerd',
+                'crm_failcount', 'crm_resource', 'crm_standby', 'crm_ticket', 'crmadmin', 'stonith_admin']
   install_symlink(name, install_dir: dir / 'pacemaker', pointing_to: '../crm')
 endforeach
 executable('unit', 'unit.c', 'unit_main.c', 'unit_parking.c', include_directories: inc, link_with: foreign_methods,
