@@ -1,5 +1,6 @@
 /* What the files disk*.c share. */
 #pragma once
+#include <fcntl.h>
 #include <pthread.h>
 #include <sys/stat.h>
 
