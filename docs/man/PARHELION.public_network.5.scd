@@ -19,6 +19,13 @@ The resource starts on any node. So after a failover or a switch to a node witho
 	The adapter that clients use, such as eth0, or its group, such as nafo0. It can differ between nodes. Default: empty; the network is then
 	down only if all public adapters of the node are.
 
+*Hosts*, *Hosts_needed* (1)
+	Up to 16 hosts, such as routers. The network also counts as down if fewer than Hosts\_needed of them answer to *ping*(8), twice in a row.
+	Each has 2 s to answer. Default: none.
+
+*Thorough_probe_interval*
+	The seconds between these pings. Default: 10.
+
 # EXAMPLES
 
 A node has a second public network, for administration:
