@@ -333,6 +333,7 @@ The file is UTF-8 or UTF-16. A comment needs a line of its own: in a value, # is
 
 *primitive*, *template*
 	A resource of a type of *OCF*(5) or *systemd_types*(5), which is registered if necessary. Outside of a group it gets the group _ID_-rg.
+	The classes lsb and service become units.
 
 *group*, *clone*
 	A group in which each resource depends on the one before. A clone is a scalable group with clone-max primaries.
@@ -348,7 +349,7 @@ promotable *clone*, *master*
 
 *on-fail*
 	For stop, fence is Failover\_mode HARD, and block is SOFT. With fence for start or monitor, the group moves at the first failure (for monitor,
-	Retry\_count is 0); the node panics only if the stop fails, too.
+	Retry\_count is 0); the node panics only if the stop fails, too. For monitor, ignore and block are LOG\_ONLY.
 
 *migration-threshold*, *failure-timeout*, *priority*
 	Retry\_count is one less than the threshold; without one it is 2, not unlimited. Retry\_interval. Priority is 500 more.
@@ -363,20 +364,41 @@ promotable *clone*, *master*
 	RG\_affinities: strong for an infinite score, otherwise weak. It holds for whole groups.
 
 *rsc_location*, *resource-stickiness*, *symmetric-cluster*
-	Nodelist, by falling score and without nodes of a negative score. The scores of groups that must run with this one count for the order. Rules may
-	only compare #uname. Failback is TRUE if the best node leads by more than the stickiness.
+	Nodelist, by falling score and without nodes of a negative score. The scores of groups that must run with this one count for the order. Failback is TRUE
+	if the best node leads by more than the stickiness.
+
+*rule*
+	A rule of a location is evaluated once, with the attributes under <nodes>, and with #uname, #id, #kind, #cluster-name and #site-name.
+
+*ping*, *pingd*
+	A clone of these agents is no resource. A group with a rule on its attribute gets a *PARHELION.public\_network*(5) that pings the hosts. It needs
+	as many answers as keep the score of the rule at its best. If no node gets that many, the group keeps running.
+
+*rsc_ticket*
+	A ticket becomes the disabled resource _TICKET_-ticket, on which its resources and their followers depend. The report has the commands that grant and
+	revoke it; booth cannot. After a restart of the whole cluster you must grant it again. With loss-policy=fence, the resources are only stopped.
+
+*tag*, *template*
+	A constraint on one holds for each of its resources.
+
+*standby*
+	The node goes on strict standby, if the cluster has no groups yet.
 
 *stonith*, *fencing-topology*
-	The fence levels (*clnode*(1m)) of the nodes in pcmk\_host\_list, pcmk\_host\_map or the topology. Unless fencing-enabled is false, Failover\_mode is HARD.
+	The fence levels (*clnode*(1m)) of the nodes in pcmk\_host\_list, pcmk\_host\_map or the topology. A device without a list serves all nodes
+	if its agent knows machines by name, as fence\_xvm does. external/ipmi becomes fence\_ipmilan. Unless fencing-enabled is false, Failover\_mode is HARD.
 	Both names of an option are known, such as stonith-enabled and fencing-enabled; the one of Pacemaker 3 wins. The devices external/sbd, fence\_sbd and
-	fence\_watchdog are not needed, because a node that loses its lease stops itself. Give each node a watchdog (*failfastd*(1m)).
+	fence\_watchdog are not needed, because a node that loses its lease stops itself. Give each node a watchdog (*failfastd*(1m)). Nor are ssh,
+	external/ssh and suicide, or null and dummy, which fence nothing.
+
+Times are read as Pacemaker does: "30 s" and "2 minutes" are valid, and "1.5m" and "1m30s" are one minute.
 
 A password is neither copied nor printed. Its property names the file /etc/cluster/secrets/_ID_._PARAMETER_, which you create on each node before the import.
 The command knows a secret by the name of the parameter, or by a text such as "password=" in the value. Check the dry run for others.
 
 Left out are unique clones, promotable clones of a group or with promoted-max above 1, constraints on the role Unpromoted,
-bundles, remote nodes, node attributes, other rules, tickets, utilization, alerts, access lists, constraints on tags
-and templates, fence levels with several devices, the classes lsb and service, and agents that are not installed or need Pacemaker. A resource that loses a
+bundles, remote nodes, rules on the time or on attributes that programs set, live migration, utilization, alerts, access lists, and agents that are not
+installed or need Pacemaker. The report names a cure for each. A resource that loses a
 parameter, a mandatory constraint or a resource that it needs is created disabled.
 
 # THE DESCRIPTION OF A CLUSTER

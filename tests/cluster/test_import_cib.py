@@ -7,6 +7,7 @@ import pytest
 
 from conftest import SOURCE, do
 from pages import Reader
+from promotable import needs_agents
 
 CIB = """<cib><configuration><nodes><node uname="node1"/><node uname="node2"/></nodes><resources>
 <template id="t" class="ocf" provider="test" type="scripted"><instance_attributes><nvpair name="text" value="x"/></instance_attributes></template>
@@ -23,7 +24,7 @@ CIB = """<cib><configuration><nodes><node uname="node1"/><node uname="node2"/></
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    cluster = make_cluster(nodes=3)
+    cluster = make_cluster(nodes=3, takeover_ms=2000)
     install(cluster, "/usr/lib/ocf/resource.d/test/scripted", (SOURCE / "tests/cluster/agent/scripted.ocf").read_text(), "755")
     return cluster
 
@@ -74,3 +75,80 @@ def test_many_new_types_in_one_group(cluster):
 @pytest.mark.skipif(not os.path.exists("/usr/sbin/apache2"), reason="needs packaging/long-packages")
 def test_page(cluster):
     assert Reader(cluster).read(SOURCE / "docs/import.md") == 5
+
+
+def import_anew(cluster, resources, constraints, first_node=""):
+    """Returns the report, after running the commands that it prints."""
+    cluster.mend()
+    cluster.cmd("node2", "clrg", "delete", "-F", "+")
+    said = run_import(cluster, f"""<cib><configuration><nodes><node uname="node1">{first_node}</node><node uname="node2"/><node uname="node3"/></nodes>
+        <resources>{resources}</resources><constraints>{constraints}</constraints></configuration></cib>""", 0)
+    for line in re.findall("clresourcegroup online .*", said):
+        cluster.cmd("node2", *line.split())
+    return said
+
+
+def dummy(name):
+    return f'<primitive id="{name}" class="ocf" provider="heartbeat" type="Dummy"/>'
+
+
+def running(cluster, names):
+    """Waits until exactly these of the resources a and b run."""
+    cluster.wait_for(lambda status: names == "".join(sorted(rs["name"] for group in status["groups"] for rs in group["resources"]
+                                                            for on in rs["nodes"] if len(rs["name"]) == 1 and on["state"].startswith("ONLINE"))),
+                     node="node2", why=f"{names} running")
+
+
+@pytest.mark.long
+@needs_agents
+def test_a_ticket_is_granted_and_revoked_by_the_printed_commands(cluster):
+    said = import_anew(cluster, dummy("a") + dummy("b"), '<rsc_ticket rsc="a" ticket="t"/><rsc_ticket rsc="b" ticket="t" loss-policy="freeze"/>')
+    grant, revoke = re.search('grant it by "(.*)", revoke it by "(.*)"', said).groups()
+    running(cluster, "")
+    do(cluster, grant)
+    running(cluster, "ab")
+    born = do(cluster, "stat -c %z /run/resource-agents/Dummy-a.state")
+    do(cluster, "clrg offline -n node1 t-ticket-rg")
+    assert do(cluster, "stat -c %z /run/resource-agents/Dummy-a.state") == born
+    do(cluster, revoke)
+    running(cluster, "b")
+    cluster.lab.reboot("node3")
+    cluster.mend()
+    assert "Online" not in do(cluster, "clrg status t-ticket-rg")
+    do(cluster, grant)
+    running(cluster, "ab")
+
+
+@pytest.mark.long
+@needs_agents
+def test_a_group_moves_to_the_node_that_reaches_the_hosts(cluster):
+    def block(node):
+        cluster.lab.sh(node, "ip route add blackhole 10.88.0.101")
+
+    ping = """<clone id="c"><primitive id="p" class="ocf" provider="pacemaker" type="ping"><operations><op name="monitor" interval="1 s"/></operations>
+        <instance_attributes><nvpair name="host_list" value="127.0.0.1 10.88.0.101"/></instance_attributes></primitive></clone>"""
+    import_anew(cluster, dummy("a") + ping,
+                '<rsc_location rsc="a"><rule score="-INFINITY"><expression attribute="pingd" operation="lt" value="2"/></rule></rsc_location>')
+    cluster.wait_online("a-rg", on="node1")
+    block("node2")
+    block("node1")
+    cluster.wait_online("a-rg", on="node3")
+    block("node3")
+    cluster.wait_for(lambda _: "1 of Hosts answer" in do(cluster, "clrs status -n node3 a-rg-pingd"))
+    for node in cluster.nodes():
+        cluster.lab.sh(node, "ip route del blackhole 10.88.0.101")
+    cluster.wait_for(lambda _: "network works" in do(cluster, "clrs status a-rg-pingd"))
+    do(cluster, "clrs disable a-rg-pingd")
+    for setting, reason in (("Hosts=a$b,c", "no host name"), ("Hosts_needed=3", "lower it")):
+        assert reason in cluster.cmd("node1", "clrs", "set", "-p", setting, "a-rg-pingd").stderr
+
+
+@pytest.mark.long
+@needs_agents
+def test_standby_drives_no_group_away(cluster):
+    standby = '<instance_attributes><nvpair name="standby" value="on"/></instance_attributes>'
+    import_anew(cluster, dummy("a"), '<rsc_location rsc="a" node="node1" score="9"/>', standby)
+    cluster.wait_online("a-rg", on="node2")
+    text = f'<configuration><nodes><node uname="node2">{standby}</node></nodes></configuration>'
+    assert "clnode standby --strict node2" in run_import(cluster, text, 37)
+    do(cluster, "clnode unstandby node1")

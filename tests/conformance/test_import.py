@@ -95,9 +95,9 @@ PARTIAL = {     # the report, and whether the resource b is enabled
     "line 2: op": (cib(unit("b", "", '<operations><op name="monitor" interval="P1M"/></operations>')), "TRUE"),
     "line 2: priority": (cib(unit("b", "priority=high")), "TRUE"),
     "line 2: master m: only an OCF agent": (cib(f'<master id="m">{unit("a")}</master>{unit("b")}', '<rsc_order first="m" then="b"/>'), "FALSE"),
-    'line 2: primitive a: the class "lsb"': (cib(f'<group id="g"><primitive id="a" class="lsb" type="a"/>{unit("b")}</group>'), "FALSE"),
+    'line 2: primitive a: the class "nagios"': (cib(f'<group id="g"><primitive id="a" class="nagios" type="a"/>{unit("b")}</group>'), "FALSE"),
     "line 3: rsc_order: dependencies must not": (cib(AB, '<rsc_order first="b" then="a"/><rsc_order first="a" then="b"/>'), "FALSE"),
-    "line 3: rsc_ticket": (cib(AB, '<rsc_ticket rsc="b" ticket="t"/>'), "FALSE"),
+    "line 3: rsc_ticket": (cib(AB, '<rsc_ticket rsc="b" ticket="t" loss-policy="future"/>'), "FALSE"),
     "line 2: url": (cib(AB + device("x", "pcmk_host_list=n1 url=https://me:hunter2@host")), "TRUE"),
 }
 REFUSED = {

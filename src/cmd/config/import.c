@@ -11,6 +11,7 @@
 #include "cmd/common/print.h"
 #include "cmd/config/apply.h"
 #include "cmd/config/tables.h"
+#include "cmd/groups/rtr_file.h"
 #include "compat/foreign/foreign.h"
 #include "compat/pacemaker/pacemaker.h"
 #include "core/ccr/history.h"
@@ -64,18 +65,33 @@ static const json_t *present_data(const struct import *im, const char *table) { 
 static int read_type(void *ctx, const char *type, char **ret_text, struct err *err)
 {
 	_cleanup_free_ char *table = xasprintf("rgm_rt_%s", type), *note = NULL;        /* on roles; the report covers them */
+	_cleanup_free_ char *shipped_table = NULL;
+	_cleanup_json_ json_t *shipped = NULL;
 	const char *registered = ju_str(present_data(ctx, table), "rtr", NULL);
 
-	if (!registered)
+	if (!registered && foreign_is_type(type))
 		return foreign_rtr(type, ret_text, &note, err);
-	*ret_text = xstrdup(registered);
+	if (!registered && rtr_table(type, &shipped_table, &shipped, err) < 0)
+		return -ENOENT;
+	*ret_text = xstrdup(registered ?: ju_str(shipped, "rtr", ""));
 	return 0;
+}
+
+static bool has_groups(const struct import *im)
+{
+	const char *name;
+	json_t *data;
+
+	json_object_foreach(im->present, name, data)
+		if (text_after(name, "rgm_rg_"))
+			return true;
+	return false;
 }
 
 static int translate_file(struct import *im, const json_t *node_names)
 {
 	struct pacemaker_input input = { .infrastructure = present_data(im, "infrastructure"), .node_names = node_names, .read_type = read_type,
-					 .ctx = im };
+					 .has_groups = has_groups(im), .ctx = im };
 	_cleanup_free_ char *text = NULL;
 	_cleanup_json_ json_t *result = NULL;
 	struct err err = { 0 };
@@ -124,7 +140,13 @@ static int commit_tables(const struct import *im)
 	json_t *data;
 
 	json_object_foreach(im->result->tables, name, data) {
-		if (!present_data(im, name) || streq(name, "infrastructure")) {
+		const char *type = text_after(name, "rgm_rt_");
+		_cleanup_free_ char *shipped_table = NULL;
+		json_t *shipped;
+
+		if (!present_data(im, name) && type && !foreign_is_type(type) && rtr_table(type, &shipped_table, &shipped, NULL) == 0) {
+			ju_set_new(tables, shipped_table, shipped);     /* with its path, by which it follows upgrades */
+		} else if (!present_data(im, name) || streq(name, "infrastructure")) {
 			json_object_set(tables, name, data);
 		} else if (strncmp(name, "rgm_rg_", 7) == 0) {
 			_cleanup_free_ char *why = xasprintf("resource group %s exists already; delete it, or change the id in the file", name + 7);

@@ -114,6 +114,8 @@ static bool add_pairs(const struct cib *cib, xmlNode *set, struct elements *pair
 		}
 		if (!cib_peek(pair, "value", NULL))
 			complete &= !cib_peek(pair, "id-ref", NULL);
+		else if (strieq(cib_peek(pair, "value", ""), "#default"))
+			cib_take_all(pair);
 		else
 			elements_add(pairs, pair);
 	}
@@ -157,6 +159,13 @@ void pairs_take(const struct elements *pairs, const char *name)
 	for (size_t i = 0; i < pairs->n; i++)
 		if (streq(cib_peek(pairs->v[i], "name", ""), name))
 			cib_take_all(pairs->v[i]);
+}
+
+void pairs_note(struct cib *cib, const struct elements *pairs, const char *name, const char *why)
+{
+	if (pairs_find(pairs, name))
+		cib_note(cib, pairs_find(pairs, name), "%s", why);
+	pairs_take(pairs, name);
 }
 
 const char *pairs_choose(const struct elements *pairs, const char *name, const char *old_name)
@@ -205,46 +214,70 @@ int cib_truth(const char *text)
 	return -1;
 }
 
+#define BLANKS " \t\r\n"
+
 bool cib_score(const char *text, int *ret)
 {
-	const char *digits = text + (*text == '-' || *text == '+');
+	const char *sign = text + strspn(text, BLANKS), *digits = sign + (*sign == '-' || *sign == '+');
+	size_t len = strspn(digits, "0123456789");
+	const char *end = digits + len + (digits[len] == '.' ? strspn(digits + len, ".0123456789") : 0);        /* Pacemaker ignores a fraction */
 	long long n = SCORE_INFINITY;
 
-	if (*digits && !digits[strspn(digits, "0123456789")])
+	if (len && !end[strspn(end, BLANKS)])
 		n = MIN(strtoll(digits, NULL, 10), n);
 	else if (!strieq(digits, "INFINITY"))
 		return false;
-	*ret = (int)(*text == '-' ? -n : n);
+	*ret = (int)(*sign == '-' ? -n : n);
 	return true;
+}
+
+/* ISO 8601, after the P.  Before the T, M is a month, which has no fixed length; Pacemaker accepts H and S there. */
+static long long period_seconds(const char *text)
+{
+	static const char units[] = "WDHMS";
+	static const long long seconds[] = { 7 * 86400, 86400, 3600, 60, 1 };
+	long long sum = 0;
+	bool after_t = false;
+
+	do {
+		after_t |= *text == 'T';
+		text += *text == 'T';
+		char *end;
+		long long n = strtoll(text, &end, 10);
+		const char *unit = *end ? strchr(units, toupper((unsigned char)*end)) : NULL;
+
+		if (!isdigit((unsigned char)*text) || n > INT32_MAX || sum > INT32_MAX || !unit || (*unit == 'M' && !after_t))
+			return -1;
+		sum += n * seconds[unit - units];
+		text = end + 1;
+	} while (*text);
+	return sum;
+}
+
+/* Pacemaker ignores a fraction, and reads only the first letters of the unit: "1.5 minutes" and "1m30s" are one minute. */
+static long long plain_seconds(const char *text)
+{
+	static const struct { const char *name; long long us; } units[] = {
+		{ "us", 1 }, { "ms", 1000 }, { "s", 1000000 }, { "m", 60000000 }, { "h", 3600000000 },
+	};
+	char *unit;
+	long long n = strtoll(text, &unit, 10);
+
+	if (unit == text || n < 0 || n > INT32_MAX)
+		return -1;
+	unit += strspn(unit, ".0123456789");
+	unit += strspn(unit, BLANKS);
+	for (size_t i = 0; i < ARRAY_SIZE(units); i++)
+		if (strncasecmp(unit, units[i].name, strlen(units[i].name)) == 0)
+			return (n * units[i].us + 999999) / 1000000;
+	return *unit ? -1 : n;
 }
 
 int cib_seconds(const char *text)
 {
-	static const struct { const char *name; long long ms; } units[] = {     /* longer names first */
-		{ "msec", 1 }, { "ms", 1 }, { "min", 60000 }, { "m", 60000 }, { "sec", 1000 }, { "s", 1000 }, { "hr", 3600000 }, { "h", 3600000 },
-		{ "", 1000 },
-	};
-	long long ms = 0;
+	long long seconds = *text == 'P' ? period_seconds(text + 1) : plain_seconds(text);
 
-	if (*text == 'P' && text[1] == 'T')
-		text += 2;
-	else if (*text == 'P' && !strpbrk(text, "Mm"))  /* Pacemaker accepts P10S, but P1M is a month */
-		text++;
-	do {
-		char *unit;
-		long long n = strtoll(text, &unit, 10);
-		size_t i = 0;
-
-		if (!isdigit((unsigned char)*text) || n > INT32_MAX)
-			return -1;
-		while (strncasecmp(unit, units[i].name, strlen(units[i].name)) != 0)
-			i++;
-		ms += n * units[i].ms;
-		if (ms / 1000 >= INT32_MAX)
-			return -1;
-		text = unit + strlen(units[i].name);
-	} while (*text);
-	return (int)((ms + 999) / 1000);
+	return seconds >= INT32_MAX ? -1 : (int)seconds;
 }
 
 int score_add(int a, int b)

@@ -36,6 +36,7 @@ void        cib_take_all(xmlNode *e);                                           
 bool cib_pairs(const struct cib *cib, const xmlNode *owner, const char *kind, struct elements *pairs);
 xmlNode    *pairs_find(const struct elements *pairs, const char *name);
 void        pairs_take(const struct elements *pairs, const char *name);         /* also the overridden ones */
+void        pairs_note(struct cib *cib, const struct elements *pairs, const char *name, const char *why);       /* takes it, with a note */
 /* For an option that Pacemaker has renamed: the name that counts.  The new one overrides the old one. */
 const char *pairs_choose(const struct elements *pairs, const char *name, const char *old_name);
 /* These take the pair.  A value that is not valid gives dflt, and stays for the report. */
@@ -46,7 +47,7 @@ int         pairs_seconds(const struct elements *pairs, const char *name, int df
 
 int  cib_truth(const char *text);               /* 1, 0; -1: neither */
 bool cib_score(const char *text, int *ret);
-int  cib_seconds(const char *text);             /* "90s", "2min", "PT1M30S", rounded up; -1: not a time */
+int  cib_seconds(const char *text);             /* "90s", "2 min", "PT1M30S", as Pacemaker reads it, rounded up; -1: not a time */
 int  score_add(int a, int b);                   /* -INFINITY wins over everything, INFINITY over the rest */
 
 /* report.c.  Never pass the value of a parameter: it may be a secret. */

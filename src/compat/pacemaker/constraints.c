@@ -4,8 +4,11 @@
 
 #include "compat/pacemaker/translation.h"
 
+#define WRONG_ROLE "the only role that a constraint can name is Promoted, of a promotable clone; remove the role"
+#define PING_EVERYWHERE "the hosts of a ping resource are pinged from all nodes; remove the constraint"
+
 /* The primitives that an id names: resources[first] to resources[last].  They are all in one group. */
-struct span { size_t first, last, group; bool found, device; };
+struct span { size_t first, last, group; bool found, device, ping; };
 /* One side of a constraint.  detail: its role or action. */
 struct side { const char *id, *detail; };
 typedef void pair_fn(struct translation *t, xmlNode *e, struct side earlier, struct side later);
@@ -56,6 +59,8 @@ static struct span find_span(const struct translation *t, const char *id)
 			span = (struct span) { span.found ? span.first : i, i, t->resources[i].group, true };
 	for (size_t i = 0; i < t->device_count; i++)
 		span.device |= !span.found && is_within(t->devices[i], named);
+	for (size_t i = 0; i < t->ping_count; i++)
+		span.ping |= !span.found && t->pings[i].attribute && is_within(t->pings[i].xml, named);
 	return span;
 }
 
@@ -84,22 +89,13 @@ static const char *choose_action(const struct translation *t, struct span *span,
 
 static bool is_imported(const struct translation *t, struct span span) { return span.found && t->groups[span.group].size; }
 
-/* id: a resource, a template or a tag. */
-static bool is_named_by(const struct translation *t, const xmlNode *primitive, const char *id)
-{
-	CIB_EACH(ref, cib_find(&t->cib, id), "obj_ref")
-		if (is_within(primitive, cib_find(&t->cib, cib_peek(ref, "id", ""))))
-			return true;
-	return is_within(primitive, cib_find(&t->cib, id)) || (*id && streq(cib_peek(primitive, "template", ""), id));
-}
-
 static void lose_constraint(struct translation *t, xmlNode *e, const char *restricted, bool mandatory, const char *why)
 {
 	_cleanup_free_ char *because = xasprintf("the constraint in line %ld is left out", xmlGetLineNo(e));
 
 	cib_lose(&t->cib, e, "%s", why);
 	for (size_t i = 0; mandatory && i < t->resource_count; i++)
-		if (is_named_by(t, t->resources[i].xml, restricted))
+		if (is_within(t->resources[i].xml, cib_find(&t->cib, restricted)))
 			resource_disable(t, &t->resources[i], because);
 }
 
@@ -107,10 +103,11 @@ static void lose_constraint(struct translation *t, xmlNode *e, const char *restr
 static bool check_id(struct translation *t, xmlNode *e, const char *id, const char *restricted, bool mandatory)
 {
 	struct span span = find_span(t, id);
-	_cleanup_free_ char *why = xasprintf("\"%s\" is %s", id, span.found ? "left out" : "not an imported primitive, group or clone");
+	_cleanup_free_ char *why = xasprintf("\"%s\" is %s, or remove the constraint", id,
+					     span.found ? "left out; mend that" : "not an imported primitive, group or clone; correct it");
 
-	if (span.device) {
-		cib_note(&t->cib, e, "not needed for the fence device %s, which is not a resource here", id);
+	if (span.device || span.ping) {
+		cib_note(&t->cib, e, "not needed for %s %s, which is not a resource here", span.ping ? "the ping" : "the fence device", id);
 		cib_take_all(e);
 	} else if (!is_imported(t, span)) {
 		lose_constraint(t, e, restricted, mandatory, why);
@@ -118,7 +115,7 @@ static bool check_id(struct translation *t, xmlNode *e, const char *id, const ch
 	return is_imported(t, span);
 }
 
-static void append_item(json_t *table, const char *key, const char *head, const char *tail)
+void table_append(json_t *table, const char *key, const char *head, const char *tail)
 {
 	const char *list = ju_str(table, key, "");
 	_cleanup_free_ char *longer = xasprintf("%s%s%s%s", list, *list ? "," : "", head, tail);
@@ -136,15 +133,15 @@ static const char *add_affinity(struct translation *t, xmlNode *e, size_t from, 
 	const char *sign = score < 0 ? (strong ? "--" : "-") : (strong ? "++" : "+");
 
 	if (from == to)
-		return score < 0 ? "the resources of a group always run together" : NULL;
+		return score < 0 ? "the resources of a group always run together; take one out of the group" : NULL;
 	if (before)
-		return before == score ? NULL : "a group can have only one affinity for another group";
+		return before == score ? NULL : "a group can have only one affinity for another group; merge the two constraints";
 	if (strong && edges_score(&t->strong, to, from) == score) {
 		cib_note(&t->cib, e, "the affinity of %s for %s has this effect already", t->groups[to].name, t->groups[from].name);
 		return NULL;
 	}
 	if (strong && edges_lead(&t->strong, to, from))
-		return "strong affinities must not form a circle";
+		return "strong affinities must not form a circle; remove one, or give it a finite score";
 	if (score == SCORE_INFINITY && influence && !t->groups[from].clone && !t->groups[to].clone)
 		sign = "+++";
 	if (strong && t->groups[from].is_role)
@@ -153,7 +150,7 @@ static const char *add_affinity(struct translation *t, xmlNode *e, size_t from, 
 	if (!strong)
 		cib_note(&t->cib, e, "becomes a weak affinity, which has no score and counts more than the order of Nodelist");
 	edges_add(strong ? &t->strong : &t->weak, from, to, score);
-	append_item(t->groups[from].table, "rg.prop.RG_affinities", sign, t->groups[to].name);
+	table_append(t->groups[from].table, "rg.prop.RG_affinities", sign, t->groups[to].name);
 	return NULL;
 }
 
@@ -164,14 +161,18 @@ static void colocate(struct translation *t, xmlNode *e, struct side with, struct
 	bool has_score = cib_score(cib_take(e, "score", ""), &score), mandatory = abs(score) == SCORE_INFINITY;
 	const char *why = NULL;
 
+	if (score < 0 && (from.ping || to.ping)) {
+		lose_constraint(t, e, rsc.id, mandatory, PING_EVERYWHERE);
+		return;
+	}
 	if (!check_id(t, e, rsc.id, rsc.id, mandatory) || !check_id(t, e, with.id, rsc.id, score == SCORE_INFINITY))
 		return;
 	if (!has_score)
-		why = "it has no score";
+		why = "it has no score; add one";
 	else if (!choose_role(t, &from, rsc.detail) || !choose_role(t, &to, with.detail))
-		why = "the only role that a constraint can name is Promoted, of a promotable clone";
+		why = WRONG_ROLE;
 	else if (!streq(cib_take(e, "node-attribute", "#uname"), "#uname"))
-		why = "nodes have no attributes";
+		why = "an affinity is about one node, not about all with some attribute; remove node-attribute, or limit both Nodelists";
 	else if (score)
 		why = add_affinity(t, e, from.group, to.group, score);
 	if (why)
@@ -194,7 +195,8 @@ void resource_add_dependency(struct translation *t, xmlNode *source, size_t then
 	if (!rs->name || !target->name || edges_score(&t->after, then, first))
 		return;
 	if (edges_lead(&t->after, first, then)) {
-		lose_constraint(t, source, cib_peek(rs->xml, "id", ""), streq(list, OFFLINE_RESTART), "dependencies must not form a circle");
+		lose_constraint(t, source, cib_peek(rs->xml, "id", ""), streq(list, OFFLINE_RESTART),
+				"dependencies must not form a circle; remove one of its orders");
 		return;
 	}
 	if (rs->group == target->group || edges_score(&t->strong, rs->group, target->group) > 0)
@@ -204,10 +206,15 @@ void resource_add_dependency(struct translation *t, xmlNode *source, size_t then
 	_cleanup_free_ char *key = xasprintf("rs.%s.prop.%s", rs->name, list);
 
 	edges_add(&t->after, then, first, 1);
-	append_item(group->table, key, target->name, scope);
+	table_append(group->table, key, target->name, scope);
 }
 
-static const char *order_kind(xmlNode *e) { return cib_take(e, "kind", streq(cib_take(e, "score", ""), "0") ? "Optional" : "Mandatory"); }
+static const char *order_kind(xmlNode *e)
+{
+	int score;
+
+	return cib_take(e, "kind", cib_score(cib_take(e, "score", ""), &score) && score == 0 ? "Optional" : "Mandatory");
+}
 
 static void order(struct translation *t, xmlNode *e, struct side first, struct side then)
 {
@@ -224,17 +231,79 @@ static void order(struct translation *t, xmlNode *e, struct side first, struct s
 	if (!check_id(t, e, then.id, then.id, restricts) || !check_id(t, e, first.id, then.id, restricts))
 		return;
 	if (!streq(first_action, "start") || !streq(then_action, "start") || (!mandatory && !streq(order_kind(e), "Optional"))) {
-		lose_constraint(t, e, then.id, restricts, "a dependency can only start one resource after another, and stop them in reverse");
+		lose_constraint(t, e, then.id, restricts,
+				"a dependency can only start one resource after another, and stop them in reverse; write the order in that form");
 		return;
 	}
 	if (!symmetrical)
 		cib_note(&t->cib, e, "if both resources stop, the dependency also orders that");
 	if (!t->resources[from.first].name || !t->resources[to.last].name)
-		cib_lose(&t->cib, e, "one of its resources is left out");
+		cib_lose(&t->cib, e, "one of its resources is left out; mend that, or remove the constraint");
 	if (mandatory)
 		edges_add(&t->needs, from.first, to.last, 0);
 	resource_add_dependency(t, e, from.first, to.last,
 				!mandatory ? "Resource_dependencies_weak" : symmetrical ? OFFLINE_RESTART : "Resource_dependencies");
+}
+
+/* ---- tags and templates: the same as their resources ---- */
+
+static bool has_members(const struct translation *t, const char *id)
+{
+	return cib_is(cib_find(&t->cib, id), "tag") || cib_is(cib_find(&t->cib, id), "template");
+}
+
+/* Appends the id itself if it is neither. */
+static void add_members(const struct translation *t, const char *id, struct strlist *ids)
+{
+	const xmlNode *named = cib_find(&t->cib, id);
+
+	if (cib_is(named, "tag")) {
+		CIB_EACH(ref, named, "obj_ref")
+			strlist_add(ids, cib_peek(ref, "id", ""));
+	} else if (cib_is(named, "template")) {
+		for (size_t i = 0; i < t->resource_count; i++)
+			if (!t->groups[t->resources[i].group].is_role && streq(cib_peek(t->resources[i].xml, "template", ""), id))
+				strlist_add(ids, cib_peek(t->resources[i].xml, "id", ""));
+	} else {
+		strlist_add(ids, id);
+	}
+}
+
+static void pair_members(struct translation *t, xmlNode *e, pair_fn *pair, struct side earlier, struct side later)
+{
+	_cleanup_(strlist_done) struct strlist earlier_ids = { 0 }, later_ids = { 0 };
+
+	if (pair == colocate && has_members(t, earlier.id) && has_members(t, later.id)) {
+		cib_note(&t->cib, e, "has no effect in Pacemaker either, because both sides are tags or templates");
+		cib_take_all(e);
+		return;
+	}
+	add_members(t, earlier.id, &earlier_ids);
+	add_members(t, later.id, &later_ids);
+	if (!earlier_ids.n || !later_ids.n) {
+		cib_note(&t->cib, e, "has no effect, because its tag or template has no resources");
+		cib_take_all(e);
+	}
+	FOR_ALL(a, earlier_ids)
+		FOR_ALL(b, later_ids)
+			pair(t, e, (struct side) { a, earlier.detail }, (struct side) { b, later.detail });
+}
+
+static void put_members_into_sets(struct translation *t, xmlNode *e)
+{
+	CIB_EACH(set, e, "resource_set")
+		for (xmlNode *ref = cib_child(set, "resource_ref"), *next; ref; ref = next) {
+			_cleanup_(strlist_done) struct strlist ids = { 0 };
+
+			next = cib_next(ref->next, "resource_ref");
+			if (!has_members(t, cib_peek(ref, "id", "")))
+				continue;
+			add_members(t, cib_peek(ref, "id", ""), &ids);
+			FOR_ALL(id, ids)
+				xmlSetProp(xmlAddPrevSibling(ref, xmlDocCopyNode(ref, t->cib.doc, 2)), (const xmlChar *)"id", (const xmlChar *)id);
+			xmlUnlinkNode(ref);
+			xmlFreeNode(ref);
+		}
 }
 
 /* ---- sets: the same as several pairs ---- */
@@ -281,30 +350,50 @@ static void expand_sets(struct translation *t, xmlNode *e, pair_fn *pair)
 
 /* ---- location ---- */
 
-/* 1 or 0; -1: the rule depends on more than the name of the node. */
-static int evaluate_rule(xmlNode *e, const char *uname)
+/* 0 where the rule does not hold. */
+static int score_with_silent_hosts(struct rule_input input, xmlNode *rule, size_t silent_hosts)
 {
-	if (cib_is(e, "expression")) {
-		const char *operation = cib_peek(e, "operation", "");
+	int score;
 
-		if (!streq(cib_peek(e, "attribute", ""), "#uname") || (!streq(operation, "eq") && !streq(operation, "ne")) ||
-		    !streq(cib_peek(e, "value-source", "literal"), "literal"))
-			return -1;
-		cib_take_all(e);
-		return strieq(cib_peek(e, "value", ""), uname) == streq(operation, "eq");
+	input.silent_hosts = silent_hosts;
+	return rule_score(&input, rule, &score) ? score : 0;
+}
+
+/* A rule on the attribute of a ping resource: the group needs as many hosts as keep the score at its best. */
+static const char *follow_ping(struct translation *t, xmlNode *rule, struct cib_group *group, const struct cib_ping *ping)
+{
+	size_t needed = 0;
+
+	for (size_t n = 0; n < t->node_count; n++)
+		for (size_t silent = 1; silent <= ping->hosts.n; silent++) {
+			struct rule_input input = { .t = t, .node = &t->nodes[n] };
+			int best = score_with_silent_hosts(input, rule, 0), score = score_with_silent_hosts(input, rule, silent);
+
+			if (score > best)
+				return "it prefers nodes that reach fewer hosts; turn the comparison around";
+			if (score < best)
+				needed = MAX(needed, ping->hosts.n - silent + 1);
+		}
+	return needed ? ping_watch(t, rule, group, ping, needed) : NULL;
+}
+
+/* Returns why the constraint or the rule cannot be translated, or NULL. */
+static const char *check_scored(struct translation *t, xmlNode *e, xmlNode *scored, struct cib_group *group)
+{
+	const struct cib_ping *ping = NULL;
+	int score;
+
+	if (scored == e)
+		return cib_score(cib_take(e, "score", ""), &score) ? NULL : "its score is not a number; correct it";
+	for (size_t n = 0; n < t->node_count; n++) {
+		struct rule_input input = { .t = t, .node = &t->nodes[n] };
+
+		(void)rule_score(&input, scored, &score);
+		if (input.why)
+			return input.why;
+		ping = input.ping;
 	}
-	bool any = streq(cib_take(e, "boolean-op", "and"), "or"), result = !any;
-
-	if (!cib_is(e, "rule") || !cib_child(e, NULL))
-		return -1;
-	CIB_EACH(part, e, NULL) {
-		int r = evaluate_rule(part, uname);
-
-		if (r < 0)
-			return r;
-		result = any ? result || r : result && r;
-	}
-	return result;
+	return ping ? follow_ping(t, scored, group, ping) : NULL;
 }
 
 /* scored: the constraint itself, or one of its rules. */
@@ -312,27 +401,36 @@ static void add_scores(struct translation *t, xmlNode *e, xmlNode *scored, const
 {
 	struct span span = find_span(t, id);
 	int score = 0;
-	bool has_score = cib_score(cib_take(scored, "score", ""), &score), matched = false;
+	bool matched = false, on_ping = false;
 
-	if (!check_id(t, e, id, id, score < 0))
-		return;
-	if (!has_score || (scored != e && evaluate_rule(scored, "") < 0) ||
-	    !choose_role(t, &span, cib_take(scored, "role", cib_take(e, "role", "Started")))) {
-		lose_constraint(t, scored, id, score == -SCORE_INFINITY,
-				"a node list cannot depend on attributes, the time, or another role than Promoted");
+	(void)cib_score(cib_peek(scored, "score", ""), &score);
+	if (span.ping && score < 0) {
+		cib_lose(&t->cib, scored, PING_EVERYWHERE);
 		return;
 	}
+	if (!check_id(t, e, id, id, score < 0))
+		return;
+	const char *role = cib_take(scored, "role", cib_take(e, "role", "Started"));
+	const char *why = choose_role(t, &span, role) ? check_scored(t, e, scored, &t->groups[span.group]) : WRONG_ROLE;
 	struct cib_group *group = &t->groups[span.group];
 
+	if (why) {
+		lose_constraint(t, scored, id, score == -SCORE_INFINITY, why);
+		return;
+	}
 	if (group->is_role && score > -SCORE_INFINITY)
 		cib_note(&t->cib, scored, "is not added to the promotion score: %s",
 			 score < 0 ? "the node is never promoted" : "it only decides between equal scores");
-	for (size_t i = 0; i < t->node_count; i++)
-		if (scored == e ? strieq(cib_take(e, "node", ""), t->nodes[i].uname) : evaluate_rule(scored, t->nodes[i].uname) == 1) {
+	for (size_t i = 0; i < t->node_count; i++) {
+		struct rule_input input = { .t = t, .node = &t->nodes[i] };
+
+		if (scored == e ? strieq(cib_take(e, "node", ""), t->nodes[i].uname) : rule_score(&input, scored, &score)) {
 			group->score[i] = score_add(group->score[i], score);
 			matched = group->located[i] = true;
 		}
-	if (!matched)
+		on_ping |= input.ping != NULL;
+	}
+	if (!matched && !on_ping)
 		cib_note(&t->cib, scored, "has no effect, because it matches no node of the cluster");
 }
 
@@ -340,8 +438,13 @@ static void locate(struct translation *t, xmlNode *e, const char *id)
 {
 	if (!cib_child(e, "rule"))
 		add_scores(t, e, e, id);
-	CIB_EACH(rule, e, "rule")
-		add_scores(t, e, rule, id);
+	CIB_EACH(rule, e, "rule") {
+		xmlNode *shared = cib_find(&t->cib, cib_peek(rule, "id-ref", ""));
+
+		if (cib_is(shared, "rule"))
+			cib_take_all(rule);
+		add_scores(t, e, cib_is(shared, "rule") ? shared : rule, id);
+	}
 }
 
 static void locate_by_pattern(struct translation *t, xmlNode *e, const char *text)
@@ -350,7 +453,7 @@ static void locate_by_pattern(struct translation *t, xmlNode *e, const char *tex
 	regex_t pattern;
 
 	if (regcomp(&pattern, text + inverted, REG_EXTENDED | REG_NOSUB) != 0) {
-		cib_lose(&t->cib, e, "rsc-pattern is not a regular expression");
+		cib_lose(&t->cib, e, "rsc-pattern is not a regular expression; correct it");
 		return;
 	}
 	for (size_t i = 0; i < t->group_count; i++) {
@@ -362,14 +465,44 @@ static void locate_by_pattern(struct translation *t, xmlNode *e, const char *tex
 	regfree(&pattern);
 }
 
+/* ---- tickets ---- */
+
+static void require_ticket(struct translation *t, xmlNode *e, const char *id, const char *role)
+{
+	const char *policy = cib_take(e, "loss-policy", "stop");
+	struct span span = find_span(t, id);
+
+	if (streq(policy, "fence") && !t->fencing)
+		policy = "stop";
+	if (!check_id(t, e, id, id, true))
+		return;
+	if (!text_has_word("stop demote fence freeze", " ", policy) || !*cib_peek(e, "ticket", "")) {
+		lose_constraint(t, e, id, true, "it has no ticket, or its loss-policy is not one of Pacemaker; correct it");
+		return;
+	}
+	/* With the policy stop, Pacemaker stops the whole clone, whatever the role. */
+	if (!streq(policy, "stop") && role_is_promoted(role) && !to_role(t, &span)) {
+		lose_constraint(t, e, id, true, WRONG_ROLE);
+		return;
+	}
+	if (streq(policy, "fence"))
+		cib_note(&t->cib, e, "loss-policy=fence: the resources are stopped; the node panics only if that fails");
+	if (!ticket_require(t, e, span.first, streq(policy, "freeze") ? "Resource_dependencies" : OFFLINE_RESTART))
+		lose_constraint(t, e, id, true, "its ticket cannot be created; mend that first");
+}
+
 /* ---- all of them ---- */
 
 static void read_location(struct translation *t, xmlNode *e)
 {
+	_cleanup_(strlist_done) struct strlist ids = { 0 };
+
 	if (cib_peek(e, "rsc", NULL))
-		locate(t, e, cib_take(e, "rsc", ""));
+		add_members(t, cib_take(e, "rsc", ""), &ids);
 	else if (cib_peek(e, "rsc-pattern", NULL))
 		locate_by_pattern(t, e, cib_take(e, "rsc-pattern", ""));
+	FOR_ALL(id, ids)
+		locate(t, e, id);
 	CIB_EACH(set, e, "resource_set")
 		CIB_EACH(ref, set, "resource_ref") {
 			(void)is_sequential(set);       /* means nothing for a location */
@@ -382,8 +515,8 @@ static void read_colocation(struct translation *t, xmlNode *e)
 	if (cib_child(e, "resource_set"))
 		expand_sets(t, e, colocate);
 	else
-		colocate(t, e, (struct side) { cib_take(e, "with-rsc", ""), cib_take(e, "with-rsc-role", "Started") },
-			 (struct side) { cib_take(e, "rsc", ""), cib_take(e, "rsc-role", "Started") });
+		pair_members(t, e, colocate, (struct side) { cib_take(e, "with-rsc", ""), cib_take(e, "with-rsc-role", "Started") },
+			     (struct side) { cib_take(e, "rsc", ""), cib_take(e, "rsc-role", "Started") });
 }
 
 static void read_order(struct translation *t, xmlNode *e)
@@ -393,16 +526,23 @@ static void read_order(struct translation *t, xmlNode *e)
 	if (cib_child(e, "resource_set"))
 		expand_sets(t, e, order);
 	else
-		order(t, e, (struct side) { cib_take(e, "first", ""), action },
-		      (struct side) { cib_take(e, "then", ""), cib_take(e, "then-action", action) });
+		pair_members(t, e, order, (struct side) { cib_take(e, "first", ""), action },
+			     (struct side) { cib_take(e, "then", ""), cib_take(e, "then-action", action) });
 }
 
 static void read_ticket(struct translation *t, xmlNode *e)
 {
-	lose_constraint(t, e, cib_peek(e, "rsc", ""), true, "there are no tickets");
+	_cleanup_(strlist_done) struct strlist ids = { 0 };
+
+	if (cib_peek(e, "rsc", NULL))
+		add_members(t, cib_take(e, "rsc", ""), &ids);
+	FOR_ALL(id, ids)
+		require_ticket(t, e, id, cib_take(e, "rsc-role", ""));
 	CIB_EACH(set, e, "resource_set")
-		CIB_EACH(ref, set, "resource_ref")
-			lose_constraint(t, e, cib_peek(ref, "id", ""), true, "there are no tickets");
+		CIB_EACH(ref, set, "resource_ref") {
+			(void)is_sequential(set);       /* means nothing for a ticket */
+			require_ticket(t, e, cib_take(ref, "id", ""), cib_take(set, "role", ""));
+		}
 }
 
 static bool is_strict(xmlNode *e)
@@ -421,6 +561,8 @@ void translate_constraints(struct translation *t)
 		{ "rsc_location", read_location }, { "rsc_colocation", read_colocation }, { "rsc_order", read_order }, { "rsc_ticket", read_ticket },
 	};
 
+	CIB_EACH(e, cib_child(t->cib.configuration, "constraints"), NULL)
+		put_members_into_sets(t, e);
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
 		for (int strict = 1; strict >= 0; strict--)
 			CIB_EACH(e, cib_child(t->cib.configuration, "constraints"), kinds[i].name)

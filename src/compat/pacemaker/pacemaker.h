@@ -10,6 +10,7 @@ struct pacemaker_input {
 	size_t        len;
 	const json_t *infrastructure;   /* of the cluster; NULL: assume a cluster with the nodes of the file */
 	const json_t *node_names;       /* name in the file -> name in the cluster, where they differ */
+	bool          has_groups;       /* the cluster has resource groups already */
 	/* The RTR text of a type, which the translator frees; or an error, and resources of the type are left out.  Called once for each type. */
 	int         (*read_type)(void *ctx, const char *type, char **ret_text, struct err *err);
 	void         *ctx;

@@ -117,7 +117,21 @@ static bool is_better(const struct cib_group *group, const struct ranking *r, si
 {
 	if (preference(group, a) != preference(group, b))
 		return preference(group, a) > preference(group, b);
+	if (group->beside[a] != group->beside[b])
+		return group->beside[a];
 	return group->score[a] != group->score[b] ? group->score[a] > group->score[b] : r->load[a] < r->load[b];
+}
+
+/* A group that must run with several others needs them on one node. */
+static void draw_partners(struct translation *t, size_t group, size_t node)
+{
+	for (size_t i = 0; i < t->strong.n; i++) {
+		if (t->strong.v[i].to != group || t->strong.v[i].score < 0)
+			continue;
+		for (size_t j = 0; j < t->strong.n; j++)
+			if (t->strong.v[j].from == t->strong.v[i].from && t->strong.v[j].score > 0)
+				t->groups[t->strong.v[j].to].beside[node] = true;
+	}
 }
 
 static void set_number(struct cib_group *group, const char *property, int value)
@@ -132,7 +146,7 @@ static void write_group(struct translation *t, struct ranking *r, size_t index)
 	struct cib_group *group = &t->groups[index];
 	_cleanup_(buf_done) struct buf list = { 0 };
 	_cleanup_free_ char *table = xasprintf("rgm_rg_%s", group->name);
-	size_t nodes[CIB_NODES_MAX] = { 0 }, count = 0, primaries = (size_t)MAX(group->instances, 1);
+	size_t nodes[CIB_NODES_MAX] = { 0 }, count = 0, placed = 0, primaries = (size_t)MAX(group->instances, 1);
 
 	for (size_t n = 0; n < t->node_count; n++) {
 		if (group->score[n] < 0 && count_allowed(t, group))
@@ -146,9 +160,11 @@ static void write_group(struct translation *t, struct ranking *r, size_t index)
 	primaries = MIN(primaries, count);
 	for (size_t i = 0; i < count; i++) {
 		buf_printf(&list, "%s%s", i ? "," : "", t->nodes[nodes[i]].name);
-		if (i < primaries && r->runs[index] && !is_follower(t, index))
+		if (!t->nodes[nodes[i]].standby && placed++ < primaries && r->runs[index] && !is_follower(t, index))
 			r->load[nodes[i]] += group->size;
 	}
+	if (!group->clone)
+		draw_partners(t, index, nodes[0]);
 	ju_set_str(group->table, "rg.prop.Nodelist", list.s);
 	if (count > primaries && !is_follower(t, index) && !group->is_role &&
 	    preference(group, nodes[0]) > score_add(preference(group, nodes[primaries]), group->stickiness))

@@ -13,7 +13,7 @@ struct primitive {
 	struct cib_resource *rs;
 	const struct rt     *rt;
 	json_t              *keys;      /* for the table of the group */
-	bool                 monitored, promotable;
+	bool                 monitored, promotable, log_only;
 };
 
 xmlNode *primitive_agent(const struct translation *t, xmlNode *primitive)
@@ -21,6 +21,14 @@ xmlNode *primitive_agent(const struct translation *t, xmlNode *primitive)
 	xmlNode *template = cib_find(&t->cib, cib_take(primitive, "template", ""));
 
 	return cib_is(template, "template") ? template : primitive;
+}
+
+void primitive_take_agent(const struct translation *t, xmlNode *primitive)
+{
+	static const char *const attributes[] = { "class", "provider", "type" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(attributes); i++)
+		(void)cib_take(primitive_agent(t, primitive), attributes[i], NULL);
 }
 
 bool primitive_pairs(const struct translation *t, xmlNode *primitive, const char *kind, struct elements *pairs)
@@ -84,15 +92,19 @@ static const char *set_parameter(struct primitive *p, const xmlNode *pair)
 	_cleanup_free_ char *property = ocf_property_name(name), *path = NULL;
 	const struct rt_param *param = rt_param_find(p->rt, property);
 
+	if (!param && meta_is_for_placement(name)) {
+		cib_note(&p->t->cib, pair, "has no effect in Pacemaker either: it is not among the meta attributes, and the agent has no such parameter");
+		return NULL;
+	}
 	if (!param)
-		return "the installed agent declares no such parameter";
+		return "the installed agent declares no such parameter; correct the name, or remove it";
 	if (!*value)
 		return NULL;            /* agents treat it like a missing one */
 	if (secret_is_ocf_parameter(name))
 		value = path = parameter_secret_file(p->t, p->rs->xml, pair);
 	else if (parameter_hides_secret(value) || (secret_is_name(name) && param->type != PROP_BOOLEAN))
-		return "the value seems to contain a secret, and every user can read the configuration";
-	return set_property(p, property, value) ? NULL : "the value does not fit the type that the agent declares for it";
+		return "the value seems to contain a secret, and every user can read the configuration; put it into a file of the application";
+	return set_property(p, property, value) ? NULL : "the value does not fit the type that the agent declares for it; correct it";
 }
 
 static bool read_parameters(struct primitive *p)
@@ -115,7 +127,7 @@ static bool read_parameters(struct primitive *p)
 		const struct rt_param *param = &p->rt->params[i];
 
 		if (param->extension && !param->has_default && !ju_strf(p->keys, NULL, "rs.%s.ext.%s", p->rs->name, param->name)) {
-			cib_lose(&p->t->cib, p->rs->xml, "its agent requires the parameter %s", param->name);
+			cib_lose(&p->t->cib, p->rs->xml, "its agent requires the parameter %s; add it", param->name);
 			return false;
 		}
 	}
@@ -135,15 +147,20 @@ static void read_on_fail(struct primitive *p, xmlNode *op, const char *action, c
 	xmlNode *pair = pairs_find(meta, "on-fail");
 	const char *on_fail = cib_take(op, "on-fail", pairs_text(meta, "on-fail", NULL));
 
+	if (on_fail && streq(action, "monitor") && !p->promotable && (streq(on_fail, "ignore") || streq(on_fail, "block"))) {
+		p->log_only = set_property(p, "Failover_mode", "LOG_ONLY");
+		cib_note(&p->t->cib, op ? op : pair, "on-fail=%s becomes Failover_mode LOG_ONLY; so a failed start or stop, too, waits for you", on_fail);
+		return;
+	}
 	for (size_t i = 0; on_fail && i < ARRAY_SIZE(modes); i++)
 		if (streq(action, modes[i].action) && streq(on_fail, modes[i].on_fail) &&
-		    (!modes[i].mode || set_property(p, "Failover_mode", modes[i].mode)))
+		    (!modes[i].mode || (p->log_only ? streq(on_fail, "block") : set_property(p, "Failover_mode", modes[i].mode))))
 			return;
-	if (on_fail && streq(on_fail, "fence") && (streq(action, "start") || set_property(p, "Retry_count", "0")))
+	if (on_fail && streq(on_fail, "fence") && !p->log_only && (streq(action, "start") || set_property(p, "Retry_count", "0")))
 		cib_note(&p->t->cib, op ? op : pair, "on-fail=fence for %s: the group moves at the first failure%s", action,
 			 p->t->fencing ? "; the node panics only if the stop fails, too" : "");
 	else if (on_fail)
-		cib_lose(&p->t->cib, op ? op : pair, "on-fail=%s for %s has no counterpart; see Failover_mode in r_properties(5)", on_fail, action);
+		cib_lose(&p->t->cib, op ? op : pair, "on-fail=%s for %s has no counterpart; remove it, and choose a Failover_mode of r_properties(5)", on_fail, action);
 }
 
 /* op NULL: the file has no such operation, so only the defaults count.  property: for the timeout; may be NULL.  Returns the timeout, or 0. */
@@ -244,8 +261,8 @@ static void read_operations(struct primitive *p)
 			} else if (active && streq(action, "monitor") && interval_s > 0 && !p->monitored) {
 				read_monitor(p, op);
 			} else if (active && interval_s) {
-				cib_lose(&p->t->cib, op, "%s", interval_s < 0 ? "its interval is not a time such as 30s or PT1M"
-									      : "a resource has only one recurring operation, its first monitor");
+				cib_lose(&p->t->cib, op, "%s", interval_s < 0 ? "its interval is not a time such as 30s or PT1M; correct it"
+									      : "a resource has only one recurring operation, its first monitor; remove the others");
 			} else {
 				cib_note(&p->t->cib, op, "not used; only start, stop and one monitor of the running resource have settings");
 				cib_take_all(op);
@@ -292,6 +309,15 @@ const char *primitive_type_text(struct translation *t, xmlNode *e, const char *t
 	return ju_str(found, "rtr", NULL);
 }
 
+bool primitive_add_type(struct translation *t, xmlNode *e, const char *type)
+{
+	_cleanup_free_ char *table = xasprintf("rgm_rt_%s", type);
+
+	if (primitive_type_text(t, e, type))
+		json_object_set(t->tables, table, ju_obj(t->types, type));
+	return ju_obj(t->tables, table);
+}
+
 /* NULL: the primitive is left out. */
 static struct rt *load_type(struct translation *t, xmlNode *primitive, const char **ret_text)
 {
@@ -302,10 +328,16 @@ static struct rt *load_type(struct translation *t, xmlNode *primitive, const cha
 	struct err err = { 0 };
 	struct rt *rt = NULL;
 
-	if (!ocf && !streq(class, "systemd")) {
+	if (!ocf && strchr(name, '/')) {
+		cib_lose(&t->cib, primitive, "a script outside of /etc/init.d has no unit; write one, and change the class to systemd");
+		return NULL;
+	}
+	if (streq(class, "lsb") || streq(class, "service"))
+		cib_note(&t->cib, primitive, "runs as the unit %s.service, which systemd also makes for an init script", name);
+	if (!ocf && !text_has_word("systemd lsb service", " ", class)) {
 		cib_lose(&t->cib, primitive, "the class \"%s\" is not supported; if the service has a unit, change the class to systemd", class);
-	} else if (ocf && streq(provider, "pacemaker") && !streq(name, "Dummy")) {
-		cib_lose(&t->cib, primitive, "the agent ocf:pacemaker:%s needs the daemons of Pacemaker", name);
+	} else if (ocf && streq(provider, "pacemaker") && !streq(name, "Dummy") && !streq(name, "Stateful")) {
+		cib_lose(&t->cib, primitive, "the agent ocf:pacemaker:%s needs the daemons of Pacemaker; remove the resource", name);
 	} else {
 		*ret_text = primitive_type_text(t, primitive, type);
 		if (*ret_text && rtr_parse(*ret_text, strlen(*ret_text), type, &rt, NULL, &err) < 0)
@@ -331,7 +363,7 @@ bool translate_primitive(struct translation *t, struct cib_resource *rs, const s
 	_cleanup_free_ char *table = xasprintf("rgm_rt_%s", rt->name);
 
 	if (rt->single_instance && ju_obj(t->tables, table)) {
-		cib_lose(&t->cib, rs->xml, "the type %s allows only one resource", rt->name);
+		cib_lose(&t->cib, rs->xml, "the type %s allows only one resource; use instances of a template unit", rt->name);
 		return false;
 	}
 	read_recovery(&p, meta);

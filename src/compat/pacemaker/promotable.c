@@ -36,12 +36,13 @@ const char *promotable_why_not(struct translation *t, xmlNode *clone, const stru
 		return "only a clone of one primitive can be promoted; give each member of the group its own "
 		       "clone";
 	if (!streq(cib_peek(agent, "class", ""), "ocf"))
-		return "only an OCF agent can be promoted";
+		return "only an OCF agent can be promoted; make it a plain clone";
 	if (instead)
 		return instead;
 	if (pairs_score(meta, pairs_choose(meta, "promoted-max", "master-max"), 1) != 1 ||
 	    pairs_score(meta, pairs_choose(meta, "promoted-node-max", "master-node-max"), 1) != 1)
-		return "exactly one instance of a clone is promoted";
+		return "exactly one instance of a clone is promoted; set promoted-max and promoted-node-max "
+		       "to 1";
 	return NULL;
 }
 

@@ -5,12 +5,16 @@
 /* Reasons for elements, attributes and options that the translator does not read.  A name that is missing here counts as lost. */
 static const struct { const char *names; bool lost; const char *why; } reasons[] = {
 	{ "dc-version cluster-infrastructure have-watchdog last-lrm-refresh expected-quorum-votes", false, "Pacemaker's own record; not needed" },
+	{ "transition-idle-timeout require_quorum", false, "an option of Heartbeat, which Pacemaker ignores" },
 	{ "cluster-name", false, "the cluster keeps its name; see \"cluster rename\"" },
 	{ "description", false, "only groups and resources have descriptions" },
 	{ "no-quorum-policy", false, "a node without quorum always panics; two nodes need a quorum device, see clquorum(1m)" },
-	{ "cluster-recheck-interval cluster-delay dc-deadtime election-timeout transition-delay shutdown-escalation stonith-watchdog-timeout "
+	{ "crmd-transition-delay crmd-integration-timeout crmd-finalization-timeout "
+	  "join-integration-timeout join-finalization-timeout node-pending-timeout "
+	  "cluster-recheck-interval cluster-delay dc-deadtime election-timeout transition-delay shutdown-escalation stonith-watchdog-timeout "
 	  "fencing-watchdog-timeout", false, "all timers derive from takeover_time; see \"cluster timers\"" },
-	{ "batch-limit node-action-limit pe-error-series-max pe-warn-series-max pe-input-series-max record-pending concurrent-fencing", false,
+	{ "batch-limit node-action-limit pe-error-series-max pe-warn-series-max pe-input-series-max record-pending concurrent-fencing "
+	  "load-threshold migration-limit cluster-ipc-limit", false,
 	  "tunes the daemons of Pacemaker; not needed" },
 	{ "stonith-action fencing-action pcmk_reboot_action", false,
 	  "a fence agent switches the node off; for a reboot run \"cluster set -p fencing_action=reboot\"" },
@@ -22,26 +26,30 @@ static const struct { const char *names; bool lost; const char *why; } reasons[]
 	{ "requires", false, "every start waits for quorum, and until lost nodes are dead" },
 	{ "stop-orphan-resources stop-orphan-actions stop-removed-resources cancel-removed-actions", false,
 	  "a resource is always stopped before it is deleted" },
-	{ "start-failure-is-fatal", true, "a group fails over when a start fails; see Failover_mode in r_properties(5)" },
-	{ "startup-fencing", true, "fencing_policy decides when a missing node counts as dead; see cluster(1m)" },
-	{ "collocated", true, "the resources of a group always run together" },
-	{ "require-all clone-min", true, "a resource waits for all its dependencies, and for one instance of a clone" },
-	{ "node-health-strategy node-health-red node-health-yellow node-health-green", true, "nodes have no health scores" },
-	{ "allow-migrate", true, "there is no live migration; a resource is stopped and started" },
-	{ "notify", true, "only the agent of a promotable clone gets notifications" },
-	{ "ordered", true, "members of a group start in order, and instances of a clone at the same time" },
-	{ "standby maintenance", true, "the state of a node is not imported; see \"clnode standby\"" },
-	{ "utilization placement-strategy", true, "capacities are not translated; see Load_factors and \"clnode create-loadlimit\"" },
-	{ "remote-node", true, "there are no remote or guest nodes" },
-	{ "acls enable-acl", true, "there are no access lists; root and the group cluster-admin can change everything" },
-	{ "alerts", true, "put alert agents into /etc/cluster/alerts.d by hand; see alertd(1M)" },
-	{ "tags", false, "there are no tags" },
+	{ "start-failure-is-fatal", true, "a group fails over at the first failed start; remove the option if that is acceptable" },
+	{ "startup-fencing", true, "fencing_policy of cluster(1m) decides when a missing node counts as dead; remove the option" },
+	{ "collocated", true, "the resources of a group always run together; take them out of the group" },
+	{ "require-all clone-min", true, "a resource waits for all its dependencies, and for one instance of a clone; remove the setting" },
+	{ "node-health-strategy node-health-base node-health-red node-health-yellow node-health-green", true,
+	  "nodes have no health scores; remove the option, and let your monitoring run \"clnode standby\"" },
+	{ "allow-migrate", true, "there is no live migration; remove the setting if a stop and a start are acceptable" },
+	{ "notify", true, "only the agent of a promotable clone gets notifications; remove the setting if this one works without" },
+	{ "ordered", true, "members of a group start in order, and instances of a clone at the same time; remove the setting" },
+	{ "maintenance", true, "a node cannot be in maintenance; end that first, or remove it and run \"clrg suspend\" for its groups" },
+	{ "shutdown-lock shutdown-lock-limit", true,
+	  "groups leave a node that shuts down; remove the option, and take them offline before a reboot" },
+	{ "utilization placement-strategy", true,
+	  "capacities are not translated; remove them, and use Load_factors and \"clnode create-loadlimit\"" },
+	{ "remote-node", true, "there are no remote or guest nodes; remove the setting, and run its resources on members" },
+	{ "acls enable-acl", true, "there are no access lists; remove them, and use the groups cluster-admin, cluster-operate and cluster-read" },
+	{ "alerts", true, "alerts are not translated; remove them, and put their agents into /etc/cluster/alerts.d as in alertd(1M)" },
+	{ "tags", false, "there are no tags; a constraint on one holds for each of its resources" },
 	{ "template", false, "no imported resource uses this template" },
 };
 /* Options with the value that describes what this cluster does anyway. */
 #define BUILT_IN   "allow-migrate=false collocated=true enable-acl=false maintenance=false maintenance-mode=false " \
 		   "node-health-strategy=none notify=false placement-strategy=default remove-after-stop=false standby=false " \
-		   "start-failure-is-fatal=true"
+		   "start-failure-is-fatal=true startup-fencing=true shutdown-lock=false enable-startup-probes=true"
 /* Elements that say nothing by themselves. */
 #define CONTAINERS "configuration crm_config nodes resources constraints rsc_defaults op_defaults operations fencing-topology " \
 		   "cluster_property_set meta_attributes instance_attributes"
@@ -81,7 +89,8 @@ void cib_lose(struct cib *cib, xmlNode *e, const char *fmt, ...)
 
 static void report_name(struct cib *cib, const xmlNode *e, const char *name, bool attribute)
 {
-	const char *why = cib_is(e->parent->parent, "node") ? "nodes have no attributes" : "this setting, or its value, has no counterpart";
+	const char *why = cib_is(e->parent->parent, "node") ? "nodes have no attributes; remove it if no agent needs it"
+							    : "this setting, or its value, has no counterpart; correct it, or remove it";
 	bool lost = true;
 
 	for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
@@ -112,7 +121,7 @@ static void report_unread(struct cib *cib, xmlNode *e)
 	if (cib_is_taken(e) || is_built_in(e) || (is_among(name, LISTS) && !cib_child(e, NULL) && !cib_peek(e, "id-ref", NULL)))
 		return;
 	if (container && cib_child(e, "rule")) {
-		add_note(cib, e, true, "settings cannot depend on a rule");
+		add_note(cib, e, true, "settings cannot depend on a rule; remove the rule, or the whole set");
 	} else if (!container && !e->_private) {
 		report_name(cib, e, cib_is(e, "nvpair") ? cib_peek(e, "name", "") : name, false);
 	} else {

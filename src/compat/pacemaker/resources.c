@@ -16,9 +16,9 @@ char *name_make_valid(const char *id)
 	return name;
 }
 
-char *name_choose(struct translation *t, xmlNode *e, const char *suffix)
+char *name_reserve(struct translation *t, const char *wanted)
 {
-	_cleanup_free_ char *wanted = xasprintf("%s%s", cib_take(e, "id", ""), suffix), *valid = name_make_valid(wanted);
+	_cleanup_free_ char *valid = name_make_valid(wanted);
 	char *name = xstrdup(valid);
 
 	for (int n = 2; json_object_get(t->names, name); n++) {
@@ -26,6 +26,14 @@ char *name_choose(struct translation *t, xmlNode *e, const char *suffix)
 		name = xasprintf("%s-%d", valid, n);
 	}
 	ju_set_bool(t->names, name, true);
+	return name;
+}
+
+char *name_choose(struct translation *t, xmlNode *e, const char *suffix)
+{
+	_cleanup_free_ char *wanted = xasprintf("%s%s", cib_take(e, "id", ""), suffix);
+	char *name = name_reserve(t, wanted);
+
 	if (!streq(name, wanted))
 		cib_note(&t->cib, e, "the name %s is taken or not valid, and becomes %s", wanted, name);
 	return name;
@@ -77,14 +85,63 @@ static void read_meta(struct translation *t, struct cib_resource *rs, const stru
 	group->priority = group->size ? MAX(group->priority, priority) : priority;
 }
 
+static bool is_device(const struct translation *t, xmlNode *e) { return streq(cib_peek(primitive_agent(t, e), "class", ""), "stonith"); }
+
+/* e has only fence devices and ping resources, so nothing of it is started or placed. */
+static bool has_only_helpers(const struct translation *t, xmlNode *e)
+{
+	bool found = false;
+
+	if (cib_is(e, "primitive"))
+		return is_device(t, e) || ping_is_agent(primitive_agent(t, e));
+	CIB_EACH(child, e, NULL)
+		if (cib_is(child, "primitive") || cib_is(child, "group")) {
+			if (!has_only_helpers(t, child))
+				return false;
+			found = true;
+		}
+	return found;
+}
+
+/* With their old spellings, such as target_role. */
+bool meta_is_for_placement(const char *name)
+{
+	_cleanup_free_ char *plain = xstrdup(name);
+
+	for (char *s = plain; (s = strchr(s, '_'));)
+		*s = '-';
+	return text_has_word("target-role priority resource-stickiness is-managed migration-threshold failure-timeout allow-migrate "
+			     "multiple-active clone-max clone-node-max globally-unique interleave ordered notify", " ", plain);
+}
+
+static void note_placement_of_helpers(struct translation *t, xmlNode *e)
+{
+	_cleanup_(elements_done) struct elements pairs = { 0 };
+
+	(void)cib_pairs(&t->cib, e, "meta_attributes", &pairs);
+	if (!cib_is(e, "primitive"))
+		(void)cib_pairs(&t->cib, e, "instance_attributes", &pairs);
+	for (size_t i = 0; i < pairs.n; i++)
+		if (meta_is_for_placement(cib_peek(pairs.v[i], "name", "")))
+			pairs_note(&t->cib, &pairs, cib_peek(pairs.v[i], "name", ""),
+				   "fence devices and ping are no resources here, so they are not placed or restarted");
+	CIB_EACH(child, e, NULL)
+		if (cib_is(child, "primitive") || cib_is(child, "group"))
+			note_placement_of_helpers(t, child);
+}
+
 static void add_primitive(struct translation *t, xmlNode *e, bool lost)
 {
 	_cleanup_(elements_done) struct elements meta = { 0 };
 	size_t index = t->resource_count;
 	struct cib_resource *rs = &t->resources[index];
 
-	if (streq(cib_peek(primitive_agent(t, e), "class", ""), "stonith")) {
+	if (is_device(t, e)) {
 		t->devices[t->device_count++] = e;
+		return;
+	}
+	if (ping_is_agent(primitive_agent(t, e))) {
+		ping_add(t, e);
 		return;
 	}
 	t->resource_count++;
@@ -134,7 +191,7 @@ static const char *read_clone(struct translation *t, struct cib_group *group)
 		return why;
 	group->notify = group->promotable && pairs_bool(&meta, "notify", false);
 	if (pairs_bool(&meta, "globally-unique", false) || pairs_score(&meta, "clone-node-max", 1) != 1)
-		return "the instances of a scalable group are all alike, and a node runs one of them";
+		return "the instances of a scalable group are all alike, and a node runs one of them; write a primitive for each instance";
 	group->clone = true;
 	group->interleave = pairs_bool(&meta, "interleave", false);
 	group->instances = pairs_score(&meta, "clone-max", (int)t->node_count);
@@ -149,6 +206,8 @@ static void add_group(struct translation *t, xmlNode *e)
 	*group = (struct cib_group) { .xml = e, .table = ju_pack("{ss}", "rg.managed", "FALSE"), .instances = 1 };
 	if (cib_is(e, "bundle"))
 		why_lost = "there are no bundles; scdscreate(1ha) makes a type for a container";
+	else if (has_only_helpers(t, e))
+		note_placement_of_helpers(t, e);
 	else if (cib_is(e, "clone") || cib_is(e, "master"))
 		why_lost = read_clone(t, group);
 	if (why_lost)
@@ -168,9 +227,26 @@ static void add_group(struct translation *t, xmlNode *e)
 		promotable_add_role(t, t->resource_count - 1, rtr);
 }
 
+static void note_unused_defaults(struct translation *t)
+{
+	static const char *const kinds[] = { "rsc_defaults", "op_defaults" };
+
+	for (size_t g = 0; g < t->group_count; g++)
+		if (t->groups[g].size)
+			return;
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+		xmlNode *e = cib_child(t->cib.configuration, kinds[i]);
+
+		if (cib_child(e, NULL))
+			cib_note(&t->cib, e, "no imported resource uses them");
+		cib_take_all(e);
+	}
+}
+
 void translate_resources(struct translation *t)
 {
 	CIB_EACH(e, cib_child(t->cib.configuration, "resources"), NULL)
 		if (cib_is(e, "primitive") || cib_is(e, "group") || cib_is(e, "clone") || cib_is(e, "master") || cib_is(e, "bundle"))
 			add_group(t, e);
+	note_unused_defaults(t);
 }

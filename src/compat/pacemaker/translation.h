@@ -1,6 +1,7 @@
 /* The state of one translation.  Nodes, groups and resources are known by their index, in the order of the file. */
 #pragma once
 #include "base/buf.h"
+#include "base/shape.h"
 #include "compat/pacemaker/cib.h"
 #include "compat/pacemaker/pacemaker.h"
 
@@ -10,7 +11,22 @@
 #define SECRETS_DIR        "/etc/cluster/secrets"
 #define OFFLINE_RESTART    "Resource_dependencies_offline_restart"
 
-struct cib_node { const char *uname, *name; unsigned id; };     /* in the file; in the cluster */
+#define PING_HOSTS_MAX     16           /* as PARHELION.public_network */
+
+struct cib_node {
+	const char     *uname, *name;   /* in the file; in the cluster */
+	unsigned        id;
+	xmlNode        *xml;
+	struct elements attributes;
+	bool            standby;
+};
+
+struct cib_ping {                       /* a primitive with the agent ping */
+	xmlNode       *xml;
+	const char    *attribute;       /* NULL: it is left out */
+	struct strlist hosts;
+	int            multiplier, interval_s;
+};
 
 struct cib_group {                      /* a child of <resources> */
 	xmlNode *xml;
@@ -24,9 +40,10 @@ struct cib_group {                      /* a child of <resources> */
 	bool     located[CIB_NODES_MAX];        /* a location constraint names the node */
 	int      score[CIB_NODES_MAX];          /* from its location constraints */
 	int      wish[CIB_NODES_MAX];           /* from the groups that must run with it */
+	bool     beside[CIB_NODES_MAX];         /* one of those must also run with a group that prefers this node */
 };
 
-struct cib_resource {                   /* a primitive that is not a fence device */
+struct cib_resource {                   /* a primitive that is no fence device and no ping */
 	xmlNode *xml;
 	char    *name;                  /* NULL: it is left out */
 	size_t   group;
@@ -44,21 +61,27 @@ struct translation {
 	json_t         *tables, *infrastructure /* one of the tables */;
 	json_t         *types;          /* name -> {"rtr"} or {"error"} */
 	json_t         *names;          /* the names given so far, as keys */
+	json_t         *used_attributes;        /* of nodes, as keys */
+	json_t         *tickets;        /* name -> its resource */
+	json_t         *ping_resources; /* "GROUP ATTRIBUTE" -> its resource */
 	bool            fencing;        /* fencing-enabled */
 	struct cib_node     nodes[CIB_NODES_MAX];
 	struct cib_group    groups[CIB_OBJECTS_MAX];
 	struct cib_resource resources[CIB_OBJECTS_MAX];
 	xmlNode            *devices[CIB_PRIMITIVES_MAX];
-	size_t          node_count, group_count, resource_count, device_count;
+	struct cib_ping     pings[CIB_PRIMITIVES_MAX];
+	size_t          node_count, group_count, resource_count, device_count, ping_count;
 	struct edges    strong, weak;   /* affinities of groups; strong has no circle */
 	struct edges    after;          /* dependencies of resources; no circle */
 	struct edges    needs;          /* a resource may only run if another one does */
 };
 
 /* The steps, in their order. */
+int  translate_nodes(struct translation *t, struct err *err);
 void translate_resources(struct translation *t);
 void translate_constraints(struct translation *t);
 void translate_fencing(struct translation *t);
+void translate_node_attributes(struct translation *t);
 json_t *translate_placement(struct translation *t);     /* returns "start" of an ImportResult */
 
 /* primitive.c */
@@ -74,6 +97,31 @@ bool parameter_hides_secret(const char *value);         /* "user=a,password=b", 
 /* The RTR text of a type, borrowed.  NULL: there is none, and the report says that e is left out. */
 const char *primitive_type_text(struct translation *t, xmlNode *e, const char *type);
 
+bool primitive_add_type(struct translation *t, xmlNode *e, const char *type);   /* the same, and the import registers the type */
+void primitive_take_agent(const struct translation *t, xmlNode *primitive);     /* class, provider and type count as translated */
+
+/* rules.c */
+struct rule_input {
+	const struct translation *t;
+	const struct cib_node    *node;
+	size_t                    silent_hosts;         /* so many hosts of a ping resource do not answer */
+	const struct cib_ping    *ping;                 /* result: the rule depends on this one */
+	const char               *why;                  /* result: why the rule cannot be translated */
+	char                      number[24];
+};
+bool rule_score(struct rule_input *input, xmlNode *rule, int *ret);     /* false: the rule does not hold */
+const char *node_attribute(const struct translation *t, const struct cib_node *node, const char *name);         /* NULL: not set */
+
+/* ping.c */
+bool ping_is_agent(const xmlNode *agent);
+void ping_add(struct translation *t, xmlNode *primitive);
+const struct cib_ping *ping_find(const struct translation *t, const char *attribute);
+/* The group leaves a node where fewer hosts answer than needed.  Returns why it cannot, or NULL. */
+const char *ping_watch(struct translation *t, xmlNode *rule, struct cib_group *group, const struct cib_ping *ping, size_t needed);
+
+/* tickets.c.  e: the constraint; list: of dependencies.  False: the report says why not. */
+bool ticket_require(struct translation *t, xmlNode *e, size_t resource, const char *list);
+
 /* promotable.c */
 bool role_is_promoted(const char *role);                /* by the new name or the old one */
 bool role_is_unpromoted(const char *role);
@@ -84,11 +132,14 @@ void promotable_limit_nodes(struct translation *t);     /* a role cannot be wher
 
 /* resources.c */
 char *name_choose(struct translation *t, xmlNode *e, const char *suffix);       /* a valid name that nothing else has; caller frees */
+char *name_reserve(struct translation *t, const char *wanted);                  /* the same, without a note */
 char *name_make_valid(const char *id);                  /* caller frees */
+bool meta_is_for_placement(const char *name);           /* a meta attribute such as target-role */
 void resource_disable(struct translation *t, struct cib_resource *rs, const char *why);
 void resource_collect_meta(const struct translation *t, xmlNode *e, struct elements *meta);     /* its own, inherited ones, defaults */
 
 /* constraints.c */
+void table_append(json_t *table, const char *key, const char *head, const char *tail);  /* an item to a list */
 void edges_add(struct edges *edges, size_t from, size_t to, int score);
 bool edges_lead(const struct edges *edges, size_t from, size_t to);     /* is there a path? */
 /* Adds a dependency to this list of the resource "then".  source: for the report. */
