@@ -20,7 +20,7 @@ The probe tries to log in as cluster-probe, and expects a refusal. It needs no a
 	Directory of the database. Required.
 
 *Bin_dir*
-	Directory of mariadbd. Default: /usr/sbin.
+	Directory of mariadbd. Default: /usr/sbin, or else /usr/libexec.
 
 *User*
 	The server runs as this user. Default: mysql.

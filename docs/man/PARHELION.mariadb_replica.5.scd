@@ -15,7 +15,7 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 	As in *PARHELION.postgresql_replica*(5).
 
 *Bin_dir*
-	Directory of mariadbd, mariadb, mariadb-backup, mbstream, mariadb-install-db and my_print_defaults. Default: those of Debian.
+	Directory of mariadbd, mariadb, mariadb-backup, mbstream, mariadb-install-db and my_print_defaults. Default: those of Debian, RHEL or SUSE.
 
 *User*
 	The server runs as this user. The keeper gives the account USER@localhost all privileges, by unix_socket. Default: mysql.

@@ -18,7 +18,7 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	Directory of the database, on a disk of each node. It must not be a mount point. Required.
 
 *Bin_dir*
-	Directory of the programs. Default: that of Debian for the version of the data, or for the newest version.
+	Directory of the programs. Default: that of Debian, PGDG, SUSE or RHEL for the version of the data, or for the newest version.
 
 *User*
 	The server runs as this user, who is also its superuser. Default: postgres.

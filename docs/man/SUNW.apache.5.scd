@@ -18,7 +18,7 @@ use apachectl or logrotate with it; on Debian that is APACHE_PID_FILE in envvars
 # PROPERTIES
 
 *Bin_dir*
-	Directory of apachectl. Default: /usr/sbin.
+	Directory of apachectl. Default: /usr/sbin; there httpd takes its place on RHEL, and start_apache2 on SUSE.
 
 *Confdir_list*
 	One directory, which has httpd.conf or is a copy of Debian's /etc/apache2. Default: the configuration that apachectl uses.

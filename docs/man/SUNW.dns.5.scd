@@ -21,7 +21,7 @@ named writes its messages to the system log.
 	Directory of named. Default: /usr/sbin.
 
 *User*
-	The server runs as this user. Default: bind.
+	The server runs as this user. Default: bind, or named on a system without that user.
 
 *Port_list*
 	Must agree with the configuration of the server. Default: 53/udp.

@@ -30,7 +30,7 @@ replicas_wal = files('postgresql/wal.c')
 foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls],
-    ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'replica', 'rules', 'scram',
+    ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica', 'rules', 'scram',
      'certificate', 'peer_compare', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql',
      'server', 'sql', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],

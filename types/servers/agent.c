@@ -55,9 +55,25 @@ const char *agent_path(struct agent *a, const char *property, const char *file)
 	return agent_text(a, "%s/%s", agent_property(a, property), file);
 }
 
+/* RHEL has some servers in /usr/libexec. */
+static const char *program_path(struct agent *a, const char *name)
+{
+	const char *path = agent_path(a, "Bin_dir", name), *other = agent_text(a, "/usr/libexec/%s", name);
+
+	return streq(agent_property(a, "Bin_dir"), "/usr/sbin") && access(path, F_OK) < 0 && access(other, X_OK) == 0 ? other : path;
+}
+
 const char *agent_program(struct agent *a, const char *name)
 {
-	return agent_quote(a, agent_path(a, "Bin_dir", name));
+	return agent_quote(a, program_path(a, name));
+}
+
+/* Debian's user bind is named on RHEL and SUSE. */
+const char *agent_user(struct agent *a)
+{
+	const char *user = agent_property(a, "User");
+
+	return streq(user, "bind") && !getpwnam(user) && getpwnam("named") ? "named" : user;
 }
 
 const char *agent_as_user(struct agent *a, const char *program)
@@ -148,7 +164,7 @@ bool agent_server_runs(const struct agent *a)
 
 int agent_need_program(struct agent *a, const char *name, struct err *err)
 {
-	const char *path = agent_path(a, "Bin_dir", name);
+	const char *path = program_path(a, name);
 	_cleanup_free_ char *version = NULL;
 
 	if (access(path, X_OK) < 0)
@@ -169,7 +185,7 @@ int agent_need_file(struct agent *a, const char *property, const char *file, str
 
 int agent_make_user_dir(struct agent *a, const char *path, struct err *err)
 {
-	const struct passwd *user = getpwnam(agent_property(a, "User"));
+	const struct passwd *user = getpwnam(agent_user(a));
 
 	if (!user)
 		return err_set(err, -ENOENT, "cannot look up the user %s", agent_property(a, "User"));

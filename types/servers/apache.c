@@ -13,9 +13,19 @@ static bool has_debian_layout(struct agent *a)
 	return access(agent_path(a, "Confdir_list", "apache2.conf"), F_OK) == 0;
 }
 
+/* The apachectl of RHEL takes no options, and SUSE starts its server by start_apache2. */
+static const char *starter(struct agent *a)
+{
+	if (!streq(agent_property(a, "Bin_dir"), "/usr/sbin") || access("/usr/sbin/apache2", X_OK) == 0)
+		return "apachectl";
+	if (access("/usr/sbin/start_apache2", X_OK) == 0)
+		return "start_apache2";
+	return access("/usr/sbin/httpd", X_OK) == 0 ? "httpd" : "apachectl";
+}
+
 static const char *apachectl(struct agent *a, const char *option)
 {
-	const char *dir = agent_property(a, "Confdir_list"), *command = agent_text(a, "%s %s", agent_program(a, "apachectl"), option);
+	const char *dir = agent_property(a, "Confdir_list"), *command = agent_text(a, "%s %s", agent_program(a, starter(a)), option);
 
 	if (!*dir)
 		return command;
@@ -26,7 +36,7 @@ static const char *apachectl(struct agent *a, const char *option)
 
 static int check_node(struct agent *a, struct err *err)
 {
-	return agent_need_program(a, "apachectl", err);
+	return agent_need_program(a, starter(a), err);
 }
 
 static int check_files(struct agent *a, struct err *err)

@@ -26,7 +26,7 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 	const char *dir = agent_quote(a, agent_property(a, "Confdir_list"));
 
 	*ret_command = agent_text(a, "cd %s && %s -f -u %s -c %s/named.conf", dir, agent_program(a, "named"),
-				  agent_quote(a, agent_property(a, "User")), dir);
+				  agent_quote(a, agent_user(a)), dir);
 	return agent_make_user_dir(a, "/run/named", err);
 }
 

@@ -52,6 +52,7 @@ const char *agent_property(struct agent *a, const char *name);
 const char *agent_path(struct agent *a, const char *property, const char *file);        /* a file in the directory of a property */
 const char *agent_program(struct agent *a, const char *name);           /* in Bin_dir; quoted */
 const char *agent_as_user(struct agent *a, const char *program);        /* the same, run as the user of the property User */
+const char *agent_user(struct agent *a);        /* the property User, by its name on this system */
 const char *agent_hosts(struct agent *a);                               /* the host names, joined by commas */
 const char *agent_listen_addresses(struct agent *a);                    /* their addresses, so that a server needs no name service */
 int  agent_port(const struct agent *a);                                 /* the first of Port_list */

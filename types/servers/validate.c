@@ -32,7 +32,7 @@ static int check_directories(struct agent *a, struct err *err)
 
 static int check_user(struct agent *a, struct err *err)
 {
-	const char *name = agent_property(a, "User");
+	const char *name = agent_user(a);
 	const struct passwd *user;
 
 	if (!*name)

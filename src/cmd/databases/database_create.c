@@ -15,8 +15,9 @@ enum { OPT_PORT = '4', OPT_READERS = '6', OPT_ADOPT = '8', OPT_EMPTY_UNLOGGED = 
 
 static const struct engine {
 	const char *name, *type, *data_dir; /* the name of the database follows data_dir */
+	const char *rpm_home; /* if this exists instead of Debian's directory, the data go below it */
 } engines[] = {
-	{ "postgresql", "PARHELION.postgresql_replica", "/var/lib/postgresql/cluster/" },
+	{ "postgresql", "PARHELION.postgresql_replica", "/var/lib/postgresql/cluster/", "/var/lib/pgsql" },
 	{ "mariadb", "PARHELION.mariadb_replica", "/var/lib/mariadb-cluster/" },
 };
 
@@ -216,11 +217,21 @@ static bool leaves_clients_to_data(const struct plan *p)
 	       !has_property(p->line, "Clients=");
 }
 
+/* Caller frees. */
+static char *default_data_dir(const struct plan *p)
+{
+	const char *home = p->engine->rpm_home;
+
+	if (home && access(home, F_OK) == 0 && access("/var/lib/postgresql", F_OK) < 0)
+		return xasprintf("%s/cluster/%s", home, p->name);
+	return xasprintf("%s%s", p->engine->data_dir, p->name);
+}
+
 static int make_instances(struct plan *p)
 {
 	const struct cmdline *line = p->line;
-	_cleanup_free_ char *dir = cmdline_has(line, 'd') ? xstrdup(cmdline_get(line, 'd'))
-							  : xasprintf("%s%s", p->engine->data_dir, p->name);
+	_cleanup_free_ char *dir =
+		cmdline_has(line, 'd') ? xstrdup(cmdline_get(line, 'd')) : default_data_dir(p);
 	_cleanup_free_ char *port = xasprintf("%s/tcp", cmdline_get(line, OPT_PORT) ?: "");
 	struct strlist words = { 0 };
 

@@ -35,7 +35,11 @@ char *maria_program(const struct instance *in, const char *name)
 {
 	const char *dir = method_str(in->m, "Bin_dir", "");
 
-	return xasprintf("%s/%s", *dir ? dir : streq(name, "mariadbd") ? "/usr/sbin" : "/usr/bin", name);
+	if (!*dir && streq(name, "mariadbd")) /* RHEL has it in /usr/libexec */
+		dir = access("/usr/sbin/mariadbd", X_OK) < 0 && access("/usr/libexec/mariadbd", X_OK) == 0
+			      ? "/usr/libexec"
+			      : "/usr/sbin";
+	return xasprintf("%s/%s", *dir ? dir : "/usr/bin", name);
 }
 
 char *maria_socket(const struct instance *in)

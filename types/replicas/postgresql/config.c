@@ -43,35 +43,35 @@ long pg_data_version(const struct instance *in)
 
 /* The version of an upgrade, or else of the data; for new data the newest one, of those that we know if
  * there are any. */
-static long debian_version(const struct instance *in)
+static long version_to_run(const struct instance *in)
 {
 	const struct major_upgrade upgrade = upgrade_read(in);
 	long version = (long)upgrade_version(&upgrade) ?: pg_data_version(in), unknown = 0;
 
 	if (version)
 		return version;
-	FOR_NAMES(name, DEBIAN_DIR) {
-		_cleanup_free_ char *path = xasprintf(DEBIAN_DIR "/%s/bin/postgres", name);
-		long found = access(path, X_OK) == 0 ? strtol(name, NULL, 10) : 0;
+	for (long found = PG_VERSION_FIRST; found <= PG_VERSION_LAST; found++) {
+		_cleanup_free_ char *dir = pg_installed_dir(found);
 
-		if (found > NEWEST_VERSION)
+		if (dir && found > NEWEST_VERSION)
 			unknown = found;
-		else
-			version = MAX(version, found);
+		else if (dir)
+			version = found;
 	}
 	return version ?: unknown;
 }
 
 char *pg_program_of(const struct instance *in, long version, const char *name)
 {
-	const char *dir = method_str(in->m, "Bin_dir", "");
+	const char *given = method_str(in->m, "Bin_dir", "");
+	_cleanup_free_ char *dir = *given ? xstrdup(given) : pg_bin_dir(version);
 
-	return *dir ? xasprintf("%s/%s", dir, name) : xasprintf(DEBIAN_DIR "/%ld/bin/%s", version, name);
+	return xasprintf("%s/%s", dir, name);
 }
 
 char *pg_program(const struct instance *in, const char *name)
 {
-	return pg_program_of(in, debian_version(in), name);
+	return pg_program_of(in, version_to_run(in), name);
 }
 
 char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file,

@@ -3,6 +3,7 @@
 #include <libpq-fe.h>
 
 #include "replicas/database.h"
+#include "replicas/postgresql/programs.h"
 #include "replicas/postgresql/wal.h"
 
 #define PG_RECEIVER_PASSWORD "receiver.pgpass"
@@ -10,7 +11,6 @@
 #define PG_ANSWER_MS	     2000
 #define PG_SAFE_SENDERS	     32
 #define PG_STATE_DIR	     "/var/cluster/replicas"
-#define DEBIAN_DIR	     "/usr/lib/postgresql"
 #define DEBIAN_CLUSTERS	     "/etc/postgresql"
 
 /* What the keeper knows of the replication slots of its server (slots.h). */

@@ -66,8 +66,7 @@ static char *bin_dir_for(const struct instance *in, const struct backup *backup)
 	long present = pg_data_version(in), wanted = strtol(backup->version, NULL, 10);
 	const char *given = method_str(in->m, "Bin_dir", "");
 
-	return *given && (!present || present == wanted) ? xstrdup(given)
-							 : xasprintf("/usr/lib/postgresql/%ld/bin", wanted);
+	return *given && (!present || present == wanted) ? xstrdup(given) : pg_bin_dir(wanted);
 }
 
 /* The replay of CREATE TABLESPACE would write into the directory that the running database has there. */

@@ -32,7 +32,7 @@ static struct copy_facts look(const struct instance *in, const char *dir)
 static void add_version(struct strlist *argv, int64_t version, const char *bin_dir)
 {
 	strlist_take(argv, xasprintf("%" PRId64, version));
-	strlist_take(argv, *bin_dir ? xstrdup(bin_dir) : xasprintf(DEBIAN_DIR "/%" PRId64 "/bin", version));
+	strlist_take(argv, *bin_dir ? xstrdup(bin_dir) : pg_bin_dir((long)version));
 }
 
 static void add_script(const struct instance *in, const struct major_upgrade *u, const char *action,

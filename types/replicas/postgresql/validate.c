@@ -64,10 +64,10 @@ static bool version_is_open(const struct instance *in)
 		in->m->create && !method_bool(in->m, "Adopt", false) && !method_bool(in->m, "Follows", false);
 	int installed = 0;
 
-	FOR_NAMES(name, DEBIAN_DIR) {
-		_cleanup_free_ char *path = xasprintf(DEBIAN_DIR "/%s/bin/postgres", name);
+	for (long version = PG_VERSION_FIRST; version <= PG_VERSION_LAST; version++) {
+		_cleanup_free_ char *dir = pg_installed_dir(version);
 
-		installed += access(path, X_OK) == 0;
+		installed += dir != NULL;
 	}
 	return installed > 1 && !all_begin_empty && !pg_data_version(in) &&
 	       !*method_str(in->m, "Bin_dir", "");
