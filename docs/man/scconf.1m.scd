@@ -10,8 +10,8 @@ scconf - configure the cluster, its nodes and its quorum
 # DESCRIPTION
 
 This command changes and prints the configuration of the cluster, its nodes and its quorum. You can repeat options. They are carried out in the order of
-the command line, until one fails. Except for *-p* and *-H* you must be root or a member of the group cluster-admin. *-A*, *-B*,
-*-T* and *-S* fail with a message; *-p* prints their values from the configuration.
+the command line, until one fails. Except for *-p* and *-H* you must be root or a member of the group cluster-admin. *-A*, *-B*
+and *-T* fail with a message; *-p* prints their values from the configuration.
 
 # OPTIONS
 
@@ -36,6 +36,8 @@ which only the first node has a vote.
 Remove: globaldev=_device_ or name=_name_.
 
 autoconfig chooses a disk and adds it, as *clquorum add -a* does. With noop it only prints its choice.
+@more -S@
+globalzoneshares: the CPU shares of each service that is in no project. defaultpsetmin: the processors that stay outside of all processor sets.
 @more -w@
 The heartbeat values follow from takeover\_time, so the cluster may refuse to change them.
 @more --json@

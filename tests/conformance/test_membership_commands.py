@@ -542,7 +542,7 @@ WRONG = [
     ("scconf -c -T authtype=des", SC_REFUSED, "authentication settings for new nodes are not built yet"),
     ("scconf -c -w heartbeat_timeout=10000,heartbeat_quantum=1000", SC_REFUSED, "set that with cluster set -p takeover_time=MILLISECONDS"),
     ("cluster set -p heartbeat_quantum=1000", CL_EPROP, "Failed to set heartbeat_quantum - there is no such property"),
-    ("scconf -c -S node=alpha,scsched=1", SC_REFUSED, "shares of a node are not built yet"),
+    ("scconf -c -S node=alpha,scsched=1", SC_USAGE, "-c -S takes node,globalzoneshares[,defaultpsetmin]"),
     ("scconf -p --json -a", SC_USAGE, "does not go with"),
 ]
 

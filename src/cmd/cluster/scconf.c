@@ -118,6 +118,17 @@ static int private_hostname(const struct suboptions *sub, struct asked *ret, str
 	return 0;
 }
 
+static int node_shares(const struct suboptions *sub, struct asked *ret, struct err *err)
+{
+	const char *node = sub_get(sub, "node");
+
+	(void)err;
+	*ret = (struct asked) { ju_pack("{ss, ss, s{ss*, ss*}}", "op", "node_set", "node", node, "props", "globalzoneshares",
+					sub_get(sub, "globalzoneshares"), "defaultpsetmin", sub_get(sub, "defaultpsetmin")),
+				xasprintf("set the shares of node %s", node) };
+	return 0;
+}
+
 /* ---- quorum ---- */
 
 /* "globaldev" or "name", whichever is given. */
@@ -338,7 +349,7 @@ static const struct operation {
 	{ 'a', 'D', "type name nodelist", DG_MAY, create_device_group }, { 'c', 'D', "name", "nodelist " DG_MAY, set_device_group },
 	{ 'r', 'D', "name", "nodelist globaldev", remove_from_device_group }, { 'c', 'D', "name sync", "", NULL, "there is nothing to synchronise" },
 	{ 'a', 'T', "", ANY, NULL, NO_AUTH }, { 'c', 'T', "", ANY, NULL, NO_AUTH }, { 'r', 'T', "", ANY, NULL, NO_AUTH },
-	{ 'c', 'S', "", ANY, NULL, "shares of a node are not built yet" },
+	{ 'c', 'S', "node globalzoneshares", "defaultpsetmin", node_shares }, { 'c', 'S', "node defaultpsetmin", "", node_shares },
 };
 
 static bool needs_met(const struct operation *operation, const struct suboptions *sub)
@@ -514,7 +525,7 @@ static const struct option_info options[] = {
 	{ 'm', NULL, "cableoptions", "cables of the interconnect: endpoint=node:adapter,endpoint=switch2[,state=enabled|disabled]", true },
 	{ 'D', NULL, "devicegroupoptions", "device groups: type=lvm,name=dg,nodelist=n1:n2,failback=enabled", true },
 	{ 'T', NULL, "authoptions", "who may join (not built yet)", true },
-	{ 'S', NULL, "shareoptions", "shares of a node (not built yet)", true },
+	{ 'S', NULL, "shareoptions", "shares of a node: node=name[,globalzoneshares=n][,defaultpsetmin=n]", true },
 	{ OPT_JSON, "json", NULL,  "print as JSON" },
 };
 

@@ -118,6 +118,9 @@ void view_notes(const struct cmdline *line, const struct view *view)
 				     node->name, others);
 	}
 	FOR_ALL(node, status->nodes)
+		FOR_ALL(fault, node->cpu_faults)
+			command_note(line, "on %s, %s", node->name, fault);
+	FOR_ALL(node, status->nodes)
 		FOR_ALL(low, node->low_space)
 			command_note(line, "%s on %s has %s free %s: remove files there, or enlarge the file system", low->path, node->name,
 				     low->full ? "no" : "few", low->lacks);

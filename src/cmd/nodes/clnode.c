@@ -134,7 +134,7 @@ static int each_node(const struct cmdline *line, const char *op, const json_t *e
 }
 
 static const char *const node_properties[] = {
-	"privatehostname", "reboot_on_path_failure", "site", "fence.*", NULL,
+	"privatehostname", "reboot_on_path_failure", "site", "globalzoneshares", "defaultpsetmin", "fence.*", NULL,
 };
 
 static int check_fence_settings(const struct cmdline *line, const json_t *props)
@@ -432,7 +432,8 @@ static const struct form rev_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_NONE, "print the release on this node", show_release },
 };
 static const struct option_info set_options[] = {
-	{ 'p', "property", "NAME=VALUE", "privatehostname, reboot_on_path_failure, site, fence.LEVEL.NAME", true }, VERBOSE,
+	{ 'p', "property", "NAME=VALUE", "privatehostname, reboot_on_path_failure, site, globalzoneshares, defaultpsetmin, fence.LEVEL.NAME", true },
+	VERBOSE,
 };
 static const struct form set_forms[] = {
 	{ "p", "v", NULL, PRIVILEGE_CHANGE, "set properties of nodes", set_nodes, SOME },

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/project.h"
 #include "core/ccr/ccr.h"
 #include "core/cmm/config.h"
 #include "core/ops/devicetable.h"
@@ -575,6 +576,8 @@ static const char *node_property(const char *name)
 		{ "reboot_on_path_failure", "properties.reboot_on_path_failure" },
 		{ "standby",                "properties.standby" },
 		{ "site",                   "properties.site" },
+		{ "globalzoneshares",       "properties.globalzoneshares" },
+		{ "defaultpsetmin",         "properties.defaultpsetmin" },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(props); i++)
@@ -620,6 +623,11 @@ void aim_node_set(struct change *r, context *c, json_t *goal)
 			check_private_name(r, c, id, value);
 		if (streq(name, "site"))
 			check_site(r, c, value);
+		if ((streq(name, "globalzoneshares") || streq(name, "defaultpsetmin")) && *value) {
+			check_number(r, name, value, 1, PROJECT_SHARES_MAX);
+			if (ops_need_level_3(name, c->table, &err) < 0)
+				change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
+		}
 		infra_set_node_at(goal, id, fence ? name : property, !*value && !fence && streq(property, PRIVATE_NAME) ? dflt : value);
 		if (streq(name, "site") && !r->error[0] && site_check_nodes(r->op->ops->rgm, goal, &err) < 0)
 			change_refuse(r, SCHA_ERR_STATE, "%s", err.text);

@@ -50,17 +50,6 @@ bool rgm_name_ok(const char *name)
 	return strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") == n;
 }
 
-/* Some properties have no effect yet.  For these, only the value that requests nothing is accepted. */
-static bool group_prop_works(const char *name, const char *value)
-{
-	static const char *const later[] = { "RG_slm_type" };
-
-	for (size_t i = 0; i < ARRAY_SIZE(later); i++)
-		if (strieq(name, later[i]))
-			return !*value || strieq(value, "manual");
-	return true;
-}
-
 int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *name, const char *value)
 {
 	const struct prop_info *info = group_prop_find(name);
@@ -75,10 +64,9 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 		return op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
 	if (op_check_ascii(op, info->name, canonical) < 0)
 		return -EINVAL;
-	if (!group_prop_works(info->name, canonical))
-		return op_fail(op, SCHA_ERR_PROP,
-			       "property %s: the value %s is not supported by this version yet", info->name,
-			       canonical);
+	if (streq(info->name, "RG_slm_type") && strieq(canonical, "automated") && rgm->ccr &&
+	    ops_need_level_3("RG_slm_type=automated", ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
+		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (streq(info->name, "Takeover_after") && !streq(canonical, info->dflt) && rgm->ccr &&
 	    ops_need_level_2(info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);

@@ -144,7 +144,8 @@ static const struct op_kind kinds[] = {
 	    "by steps; force: without Validate; needs level 3, and the rights of its steps", CONFIG }, .has_parts = true, .level = 3 },
 	{ { "node_add", "name links node_id?", "adds a node; all others have to be members", CONFIG }, .aim = aim_node_add },
 	{ { "node_remove", "node", "removes a node that is down", CONFIG }, .aim = aim_node_remove },
-	{ { "node_set", "node props", "sets privatehostname, reboot_on_path_failure, standby, site, fence.LEVEL.NAME", CONFIG },
+	{ { "node_set", "node props", "sets privatehostname, reboot_on_path_failure, standby, site, globalzoneshares, "
+	    "defaultpsetmin, fence.LEVEL.NAME", CONFIG },
 	  .aim = aim_node_set },
 	{ { "container_add", "name", "adds a container, such as \"node1:web\", that can be in node lists", CONFIG }, .aim = aim_container_add },
 	{ { "container_remove", "name", "removes a container that is in no node list", CONFIG }, .aim = aim_container_remove },

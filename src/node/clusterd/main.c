@@ -16,6 +16,7 @@
 #include "node/clusterd/disk/quarantine_file.h"
 #include "node/clusterd/rejoin.h"
 #include "node/clusterd/disk/space_watch.h"
+#include "node/clusterd/jobs/projects.h"
 #include "node/failfastd/failfast.h"
 #include "node/failfastd/panic.h"
 #include "core/ops/ops.h"
@@ -190,6 +191,7 @@ int main(int argc, char **argv)
 	add_old_paths();
 	node_watch_networks(&node);
 	space_watch_start(&node);
+	node.projects = projects_new(&node);
 	child_configure(child_new(node.loop, PREFIX_SC "/alertd", NULL, NULL), json_object());  /* it gets no requests */
 	uv_timer_init(node.loop, &node.connect);
 	if (!node.starts.on)

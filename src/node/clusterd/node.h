@@ -73,6 +73,7 @@ struct node {
 	struct client *clients;         /* requests under way */
 	struct client *watchers;        /* open calls of PublicNetworks */
 	struct methods *methods;        /* of methods.c; NULL until the first method */
+	struct projects *projects;
 	int64_t client_counter;
 };
 

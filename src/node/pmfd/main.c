@@ -14,6 +14,7 @@
 #include "node/pmfd/parking.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/pmf_varlink.h"
+#include "node/pmfd/projects.h"
 #include "node/pmfd/remote.h"
 #include "node/pmfd/spawn.h"
 #include "node/pmfd/tree.h"
@@ -27,6 +28,7 @@ static const struct vl_method methods[] = {
 	{ PMF_ERROR("KillRun"), VL_ADMIN, pmf_call_kill_run },
 	{ PMF_ERROR("FreezeRun"), VL_ADMIN, pmf_call_freeze_run },
 	{ PMF_ERROR("ExtendRun"), VL_ADMIN, pmf_call_extend_run },
+	{ PMF_ERROR("SetProjects"), VL_ADMIN, projects_call_set },
 	{ PMF_ERROR("Remains"), VL_ADMIN, pmf_call_remains },
 	{ PMF_ERROR("LastOutput"), VL_ADMIN, pmf_call_last_output },
 	{ PMF_ERROR("EndAll"), VL_ADMIN, call_end_all },

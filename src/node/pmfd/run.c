@@ -16,6 +16,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/project.h"
 #include "node/pmfd/parking.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/stale_owner.h"
@@ -343,7 +344,7 @@ static void run_watch(struct run *run, int64_t timeout_ms)
 		pmf_limit_start(&run->limit, run_took_too_long, (uint64_t)timeout_ms);
 }
 
-static int run_start(struct run *run, struct spawn *spawn, int64_t timeout_ms)
+static int run_start(struct run *run, struct spawn *spawn, int64_t timeout_ms, const char *project)
 {
 	int out[2] = { -1, -1 }, report[2] = { -1, -1 }, r;
 
@@ -361,7 +362,7 @@ static int run_start(struct run *run, struct spawn *spawn, int64_t timeout_ms)
 	run->out_fd = out[0];
 	run->report_fd = report[0];
 	run->status_fd = -1;
-	tree_new(&run->tree);
+	tree_new(&run->tree, project);
 	spawn->cgroup_fd = run->tree.fd;
 	run->started_ms = (int64_t)(clock_ns(CLOCK_REALTIME) / 1000000);
 	run->begun_ns = clock_ns(CLOCK_MONOTONIC);
@@ -397,6 +398,10 @@ void pmf_call_run(struct vl_call *call, json_t *json, void *ctx)
 		vl_error_text(call, PMF_ERROR("BadArgument"), "of must be the name of an owner");
 		return;
 	}
+	if (params->has.project && !project_name_ok(params->project)) {
+		vl_error_text(call, PMF_ERROR("BadArgument"), "project must be the name of a project");
+		return;
+	}
 	if (pmf->run_count >= PMF_RUNS_MAX) {
 		vl_error_text(call, PMF_ERROR("Failed"), "%d programs are running already", PMF_RUNS_MAX);
 		return;
@@ -414,7 +419,7 @@ void pmf_call_run(struct vl_call *call, json_t *json, void *ctx)
 	run->name = xstrdup(params->has.name ? params->name : argv.v[0]);
 	run->id = params->has.id ? xstrdup(params->id) : NULL;
 	run->of = params->has.of ? xstrdup(params->of) : NULL;
-	r = run_start(run, &spawn, params->timeout_ms);
+	r = run_start(run, &spawn, params->timeout_ms, params->project);
 	if (r < 0) {
 		vl_error_text(call, PMF_ERROR("Failed"), "cannot start %s: %s", run->name, strerror(-r));
 		free(run->name);

@@ -340,7 +340,7 @@ void tag_watch_super(struct tag *tag)
 	tag->pmf->tag_count++;
 }
 
-int tag_fork(struct tag *tag)
+int tag_fork(struct tag *tag, const char *project)
 {
 	struct super_spec spec = {
 		.tag = tag->name, .argv = tag->argv.v, .envp = tag->env.v, .action = tag->action, .cwd = tag->cwd,
@@ -354,7 +354,7 @@ int tag_fork(struct tag *tag)
 	spec.listen_fd = keep_listen(tag->id);
 	if (spec.listen_fd < 0)
 		return spec.listen_fd;
-	tree_new(&tag->tree);
+	tree_new(&tag->tree, project);
 	spec.tree = tag->tree;
 	r = super_fork(&spec, &tag->ctl_fd, &tag->super_fd);
 	close(spec.listen_fd);

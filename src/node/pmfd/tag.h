@@ -61,7 +61,7 @@ json_t *strings_json(const struct strlist *list);
 void tag_keep(const struct tag *tag);
 void tag_start(struct tag *tag);
 void tag_watch_super(struct tag *tag);
-int tag_fork(struct tag *tag);
+int tag_fork(struct tag *tag, const char *project);
 
 /* tag_calls.c */
 struct tag *tag_find(struct pmf *pmf, const char *name, int64_t owner);

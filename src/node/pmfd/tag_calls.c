@@ -238,7 +238,10 @@ void pmf_call_start(struct vl_call *call, json_t *json, void *ctx)
 		tag_free(tag);
 		return;
 	}
-	r = tag_fork(tag);
+	char callers_tree[TREE_NAME_MAX], project[TREE_NAME_MAX];
+
+	tree_name_of(peer->pid, callers_tree);
+	r = tag_fork(tag, tree_project(callers_tree, project));
 	if (r < 0) {
 		vl_error_text(call, PMF_ERROR("Failed"), "cannot start a supervisor: %s", strerror(-r));
 		tag_free(tag);

@@ -22,6 +22,8 @@ static struct {
 	int      fd, left_fd;           /* our cgroup; the one for surviving processes of freed trees */
 	char    *name, *home;           /* home: the cgroup of pmfd itself, as /proc names it */
 	unsigned next;
+	bool     has_projects;          /* false: there has never been one */
+	void   (*on_new)(const char *name);
 } place = { .fd = -1, .left_fd = -1 };
 
 /* Takes over name. */
@@ -33,6 +35,8 @@ static bool place_take(char *name)
 		place.fd = fd;
 		place.left_fd = openat(fd, "left", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 		place.name = name;
+		FOR_NAMES(each, "%s", name)
+			place.has_projects |= text_after(each, TREE_PROJECT) != NULL;
 		return true;
 	}
 	if (fd >= 0)
@@ -62,6 +66,8 @@ bool tree_setup(const char *before)
 	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
 	bool found = false;
 
+	if (own && text_ends_with(own, "/" TREE_DAEMONS))
+		*strrchr(place.home, '/') = '\0';
 	if (getenv("PARHELION_NO_CGROUP"))
 		return false;
 	if (before && place_take(xstrdup(before)))
@@ -84,6 +90,9 @@ void tree_cleanup(void)
 	if (place.fd < 0)
 		return;
 	(void)unlinkat(place.fd, "left", AT_REMOVEDIR); /* fails if processes are still in it */
+	FOR_NAMES(each, "%s", place.name)
+		if (text_after(each, TREE_PROJECT))
+			(void)unlinkat(place.fd, each, AT_REMOVEDIR);
 	(void)rmdir(place.name);
 	close(place.fd);
 	close(place.left_fd);
@@ -98,21 +107,55 @@ const char *tree_place(void)
 
 int tree_place_fd(void) { return place.fd; }
 
-void tree_new(struct tree *tree)
+void tree_on_new_cgroup(void (*fn)(const char *name)) { place.on_new = fn; }
+
+/* False: it exists already. */
+static bool make_cgroup(const char *name)
 {
+	if (mkdirat(place.fd, name, 0755) < 0)
+		return errno != EEXIST;         /* the caller fails to open it */
+	if (place.on_new && !strchr(name, '/'))
+		place.on_new(name);
+	return true;
+}
+
+/* The length of "project-NAME/" at the beginning of the name; 0: it is in no project. */
+static int project_part(const char *name)
+{
+	const char *slash = text_after(name, TREE_PROJECT) ? strchr(name, '/') : NULL;
+
+	return slash ? (int)(slash + 1 - name) : 0;
+}
+
+const char *tree_project(const char *name, char project[TREE_NAME_MAX])
+{
+	int n = project_part(name), prefix = n ? (int)strlen(TREE_PROJECT) : 0;
+
+	(void)snprintf(project, TREE_NAME_MAX, "%.*s", n ? n - prefix - 1 : 0, name + prefix);
+	return project;
+}
+
+void tree_new(struct tree *tree, const char *project)
+{
+	_cleanup_free_ char *dir = xasprintf("%s%s", *project ? TREE_PROJECT : "", project);
+
 	*tree = (struct tree) { .fd = -1 };
 	if (place.fd < 0)
 		return;
+	if (*dir) {
+		place.has_projects = true;
+		(void)make_cgroup(dir);
+	}
 	do
-		(void)snprintf(tree->name, sizeof tree->name, "t%u", place.next++);
-	while (mkdirat(place.fd, tree->name, 0755) < 0 && errno == EEXIST);     /* made by the previous pmfd */
+		(void)snprintf(tree->name, sizeof tree->name, "%s%st%u", dir, *dir ? "/" : "", place.next++);
+	while (!make_cgroup(tree->name));       /* made by the previous pmfd */
 	tree->fd = openat(place.fd, tree->name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
 void tree_adopt(struct tree *tree, const char *name)
 {
 	*tree = (struct tree) { .fd = -1 };
-	if (place.fd < 0 || !*name || strchr(name, '/'))
+	if (place.fd < 0 || !*name || strchr(name + project_part(name), '/'))
 		return;
 	(void)snprintf(tree->name, sizeof tree->name, "%s", name);
 	tree->fd = openat(place.fd, tree->name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -170,15 +213,19 @@ static void remove_inner(int group_fd, int to_fd)
 		(void)closedir(dir);
 }
 
-static void left_name(char name[TREE_NAME_MAX], const char *owner) { (void)snprintf(name, TREE_NAME_MAX, LEFT_BY "%s", owner); }
-
-static void make_left(struct tree *left, const char *owner)
+/* An owner has one such cgroup: beside the first of its trees that has left processes. */
+static void make_left(struct tree *left, const struct tree *beside, const char *owner)
 {
+	char name[TREE_NAME_MAX];
+
 	if (!owner || left->fd >= 0)
 		return;
-	left_name(left->name, owner);
-	(void)mkdirat(place.fd, left->name, 0755);      /* may exist already */
 	tree_left_by(left, owner);
+	if (left->fd >= 0)
+		return;
+	text_printf(name, sizeof name, "%.*s" LEFT_BY "%s", project_part(beside->name), beside->name, owner);
+	(void)make_cgroup(name);
+	tree_adopt(left, name);
 }
 
 static void leave_root(const struct tree *left, pid_t root)
@@ -197,13 +244,13 @@ void tree_leave(struct tree *tree, pid_t root, const char *owner)
 	if (tree->fd < 0)
 		return;
 	if (owner && descendants_list(root, &(pid_t) { 0 }, 1)) {
-		make_left(&left, owner);
+		make_left(&left, tree, owner);
 		leave_root(&left, root);
 	}
 	for (int round = 0; round < ROUNDS_MAX; round++) {
 		if (unlinkat(place.fd, tree->name, AT_REMOVEDIR) == 0 || errno != EBUSY)
 			break;
-		make_left(&left, owner);
+		make_left(&left, tree, owner);
 		move_out(tree->fd, left.fd >= 0 ? left.fd : place.left_fd);
 		remove_inner(tree->fd, left.fd >= 0 ? left.fd : place.left_fd);
 	}
@@ -218,8 +265,15 @@ void tree_left_by(struct tree *tree, const char *owner)
 {
 	char name[TREE_NAME_MAX];
 
-	left_name(name, owner);
+	text_printf(name, sizeof name, LEFT_BY "%s", owner);
 	tree_adopt(tree, name);
+	if (tree->fd >= 0 || place.fd < 0 || !place.has_projects)
+		return;
+	FOR_NAMES(each, "%s", place.name)
+		if (tree->fd < 0 && text_after(each, TREE_PROJECT)) {
+			text_printf(name, sizeof name, "%s/" LEFT_BY "%s", each, owner);
+			tree_adopt(tree, name);
+		}
 }
 
 void tree_drop(struct tree *tree)
@@ -234,7 +288,7 @@ void tree_drop(struct tree *tree)
 
 const char *tree_is_left(const char *name)
 {
-	return strncmp(name, LEFT_BY, strlen(LEFT_BY)) == 0 ? name + strlen(LEFT_BY) : NULL;
+	return text_after(name + project_part(name), LEFT_BY);
 }
 
 /* A line "0::/.../pmf-0123/t7/..." */
@@ -244,15 +298,18 @@ void tree_name_of(pid_t pid, char name[TREE_NAME_MAX])
 	const char *ours = path ? strrchr(place.name, '/') : NULL, *at = ours ? strstr(path, ours) : NULL;
 
 	*name = '\0';
-	if (at && at[strlen(ours)] == '/')
-		(void)snprintf(name, TREE_NAME_MAX, "%.*s", (int)strcspn(at + strlen(ours) + 1, "/"), at + strlen(ours) + 1);
+	if (!at || at[strlen(ours)] != '/')
+		return;
+	at += strlen(ours) + 1;
+	(void)snprintf(name, TREE_NAME_MAX, "%.*s", project_part(at) + (int)strcspn(at + project_part(at), "/"), at);
 }
 
 const char *tree_home(void) { return place.home; }
 
 bool tree_is_foreign(const char *path)
 {
-	return path && place.name && place.home && !streq(path, place.home) && !strstr(path, strrchr(place.name, '/'));
+	return path && place.name && place.home && !streq(path, place.home) && !text_ends_with(path, "/" TREE_DAEMONS) &&
+	       !strstr(path, strrchr(place.name, '/'));
 }
 
 static bool has(const pid_t *pids, size_t n, pid_t pid)

@@ -19,15 +19,21 @@ const char *tree_home(void);            /* the cgroup of pmfd itself; NULL: none
 bool tree_is_foreign(const char *cgroup);
 void tree_cleanup(void);                /* removes our cgroups if they are empty */
 
-#define TREE_NAME_MAX 256
+#define TREE_NAME_MAX 512
+#define TREE_PROJECT "project-"         /* and its name: a cgroup that has the trees of a project, and no processes of its own */
+#define TREE_DAEMONS "pmf-daemons"      /* below the cgroup of pmfd, for pmfd and its helpers, when projects need controllers */
 
 struct tree {
 	int fd;                         /* of the cgroup; -1: none */
-	char name[TREE_NAME_MAX];
+	char name[TREE_NAME_MAX];       /* "t7", or "project-db/t7" */
 };
 
-/* Never fails: without a cgroup fd is -1. */
-void tree_new(struct tree *tree);
+/* Never fails: without a cgroup fd is -1.  project "": none. */
+void tree_new(struct tree *tree, const char *project);
+/* The project of the tree with this name; "": none.  Returns `project`. */
+const char *tree_project(const char *name, char project[TREE_NAME_MAX]);
+/* fn is called with the name of each cgroup that is made in tree_place(), before it has processes. */
+void tree_on_new_cgroup(void (*fn)(const char *name));
 /* Opens a tree that the previous pmfd made. */
 void tree_adopt(struct tree *tree, const char *name);
 /* Removes the cgroup.  Its remaining processes continue in another one. */

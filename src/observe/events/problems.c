@@ -464,6 +464,9 @@ static void check_node(struct search *s, const struct node_status *node)
 			add(s, RISK, (struct draft) { text(s, "A file on %s has an error", name), text(s, "%s.", node->file_fault),
 							"Correct the file. After a change of a mount table, run cluster mount --all there.",
 							.node = name });
+		FOR_ALL(fault, node->cpu_faults)
+			add(s, RISK, (struct draft) { text(s, "A setting for the processors has no effect on %s", name), text(s, "%s.", fault),
+							"Services run without it until that is corrected.", .node = name });
 		if (llabs(ahead_ms) >= CLOCK_SHOWN_MS)
 			add(s, RISK, (struct draft) { text(s, "The clock of %s is %.1f s %s that of %s", name, (double)llabs(ahead_ms) / 1000,
 							     ahead_ms > 0 ? "ahead of" : "behind", s->status->self),

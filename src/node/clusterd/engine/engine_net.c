@@ -34,6 +34,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 									.file_fault = file,
 									.connections = own->connections,
 									.low_space = own->low_space,
+									.cpu_faults = own->cpu_faults,
 									.failing = e->failing }));
 }
 

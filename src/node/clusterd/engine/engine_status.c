@@ -43,6 +43,8 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 			ju_set_new(v, "connections", json_copy(netview_get(e->net, id)->connections));
 		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->low_space)
 			ju_set_new(v, "low_space", json_copy(netview_get(e->net, id)->low_space));
+		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->cpu_faults)
+			ju_set_new(v, "cpu_faults", json_copy(netview_get(e->net, id)->cpu_faults));
 		ju_set_int(v, "clock_ms", wall_ahead(e, id) - wall_ahead(e, e->self));
 	}
 	ju_set_new(status, "quorum", status_quorum(e->cmm, infrastructure, e->rgm));

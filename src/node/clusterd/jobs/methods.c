@@ -15,12 +15,15 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "core/rgm/projects.h"
 #include "node/clusterd/jobs/methodqueue.h"
+#include "node/clusterd/jobs/projects.h"
 
 #define NAMED_MAX 5                     /* processes that a message lists */
 #define RETRY_MS 20                     /* pause before a busy pmfd is asked again */
 #define REFUSED_MAX_MS 10000            /* a method fails if pmfd has refused it for this time */
 #define MONITORS_WAIT_MS 500            /* Monitor_start waits at most this long for services that are starting */
+#define PROJECT_WAIT_MS 1000            /* a start method waits at most this long until pmfd has the settings of its project */
 #define LEFT_MS 5000                    /* processes that remain after a stop method have this time to end by themselves */
 
 struct method {
@@ -211,8 +214,15 @@ const char *methods_group_of(const struct node *node, const char *id)
 	return NULL;
 }
 
+/* NULL: none.  Caller frees. */
+static char *project_of(const struct method *m)
+{
+	return m->run->has.of && !m->run->has.container ? rgm_project_of(engine_rgm(m->methods->node->engine), m->run->rs) : NULL;
+}
+
 static json_t *run_parameters(const struct method *m)
 {
+	_cleanup_free_ char *project = project_of(m);
 	_cleanup_free_ char *name = xasprintf("%s of %s", m->run->method, m->run->rs), *id = run_id(m);
 	const char *root = getenv("PARHELION_ROOT"), *path = m->run->argv.v[0], *slash = strrchr(path, '/');
 	_cleanup_(strlist_done) struct strlist env = { 0 };
@@ -227,7 +237,7 @@ static json_t *run_parameters(const struct method *m)
 	if (root)
 		strlist_take(&env, xasprintf("PARHELION_ROOT=%s", root));
 	return pmf_run_params_json(&(struct pmf_run_params) { .argv = m->run->argv, .env = env, .timeout_ms = m->run->timeout * 1000, .name = name,
-							      .id = id, .of = m->run->has.of ? m->run->of : NULL });
+							      .id = id, .of = m->run->has.of ? m->run->of : NULL, .project = project });
 }
 
 /* The pmfd of a container is reached through its sc_zonesd. */
@@ -336,10 +346,23 @@ static void begin_waiting(struct methods *methods)
 	begin_all(methods);
 }
 
+/* Servers count their processors when they start. */
+static bool awaits_project(const struct method *m)
+{
+	struct node *node = m->methods->node;
+	_cleanup_free_ char *project = project_of(m);
+
+	if (!project || uv_now(node->loop) - m->since_ms >= PROJECT_WAIT_MS || projects_are_set(node->projects, project))
+		return false;
+	step_soon(m->methods, RETRY_MS);
+	return true;
+}
+
 /* A scalable service can bind its address only when this node has it.  A watched method waits for a look at the kernel. */
 static bool is_held(struct method *m)
 {
-	if ((strieq(m->run->method, "Prenet_start") || strieq(m->run->method, "Start")) && scaler_holds(m->methods->node->scaler, m->run->rs))
+	if ((strieq(m->run->method, "Prenet_start") || strieq(m->run->method, "Start")) &&
+	    (scaler_holds(m->methods->node->scaler, m->run->rs) || awaits_project(m)))
 		return true;
 	return watch_of(m) && !footprint_open(watch_of(m), &m->window, m->run->run, m->run->rs, m->run->watch);
 }

@@ -43,5 +43,7 @@ void netstate_scaled(struct netstate *state, const char *fault, json_t *connecti
 void netstate_mount_fault(struct netstate *state, const char *text);
 /* The same for file systems that are full: an array of LowSpace. */
 void netstate_low_space(struct netstate *state, json_t *list);
+/* The same for shares, processor sets and projects without effect: an array of sentences. */
+void netstate_cpu_faults(struct netstate *state, json_t *list);
 /* Removes the private addresses and their routes.  Blocks; the loop must not run after it. */
 void netstate_end(struct netstate *state);
