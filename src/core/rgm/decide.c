@@ -316,6 +316,61 @@ static bool preempt(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_ac
 	return true;
 }
 
+static bool has_pre_evict(const struct rgm_rg *rg)
+{
+	for (size_t i = 0; i < rg->rs_count && !rg_is_scalable(rg); i++)
+		if (strieq(rs_prop(rg->rs[i], "Pre_evict") ?: "", "TRUE"))
+			return true;
+	return false;
+}
+
+/* Will the group leave the node without help from a group that waits for it?  Else Pre_evict could wait in a circle. */
+static bool leaves_unaided(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
+{
+	uint32_t there = id;
+
+	for (unsigned depth = 0; rg && depth < BESIDE_DEPTH; depth++, rg = in_the_way(rgm, rg, id, false)) {
+		if (rg->all.on[id].state == RG_PENDING_OFFLINE)
+			return true;
+		if (!(RG_MASK_ONLINE & IN(rg->all.on[id].state)) || nodeset_has(rg_goal(rgm, rg), id) || has_pre_evict(rg) ||
+		    rg_stop_awaits(rg, id) || rg_stops_before_server(rg, &there))
+			return false;
+	}
+	return !rg;
+}
+
+/* A group on this node that has to leave before `rg` can start there, and is about to. */
+static const struct rgm_rg *being_evicted(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
+{
+	char limit[WHY_NOT_SIZE];
+
+	for (size_t i = 0; i < rg->linked_by_count; i++)
+		if (rg_has_link(rg->linked_by[i], rg, IN(LINK_NEGATIVE)) && leaves_unaided(rgm, rg->linked_by[i], id))
+			return rg->linked_by[i];
+	if (!load_exceeds(rgm, rg, id, false, limit))
+		return NULL;
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		if (rgm->rgs[g]->factor_count && leaves_unaided(rgm, rgm->rgs[g], id))
+			return rgm->rgs[g];
+	return NULL;
+}
+
+/* Pre_evict: the group keeps running until those that it displaces have left its next node. */
+static bool evicts_first(const struct rgm *rgm, const struct rgm_rg *rg, nodeset want, struct rg_action *a)
+{
+	uint32_t id = nodeset_next(want, 0);
+	const struct rgm_rg *other;
+
+	if (rg->all.admin_offline || rg->all.restart || !has_pre_evict(rg))
+		return false;
+	if (!id)
+		return preempt(rgm, rg, a);
+	other = being_evicted(rgm, rg, id);
+	if (other)
+		wait_for(rgm, other, id, "offline", a);
+	return other != NULL;
+}
+
 void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *ret)
 {
 	nodeset up = rgm_up_nodes(rgm), online = rg_nodes_in(rg, RG_MASK_ONLINE) & up, want;
@@ -337,7 +392,8 @@ void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_ac
 	want = rg_want(rgm, rg);
 	id = nodeset_next(online & (rg->all.restart | ~want), 0);
 	if (id) {
-		stop(rgm, rg, id, nodeset_has(rg->all.restart, id) ? "restart" : "it should run on another node", ret);
+		if (!evicts_first(rgm, rg, want, ret))
+			stop(rgm, rg, id, nodeset_has(rg->all.restart, id) ? "restart" : "it should run on another node", ret);
 		return;
 	}
 	if (rg_recovers(rg) && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && !unsure_nodes(rg) &&
