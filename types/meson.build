@@ -9,6 +9,7 @@ foreach type, vendor : {'HAStoragePlus': 'SUNW', 'HAStorage': 'SUNW', 'LogicalHo
   endif
 endforeach
 install_data('postgresql/postgresql-server', install_dir: sc_dir, install_mode: 'rwxr-xr-x')
+subdir('databases')
 subdir('hads')
 subdir('sample')
 subdir('servers')

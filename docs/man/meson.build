@@ -5,7 +5,7 @@ pages = {
   '1m': ['alertd', 'clusterd', 'failfastd', 'halockrun', 'hatimerun', 'mount.cfs', 'pmfadm', 'pmfd', 'quorumd', 'scqsd', 'webd'],
   '3ha': ['hads', 'scds_calls', 'scds_get_ext_property', 'scds_property_functions', 'scha_election_get'],
   '5': ['HADS.loghost', 'SUNW.HAStorage', 'SUNW.HAStoragePlus', 'SUNW.LogicalHostname', 'SUNW.SharedAddress', 'SUNW.gds',
-        'SUNW.apache', 'SUNW.dns', 'SUNW.nfs', 'PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql',
+        'SUNW.apache', 'SUNW.dns', 'SUNW.nfs', 'SUNW.oracle', 'PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql',
         'PARHELION.health_check', 'PARHELION.public_network',
         'PARHELION.mariadb_replica', 'PARHELION.postgresql_replica', 'PARHELION.primary', 'PARHELION.samba', 'data_services'],
   '5cl': ['clconfiguration'],
@@ -39,6 +39,9 @@ if scdoc.found()
   manual = executable('manual', 'manual.c', 'manual_commands.c', include_directories: inc, dependencies: [commands_dep, scha_static_dep, rgm_dep])
   foreach name, page : other_names
     install_symlink(name + '.1m', install_dir: get_option('mandir') / 'man1m', pointing_to: page + '.1m')
+  endforeach
+  foreach name : ['informix', 'oracle_listener', 'oracle_server', 'sybase']
+    install_symlink('SUNW.' + name + '.5', install_dir: get_option('mandir') / 'man5', pointing_to: 'SUNW.oracle.5')
   endforeach
   foreach page, names : {
     'hads': ['ha_open', 'ha_close', 'ha_get_calls'],

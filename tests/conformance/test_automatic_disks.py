@@ -164,11 +164,3 @@ def test_the_global_name_of_a_volume(device, name, command):
     assert f"MountPoint=/dev/global/.devices/{name} -p Device={device} " in got.stdout
     got, requests = command(f"cldevice share {device}", {**STATUS, "level": 1})
     assert got.returncode and "scversions -c" in got.stderr and requests == []
-
-
-@pytest.mark.parametrize("name, agent", [
-    ("SUNW.oracle", "oracle"), ("SUNW.oracle_server", "oracle"), ("SUNW.oracle_listener", "oralsnr"),
-    ("SUNW.sybase", "sybaseASE"), ("SUNW.informix", "ids")])
-def test_a_database_type_names_its_agent(name, agent, command):
-    got, requests = command(f"clrt register {name}")
-    assert got.returncode and f"clrt register ocf:heartbeat:{agent}." in got.stderr and requests == []

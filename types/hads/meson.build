@@ -7,3 +7,8 @@ foreach service : ['dns', 'nfs', 'nginx', 'postgresql']
     install_symlink(service + '_' + method, install_dir: dir, pointing_to: 'server')
   endforeach
 endforeach
+install_data('oracle', install_dir: dir, install_mode: 'rwxr-xr-x')
+configure_file(input: 'oracle.conf.in', output: 'oracle.conf', configuration: {'HADS_DIR': dir}, install: true, install_dir: prefix / 'lib/hads.d')
+foreach method : ['start_net', 'stop_net', 'abort_net', 'fm_check', 'watch']
+  install_symlink('oracle_' + method, install_dir: dir, pointing_to: 'oracle')
+endforeach

@@ -74,20 +74,6 @@ static bool is_to_come(const char *type)
 	return IS_ONE_OF(name, types);
 }
 
-/* The OCF agent that does the work of a database type of Sun Cluster; NULL: none. */
-static const char *agent_instead(const char *type)
-{
-	static const struct { const char *type, *agent; } agents[] = {
-		{ "oracle", "oracle" }, { "oracle_server", "oracle" }, { "oracle_listener", "oralsnr" }, { "sybase", "sybaseASE" },
-		{ "informix", "ids" },
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(agents); i++)
-		if (streq(agents[i].type, text_after(type, "SUNW.") ?: type))
-			return agents[i].agent;
-	return NULL;
-}
-
 /* An OCF agent or a systemd unit has no RTR file, so its path is empty. */
 static int make_rtr(const char *type, char **ret_path, char **ret_text, struct err *err)
 {
@@ -123,9 +109,6 @@ static int find_rtr(const char *type, char **ret_path, char **ret_text, struct e
 				*ret_path = TAKE_PTR(path);
 			return r;
 		}
-	if (agent_instead(plain))
-		return err_set(err, -ENOENT, "an OCF agent of the package resource-agents takes the place of %s: clrt register ocf:heartbeat:%s",
-			       type, agent_instead(plain));
 	if (is_to_come(plain))
 		return err_set(err, -ENOENT, "%s is not built yet; SUNW.gds makes any program highly available that can be started by a command",
 			       type);

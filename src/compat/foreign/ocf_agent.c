@@ -57,13 +57,15 @@ int ocf_agent_init(struct ocf_agent *agent, const char *type, struct err *err)
 		"OCF_RA_VERSION_MAJOR=1", "OCF_RA_VERSION_MINOR=1", "OCF_EXIT_REASON_PREFIX=" REASON_PREFIX,
 	};
 	const char *name = type_name_after(type, VENDOR_OCF), *dot = name ? strchr(name, '.') : NULL;
+	const char *shipped = type_name_after(type, "SUNW");    /* types/databases */
 
 	*agent = (struct ocf_agent) { 0 };
-	if (!dot || dot == name || !dot[1] || dot[1] == '.' || name[strspn(name, NAME_CHARS)])
+	if (!shipped && (!dot || dot == name || !dot[1] || dot[1] == '.' || name[strspn(name, NAME_CHARS)]))
 		return err_set(err, -EINVAL, "write the name of an OCF agent as ocf:PROVIDER:AGENT, for example ocf:heartbeat:pgsql");
-	agent->provider = xstrndup(name, (size_t)(dot - name));
-	agent->name = xstrdup(dot + 1);
-	agent->path = xasprintf(OCF_ROOT "/resource.d/%s/%s", agent->provider, agent->name);
+	agent->provider = shipped ? xstrdup("SUNW") : xstrndup(name, (size_t)(dot - name));
+	agent->name = shipped ? xstrndup(shipped, strcspn(shipped, ":")) : xstrdup(dot + 1);
+	agent->path = shipped ? xasprintf(PREFIX_LIB "/rgm/types/databases/%s", agent->name) :
+				xasprintf(OCF_ROOT "/resource.d/%s/%s", agent->provider, agent->name);
 	for (size_t i = 0; i < ARRAY_SIZE(env); i++)
 		strlist_add(&agent->env, env[i]);
 	strlist_take(&agent->env, xasprintf("OCF_RESOURCE_PROVIDER=%s", agent->provider));
