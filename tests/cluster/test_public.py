@@ -106,6 +106,27 @@ def test_backup_takes_over(cluster):
     assert cluster.group_state(cluster.status(), "g", "node1") == "ONLINE"
 
 
+@pytest.mark.long
+def test_a_faulty_adapter_is_down_between_its_tests(cluster):
+    def becomes(up):
+        cluster.wait_for(lambda s: (",UP" in cluster.lab.sh("node2", "ip link show eth0")) == up, "node1", 30, f"eth0 up: {up}")
+
+    def shown(status):
+        return next(v["adapter_status"] for v in status["ipmp"] if (v["node"], v["adapter"]) == ("node2", "eth0"))
+
+    cluster.lab.sh("node2", f"printf '{PARAMS}' >/etc/cluster/pnmparams")
+    do(cluster, "pnmset -c nafo0 -o create eth0 eth1", node="node2")
+    cluster.lab.cut("node2", "pub0", silent=True)
+    for up in False, True, False:
+        becomes(up)
+        assert cluster.lab.sh("node2", "ip -o address show eth0 scope global") == ""
+        cluster.wait_for(lambda s: shown(s) == "Offline", "node1", 5, "eth0 Offline")
+    cluster.lab.heal("node2")
+    cluster.wait_for(lambda s: shown(s) != "Offline", "node1", 30, "eth0 as a backup")
+    for line in "switch eth0", "delete":
+        do(cluster, f"pnmset -c nafo0 -o {line}", node="node2")
+
+
 def test_silent_fault(cluster):
     """The adapter has a carrier, but nothing arrives."""
     cluster.lab.exec("node1", "sh", "-c", f"printf '{PARAMS}' >/etc/cluster/pnmparams")

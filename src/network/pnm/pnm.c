@@ -5,6 +5,8 @@
 
 #include "base/macros.h"
 
+#define TRIAL_PING_MS 1000
+
 const char *const pnm_status_names[PNM_STATUS_COUNT] = { "OK", "DOUBT", "DOWN" };
 
 /* One series of pings.  Routers and hosts share ping_timeout. */
@@ -67,15 +69,71 @@ static void make_active(struct pnm_group *g, size_t adapter, uint64_t now_ms, st
 	ret->move = true;
 	ret->from = g->active;
 	g->active = adapter;
+	ret->up |= g->adapter[adapter].rest == PNM_RESTS ? 1u << adapter : 0;
+	g->adapter[adapter].rest = PNM_IN_USE;
 	g->moved_ms = now_ms;
+}
+
+static void take_down(struct pnm_group *g, const struct pnm_params *p, size_t adapter, uint64_t now_ms, struct pnm_actions *ret)
+{
+	g->adapter[adapter].rest = PNM_RESTS;
+	g->adapter[adapter].trial.until_ms = now_ms + (uint64_t)p->inactive_time * 1000;
+	ret->down |= 1u << adapter;
+}
+
+/* A trial takes as long as a test of the active adapter, from the moment that there is a carrier. */
+static void go_on_with_trial(struct pnm_group *g, const struct pnm_params *p, size_t adapter, uint64_t now_ms, struct pnm_actions *ret)
+{
+	struct pnm_adapter *a = &g->adapter[adapter];
+
+	if (!a->carrier) {
+		a->trial.until_ms = 0;
+		return;
+	}
+	if (!a->trial.until_ms) {
+		a->trial.until_ms = now_ms + (uint64_t)p->repeat_test * (uint64_t)(2 * p->ping_timeout + p->slow_network) * 1000;
+		a->trial.in = a->in;
+		a->trial.out = a->out;
+	}
+	if (a->in != a->trial.in && a->out != a->trial.out) {
+		a->rest = PNM_IN_USE;
+	} else if (now_ms >= a->trial.until_ms && g->status == PNM_OK) {
+		take_down(g, p, adapter, now_ms, ret);
+	} else if (now_ms >= a->trial.ping_ms) {
+		a->trial.ping_ms = now_ms + TRIAL_PING_MS;
+		ret->try |= 1u << adapter;
+	}
+}
+
+/* A rest ends early when the group may need the adapter. */
+static void step_resting(struct pnm_group *g, const struct pnm_params *p, uint64_t now_ms, struct pnm_actions *ret)
+{
+	bool needed = g->status == PNM_DOWN || (g->test.on && (g->test.adapter != g->active || g->test.step || g->test.series));
+
+	for (size_t i = 0; i < g->n; i++) {
+		struct pnm_adapter *a = &g->adapter[i];
+
+		if (a->rest == PNM_ON_TRIAL) {
+			go_on_with_trial(g, p, i, now_ms, ret);
+		} else if (a->rest == PNM_RESTS && (needed || now_ms >= a->trial.until_ms) && !(ret->down & (1u << i))) {
+			a->rest = PNM_ON_TRIAL;
+			a->trial.until_ms = 0;
+			ret->up |= 1u << i;
+		}
+		if (a->rest != PNM_IN_USE)
+			ret->due_ms = MIN(ret->due_ms, now_ms + TRIAL_PING_MS);
+	}
 }
 
 /* The tested adapter works. */
 static void succeed(struct pnm_group *g, const struct pnm_params *p, uint64_t now_ms, struct pnm_actions *ret)
 {
 	make_active(g, g->test.adapter, now_ms, ret);
-	for (size_t i = 0; i < g->n; i++)
+	for (size_t i = 0; i < g->n; i++) {
+		if (g->adapter[i].faulty && g->adapter[i].carrier)
+			take_down(g, p, i, now_ms, ret);
 		g->adapter[i].faulty = false;
+	}
 	g->status = PNM_OK;
 	watch(g, now_ms + (uint64_t)(p->inactive_time + (ret->move ? p->warmup_time : 0)) * 1000);
 }
@@ -157,6 +215,7 @@ void pnm_step(struct pnm_group *g, const struct pnm_params *p, uint64_t now_ms, 
 		}
 	}
 	ret->due_ms = g->test.on ? now_ms + PNM_LOOK_MS : g->look_ms;
+	step_resting(g, p, now_ms, ret);
 }
 
 void pnm_switch(struct pnm_group *g, size_t adapter, uint64_t now_ms, struct pnm_actions *ret)
@@ -177,4 +236,7 @@ void pnm_check(const struct pnm_group *g, const struct pnm_actions *actions)
 		assert(!g->adapter[i].faulty || (g->test.on && g->status != PNM_OK));
 	/* 2: addresses move only to an adapter that works. */
 	assert(!actions->move || (actions->from != g->active && g->adapter[g->active].carrier && g->status == PNM_OK));
+	/* 4: an adapter is taken down only while another one works. */
+	assert(!actions->down || (g->status == PNM_OK && !(actions->down & (1u << g->active))));
+	assert(!g->n || g->adapter[g->active].rest == PNM_IN_USE);
 }

@@ -28,11 +28,16 @@ extern const char *const pnm_status_names[PNM_STATUS_COUNT];
 
 enum pnm_ping { PNM_PING_ROUTERS, PNM_PING_HOSTS, PNM_PING_BROADCAST, PNM_PING_NONE };
 
+/* An adapter that has a carrier but fails its test is taken down when a backup has taken over.  It comes up for each further test. */
+enum pnm_rest { PNM_IN_USE, PNM_RESTS, PNM_ON_TRIAL };
+
 struct pnm_adapter {
 	char     name[IF_NAMESIZE];
 	bool     carrier;               /* set by the caller before each step */
 	uint64_t in, out;               /* packet counters; set by the caller before each step */
 	bool     faulty;                /* failed the last test; forgotten when all have failed */
+	enum pnm_rest rest;
+	struct { uint64_t until_ms, ping_ms, in, out; } trial;  /* private; until_ms 0: it waits for the carrier */
 };
 
 struct pnm_group {
@@ -52,6 +57,7 @@ struct pnm_actions {
 	size_t   ping_on;
 	bool     move;                  /* move the addresses from adapter `from` to the active one */
 	size_t   from;
+	unsigned down, up, try;         /* bit N is adapter N: take it down after the move; bring it up; send PNM_PING_HOSTS through it */
 	uint64_t due_ms;                /* call again at this time, or when a carrier changes */
 };
 

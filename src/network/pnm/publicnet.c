@@ -21,8 +21,9 @@
 /* Work for the other thread.  One job runs at a time, in the order of the requests. */
 struct job {
 	struct job *next;
-	enum { JOB_UP, JOB_PING, JOB_MOVE, JOB_ANNOUNCE } what;
+	enum { JOB_UP, JOB_DOWN, JOB_PING, JOB_MOVE, JOB_ANNOUNCE } what;
 	enum pnm_ping ping;
+	bool  stays_up;                         /* a move has failed, so the adapter may still have addresses and routes */
 	char  adapter[IF_NAMESIZE], from[IF_NAMESIZE];
 	struct strlist hosts;
 	struct err err;
@@ -56,16 +57,25 @@ static void on_reread(uv_timer_t *timer);
 
 /* ---- the other thread ---- */
 
-static void set_up(const char *adapter)
+static void set_up(const char *adapter, bool up)
 {
 	_cleanup_close_ int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	struct ifreq request = { 0 };
 
 	(void)snprintf(request.ifr_name, sizeof request.ifr_name, "%s", adapter);
-	if (fd < 0 || ioctl(fd, SIOCGIFFLAGS, &request) < 0 || (request.ifr_flags & IFF_UP))
+	if (fd < 0 || ioctl(fd, SIOCGIFFLAGS, &request) < 0 || !(request.ifr_flags & IFF_UP) == !up)
 		return;
-	request.ifr_flags |= IFF_UP;
-	(void)ioctl(fd, SIOCSIFFLAGS, &request);        /* without it the adapter has no carrier, which is reported */
+	request.ifr_flags ^= IFF_UP;
+	(void)ioctl(fd, SIOCSIFFLAGS, &request);        /* the carrier shows the result */
+}
+
+/* A VLAN or a bridge, which may serve another network. */
+static bool carries_others(const char *adapter)
+{
+	FOR_NAMES(name, "/sys/class/net/%s", adapter)
+		if (text_after(name, "upper_"))
+			return true;
+	return false;
 }
 
 static void run_job(uv_work_t *work)
@@ -74,7 +84,9 @@ static void run_job(uv_work_t *work)
 	struct job *job = p->jobs;
 
 	if (job->what == JOB_UP)
-		set_up(job->adapter);
+		set_up(job->adapter, true);
+	else if (job->what == JOB_DOWN && !job->stays_up && !carries_others(job->adapter))
+		set_up(job->adapter, false);
 	else if (job->what == JOB_PING)
 		probe_send(job->ping, job->adapter, &job->hosts);
 	else if (job->what == JOB_MOVE && net_guard_adapters(&job->err) == 0)
@@ -120,6 +132,8 @@ static void job_done(uv_work_t *work, int status)
 	p->jobs = job->next;
 	strlist_done(&job->hosts);
 	free(job);
+	for (job = p->jobs; job; job = job->next)
+		job->stays_up = *p->fault;
 	if (p->jobs)
 		uv_queue_work(p->config.loop, &p->work, run_job, job_done);
 	else
@@ -134,6 +148,7 @@ static struct job *add_job(struct publicnet *p, int what, const char *adapter)
 		at = &(*at)->next;
 	*at = job;
 	job->what = what;
+	job->stays_up = *p->fault;
 	(void)snprintf(job->adapter, sizeof job->adapter, "%s", adapter);
 	return job;
 }
@@ -200,7 +215,8 @@ json_t *publicnet_state(const struct publicnet *p)
 		for (size_t i = 0; i < group->n; i++)
 			ju_push(all, ju_pack("{ss,ss,ss,sb,sb,sI}", "name", group->adapter[i].name, "group", group->name, "status",
 					     pnm_status_names[group->status], "active", i == group->active, "up",
-					     group->adapter[i].carrier && group->status != PNM_DOWN, "moved", (json_int_t)moved / 1000 * 1000));
+					     group->adapter[i].carrier && group->adapter[i].rest == PNM_IN_USE && group->status != PNM_DOWN,
+					     "moved", (json_int_t)moved / 1000 * 1000));
 	}
 	return all;
 }
@@ -258,20 +274,33 @@ static void on_retry(uv_timer_t *timer)
 
 const char *publicnet_fault(const struct publicnet *p) { return *p->fault ? p->fault : NULL; }
 
+static void add_ping(struct publicnet *p, enum pnm_ping ping, const char *adapter)
+{
+	struct job *job = add_job(p, JOB_PING, adapter);
+
+	job->ping = ping;
+	p->config.peers(p->config.ctx, &job->hosts);
+}
+
 static void take(struct publicnet *p, struct pnm_group *g, const struct pnm_actions *a)
 {
-	if (a->ping != PNM_PING_NONE) {
-		struct job *job = add_job(p, JOB_PING, g->adapter[a->ping_on].name);
-
-		job->ping = a->ping;
-		p->config.peers(p->config.ctx, &job->hosts);
+	for (size_t i = 0; i < g->n; i++) {
+		if (a->up & (1u << i))
+			(void)add_job(p, JOB_UP, g->adapter[i].name);
+		if (a->try & (1u << i))
+			add_ping(p, PNM_PING_HOSTS, g->adapter[i].name);
 	}
+	if (a->ping != PNM_PING_NONE)
+		add_ping(p, a->ping, g->adapter[a->ping_on].name);
 	if (a->move) {
 		add_moves(p, g);
 		log_warn("Public network group %s: adapter %s takes over from %s", g->name, g->adapter[g->active].name, g->adapter[a->from].name);
 		p->repetitions = ARRAY_SIZE(repeat_after_ms);
 		uv_timer_start(&p->again, on_again, repeat_after_ms[--p->repetitions], 0);
 	}
+	for (size_t i = 0; i < g->n; i++)
+		if (a->down & (1u << i))
+			(void)add_job(p, JOB_DOWN, g->adapter[i].name);
 }
 
 static void step(struct publicnet *p, struct pnm_group *g, uint64_t now, uint64_t *due)
@@ -337,6 +366,10 @@ static void use_files(struct publicnet *p, const struct pnm_files *files)
 		for (size_t i = 0; i < old->n; i++)
 			if (has_same_adapters(&p->groups.group[g], &old->group[i]))
 				p->groups.group[g] = old->group[i];
+	for (size_t g = 0; g < old->n; g++)
+		for (size_t i = 0; i < old->group[g].n; i++)
+			if (old->group[g].adapter[i].rest == PNM_RESTS)         /* it may have left its group */
+				(void)add_job(p, JOB_UP, old->group[g].adapter[i].name);
 	free(old);
 	for (size_t g = 0; g < p->groups.n; g++)
 		for (size_t i = 0; i < p->groups.group[g].n; i++)

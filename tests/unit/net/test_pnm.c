@@ -17,6 +17,7 @@ struct world {
 	struct pnm_group g;
 	char     cable[PNM_ADAPTERS_MAX];
 	uint64_t now;
+	unsigned down, takedowns;               /* down: bit N is adapter N */
 	unsigned pings[PNM_PING_NONE + 1];
 };
 
@@ -30,7 +31,7 @@ static void run(struct world *w, uint64_t until)
 	while (due <= until) {
 		w->now = due;
 		for (size_t i = 0; i < w->g.n; i++) {
-			pnm_carrier(&w->g, i, w->cable[i] != 'X');
+			pnm_carrier(&w->g, i, w->cable[i] != 'X' && !(w->down & (1u << i)));
 			w->g.adapter[i].in += w->cable[i] == 'b';
 			w->g.adapter[i].out += w->cable[i] == 'b';
 		}
@@ -41,6 +42,12 @@ static void run(struct world *w, uint64_t until)
 			w->g.adapter[a.ping_on].out++;
 			w->g.adapter[a.ping_on].in += w->cable[a.ping_on] == 'q';
 		}
+		for (size_t i = 0; i < w->g.n; i++) {
+			w->g.adapter[i].out += a.try >> i & 1;
+			w->g.adapter[i].in += (a.try >> i & 1) && w->cable[i] == 'q';
+		}
+		w->down = (w->down | a.down) & ~a.up;
+		w->takedowns += a.down != 0;
 		assert_true(a.due_ms > w->now);
 		due = a.due_ms;
 	}
@@ -138,6 +145,31 @@ static void test_switch(void **state)
 	assert_false(a.move);
 }
 
+static void test_a_faulty_adapter_rests(void **state)
+{
+	struct world w = { .now = 1, .cable = "sq" };
+
+	(void)state;
+	pnm_init(&w.g, "nafo0");
+	pnm_add(&w.g, "eth0");
+	pnm_add(&w.g, "eth1");
+	run(&w, 34000);
+	assert_true(w.g.active == 1 && w.down == 1);
+	run(&w, 60000);
+	assert_true(w.down == 0 && w.g.adapter[0].rest == PNM_ON_TRIAL);
+	run(&w, 69000);
+	assert_true(w.down == 1 && w.takedowns == 2);
+	memcpy(w.cable, "qX", 2);               /* it is needed while it rests */
+	run(&w, 70500);
+	assert_true(w.down == 0 && w.g.active == 0 && w.g.status == PNM_OK);
+	memcpy(w.cable, "sq", 2);
+	run(&w, 110000);
+	assert_true(w.g.active == 1 && w.takedowns == 3);
+	w.cable[0] = 'q';
+	run(&w, 300000);
+	assert_true(w.down == 0 && w.takedowns == 3 && w.g.adapter[0].rest == PNM_IN_USE && w.g.active == 1);
+}
+
 /* A silent adapter is faulty after inactive_time, and repeat_test times (two pings and slow_network). */
 static void test_parameters(void **state)
 {
@@ -166,7 +198,7 @@ static void test_parameters(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(test_lives), cmocka_unit_test(test_pings), cmocka_unit_test(test_switch),
-					    cmocka_unit_test(test_parameters) };
+					    cmocka_unit_test(test_a_faulty_adapter_rests), cmocka_unit_test(test_parameters) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
