@@ -30,7 +30,7 @@ a node where the cluster software runs. To change the cluster, you must be root 
 |  New nodes
 :  Add, remove and evacuate nodes; end their quarantine; set their load limits.
 |  Other cluster properties
-:  Change the name and the properties of the cluster. The private network, and the list of machines that may join: not built yet.
+:  Change the name and the properties of the cluster. The menu for the list of machines that may join is not built yet; use *scconf -T*.
 
 To select from a menu, type the number of the entry. To select from a list, type a name or its number; separate several by commas or blanks. Other answers
 are taken literally: no shell interprets them.

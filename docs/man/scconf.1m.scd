@@ -10,8 +10,8 @@ scconf - configure the cluster, its nodes and its quorum
 # DESCRIPTION
 
 This command changes and prints the configuration of the cluster, its nodes and its quorum. You can repeat options. They are carried out in the order of
-the command line, until one fails. Except for *-p* and *-H* you must be root or a member of the group cluster-admin. *-A*, *-B*
-and *-T* fail with a message; *-p* prints their values from the configuration.
+the command line, until one fails. Except for *-p* and *-H* you must be root or a member of the group cluster-admin. *-A* and *-B*
+fail with a message; *-p* prints their values from the configuration.
 
 # OPTIONS
 
@@ -38,6 +38,10 @@ Remove: globaldev=_device_ or name=_name_.
 autoconfig chooses a disk and adds it, as *clquorum add -a* does. With noop it only prints its choice.
 @more -S@
 globalzoneshares: the CPU shares of each service that is in no project. defaultpsetmin: the processors that stay outside of all processor sets.
+@more -T@
+With *-a*, node=_name_ adds a machine to the list, and node=. replaces the list by one that allows none. With *-r*, node=_name_ removes a machine; after the last one, none
+is allowed. *-r -T all* removes the list; then any machine is allowed, as in a new cluster. The list limits *clnode add* and *-a -h*; present nodes stay.
+authtype=sys is the only type: in any case a node must have the key of the cluster.
 @more -w@
 The heartbeat values follow from takeover\_time, so the cluster may refuse to change them.
 @more --json@

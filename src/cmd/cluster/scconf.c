@@ -129,6 +129,31 @@ static int node_shares(const struct suboptions *sub, struct asked *ret, struct e
 	return 0;
 }
 
+static int ask_new_nodes(const struct suboptions *sub, bool add, struct asked *ret)
+{
+	*ret = (struct asked) { json_array(), xstrdup("change the list of new nodes") };
+	for (size_t i = 0; i < sub->keys.n; i++)
+		ju_push(ret->body, ju_pack("{ss, ss*, sb}", "op", "new_nodes", "name", streq(sub->keys.v[i], "node") ? sub->values.v[i] : NULL,
+					   "enabled", add));
+	return 0;
+}
+
+static int allow_new_nodes(const struct suboptions *sub, struct asked *ret, struct err *err) { return ask_new_nodes(sub, true, ret); }
+static int deny_new_nodes(const struct suboptions *sub, struct asked *ret, struct err *err)  { return ask_new_nodes(sub, false, ret); }
+
+/* sys is in force always, so there is nothing to ask. */
+static int authentication(const struct suboptions *sub, struct asked *ret, struct err *err)
+{
+	const char *type = sub_get(sub, "authtype");
+
+	if (streq(type, "des"))
+		return err_set(err, -ENOTSUP, "authtype=des is not built yet; a new node proves that it has the key of the cluster");
+	if (!streq(type, "sys") && !streq(type, "unix"))
+		return err_set(err, -EINVAL, "authtype takes sys or des, not \"%s\"", type);
+	*ret = (struct asked) { json_array(), xstrdup("") };
+	return 0;
+}
+
 /* ---- quorum ---- */
 
 /* "globaldev" or "name", whichever is given. */
@@ -309,8 +334,6 @@ static int remove_from_device_group(const struct suboptions *sub, struct asked *
 /* ---- the operations ---- */
 
 #define NO_TRANSPORT "adapters and switches are in the configuration when a cable connects them: scconf -a -m endpoint=NODE:ADAPTER,endpoint=switch2"
-#define NO_AUTH      \
-	"authentication settings for new nodes are not built yet; a node can join when it is in the configuration and has the key of the interconnect"
 
 static const struct operation {
 	char action, letter;
@@ -348,7 +371,8 @@ static const struct operation {
 	{ 'c', 'm', "endpoint state", "", .cable = CABLE_ENABLE },
 	{ 'a', 'D', "type name nodelist", DG_MAY, create_device_group }, { 'c', 'D', "name", "nodelist " DG_MAY, set_device_group },
 	{ 'r', 'D', "name", "nodelist globaldev", remove_from_device_group }, { 'c', 'D', "name sync", "", NULL, "there is nothing to synchronise" },
-	{ 'a', 'T', "", ANY, NULL, NO_AUTH }, { 'c', 'T', "", ANY, NULL, NO_AUTH }, { 'r', 'T', "", ANY, NULL, NO_AUTH },
+	{ 'a', 'T', "node", "", allow_new_nodes }, { 'r', 'T', "node", "", deny_new_nodes }, { 'r', 'T', "all", "", deny_new_nodes },
+	{ 'c', 'T', "authtype", "", authentication },
 	{ 'c', 'S', "node globalzoneshares", "defaultpsetmin", node_shares }, { 'c', 'S', "node defaultpsetmin", "", node_shares },
 };
 
@@ -524,7 +548,7 @@ static const struct option_info options[] = {
 	{ 'B', NULL, "junctionoptions", "transport junctions (use -m)", true },
 	{ 'm', NULL, "cableoptions", "cables of the interconnect: endpoint=node:adapter,endpoint=switch2[,state=enabled|disabled]", true },
 	{ 'D', NULL, "devicegroupoptions", "device groups: type=lvm,name=dg,nodelist=n1:n2,failback=enabled", true },
-	{ 'T', NULL, "authoptions", "who may join (not built yet)", true },
+	{ 'T', NULL, "authoptions", "the machines that may be added as nodes: node=name, node=. (none), all, authtype=sys", true },
 	{ 'S', NULL, "shareoptions", "shares of a node: node=name[,globalzoneshares=n][,defaultpsetmin=n]", true },
 	{ OPT_JSON, "json", NULL,  "print as JSON" },
 };

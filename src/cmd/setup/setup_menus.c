@@ -225,7 +225,7 @@ static const struct setup_entry other_entries[] = {
 	    NEEDED_PROPERTY("For example takeover_time=640, global_fencing=prefer3, fencing_policy=lease, quarantine_deaths=5."), PROPERTIES(NULL)),
 	RUN("Change the private network", "The addresses of the private host names.", "cluster set-netprops",
 	    { SETUP_WORDS, "-p", "Address of the network, such as 10.77.0.0", "private_netaddr=" }),
-	LATER("Configure the authentication of new nodes", "The list of machines that may join.", "joining without being added first"),
+	LATER("Configure the authentication of new nodes", "The list of machines that may join.", "this menu; use scconf -a -T node=NAME"),
 	SHOW("Show the configuration of the cluster", "Its properties.", "cluster show -t global"),
 	SHOW("Show the state of the cluster on one screen", "Nodes, votes, groups.", "cluster status --short"),
 };

@@ -54,8 +54,7 @@ static const char *switch_name(const json_t *table, unsigned id) { return infra_
 
 static const char *join_list(const struct view *view)
 {
-	/* By default no unknown node may join. */
-	const char *list = infra_cluster_property(view->table, "auth_joinlist_hostslist", ".");
+	const char *list = infra_cluster(view->table, CLUSTER_NEW_NODES);
 
 	return streq(list, ".") ? "<. - Exclude all nodes>" : *list ? list : "<NULL - Allow any node>";
 }

@@ -12,6 +12,7 @@
 #include "core/ops/devicetable.h"
 #include "core/ops/fence_settings.h"
 #include "core/ops/limittable.h"
+#include "core/ops/new_nodes.h"
 #include "core/ops/nodetable.h"
 #include "core/ops/ops.h"
 #include "core/ops/votesteps.h"
@@ -315,6 +316,9 @@ void aim_node_add(struct change *r, context *c, json_t *goal)
 	int got;
 
 	if (!id) {
+		if (!new_nodes_allow(c->table, wanted.name))
+			change_refuse(r, SCHA_ERR_ACCESS, "%s is not in the list of machines that may join; first: scconf -a -T node=%s", wanted.name,
+				      wanted.name);
 		change_need_all_nodes(r, c, "a node can be added only");
 		got = nodetable_add(goal, &wanted, &err);
 		if (got < 0)
@@ -325,6 +329,15 @@ void aim_node_add(struct change *r, context *c, json_t *goal)
 		return;
 	votesteps_put_node(goal, id, cmm_node_default_vote(goal, id));
 	adjust_devices(goal);
+}
+
+void aim_new_nodes(struct change *r, context *c, json_t *goal)
+{
+	struct err err = { 0 };
+
+	(void)c;
+	if (new_nodes_change(goal, r->op->args.name ?: "", r->op->args.enabled, &err) < 0 && r->progress == CHANGE_NEW)
+		change_refuse(r, SCHA_ERR_INVAL, "%s", err.text);
 }
 
 struct need { const char *name; uint32_t id; struct err err; };

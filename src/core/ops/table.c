@@ -189,6 +189,8 @@ static const struct op_kind kinds[] = {
 	  .aim = aim_installmode },
 	{ { "level_commit", "", "raises the cluster to the highest level that all nodes support; all have to be members", CONFIG },
 	  .aim = aim_level_commit },
+	{ { "new_nodes", "name? enabled?", "adds a name to the list of machines that may be added as nodes, or removes it; \".\": none may; "
+	    "no name: removes the list; needs level 3", CONFIG }, .aim = aim_new_nodes, .level = 3 },
 	{ { "cluster_set", "props", "sets name, takeover_time, heartbeat_timeout, fencing_policy, fencing_action, fencing_startup_delay, "
 	  "global_fencing, quarantine_deaths, quarantine_minutes, loghost_timeout, transition_timeout, min_probe_timeout, private_netaddr, "
 	  "restrict_output", CONFIG },
