@@ -6,7 +6,7 @@ SUNW.nfs - resource type: an NFS server
 
 # DESCRIPTION
 
-Serves NFS version 4. Clients keep their mounts, open files and locks when the server restarts or moves. Version 3 and Kerberos are not built yet.
+Serves NFS version 4, and on request version 3. Clients keep their mounts, open files and locks when the server restarts or moves. Kerberos is not built yet.
 
 The property Pathprefix of the group names a directory on its shared disk. PATHPREFIX/SUNW.nfs has the list of clients, and the file dfstab.RESOURCE, which must
 belong to root. Do not share that directory. The file is read at each start; after a change, disable and enable the resource. Each line is a comment or
@@ -29,6 +29,11 @@ The probe is the null procedure of NFS. Probe_timeout replaces the properties of
 *Grace_period*
 	After a start, clients have this many seconds to reclaim their locks. Opening files may wait that long. It is also the length of a lease.
 	10 to 120; default: 90.
+
+*Version_3*
+	TRUE: it also serves version 3. Default: FALSE. The nodes need rpcbind and nfs-common. The resource runs rpc.statd, so mask rpc-statd; such a node can
+	mount version 3 from other servers only with nolock. Open the ports 111, 662, 20048 and 32803, for TCP and UDP. To keep its locks, a client must
+	run rpc.statd, and be reachable from the nodes.
 
 *Port_list*
 	One port. Default: 2049/tcp.

@@ -38,7 +38,8 @@ clrslh create -g nfs-rg app1
 clrg online -eM nfs-rg
 mkdir /srv/ha/SUNW.nfs /srv/ha/home
 echo share -o rw,root=10.88.0.3 {share} >/srv/ha/SUNW.nfs/dfstab.nfs
-clrs create -g nfs-rg -t SUNW.nfs -p Resource_dependencies_offline_restart=disk -p Server={server} -p Grace_period=40 nfs
+clrs create -g nfs-rg -t SUNW.nfs -p Resource_dependencies_offline_restart=disk -p Server={server} -p Grace_period=40 \\
+    -p Version_3={version_3} nfs
 """
 
 
@@ -58,13 +59,16 @@ def three(server):
 
 
 @pytest.mark.parametrize("server, daemon", [("KERNEL", "rpc.mountd"), ("GANESHA", "ganesha.nfsd")])
-def test_a_client_keeps_its_lock(three, server, daemon):
+@pytest.mark.parametrize("version", [3, 4])
+def test_a_client_keeps_its_lock(three, server, daemon, version):
     one, two, client = three
     for node in one, two:
         node.sh(NODE_SETUP.format(disk=node.virtio_disk("shared")))
-    one.sh(SERVICE.format(server=server, share=SHARES[server]), timeout=300)
+    one.sh(SERVICE.format(server=server, share=SHARES[server], version_3=version == 3), timeout=300)
+    if version == 3:
+        client.sh("mkdir -p /run/rpcbind; rpcbind; rpc.statd")
     client.write("/run/holder.py", HOLDER)
-    client.sh(f"mount -t nfs4 -o timeo=50 10.88.0.201:{SHARES[server]} /mnt; mkfifo /run/words; "
+    client.sh(f"mount -t nfs -o vers={version},timeo=50 10.88.0.201:{SHARES[server]} /mnt; mkfifo /run/words; "
               "setsid python3 /run/holder.py >/run/written 2>&1 &")
 
     def write_with_lock(word, node):
@@ -72,7 +76,9 @@ def test_a_client_keeps_its_lock(three, server, daemon):
         client.sh(f"until grep -q -e {word} -e Error /run/written; do sleep 0.5; done", timeout=150)
         assert client.sh("cat /run/written").split()[-1] == word
         assert node.sh("cat /srv/ha/home/file").split()[-1] == word
-        node.sh('grep "WRITE.*:$(stat -c %i /srv/ha/home/file) " /proc/locks')
+        # With version 3 a client may write before it has reclaimed its lock.
+        locked = 'grep "WRITE.*:$(stat -c %i /srv/ha/home/file) " /proc/locks'
+        wait(lambda: node.succeeds(locked), 40 if version == 3 else 0, f"the lock after the {word}")
 
     write_with_lock("start", one)
     old = one.sh(f"pgrep -x {daemon}; pkill -KILL -x {daemon}")
@@ -83,4 +89,4 @@ def test_a_client_keeps_its_lock(three, server, daemon):
     two.crash()
     write_with_lock("crash", one)
     one.sh("clrg offline nfs-rg", timeout=120)
-    assert one.exec("pgrep", "-x", f"nfsd|nfsdcld|{daemon}", check=False).stdout == "" and "/srv/ha" not in one.sh("cat /proc/mounts")
+    assert one.exec("pgrep", "-x", f"nfsd|nfsdcld|rpc.statd|{daemon}", check=False).stdout == "" and "/srv/ha" not in one.sh("cat /proc/mounts")

@@ -25,4 +25,4 @@ endforeach
 
 executable('server_agent', sources, server_parsers, include_directories: [inc, types_inc, public_inc], dependencies: [dsdl_static_dep],
   install: true, install_dir: dir)
-install_data('nfs_kernel', install_dir: dir, install_mode: 'rwxr-xr-x')
+install_data('nfs_kernel', 'nfs_locks', install_dir: dir, install_mode: 'rwxr-xr-x')

@@ -1,10 +1,12 @@
 /* SUNW.nfs: NFS version 4, by the server of the kernel or by NFS-Ganesha.  Clients keep their files and locks on another node because
  *   1. the file handles are the same there (dfstab.c);
  *   2. the list of clients that may reclaim their locks is on the shared disk;
- *   3. the server has the same identity.  Both servers take it from the host name, so they run with the logical one. */
+ *   3. the server has the same identity.  Both servers take it from the host name, so they run with the logical one.
+ * Version 3 has its locks outside of the protocol: see nfs_locks. */
 #include <errno.h>
 #include <sys/stat.h>
 
+#include "api/dsdl/handle.h"
 #include "base/file.h"
 #include "base/paths.h"
 #include "servers/dfstab.h"
@@ -12,6 +14,10 @@
 
 #define GANESHA "/usr/bin/ganesha.nfsd"
 #define RUN_DIR "/run/cluster/nfs"
+/* Of version 3.  They are fixed, for firewalls. */
+#define MOUNT_PORT  "20048"
+#define LOCK_PORT   "32803"
+#define STATUS_PORT "662"
 
 /* PATHPREFIX/SUNW.nfs/KIND.RESOURCE */
 static const char *admin_path(struct agent *a, const char *kind)
@@ -27,6 +33,13 @@ static const char *run_path(struct agent *a, const char *kind)
 static const char *kernel_script(struct agent *a, const char *verb)
 {
 	return agent_text(a, "%s/nfs_kernel %s %s", agent_quote(a, scds_get_rt_rt_basedir(a->h)), verb, scds_get_resource_name(a->h));
+}
+
+static bool serves_version_3(struct agent *a) { return method_bool(&scds_of(a->h)->m, "Version_3", false); }
+
+static const char *locks_script(struct agent *a, const char *verb)
+{
+	return agent_text(a, "%s/nfs_locks %s", agent_quote(a, scds_get_rt_rt_basedir(a->h)), verb);
 }
 
 static bool prefers_kernel(struct agent *a)
@@ -52,6 +65,8 @@ static int check_node(struct agent *a, struct err *err)
 	if (!prefix || *prefix != '/' || strpbrk(prefix, "\"\\"))
 		return err_set(err, -EINVAL, "the group needs a directory on its shared disk: clresourcegroup set -p Pathprefix=DIRECTORY %s",
 			       scds_get_resource_group_name(a->h));
+	if (serves_version_3(a) && agent_run(a, locks_script(a, "check"), NULL, err) < 0)
+		return -ENOENT;
 	if (a->validating)
 		printf("same: the NFS server is %s\n", kernel ? "that of the kernel" : "NFS-Ganesha");
 	if (kernel)
@@ -111,13 +126,15 @@ static int write_config(const char *path, const char *text, struct err *err)
 
 static const char *ganesha_config(struct agent *a, const char *state, const struct exports *exports)
 {
-	const char *grace = agent_property(a, "Grace_period");
+	const char *grace = agent_property(a, "Grace_period"), *versions = serves_version_3(a) ? "3, 4" : "4";
+	const char *more = serves_version_3(a) ? "MNT_Port = " MOUNT_PORT "; NLM_Port = " LOCK_PORT ";" : "Enable_UDP = false; Enable_NLM = false;";
 
-	return agent_text(a, "NFS_CORE_PARAM { Protocols = 4; NFS_Port = %d; Enable_UDP = false; Enable_NLM = false; Enable_RQUOTA = false; }\n"
+	return agent_text(a, "NFS_CORE_PARAM { Protocols = %s; NFS_Port = %d; %s Enable_RQUOTA = false; }\n"
 			  "NFS_KRB5 { Active_krb5 = false; }\n"
 			  "NFSv4 { Grace_Period = %s; Lease_Lifetime = %s; RecoveryBackend = fs; RecoveryRoot = \"%s\"; "
 			  "Only_Numeric_Owners = true; }\n"
-			  "EXPORT_DEFAULTS { Protocols = 4; }\n%s", agent_port(a), grace, grace, state, exports->ganesha.s);
+			  "EXPORT_DEFAULTS { Protocols = %s; }\n%s", versions, agent_port(a), more, grace, grace, state, versions,
+			  exports->ganesha.s);
 }
 
 /* Ganesha records each client as a directory, and does not sync it.  A client whose record is lost in a crash loses its locks. */
@@ -141,12 +158,15 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 	if (mkdir(state, 0700) < 0 && errno != EEXIST)
 		return err_set(err, -errno, "cannot create %s: %s", state, strerror(errno));
 	if (kernel) {
-		command = agent_text(a, "%s %s %s %d %s", kernel_script(a, "run"), agent_quote(a, config), agent_quote(a, state), agent_port(a),
-				     agent_property(a, "Grace_period"));
+		command = agent_text(a, "%s %s %s %d %s%s", kernel_script(a, "run"), agent_quote(a, config), agent_quote(a, state), agent_port(a),
+				     agent_property(a, "Grace_period"), serves_version_3(a) ? " " MOUNT_PORT " " LOCK_PORT : "");
 	} else {
 		make_synchronous(a, state);
 		command = agent_text(a, GANESHA " -F -L STDERR -f %s -p %s", agent_quote(a, config), agent_quote(a, run_path(a, "pid")));
 	}
+	if (serves_version_3(a))
+		command = agent_text(a, "%s %s %s " STATUS_PORT " %s", locks_script(a, "run"), agent_quote(a, admin_path(a, "statd")),
+				     agent_quote(a, agent_listen_addresses(a)), command);
 	*ret_command = agent_text(a, "unshare --uts sh -c 'hostname \"$0\" && exec \"$@\"' %s %s", agent_quote(a, a->addresses->netaddrs[0].hostname),
 				  command);
 	return write_config(config, kernel ? exports.kernel.s : ganesha_config(a, state, &exports), err);
