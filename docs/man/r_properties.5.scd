@@ -35,8 +35,8 @@ If processes that the methods of a resource have started still run 5 seconds aft
 and logs their names. That method is Postnet\_stop if the type has it, else Stop. A type can change this by the extension property Stop\_leftovers, an ENUM of KILL, FAIL and
 KEEP. With FAIL the stop method counts as failed, with KEEP the processes continue. This works only where cgroup2 can be used.
 
-A command that changes a group returns when the methods of that group have ended. So a method must not run such a command for its own group: it would
-wait until its time limit.
+A command that changes a group returns when the methods of that group have ended. So such a command fails if a method runs it for its own group.
+While the start methods of a group run, a change of its properties or those of its resources waits, and is stored afterwards.
 
 For Retry\_count, Retry\_interval, Cheap\_probe\_interval and Thorough\_probe\_interval a type can allow changes at other times than "while disabled".
 Setting Type\_version moves the resource to another registered version of its type, if that version allows it.

@@ -150,12 +150,18 @@ def test_a_monitor_that_outlives_its_method_can_change_the_group(cluster):
     assert result(cluster, "r.later") == "exit 0\n" and description(cluster) == "later"
 
 
-def test_an_administrator_can_change_a_busy_group(cluster):
+@pytest.mark.parametrize("line", [
+    "scrgadm -c -g g -y RG_description=busy", "clrg set -p RG_description=busy g",
+    "clrs set -p R_description=busy r"])
+def test_an_edit_waits_for_a_start(cluster, line):
+    def is_stored():
+        return "busy" in do(cluster, "clrg show -v g")
+
     write(cluster, "r.Start", WAIT)
     restart = cluster.lab.popen("node1", "clrg", "restart", "g")
     await_shell(cluster, "[ -e /shared/waits ]")
-    change = cluster.lab.popen("node1", "scrgadm", "-c", "-g", "g", "-y", "RG_description=busy",
-                               stderr=subprocess.PIPE)
-    await_shell(cluster, "scha_resourcegroup_get -O RG_DESCRIPTION -G g | grep -q busy")
+    change = cluster.lab.popen("node1", *line.split(), stderr=subprocess.PIPE)
+    late = cluster.cmd("node1", *line.split(), "--deadline", "2")
+    assert "is withdrawn and changes nothing" in late.stderr and not is_stored()
     do(cluster, "touch /shared/go")
-    assert (restart.wait(), change.wait()) == (0, 0)
+    assert (restart.wait(), change.wait()) == (0, 0) and is_stored()

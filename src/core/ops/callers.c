@@ -39,6 +39,24 @@ int op_refuse_method(struct op *op, const char *rg)
 		       op->args.method_of);
 }
 
+static bool is_starting(const struct rgm *rgm, const struct rgm_rg *rg)
+{
+	FOR_EACH_NODE(id, rg_nodes_in(rg, IN(RG_PENDING_ONLINE)) & rgm_up_nodes(rgm))
+		for (size_t i = 0; i < rg->rs_count; i++)
+			if (rg->rs[i]->all.on[id].state == RS_STARTING)
+				return true;
+	return false;
+}
+
+/* The call of a method does not wait: the start may be waiting for that method. */
+bool op_awaits_start(const struct rgm *rgm, const struct op *op)
+{
+	bool is_edit = op->kind->start == start_group_change || op->kind->start == start_resource_change;
+	const struct rgm_rg *rg = is_edit ? rg_find(rgm, op->rg) : NULL;
+
+	return rg && !(op->whole ?: op)->args.method_of && !op_is_emergency(op) && is_starting(rgm, rg);
+}
+
 /* Does `first` have to be online before `then` starts, and stay until `then` has stopped? */
 static bool needs(const struct rgm_rg *then, const struct rgm_rg *first)
 {

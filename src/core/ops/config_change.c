@@ -446,6 +446,9 @@ static bool is_ready_to_commit(struct rgm *rgm, struct op *op)
 {
 	const struct config_change *c = op->config;
 
+	for (size_t i = 0; !c->undo && i < c->p.part_count; i++)
+		if (op_awaits_start(rgm, c->p.parts[i]))
+			return false;
 	if (awaits_other_plan(op) || (!c->undo && !c->is_fresh && !propose(rgm, op)))
 		return false;
 	return check_stage(rgm, op) == 0 && !awaits_other_plan(op);

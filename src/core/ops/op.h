@@ -170,6 +170,8 @@ void op_set_deadline(struct op *op, const struct core_context *c);
 void op_withdraw_if_due(struct op *op, const struct core_context *c, struct core_update *u);
 /* Fails a request that would wait for group `rg` (NULL: for all groups), if a method of that group waits for the answer. */
 int op_refuse_method(struct op *op, const char *rg);
+/* True: it changes properties in a group whose start methods run, so it is not stored yet. */
+bool op_awaits_start(const struct rgm *rgm, const struct op *op);
 /* True: `rg` waits for the group of the method that has sent the request, so the request has been answered as under way. */
 bool op_waits_behind_method(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg);
 

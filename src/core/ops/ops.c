@@ -130,7 +130,7 @@ struct rgm_rs *need_rs(struct rgm *rgm, struct op *op)
 	return need_rs_named(rgm, op, op->args.rs);
 }
 
-/* A group in ERROR_STOP_FAILED refuses changes and switches.  While methods run, changes and switches are accepted, and carried out afterwards. */
+/* A group in ERROR_STOP_FAILED refuses changes and switches.  While methods run, they are accepted, and carried out afterwards. */
 int need_steady(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg)
 {
 	nodeset bad = rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED));
@@ -523,6 +523,8 @@ static void rebuild(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (op_somebody_commits(op->ops))
 		return;
 	if (op_resumed(rgm, op))           /* the previous president has already committed this change */
+		return;
+	if (op_awaits_start(rgm, op))
 		return;
 	free(op->table);
 	op->table = NULL;
