@@ -1,11 +1,14 @@
-"""Shares, caps and processor sets, with the controllers of cgroup2.  Each machine has two processors."""
+"""Shares, caps and processor sets, with the controllers of cgroup2.  The machine has two processors."""
 
 import json
+import shutil
 import time
 
 import pytest
 
-from vm import wait
+from conftest import BUILD, LOGS
+from vm import Machines, wait
+from vm_cluster import LIMIT_S, members
 
 pytestmark = pytest.mark.long
 
@@ -20,21 +23,35 @@ DELEGATE = """cd /sys/fs/cgroup; echo +cpu +cpuset >cgroup.subtree_control; mkdi
 pid=$(pgrep -o -x pmfd); for p in $pid $(pgrep -P $pid); do echo $p >service/cgroup.procs; done
 rm /run/cluster/pmf/place*; kill -HUP $pid; until ls -d service/pmf-*; do sleep 0.2; done"""
 GROUPS = "big", "small"
+DESCRIPTION = {"name": "vm", "cluster_id": "0x1", "authkey": "5a" * 128, "takeover_time_ms": 30000,
+               "nodes": [{"name": "node1", "id": 1, "links": ["10.88.1.1"]}]}
+
+
+@pytest.fixture(scope="module")
+def machine():
+    """A cluster of one node, without a watchdog: the test keeps its processors busy."""
+    shutil.rmtree(LOGS / "cpu", ignore_errors=True)
+    machines = Machines(LOGS / "cpu")
+    machines.netns += "-cpu"
+    with machines:
+        node, = machines.boot(["node1"])
+        node.sh(f"mkdir -p /usr/cluster; mount --bind /host{BUILD}/stage/usr/cluster /usr/cluster; "
+                "rm -rf /.dockerenv /etc/cluster /var/cluster; cat >/run/cluster.json; "
+                "cluster create -i /run/cluster.json -n node1; node-boot", input=json.dumps(DESCRIPTION))
+        wait(lambda: members(node), LIMIT_S, "the node is a member")
+        node.sh("cat >/usr/local/bin/spin; chmod +x /usr/local/bin/spin; clrt register SUNW.gds", input=SPIN)
+        yield node
 
 
 @pytest.fixture(scope="module", params=["root", "delegated"])
-def node(cluster, request):
-    node = cluster.nodes[request.param == "delegated"]
+def node(machine, request):
     if request.param == "delegated":
-        node.sh(DELEGATE)
-    for each in cluster.nodes:
-        each.sh("cat >/run/spin; install /run/spin /usr/local/bin/spin", input=SPIN)
-    node.sh("clrt list | grep -q SUNW.gds || clrt register SUNW.gds")
+        machine.sh(DELEGATE)
     for name in GROUPS:
-        node.sh(f"clrg create -n {node.name} {name}-rg; clrs create -g {name}-rg -t SUNW.gds "
-                f"-p Network_aware=FALSE -p 'Start_command=/usr/local/bin/spin {name}' {name}", timeout=120)
-    yield node
-    node.sh("clrg delete -F big-rg small-rg; clnode set -p globalzoneshares=1 " + node.name, timeout=120)
+        machine.sh(f"clrg create {name}-rg; clrs create -g {name}-rg -t SUNW.gds -p Network_aware=FALSE "
+                   f"-p 'Start_command=/usr/local/bin/spin {name}' {name}", timeout=120)
+    yield machine
+    machine.sh("clrg delete -F big-rg small-rg; clnode set -p globalzoneshares=1 node1", timeout=120)
 
 
 def faults(node):
