@@ -118,6 +118,7 @@ def test_start_kill_switch_stop(cluster, kind):
 
 @pytest.mark.parametrize("kind, properties, text", [
     ("oracle", ORACLE.replace("ocfmon", "scott/tiger"), "write the password into Password_file"),
+    ("sybase", SYBASE.replace("ocfmon", "sa/tiger"), "write the password into Password_file"),
     ("oracle", ORACLE.replace("shop", "a;b"), "ORACLE_SID may have only letters"),
     ("oracle", f"{ORACLE} Parameter_file=/etc/hosts", "would start with /opt/db/dbs/initshop.ora"),
     *(("oracle", f"{ORACLE} {setting}", f"{setting} is not built yet") for setting in (

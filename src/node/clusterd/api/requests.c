@@ -102,6 +102,17 @@ static bool is_about_cluster(const struct client_request *request)
 	return ops_changes_cluster(request->op) || streq(request->table, "infrastructure");
 }
 
+/* The types of types/databases, also without their vendor.  In Sun Cluster their Connect_string is
+ * USER/PASSWORD. */
+static bool takes_password_file(const char *type)
+{
+	static const char *const types[] = { "oracle", "oracle_server", "sybase" };
+	const char *base = type_name_after(type, "SUNW") ?: type;
+	_cleanup_free_ char *name = xstrndup(base, strcspn(base, ":"));
+
+	return IS_ONE_OF(name, types);
+}
+
 /* The type of an OCF agent has no property for a password.  But a request is in the journal before the RGM
  * refuses it. */
 static int refuse_ocf_secrets(struct node *node, const struct client_request *request, struct err *err)
@@ -116,7 +127,10 @@ static int refuse_ocf_secrets(struct node *node, const struct client_request *re
 		return -EPERM;
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		json_object_foreach(kinds[i], name, value) {
-			if (!secret_is_ocf_parameter(name))
+			bool is_login =
+				strieq(name, "Connect_string") && strchr(json_string_value(value) ?: "", '/');
+
+			if (!is_login && !secret_is_ocf_parameter(name))
 				continue;
 			_cleanup_json_ json_t *json =
 				rgm_resource_json(engine_rgm(node->engine), request->rs, NULL, 0);
@@ -124,7 +138,11 @@ static int refuse_ocf_secrets(struct node *node, const struct client_request *re
 			_cleanup_free_ char *type =
 				type_name_canonical(request->has.type ? request->type : rs->type);
 
-			if (type_name_after(type, VENDOR_OCF))
+			if (is_login && takes_password_file(type))
+				return err_set(err, -EPERM,
+					       "every user can read Connect_string, so give only the user "
+					       "there, and write the password into Password_file");
+			if (!is_login && type_name_after(type, VENDOR_OCF))
 				return err_set(err, -EPERM, SECRET_ADVICE, name, name);
 		}
 	}
