@@ -44,9 +44,9 @@ def test_a_lock_survives(cluster):
         assert holder.stdout.readline() == "10.88.0.201 granted\n"
         assert answer_after_grace(cluster, "rival") == "denied"
 
+    assert answer_after_grace(cluster, "holder") == "granted"
     for version in 3, 4:
         assert cluster.lab.sh("client1", f"nfs-cat 'nfs://app1/ha/home/file?version={version}'") == "hello\n"
-    assert answer_after_grace(cluster, "holder") == "granted"
     holder = cluster.lab.popen("client1", *CLIENT, "holder", "hold", stdout=subprocess.PIPE, text=True)
     assert holder.stdout.readline() == "granted\n"
     cluster.lab.sh("node1", "kill -9 $(pidof rpc.statd)")
