@@ -55,5 +55,9 @@ foreach name, row : command_rows
 endforeach
 configure_file(input: 'mount', output: 'mount', configuration: {'BIN_DIR': prefix / 'bin'}, install: true, install_dir: prefix / 'bin',
   install_mode: 'rwxr-xr-x')
+install_data('not_built', install_dir: sc_dir, install_mode: 'rwxr-xr-x')
+foreach name : ['claccess', 'clnas', 'clnasdevice', 'clsnmphost', 'clsnmpmib', 'clsnmpuser', 'cltelemetryattribute', 'clzc', 'clzonecluster']
+  install_symlink(name, install_dir: prefix / 'bin', pointing_to: '../lib/sc/not_built')
+endforeach
 # mount(8) looks for its helpers only here.
 install_symlink('mount.cfs', install_dir: '/usr/sbin', pointing_to: '../..' + prefix / 'bin/mount')

@@ -190,6 +190,16 @@ static int remove_disks(const struct cmdline *line)
 	return each(line, "disk_remove", NULL, "remove disk", check_device_groups);
 }
 
+/* The setting is stored, because earlier releases have accepted it. */
+static int warn_of_nvme(const struct cmdline *line, const struct view *view, const struct strlist *disks)
+{
+	FOR_ALL(disk, view->status->disks)
+		if (streq(disk->type, "nvme") && strlist_has(disks, disk->name))
+			command_note(line, "%s stays unfenced: NVMe reservations are not built yet; give the nodes fence agents (clnode set)",
+				     disk->name);
+	return EXIT_OK;
+}
+
 static int set_disks(const struct cmdline *line)
 {
 	static const char *const known[] = { "default_fencing", NULL };
@@ -197,7 +207,8 @@ static int set_disks(const struct cmdline *line)
 	int r = props_read(line, 'p', known, props);
 
 	if (r == EXIT_OK)
-		r = each(line, "disk_set", extra, "set properties of disk", NULL);
+		r = each(line, "disk_set", extra, "set properties of disk",
+			 text_has_word("scsi3 prefer3 pathcount", " ", ju_str(props, "default_fencing", "")) ? warn_of_nvme : NULL);
 	json_decref(extra);
 	return r;
 }
