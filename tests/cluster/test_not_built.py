@@ -11,7 +11,8 @@ SETUP = """set -e; cldevice populate; clrt register SUNW.HAStoragePlus SUNW.nfs 
 clrg create -n node1 -p Pathprefix=/shared/nfs g; clrslh create -g g app1; clrg online -M g
 mkdir -p /shared/nfs/SUNW.nfs; echo share -o sec=krb5 /shared >/shared/nfs/SUNW.nfs/dfstab.r
 echo secret >/shared/password; chmod 600 /shared/password"""
-CIB = """echo '<cib><configuration><resources><clone id="c"><meta_attributes id="m">
+CIB = """echo '<cib><configuration><nodes><node id="1" uname="node1"/></nodes>
+<resources><clone id="c"><meta_attributes id="m">
 <nvpair id="p" name="promotable" value="true"/><nvpair id="q" name="promoted-max" value="%d"/>
 </meta_attributes>%s</clone></resources></configuration></cib>' >/run/cib; cluster import --dry-run --from-pacemaker /run/cib"""
 AGENT = '<primitive id="a" class="ocf" provider="heartbeat" type="Stateful"/>'
@@ -42,8 +43,8 @@ ASK = {
     "the menus of `clsetup`": None,
 }
 # These name the limit in other words.
-WORDS = {"SCSI-2 reservations": "is a quorum device", "a file system on the whole": "quorum device",
-         "Kerberos": '"sec=krb5" is not supported', "[promotable clones]": "(exactly|only a clone of) one"}
+WORDS = {"SCSI-2 reservations": "is a quorum device", "Kerberos": '"sec=krb5" is not supported',
+         "[promotable clones]": "(exactly|only a clone of) one"}
 
 
 def test_each_item_says_that_it_is_not_built(make_cluster):

@@ -53,7 +53,7 @@ MAY_BLOCK = {
                                'this node has no lease at that time; poll does not wait'),
     'src/base/door.c': ('path_mkdirs stat unlink', 'on /run, which is in memory'),
     'src/base/names.c': ('open getpwuid getgrnam fork waitpid', 'in the helper process, or before the loop when it is started'),
-    'src/network/pnm/publicnet.c': ('FOR_LINES pnm_files_read', 'on /proc; the files before the loop, for pnmset, or on a worker'),
+    'src/network/pnm/publicnet.c': ('FOR_LINES FOR_NAMES pnm_files_read', 'on /proc and /sys; the files before the loop, for pnmset, or on a worker'),
     'src/node/clusterd/jobs/boot_mounts.c': ('open access scan_text', 'on a worker; scan_text on /run, which is in memory'),
     'src/node/clusterd/ring/corosync_stats.c': ('cmap_initialize_map cmap_get', 'on a worker'),
     'src/node/clusterd/ring/delay_watch.c': ('file_read file_write rename', 'writing is on a worker; the rest is before the loop'),
@@ -62,6 +62,7 @@ MAY_BLOCK = {
     'src/node/clusterd/jobs/fence.c': ('read', 'reads from a non-blocking pipe'),
     'src/node/clusterd/disk/journal.c': ('open write rename stat fopen getline path_mkdirs', 'write_out() runs on a worker; loading is before the loop'),
     'src/node/clusterd/jobs/launch.c': ('uv_spawn execv', 'uv_spawn() of a program that is in memory; execv() in the child'),
+    'src/node/clusterd/jobs/projects.c': ('file_read_text', 'on a worker'),
     'src/node/clusterd/leaselink.c': ('open read poll', 'before the loop; at most 12 ms, after the end of the lease, when this node must not act'),
     'src/node/clusterd/leftovers.c': ('poll waitpid vl_call_sync', 'before the loop'),
     'src/node/clusterd/main.c': ('fopen mkdir', 'before the loop'),
@@ -93,7 +94,8 @@ MAY_BLOCK = {
     'src/node/pmfd/tag.c': ('waitpid', 'WNOHANG'),
     'src/node/pmfd/tag_calls.c': ('scan_process', 'on /proc'),
     'src/node/pmfd/tag_status.c': ('scan_process', 'on /proc'),
-    'src/node/pmfd/tree.c': ('open openat mkdir mkdirat unlinkat', 'on cgroups, which are not on a disk'),
+    'src/node/pmfd/projects.c': ('openat write mkdirat unlinkat scan_process SCAN_LINE FOR_LINES FOR_NAMES', 'on cgroup2 and /proc'),
+    'src/node/pmfd/tree.c': ('FOR_NAMES open openat mkdir mkdirat unlinkat', 'on cgroups, which are not on a disk'),
 }
 
 LAYERS = re.findall(r"'(.+?)'", re.search(r'^layers = \[(.*?)\]', (ROOT / 'meson.build').read_text(), re.S | re.M).group(1))

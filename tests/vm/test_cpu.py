@@ -23,7 +23,7 @@ DELEGATE = """cd /sys/fs/cgroup; echo +cpu +cpuset >cgroup.subtree_control; mkdi
 pid=$(pgrep -o -x pmfd); for p in $pid $(pgrep -P $pid); do echo $p >service/cgroup.procs; done
 rm /run/cluster/pmf/place*; kill -HUP $pid; until ls -d service/pmf-*; do sleep 0.2; done"""
 GROUPS = "big", "small"
-DESCRIPTION = {"name": "vm", "cluster_id": "0x1", "authkey": "5a" * 128, "takeover_time_ms": 30000,
+DESCRIPTION = {"name": "vm", "cluster_id": "0x1", "authkey": "5a" * 128, "takeover_time_ms": 10000,
                "nodes": [{"name": "node1", "id": 1, "links": ["10.88.1.1"]}]}
 
 
@@ -38,9 +38,13 @@ def machine():
         node.sh(f"mkdir -p /usr/cluster; mount --bind /host{BUILD}/stage/usr/cluster /usr/cluster; "
                 "rm -rf /.dockerenv /etc/cluster /var/cluster; cat >/run/cluster.json; "
                 "cluster create -i /run/cluster.json -n node1; node-boot", input=json.dumps(DESCRIPTION))
-        wait(lambda: members(node), LIMIT_S, "the node is a member")
-        node.sh("cat >/usr/local/bin/spin; chmod +x /usr/local/bin/spin; clrt register SUNW.gds", input=SPIN)
-        yield node
+        try:
+            wait(lambda: members(node), 2 * LIMIT_S, "the node is a member")
+            node.sh("cat >/usr/local/bin/spin; chmod +x /usr/local/bin/spin; clrt register SUNW.gds",
+                    input=SPIN)
+            yield node
+        finally:
+            (LOGS / "cpu/node1.log").write_text(node.sh("tail -n 500 /var/log/cluster/*", check=False))
 
 
 @pytest.fixture(scope="module", params=["root", "delegated"])

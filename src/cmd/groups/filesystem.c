@@ -95,7 +95,8 @@ static char *device_path(const struct objects *objects, const char *given)
 static int find_device(const struct cmdline *line, const struct objects *objects, const char *given, const char *what, struct filesystem *fs)
 {
 	const struct group_status_list *groups = &objects->status->device_groups;
-	const struct disk_status *disk = disk_find_part(&objects->status->disks, given, &(const char *){ NULL });
+	const char *part = NULL;
+	const struct disk_status *disk = disk_find_part(&objects->status->disks, given, &part);
 	_cleanup_free_ char *volumes = disk ? NULL : volume_group(given);
 	const char *wanted = cmdline_has(line, 'g') ? cmdline_get(line, 'g') : volumes;
 	const struct group_status *group = wanted ? FIND(*groups, name, wanted) : disk ? device_group_with_disk(groups, disk->name) : NULL;
@@ -106,6 +107,10 @@ static int find_device(const struct cmdline *line, const struct objects *objects
 
 		return command_failed(line, EXIT_NO_OBJECT, what, why);
 	}
+	if (disk && !fs->is_device && streq(part, disk->name) && !streq(disk->fencing, "scsi3") &&
+	    FIND(objects->status->quorum.devices, name, disk->name))
+		return command_failed(line, EXIT_STATE, what, "a file system on the whole of a quorum disk that is not fenced is not built yet, "
+				      "because it would overwrite the keys; use another disk, or a partition");
 	fs->device = device_path(objects, given);
 	fs->disk = group ? NULL : disk->name;
 	fs->disks = group ? xstrdup(group->name) : xasprintf("disk-%s", fs->disk);

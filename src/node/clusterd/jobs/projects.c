@@ -18,6 +18,12 @@
 struct projects {
 	struct node *node;
 	uv_timer_t timer;
+	uv_work_t work;
+	struct {
+		char *path, *text;
+		struct err error;
+	} file;			  /* belongs to the worker while that runs */
+	json_t *list;		  /* of this round; not NULL while the worker runs */
 	struct vl_client *client; /* NULL: no call is open */
 	struct strlist sent, set; /* names: in the open call; in the last one that pmfd has answered */
 	struct strlist faults;	  /* of this round */
@@ -61,25 +67,28 @@ static void on_reply(void *ctx, const char *error, json_t *params, bool continue
 	vl_client_free(TAKE_PTR(p->client));
 }
 
-/* Completes the projects that are defined in the file of this node. */
-static void read_file(json_t *list, struct strlist *faults)
+/* On a worker. */
+static void read_file(uv_work_t *work)
 {
-	_cleanup_free_ char *text = NULL;
+	struct projects *p = work->data;
+
+	(void)file_read_text(p->file.path, FILE_MAX, &p->file.text, &p->file.error); /* see error */
+}
+
+static void complete_from_file(struct projects *p)
+{
 	struct project_entry entry;
 	struct err err = { 0 };
 
-	FOR_EACH_READ(pmf_project, project, list) {
+	if (p->file.error.code && p->file.error.code != -ENOENT)
+		strlist_add(&p->faults, p->file.error.text);
+	FOR_EACH_READ(pmf_project, project, p->list) {
 		if (project->shares)
 			continue;
-		if (!text && file_read_text(path_state(PROJECT_FILE), FILE_MAX, &text, &err) < 0) {
-			if (err.code != -ENOENT)
-				strlist_add(faults, err.text);
-			text = xstrdup("");
-		}
-		if (project_find(text, project->name, &entry, &err) < 0)
-			strlist_add(faults, err.text);
+		if (project_find(p->file.text ?: "", project->name, &entry, &err) < 0)
+			strlist_add(&p->faults, err.text);
 		if (*entry.ignored)
-			strlist_take(faults,
+			strlist_take(&p->faults,
 				     xasprintf("%s of project %s has no effect on Linux: remove it from %s",
 					       entry.ignored, project->name, PROJECT_FILE));
 		ju_set_int(project->json, "shares", entry.shares);
@@ -99,32 +108,55 @@ static int node_number(const struct node *node, const char *property)
 		       : n;
 }
 
-static void on_round(uv_timer_t *timer)
+static void tell_pmfd(struct projects *p)
 {
-	struct projects *p = timer->data;
 	struct node *node = p->node;
-	_cleanup_json_ json_t *list = NULL;
+	_cleanup_json_ json_t *list = TAKE_PTR(p->list);
 
-	if (node->off || p->client || !engine_is_ready(node->engine) ||
-	    p->idle_at == rgm_changes(engine_rgm(node->engine)))
-		return;
-	strlist_done(&p->faults);
-	strlist_done(&p->sent);
-	list = rgm_projects(engine_rgm(node->engine), &p->faults);
-	p->idle_at = json_array_size(list) || p->set.n ? 0 : rgm_changes(engine_rgm(node->engine));
-	if (p->idle_at) {
-		report(p);
-		return;
-	}
-	read_file(list, &p->faults);
-	FOR_EACH_READ(pmf_project, project, list)
-		strlist_add(&p->sent, project->name);
-	if (vl_client_new(node->loop, path_state(PATH_PMFD_SOCK), &p->client, NULL) == 0)
+	if (!node->off && vl_client_new(node->loop, path_state(PATH_PMFD_SOCK), &p->client, NULL) == 0)
 		vl_client_call(p->client, "org.parhelion.Pmf.SetProjects",
 			       ju_pack("{sO,si,si}", "projects", list, "other_shares",
 				       node_number(node, "globalzoneshares"), "other_processors",
 				       node_number(node, "defaultpsetmin")),
 			       false, on_reply, p);
+}
+
+static void on_file_read(uv_work_t *work, int status)
+{
+	struct projects *p = work->data;
+
+	(void)status;
+	complete_from_file(p);
+	free(TAKE_PTR(p->file.text));
+	p->file.error = (struct err){ 0 };
+	tell_pmfd(p);
+}
+
+static void on_round(uv_timer_t *timer)
+{
+	struct projects *p = timer->data;
+	struct node *node = p->node;
+	bool needs_file = false;
+
+	if (node->off || p->list || p->client || !engine_is_ready(node->engine) ||
+	    p->idle_at == rgm_changes(engine_rgm(node->engine)))
+		return;
+	strlist_done(&p->faults);
+	strlist_done(&p->sent);
+	p->list = rgm_projects(engine_rgm(node->engine), &p->faults);
+	FOR_EACH_READ(pmf_project, project, p->list) {
+		strlist_add(&p->sent, project->name);
+		needs_file |= !project->shares;
+	}
+	p->idle_at = p->sent.n || p->set.n ? 0 : rgm_changes(engine_rgm(node->engine));
+	if (needs_file) {
+		uv_queue_work(node->loop, &p->work, read_file, on_file_read);
+	} else if (p->sent.n || p->set.n) {
+		tell_pmfd(p);
+	} else {
+		json_decref(TAKE_PTR(p->list));
+		report(p);
+	}
 }
 
 bool projects_are_set(struct projects *p, const char *name)
@@ -140,7 +172,8 @@ struct projects *projects_new(struct node *node)
 	struct projects *p = xcalloc(1, sizeof *p);
 
 	p->node = node;
-	p->timer.data = p;
+	p->timer.data = p->work.data = p;
+	p->file.path = xstrdup(path_state(PROJECT_FILE));
 	uv_timer_init(node->loop, &p->timer);
 	uv_timer_start(&p->timer, on_round, ROUND_MS, ROUND_MS);
 	return p;
