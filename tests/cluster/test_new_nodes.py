@@ -11,7 +11,8 @@ ADD = "scconf -a -h node=four,link=10.88.1.4,link=10.88.2.4"
 def test_only_a_listed_machine_is_added(make_cluster):
     cluster = make_cluster(nodes=3, clients=0, takeover_ms=2000)
     for line, shown, allowed in [
-            ("-a -T node=five,node=six", "five,six", False), ("-r -T node=five", "six", False),
+            ("-a -T node=five,node=six", "five,six", False), ("-c -T authtype=sys", "five,six", False),
+            ("-r -T node=five", "six", False),
             ("-r -T node=six", "<. - Exclude all nodes>", False), ("-a -T node=Four", "Four", True),
             ("-a -T node=.", "<. - Exclude all nodes>", False), ("-r -T all", "<NULL - Allow any node>", True)]:
         do(cluster, f"scconf {line}", node="node2")

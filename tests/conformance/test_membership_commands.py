@@ -293,7 +293,7 @@ REQUESTS = [
     ("scconf -a -P node=alpha,privatehostname=ha1", [{"op": "node_set", "node": "alpha", "props": {"privatehostname": "ha1"}}]),
     ("scconf -c -P node=alpha", [{"op": "node_set", "node": "alpha", "props": {"privatehostname": ""}}]),
     ("scconf -a -T node=x,node=y", [{"op": "new_nodes", "name": name, "enabled": True} for name in "xy"]),
-    ("scconf -r -T all", [{"op": "new_nodes", "enabled": False}]), ("scconf -c -T authtype=sys", []),
+    ("scconf -r -T all", [{"op": "new_nodes", "enabled": False}]),
     ("scconf -c -S node=alpha,defaultpsetmin=2", [{"op": "node_set", "node": "alpha", "props": {"defaultpsetmin": "2"}}]),
     ("scconf -r -P node=alpha", [{"op": "node_set", "node": "alpha", "props": {"privatehostname": ""}}]),
     ("scconf -a -q globaldev=d5", [add("d5", path="/dev/did/rdsk/d5s2")]),

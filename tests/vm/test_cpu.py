@@ -29,7 +29,7 @@ DESCRIPTION = {"name": "vm", "cluster_id": "0x1", "authkey": "5a" * 128, "takeov
 
 @pytest.fixture(scope="module")
 def machine():
-    """A cluster of one node, without a watchdog: the test keeps its processors busy."""
+    """A cluster of one node.  Its processors will be busy, so it has no watchdog, and corosync is as in a lab."""
     shutil.rmtree(LOGS / "cpu", ignore_errors=True)
     machines = Machines(LOGS / "cpu")
     machines.netns += "-cpu"
@@ -37,7 +37,8 @@ def machine():
         node, = machines.boot(["node1"])
         node.sh(f"mkdir -p /usr/cluster; mount --bind /host{BUILD}/stage/usr/cluster /usr/cluster; "
                 "rm -rf /.dockerenv /etc/cluster /var/cluster; cat >/run/cluster.json; "
-                "cluster create -i /run/cluster.json -n node1; node-boot", input=json.dumps(DESCRIPTION))
+                "cluster create -i /run/cluster.json -n node1; LAB=1 node-boot",
+                input=json.dumps(DESCRIPTION), timeout=2 * LIMIT_S)
         try:
             wait(lambda: members(node), 2 * LIMIT_S, "the node is a member")
             node.sh("cat >/usr/local/bin/spin; chmod +x /usr/local/bin/spin; clrt register SUNW.gds",
