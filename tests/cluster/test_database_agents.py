@@ -142,7 +142,8 @@ def test_a_failure_shows_the_last_alert(cluster):
         do(cluster, "clrg online -M db-rg")
         do(cluster, "clrg suspend db-rg")
         cluster.lab.sh("node1", f"kill -9 {server(cluster, 'node1')}")
-        cluster.wait_for(lambda _: "/tmp/db.alert is ORA-00600 (" in do(cluster, "clrs status db"), timeout=30)
+        cluster.wait_for(lambda _: "/tmp/db.alert is ORA-00600 (" in do(cluster, "clrs status db"),
+                         timeout=30)
     finally:
         cluster.cmd("node1", "clrg", "delete", "-F", "db-rg")
 
@@ -161,7 +162,8 @@ def test_a_service_depends_on_the_supplied_oracle(cluster):
     cluster.lab.sh("node1", f"""set -e; cldevice populate
         scconf {name} -L app1 -n node1,node2 -g /dev/did/dsk/d1 -i eth0,eth0,app1; scconf {name} -F app1
         haswitch node1 app1; mkdir /app1/oracle; printf '%s\\n' {ORACLE} >/app1/oracle/oracle.conf
-        hareg -s -r oracle; hareg -r calendar -m start_net=/opt/calendar -d oracle; hareg -y oracle,calendar""")
+        hareg -s -r oracle; hareg -r calendar -m start_net=/opt/calendar -d oracle
+        hareg -y oracle,calendar""")
     assert cluster.lab.sh("node1", "cat /tmp/db.found") == "OPEN\n"
     first = server(cluster, "node1")
     cluster.lab.sh("node1", f"kill -9 {first}")

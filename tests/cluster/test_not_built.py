@@ -14,7 +14,8 @@ echo secret >/shared/password; chmod 600 /shared/password"""
 CIB = """echo '<cib><configuration><nodes><node id="1" uname="node1"/></nodes>
 <resources><clone id="c"><meta_attributes id="m">
 <nvpair id="p" name="promotable" value="true"/><nvpair id="q" name="promoted-max" value="%d"/>
-</meta_attributes>%s</clone></resources></configuration></cib>' >/run/cib; cluster import --dry-run --from-pacemaker /run/cib"""
+</meta_attributes>%s</clone></resources></configuration></cib>' >/run/cib
+cluster import --dry-run --from-pacemaker /run/cib"""
 AGENT = '<primitive id="a" class="ocf" provider="heartbeat" type="Stateful"/>'
 # The beginning of an item in the manual, and the commands that ask for it.  None: no command does, or
 # tests/conformance/test_clsetup.py has it.
@@ -32,7 +33,8 @@ ASK = {
     "`scconf -T authtype=des`": ["scconf -c -T authtype=des"],
     "zone clusters": ["clzonecluster list", "clzc status", "cluster status -t zonecluster"],
     "the properties of Oracle": ["clrs create -g g -t SUNW.oracle -p ORACLE_SID=x -p ORACLE_HOME=/x "
-                                 "-p Connect_string=x -p Password_file=/shared/password -p Connect_cycle=5 r"],
+                                 "-p Connect_string=x -p Password_file=/shared/password "
+                                 "-p Connect_cycle=5 r"],
     "Oracle RAC": [f"clrt register SUNW.{name}" for name in (
         "rac_framework", "scalable_rac_server", "iws", "ScalDeviceGroup", "ScalMountPoint")],
     "Kerberos": ["clrs create -g g -t SUNW.nfs r"],
@@ -56,9 +58,10 @@ def test_each_item_says_that_it_is_not_built(make_cluster):
         cluster.lab.disk_add(name.lower(), "32M", kind=kind, nodes="1,2")
     cluster.lab.sh("node1", SETUP)
     listing = do(cluster, "cldevice list -v")
-    names = "".join(
-        name + "=" + re.search(rf"(d\d+) +node1:{cluster.lab.disk_device('node1', name.lower())}\b", listing)[1]
-        + "; " for name in ("NVME", "SCSI", "SOFT"))
+    names = ""
+    for name in "NVME", "SCSI", "SOFT":
+        device = cluster.lab.disk_device("node1", name.lower())
+        names += name + "=" + re.search(rf"(d\d+) +node1:{device}\b", listing)[1] + "; "
     wrong = []
     for key, line in ((key, line) for key, lines in ASK.items() for line in lines or ()):
         done = cluster.lab.exec("node1", "sh", "-c", names + line, check=False)

@@ -6,8 +6,8 @@ from conftest import do
 pytestmark = pytest.mark.long
 
 # Start leaves a process behind, and Stop does not end it.
-RTR = """RESOURCE_TYPE = leaver; VENDOR_ID = TEST; RT_VERSION = "1"; API_VERSION = 7; RT_BASEDIR = /opt/leaver;
-START = start; STOP = stop;
+RTR = """RESOURCE_TYPE = leaver; VENDOR_ID = TEST; RT_VERSION = "1"; API_VERSION = 7;
+RT_BASEDIR = /opt/leaver; START = start; STOP = stop;
 """
 INSTALL = """mkdir -p /opt/leaver; cd /opt/leaver; cat >rtr; echo '#!/bin/sh' | tee stop >start
 echo 'setsid sleep 7777 >/dev/null 2>&1 &' >>start; chmod +x start stop"""

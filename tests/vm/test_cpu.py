@@ -22,6 +22,10 @@ wait
 DELEGATE = """cd /sys/fs/cgroup; echo +cpu +cpuset >cgroup.subtree_control; mkdir service
 pid=$(pgrep -o -x pmfd); for p in $pid $(pgrep -P $pid); do echo $p >service/cgroup.procs; done
 rm /run/cluster/pmf/place*; kill -HUP $pid; until ls -d service/pmf-*; do sleep 0.2; done"""
+START = """mkdir -p /var/log/cluster /run/cluster; cd /var/log/cluster; export PARHELION_NO_FAILFAST=1
+setsid pmfd </dev/null >pmfd.log 2>&1 &
+until [ -S /run/cluster/pmfd.sock ]; do sleep 0.2; done
+setsid clusterd --no-failfast </dev/null >clusterd.log 2>&1 &"""
 GROUPS = "big", "small"
 DESCRIPTION = {"name": "vm", "cluster_id": "0x1", "authkey": "5a" * 128, "takeover_time_ms": 10000,
                "nodes": [{"name": "node1", "id": 1, "links": ["10.88.1.1"]}]}
@@ -29,7 +33,7 @@ DESCRIPTION = {"name": "vm", "cluster_id": "0x1", "authkey": "5a" * 128, "takeov
 
 @pytest.fixture(scope="module")
 def machine():
-    """A cluster of one node.  Its processors will be busy, so it has no watchdog, and corosync is as in a lab."""
+    """A cluster of one node.  Its emulated processors will be busy, so it runs without failfastd."""
     shutil.rmtree(LOGS / "cpu", ignore_errors=True)
     machines = Machines(LOGS / "cpu")
     machines.netns += "-cpu"
@@ -37,7 +41,7 @@ def machine():
         node, = machines.boot(["node1"])
         node.sh(f"mkdir -p /usr/cluster; mount --bind /host{BUILD}/stage/usr/cluster /usr/cluster; "
                 "rm -rf /.dockerenv /etc/cluster /var/cluster; cat >/run/cluster.json; "
-                "cluster create -i /run/cluster.json -n node1; LAB=1 node-boot",
+                "cluster create -i /run/cluster.json -n node1; " + START,
                 input=json.dumps(DESCRIPTION), timeout=2 * LIMIT_S)
         try:
             wait(lambda: members(node), 2 * LIMIT_S, "the node is a member")
