@@ -130,6 +130,21 @@ void strlist_split(struct strlist *l, const char *text, const char *seps)
 	}
 }
 
+void strlist_split_list(struct strlist *l, const char *text)
+{
+	for (text += strspn(text, " \t"); *text;) {
+		size_t n = strcspn(text, ", \t");
+
+		strlist_take(l, xstrndup(text, n));
+		text += n + strspn(text + n, " \t");
+		if (*text != ',')
+			continue;
+		text += 1 + strspn(text + 1, " \t");
+		if (!*text)
+			strlist_add(l, "");
+	}
+}
+
 char *strlist_join(const struct strlist *l, const char *sep)
 {
 	struct buf b = { 0 };
@@ -161,6 +176,16 @@ bool text_is_one_of(const char *text, const char *const *list, size_t n)
 		if (streq(list[i], text))
 			return true;
 	return false;
+}
+
+const char *name_cure(const char *name, size_t most, const char *rule)
+{
+	static _Thread_local char text[80];
+
+	if (strlen(name) <= most)
+		return rule;
+	text_printf(text, sizeof text, "it has %zu bytes; choose a name with at most %zu", strlen(name), most);
+	return text;
 }
 
 int number_parse(const char *text, int min, int max, int *ret)

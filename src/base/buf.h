@@ -36,6 +36,8 @@ bool strlist_has(const struct strlist *l, const char *s);
 bool strlist_has_nocase(const struct strlist *l, const char *s);
 /* Splits at every occurrence of one of seps; empty text gives an empty list; blanks are kept. */
 void strlist_split(struct strlist *l, const char *text, const char *seps);
+/* A list as people type it: commas or blanks separate, and blanks beside a comma do not count.  Only "a,,b" and "a," have an empty element. */
+void strlist_split_list(struct strlist *l, const char *text);
 char *strlist_join(const struct strlist *l, const char *sep);   /* caller frees */
 
 const char *text_after(const char *text, const char *prefix);           /* NULL: it has another beginning */
@@ -43,4 +45,6 @@ bool text_ends_with(const char *text, const char *end);
 bool text_has_word(const char *words, const char *seps, const char *word);      /* is word one of strlist_split()? */
 bool text_is_one_of(const char *text, const char *const *list, size_t n);
 #define IS_ONE_OF(text, array) text_is_one_of(text, array, ARRAY_SIZE(array))
+/* Why a name is refused: `rule`, or that it is too long, which the rule would not explain.  The text lives until the next call. */
+const char *name_cure(const char *name, size_t most, const char *rule);
 int number_parse(const char *text, int min, int max, int *ret);         /* decimal digits only; -EINVAL */

@@ -44,9 +44,14 @@ int file_read(const char *path, size_t limit, char **ret, size_t *ret_len, struc
 
 int file_read_given(const char *path, size_t limit, char **ret, size_t *ret_len, struct err *err)
 {
-	if (streq(path, "-"))
-		return read_all(STDIN_FILENO, "standard input", limit, ret, ret_len, err);
-	return file_read(path, limit, ret, ret_len, err);
+	const char *name = streq(path, "-") ? "standard input" : path;
+	int r = streq(path, "-") ? read_all(STDIN_FILENO, name, limit, ret, ret_len, err) : file_read(path, limit, ret, ret_len, err);
+
+	if (r < 0 || text_check_unpacked(*ret, *ret_len, err) == 0)
+		return r;
+	free(TAKE_PTR(*ret));
+	*ret_len = 0;
+	return -EILSEQ;
 }
 
 int file_read_text(const char *path, size_t limit, char **ret, struct err *err)

@@ -6,7 +6,7 @@
 
 /* -EFBIG: the file is longer than limit.  A NUL follows the text and is not counted. */
 int file_read(const char *path, size_t limit, char **ret, size_t *ret_len, struct err *err);
-/* The same; "-" means standard input. */
+/* The same for a text that a user names; "-" means standard input.  -EILSEQ: it is packed. */
 int file_read_given(const char *path, size_t limit, char **ret, size_t *ret_len, struct err *err);
 /* For a file that people write: file_read(), then text_decode() of text.h. */
 int file_read_text(const char *path, size_t limit, char **ret, struct err *err);

@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #define BYTE_ORDER_MARK "\xEF\xBB\xBF"
+#define TAR_MAGIC_AT	257
 
 /* ---- encodings ---- */
 
@@ -95,6 +96,34 @@ static unsigned mend_lines(char *text)
 	}
 }
 
+/* The program that unpacks these bytes; NULL: they are not packed. */
+static const char *unpacker_of(const char *bytes, size_t len)
+{
+	static const struct {
+		const char *magic, *program;
+	} kinds[] = {
+		{ "\x1F\x8B", "gunzip" },    { "\xFD\x37zXZ", "unxz" }, { "\x28\xB5\x2F\xFD", "unzstd" },
+		{ "BZh91AY&SY", "bunzip2" }, { "PK\x03\x04", "unzip" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+		if (len >= strlen(kinds[i].magic) &&
+		    memcmp(bytes, kinds[i].magic, strlen(kinds[i].magic)) == 0)
+			return kinds[i].program;
+	return len > TAR_MAGIC_AT + strlen("ustar") &&
+			       memcmp(bytes + TAR_MAGIC_AT, "ustar", strlen("ustar")) == 0 &&
+			       memchr(bytes, '\0', TAR_MAGIC_AT)
+		       ? "tar -xf"
+		       : NULL;
+}
+
+int text_check_unpacked(const char *bytes, size_t len, struct err *err)
+{
+	const char *program = unpacker_of(bytes, len);
+
+	return program ? err_set(err, -EILSEQ, "this is a packed file; unpack it first with %s", program) : 0;
+}
+
 int text_decode_into(const char *bytes, size_t len, char *to, struct err *err)
 {
 	enum encoding encoding = find_encoding(bytes, len);
@@ -106,6 +135,8 @@ int text_decode_into(const char *bytes, size_t len, char *to, struct err *err)
 		used++;
 	if (used == len)
 		return 0;
+	if (text_check_unpacked(bytes, len, err) < 0)
+		return -EILSEQ;
 	return err_set(err, -EILSEQ, "line %u has %s, so it is not a text file; save it as UTF-8", line,
 		       encoding == ENCODING_BYTES ? "a NUL byte" : "bytes that are not UTF-16");
 }

@@ -4,6 +4,8 @@
 #include "base/err.h"
 
 #define TEXT_BLANKS " \t\r\v\f"
+/* Text that was copied from a web page or a document has it for a blank. */
+#define TEXT_NO_BREAK_SPACE "\xC2\xA0"
 /* Bytes that text_decode_into() may write. */
 #define TEXT_DECODED_SIZE(len) ((len) + (len) / 2 + 1)
 
@@ -14,6 +16,8 @@
 int text_decode_into(const char *bytes, size_t len, char *to, struct err *err);
 /* The same; err begins with the name of the file.  Caller frees. */
 int text_decode(const char *bytes, size_t len, const char *name, char **ret, struct err *err);
+/* -EILSEQ: gzip, tar or the like has made these bytes; err names the cure. */
+int text_check_unpacked(const char *bytes, size_t len, struct err *err);
 
 /* Bytes of the UTF-8 character at s; 0: there is none. */
 size_t utf8_length(const char *s);

@@ -37,14 +37,32 @@ static bool is_path(const char *path)
 	return *path == '/';
 }
 
+static const char *skip_blanks(const char *p)
+{
+	while (text_after(p += strspn(p, TEXT_BLANKS), TEXT_NO_BREAK_SPACE))
+		p += strlen(TEXT_NO_BREAK_SPACE);
+	return p;
+}
+
+/* Only the shared path can contain a no-break space. */
+static const char *end_of_word(const char *p, bool is_first)
+{
+	const char *end = p + strcspn(p, TEXT_BLANKS), *space = strstr(p, TEXT_NO_BREAK_SPACE);
+
+	return space && space < end && (is_first || *p != '/' || skip_blanks(space) >= end) ? space : end;
+}
+
+/* "-Fnfs" gives two words. */
 static int split_words(const char *p, struct strlist *words, struct err *err)
 {
-	while (*(p += strspn(p, TEXT_BLANKS)) && *p != '#') {
-		bool quoted = *p == '"' || *p == '\'';
-		const char *end = quoted ? strchr(p + 1, *p) : p + strcspn(p, TEXT_BLANKS);
+	while (*(p = skip_blanks(p)) && *p != '#') {
+		bool quoted = *p == '"' || *p == '\'', is_value = words->n % 2 == 0;
+		const char *end = quoted ? strchr(p + 1, *p) : end_of_word(p, words->n == 0);
 
 		if (!end)
 			return err_set(err, -EINVAL, "a closing quote is missing");
+		if (!is_value && *p == '-' && end - p > 2)
+			end = p + 2;
 		strlist_take(words, xstrndup(p + quoted, (size_t)(end - p) - quoted));
 		p = end + quoted;
 	}
@@ -200,11 +218,31 @@ static int translate_line(const char *line, struct exports *exports, struct err 
 	return 0;
 }
 
+/* Appends a line to the command.  True: it ends with a backslash, so the next line belongs to the command, too.  A list of options or clients
+ * goes on without a blank. */
+static bool add_line(struct buf *command, const char *line)
+{
+	bool goes_on = text_ends_with(line, "\\") && !text_find_comment(line);
+
+	if (command->len && !strchr(",:=", command->s[command->len - 1]))
+		buf_puts(command, " ");
+	buf_add(command, line, strlen(line) - goes_on);
+	return goes_on;
+}
+
 int dfstab_translate(const char *text, struct exports *exports, struct err *err)
 {
-	FOR_TEXT_LINES(line, text)
-		if (translate_line(line.text, exports, err) < 0)
+	_cleanup_(buf_done) struct buf command = { 0 };
+
+	FOR_TEXT_LINES(line, text) {
+		if (add_line(&command, line.text))
+			continue;
+		if (translate_line(command.s, exports, err) < 0)
 			return err_prefix(err, -EINVAL, "line %u", line.number);
+		buf_done(&command);
+	}
+	if (command.len)
+		return err_set(err, -EINVAL, "the last line ends with a backslash; remove it");
 	return exports->paths.n ? 0 : err_set(err, -EINVAL, "there is no share command; add one");
 }
 

@@ -85,7 +85,8 @@ int edits_read(const struct cmdline *line, char letter, edit_current_fn *current
 	for (size_t i = 0; r == EXIT_OK && i < given->n; i++) {
 		_cleanup_free_ char *name = NULL;
 		char how;
-		const char *value = pair_read(line, letter, given->v[i], ret, &name, &how);
+		const char *typed = pair_read(line, letter, given->v[i], ret, &name, &how);
+		_cleanup_free_ char *value = typed ? prop_value_clean(name, typed) : NULL;
 
 		if (!value)
 			r = EXIT_USAGE;

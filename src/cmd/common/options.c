@@ -710,7 +710,7 @@ int cmdline_list(const struct cmdline *line, char letter, struct strlist *ret)
 {
 	const char *text = cmdline_get(line, letter);
 
-	strlist_split(ret, text ? text : "", ", \t");
+	strlist_split_list(ret, text ? text : "");
 	for (size_t i = 0; i < ret->n; i++)
 		if (!*ret->v[i]) {
 			_cleanup_free_ char *name = option_name(option_find(line->command, letter) ?: &(struct option_info) { .letter = letter });

@@ -2,6 +2,7 @@
 
 #include "base/json.h"
 #include "base/secret.h"
+#include "core/rgm/rt.h"
 
 static bool is_known(const char *const *known, const char *name)
 {
@@ -31,6 +32,32 @@ const char *pair_read(const struct cmdline *line, char letter, const char *text,
 	else
 		(void)command_usage(line, "-%c takes name=value, not \"%s\"", letter, text);
 	return NULL;
+}
+
+static bool is_list_of_names(const char *name)
+{
+	static const char *const extensions[] = { "HostnameList", "NetIfList", "AuxNodeList", "FilesystemMountPoints", "GlobalDevicePaths" };
+	const struct prop_info *info = resource_prop_find(name) ?: group_prop_find(name);
+	bool found = info && info->type == PROP_STRINGARRAY;
+
+	for (size_t i = 0; i < ARRAY_SIZE(extensions); i++)
+		found |= strieq(name, extensions[i]);
+	return found;
+}
+
+char *prop_value_clean(const char *name, const char *value)
+{
+	struct buf clean = { 0 };
+
+	if (!is_list_of_names(name))
+		return xstrdup(value);
+	for (const char *s = value; *s; s++) {
+		const char *next = s + strspn(s, " \t");
+
+		if (next == s || (*next && *next != ',' && clean.len && clean.s[clean.len - 1] != ','))
+			buf_add(&clean, s, 1);
+	}
+	return buf_take(&clean);
 }
 
 static int read_one(const struct cmdline *line, char letter, const char *text, const char *const *known, json_t *ret)

@@ -13,3 +13,5 @@ int props_read(const struct cmdline *line, char letter, const char *const *known
 json_t *strings_json(const struct strlist *list);
 /* Links of a node: "10.0.0.3" or "eth1=10.0.0.3", separated by commas.  NULL after an error message. */
 json_t *links_json(const struct cmdline *line, char letter);
+/* In a list of names, such as Nodelist, drops the blanks beside commas.  The arrays of an agent may need theirs.  Caller frees. */
+char *prop_value_clean(const char *name, const char *value);

@@ -25,7 +25,8 @@ static int add_properties(const struct cmdline *line, char letter, json_t *props
 	for (size_t i = 0; i < given->n; i++) {
 		_cleanup_free_ char *name = NULL;
 		char how;
-		const char *value = pair_read(line, letter, given->v[i], props, &name, &how);
+		const char *typed = pair_read(line, letter, given->v[i], props, &name, &how);
+		_cleanup_free_ char *value = typed ? prop_value_clean(name, typed) : NULL;
 
 		if (!value)
 			return EXIT_USAGE;

@@ -93,7 +93,7 @@ static int take_answer(const struct setup_step *step, const struct strlist *name
 	struct err err = { 0 };
 
 	if (step->many)
-		strlist_split(&parts, text, ", \t");
+		strlist_split_list(&parts, text);
 	else
 		strlist_add(&parts, text);
 	for (size_t i = 0; i < parts.n; i++) {

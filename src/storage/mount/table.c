@@ -1,5 +1,6 @@
 #include "storage/mount/table.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <libmount.h>
 
@@ -114,7 +115,7 @@ static bool read_fstab(struct strlist *words, struct mount_line *ret)
 	return fs;
 }
 
-static void split_words(const char *text, struct strlist *ret)
+static void split_at_blanks(const char *text, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist all = { 0 };
 
@@ -122,6 +123,51 @@ static void split_words(const char *text, struct strlist *ret)
 	for (size_t i = 0; i < all.n && (ret->n < 4 || all.v[i][0] != '#'); i++)       /* a comment may follow */
 		if (*all.v[i])
 			strlist_add(ret, all.v[i]);
+}
+
+static bool has_the_columns(const struct strlist *words)
+{
+	for (size_t i = 4; i < words->n && words->n != 7; i++)
+		if (words->v[i][strspn(words->v[i], "0123456789-")])
+			return false;
+	return words->n >= 4 && words->n <= 7 && *words->v[words->n == 7 ? 2 : 1] == '/';
+}
+
+/* The words that only the cluster reads count in any case. */
+static void lower_own_words(char *column)
+{
+	for (char *word = column; *word; word += *word == ',') {
+		size_t n = strcspn(word, ",");
+
+		if ((n == strlen("global") && strncasecmp(word, "global", n) == 0) || strieq(column, "cfs"))
+			for (size_t i = 0; i < n; i++)
+				word[i] = (char)tolower((unsigned char)word[i]);
+		word += n;
+	}
+}
+
+/* A no-break space separates columns, unless only a path can have it. */
+static void split_words(const char *text, struct strlist *ret)
+{
+	_cleanup_free_ char *plain = xstrdup(text);
+
+	for (char *s = plain; (s = strstr(s, TEXT_NO_BREAK_SPACE));)
+		memset(s, ' ', strlen(TEXT_NO_BREAK_SPACE));
+	split_at_blanks(plain, ret);
+	if (!has_the_columns(ret) && !streq(plain, text)) {
+		struct strlist strict = { 0 };
+
+		split_at_blanks(text, &strict);
+		if (has_the_columns(&strict)) {
+			strlist_done(ret);
+			*ret = strict;
+		} else {
+			strlist_done(&strict);
+		}
+	}
+	for (size_t i = 2; i < ret->n; i++)
+		if (*ret->v[i] != '/')
+			lower_own_words(ret->v[i]);
 }
 
 static int read_line(const char *text, struct mount_line *ret, struct err *err)
