@@ -72,11 +72,12 @@ def cold_start(cluster, nodes):
 
 
 def test_required_means_required(cluster):
-    assert "needs a way to fence node node1" in refusal(cluster, "cluster set -p fencing_policy=required")
+    assert "needs a way to fence node node1" in run(cluster, "cluster set -p fencing_policy=required 2>&1")
+    assert "There is no way to fence node1" in run(cluster, "cluster status --short || :")
     with_agents(cluster)
-    run(cluster, "cluster set -p fencing_policy=required")
-    assert "fence node node2" in refusal(cluster, "clnode set -p fence.2.agent= node2")
-    assert "fence node node4" in refusal(cluster, "clnode add -e 10.88.1.4,10.88.2.4 node4")
+    assert "fence node node2" in run(cluster, "clnode set -p fence.2.agent= node2 2>&1")
+    with_agents(cluster)
+    assert "no way to fence" not in run(cluster, "cluster status --short || :")
     for wrong in ("fence.2.action=monitor", "fence.x.agent=fence_note", "fence.2.timeout=soon",
                   "fence.1.2.agent=fence_note", "fence.2.agent=/bin/true"):
         assert "fence." in refusal(cluster, f"clnode set -p {wrong} node2")

@@ -201,9 +201,11 @@ class TestRealAgents:
     @pytest.mark.parametrize("settings, error", [
         ({"1.agent": "fence_apc", "1.username": "u"}, "it needs a parameter; set fence.1.ip"),
         ({"1.agent": "fence_apc", "1.ipaddr": "127.0.0.1"}, "it needs a parameter; set fence.1.username"),
-        ({"1.agent": "fence_dummy", "1.status_fiel": "x"},
-         "it has no parameter status_fiel; remove fence.1.status_fiel"),
         ({"1.agent": "fence_dummy", "1.delay": "soon"}, "for --delay is not a valid time in seconds"),
     ])
     def test_errors(self, bench, settings, error):
         assert bench.run("status", settings)["devices"][0]["error"].endswith(error)
+
+    def test_an_unknown_parameter_is_no_error(self, bench):
+        [device] = bench.run("status", {"1.agent": "fence_dummy", "1.status_fiel": "x"})["devices"]
+        assert device["unknown"] == "status_fiel" and "error" not in device

@@ -45,12 +45,20 @@ def test_the_plug_of_another_machine(cluster):
     assert agent(cluster, "plug=client1", "action=on").returncode == 0
 
 
-def test_a_new_agent_must_take_the_stored_options(cluster):
-    do(cluster, "clnode set -p fence.2.agent=fence_elsewhere -p fence.2.colour=red node3")
-    refusal = do(cluster, "clnode set -p fence.2.agent=fence_clusterlab node3", CL_EPROP)
-    assert "fence_clusterlab has no parameter colour" in refusal
-    assert "fence_elsewhere" in do(cluster, "clnode show node3")
-    do(cluster, "clnode set -p fence.2.agent=fence_clusterlab -p fence.2.colour= node3")
+def test_an_option_that_the_agent_does_not_declare_is_a_warning_and_a_problem(cluster):
+    def said(*words):
+        done = cluster.cmd("node1", *words)
+        return done.returncode, done.stdout + done.stderr
+
+    do(cluster, "clnode set -p fence.2.agent=fence_elsewhere -p fence.2.colour=red,fence.2.plug=node3 node3")
+    for words in (("set", "-p", "fence.2.agent=fence_clusterlab"), ("fence-test",)):
+        code, text = said("clnode", *words, "node3")
+        assert code == 0 and "fence_clusterlab has no parameter colour" in text
+    cure = "clnode set -p fence.2.colour= node3"
+    cluster.wait_for(lambda _: cure in said("cluster", "status", "--short")[1], why="the problem")
+    do(cluster, cure)
+    cluster.wait_for(lambda _: "unknown setting" not in said("cluster", "status", "--short")[1], why="cured")
+    do(cluster, "clnode set -p fence.2.plug= node3")
     do(cluster, "clnode set -p fence.2.agent= node3")
 
 

@@ -17,12 +17,19 @@
 #define FETCH_MS  10000         /* time that a member gets to fetch a new password */
 #define ASK_AGAIN_MS 50
 
+static void warn_of_unknown(const struct cmdline *line, const struct agent *agent, const char *name)
+{
+	command_note(line, "%s has no parameter %s, and may ignore it; \"%s -o metadata\" lists them", agent->device.agent, name, agent->path);
+}
+
 static int ask_agent(const struct cmdline *line, const char *node, bool is_member, struct agent *agent)
 {
 	_cleanup_free_ char *what = xasprintf("ask %s for the state of node %s", agent->device.agent, node);
 	struct err err = { 0 };
 	int r = sequence_ask(agent, node, &err);
 
+	if (agent_unknown_parameter(agent))
+		warn_of_unknown(line, agent, agent_unknown_parameter(agent));
 	if (r < 0)
 		return command_failed(line, EXIT_REFUSED, what, err.text);
 	if (r == POWER_UNKNOWN)
@@ -149,7 +156,7 @@ static int check_device(const struct cmdline *line, struct agent *agent, const j
 		if (!ju_strf(props, NULL, "%s.%s", agent->device.name, name) && !ju_strf(props, NULL, "%s.agent", agent->device.name))
 			continue;
 		if (described && !agent_takes(agent, name))
-			(void)err_set(&err, -EINVAL, "%s has no parameter %s; \"%s -o metadata\" lists them", agent->device.agent, name, agent->path);
+			warn_of_unknown(line, agent, name);
 		else if (geteuid() == 0 && agent_needs_secret(agent, name, json_string_value(v)))
 			(void)secret_file_read(json_string_value(v), &secret, &err);
 		if (err.code)

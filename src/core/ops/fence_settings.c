@@ -110,15 +110,29 @@ static int check_node(struct fence_tables before, struct fence_tables after, uns
 	if (level && level != level_without_first_device(before.infrastructure, node))
 		return err_set(err, -EINVAL, "level %u of node %s lacks its first device; set fence.%u.agent",
 			       level, name, level);
-	/* From level 2 on, no group of such a node would be taken over. */
-	if (!lacks_fencing(after, node) ||
-	    (lacks_fencing(before, node) && level_of(before) == level_of(after)))
+	if (!lacks_fencing(after, node) || level_of(before) == level_of(after))
 		return 0;
+	/* From level 2 on, no group of such a node would be taken over. */
 	return err_set(
 		err, -EINVAL,
 		"fencing_policy=required needs a way to fence node %s; while the policy is lease, give it an "
 		"agent (clnode set -p fence.1.agent=...), or fence all its shared disks (cldevice)",
 		name);
+}
+
+char *fence_settings_warning(struct fence_tables before, struct fence_tables after)
+{
+	for (unsigned id = 0; (id = infra_next_node(after.infrastructure, id));) {
+		const char *name = infra_node(after.infrastructure, id, NODE_NAME);
+
+		if (lacks_fencing(after, id) && !lacks_fencing(before, id))
+			return xasprintf("fencing_policy=required needs a way to fence node %s, or no other "
+					 "node takes "
+					 "over after its crash; give it an agent: clnode set -p "
+					 "fence.1.agent=AGENT %s",
+					 name, name);
+	}
+	return NULL;
 }
 
 static int node_count(struct fence_tables t, unsigned disk)

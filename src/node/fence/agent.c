@@ -134,16 +134,21 @@ bool agent_takes(const struct agent *a, const char *parameter)
 	       (secret && metadata_declares(&a->metadata, secret));
 }
 
-int agent_check(const struct agent *a, struct err *err)
+const char *agent_unknown_parameter(const struct agent *a)
 {
-	_cleanup_(strlist_done) struct strlist missing = { 0 };
 	const char *name;
 	json_t *v;
 
 	json_object_foreach(a->device.params, name, v)
 		if (!agent_takes(a, name))
-			return err_set(err, -EINVAL, "it has no parameter %s; remove %s.%s", name,
-				       a->device.name, name);
+			return name;
+	return NULL;
+}
+
+int agent_check(const struct agent *a, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist missing = { 0 };
+
 	metadata_missing(&a->metadata, a->input, &missing);
 	return missing.n ? err_set(err, -EINVAL, "it needs a parameter; set %s.%s", a->device.name,
 				   missing.v[0])

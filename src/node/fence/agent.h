@@ -27,6 +27,8 @@ bool agent_takes(const struct agent *agent, const char *parameter);
 bool agent_needs_secret(const struct agent *agent, const char *parameter, const char *value);
 /* -EINVAL: a parameter is missing, or would be ignored. */
 int agent_check(const struct agent *agent, struct err *err);
+/* The first setting that the agent does not declare; NULL: none.  It may work all the same. */
+const char *agent_unknown_parameter(const struct agent *agent);
 
 int agent_do(const struct agent *agent, const char *action, struct err *err);
 /* An enum power, or a negative errno.  POWER_UNKNOWN: the agent has no action "status". */

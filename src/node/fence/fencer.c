@@ -25,6 +25,7 @@ static json_t *ask_device(struct agent *a, const char *node)
 	return fence_power_json(&(struct fence_power){ .name = a->device.name,
 						       .agent = a->device.agent,
 						       .power = names[r < 0 ? POWER_UNKNOWN : r],
+						       .unknown = agent_unknown_parameter(a),
 						       .error = r < 0 ? err.text : NULL });
 }
 

@@ -232,14 +232,13 @@ static void test_required_waits_for_a_hanging_disk(void **state)
 	assert_int_equal(w.keys, N12);
 }
 
-static void test_required_keeps_the_disk_fenced(void **state)
+static void test_required_warns_of_lost_fencing(void **state)
 {
 	(void)state;
 	world_with_a_policy(3, "required");
 	assert_non_null(strstr(ask(ju_pack("{ss,ss,s{ss}}", "op", "disk_set", "name", "d1", "props", "default_fencing", "nofencing")),
 			       "needs a way to fence node n1"));
-	assert_non_null(strstr(ask(ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", "global_fencing", "nofencing")), "needs a way"));
-	assert_int_equal(w.keys, ALL);
+	assert_int_equal(ju_int(w.answer, "code", -1), 0);
 }
 
 static void test_a_member_whose_key_is_removed_panics(void **state)
@@ -420,7 +419,7 @@ int main(void)
 		T(test_request_lost_with_its_ring), T(test_timeout_begins_with_the_request),
 		T(test_take_of_an_earlier_president),
 		T(test_reservation_conflict), T(test_booted_node_registers_its_key_again),
-		T(test_required_waits_for_a_hanging_disk), T(test_required_keeps_the_disk_fenced), T(test_a_member_whose_key_is_removed_panics),
+		T(test_required_waits_for_a_hanging_disk), T(test_required_warns_of_lost_fencing), T(test_a_member_whose_key_is_removed_panics),
 		T(test_a_disk_that_loses_all_keys_ends_no_node), T(test_a_late_take_ends_no_node),
 		T(test_scsi2_is_reserved_between_lease_and_death), T(test_scsi2_is_released_for_a_member),
 		T(test_scsi2_is_reset_if_the_holder_does_not_release), T(test_scsi2_is_reserved_again_after_a_reset),

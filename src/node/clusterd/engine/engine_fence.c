@@ -46,6 +46,8 @@ static void add_answer(struct fence_device_status_list *devices, const struct fe
 		device->answered_ms = answer->answered_ms;
 		device->power = answer->has.power ? answer->power : "unknown";
 	}
+	if (answer->has.unknown)
+		device->unknown = answer->unknown;
 	if (answer->has.error) {
 		strlist_add(&device->failing, asker);
 		device->message = answer->error;
