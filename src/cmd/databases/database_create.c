@@ -122,8 +122,10 @@ static int check_plan(struct plan *p, const struct objects *objects)
 		return command_usage(p->line, "there is no kind of database \"%s\"; use %s or %s", kind,
 				     engines[0].name, engines[1].name);
 	if (!object_name_valid(p->name))
-		return command_failed(p->line, EXIT_INVALID, what,
-				      "a name has letters, digits, - and _, and begins with a letter");
+		return command_failed(
+			p->line, EXIT_INVALID, what,
+			name_cure(p->name, RGM_NAME_MAX,
+				  "a name has letters, digits, - and _, and begins with a letter"));
 	if (cmdline_has(p->line, OPT_ADOPT) && !cmdline_has(p->line, 'd'))
 		return command_usage(p->line, "--adopt needs --data-dir, the directory of the database");
 	if (cmdline_has(p->line, OPT_EMPTY_UNLOGGED) &&

@@ -215,8 +215,9 @@ static int check_new_database(const struct restore *p)
 	int port = 0;
 
 	if (!object_name_valid(p->into))
-		return refuse(p, EXIT_INVALID,
-			      "a name has letters, digits, - and _, and begins with a letter");
+		return refuse(p, EXIT_INVALID, "%s",
+			      name_cure(p->into, RGM_NAME_MAX,
+					"a name has letters, digits, - and _, and begins with a letter"));
 	if (*resource_config(&p->objects, p->into)->name || *group_config(&p->objects, group)->name)
 		return refuse(p, EXIT_EXISTS,
 			      "there is already a resource or a group for %s; choose another name", p->into);

@@ -88,6 +88,10 @@ int clrs_create_address(const struct cmdline *line)
 {
 	json_t *ext = ju_pack("{ss}", "HostnameList", line->operands.v[0]);
 	int r = add_list(line, 'h', "HostnameList", ext);
+	const char *name = line->operands.v[0];
+
+	if (r == EXIT_OK && !cmdline_has(line, 'h') && strpbrk(name, ".:") && !strchr(name, ' '))
+		r = command_usage(line, "%s cannot be the name of a resource; write -h %.*s NAME", name, (int)strcspn(name, "/"), name);
 
 	if (r == EXIT_OK)
 		r = add_list(line, 'N', "NetIfList", ext);

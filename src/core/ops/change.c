@@ -76,7 +76,7 @@ void change_check_name(struct change *r, context *c, const char *what, const cha
 	const char *owner = infra_find_device(c->table, name) ? "quorum device" : is_free ? NULL : "disk";
 
 	if (!devicetable_name_fits(name))
-		change_refuse(r, SCHA_ERR_INVAL, "\"%s\" is not a valid name for a %s: use letters, digits, -, _ and dots", name, what);
+		change_refuse(r, SCHA_ERR_INVAL, "\"%.200s\" is not a valid name for a %s: %s", name, what, devicetable_name_cure(name));
 	else if (owner && streq(owner, what))
 		change_refuse(r, SCHA_ERR_INVAL, "%s %s is in the configuration already", what, name);
 	else if (owner)
@@ -399,10 +399,14 @@ static void undo(const struct change *r, context *c, json_t *goal)
 static void aim(struct change *r, context *c, json_t *goal)
 {
 	struct fence_tables before = { c->table, c->disks }, after = before;
+	_cleanup_free_ char *warning = NULL;
 	struct err err = { 0 };
 
 	r->op->kind->aim(r, c, goal);
 	*(r->op->kind->of_disks ? &after.disks : &after.infrastructure) = goal;
+	warning = fence_settings_warning(before, after);
+	if (warning && !r->note[0])
+		text_printf(r->note, sizeof r->note, "%s", warning);
 	if (r->error[0] || fence_settings_check(before, after, &err) == 0)
 		return;
 	change_refuse(r, SCHA_ERR_STATE, "%s", err.text);

@@ -490,7 +490,7 @@ static void check_global_fencing(struct change *r, const char *value)
 static void check_cluster_name(struct change *r, const char *value)
 {
 	if (!devicetable_name_fits(value))
-		change_refuse(r, SCHA_ERR_INVAL, "\"%s\" is not a valid name for a cluster: use letters, digits, -, _ and dots", value);
+		change_refuse(r, SCHA_ERR_INVAL, "\"%.200s\" is not a valid name for a cluster: %s", value, devicetable_name_cure(value));
 }
 
 static void check_number(struct change *r, const char *name, const char *value, unsigned long min, unsigned long max)

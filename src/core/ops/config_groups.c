@@ -2,6 +2,7 @@
 #include "core/ccr/ccr.h"
 #include "core/ops/op.h"
 #include "core/rgm/links.h"
+#include "core/rgm/rt_impl.h"
 
 #include <errno.h>
 
@@ -43,11 +44,16 @@ void change_group(struct op *op, const struct rgm_rg *rg)
 
 bool rgm_name_ok(const char *name)
 {
-	size_t n = strlen(name);
+	return object_name_valid(name) && strlen(name) <= RGM_NAME_MAX;
+}
 
-	if (n == 0 || n > 180 || !((name[0] | 32) >= 'a' && (name[0] | 32) <= 'z'))
-		return false;
-	return strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") == n;
+int op_check_name(struct op *op, const char *kind, const char *name)
+{
+	if (rgm_name_ok(name))
+		return 0;
+	return op_fail(
+		op, SCHA_ERR_INVAL, "\"%.200s\" is not a valid %s name: %s", name, kind,
+		name_cure(name, RGM_NAME_MAX, "use letters, digits, - and _, beginning with a letter"));
 }
 
 int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *name, const char *value)
@@ -112,11 +118,8 @@ int start_group_add(struct rgm *rgm, struct op *op, struct core_update *u)
 	const char *name = op->args.rg;
 
 	(void)u;
-	if (!rgm_name_ok(name))
-		return op_fail(op, SCHA_ERR_INVAL,
-			       "\"%s\" is not a valid resource group name: use letters, digits, - and _, "
-			       "beginning with a letter",
-			       name);
+	if (op_check_name(op, "resource group", name) < 0)
+		return -EINVAL;
 	if (rg_find(rgm, name))
 		return op_fail(op, SCHA_ERR_RG, "resource group %s exists already", name);
 	op->table = xasprintf("rgm_rg_%s", name);

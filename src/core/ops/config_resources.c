@@ -160,11 +160,8 @@ int check_new_resource(const struct rgm *rgm, struct op *op, const struct rt *rt
 {
 	const struct rgm_rs *other = rs_find(rgm, name);
 
-	if (!rgm_name_ok(name))
-		return op_fail(op, SCHA_ERR_INVAL,
-			       "\"%s\" is not a valid resource name: use letters, digits, - and _, beginning "
-			       "with a letter",
-			       name);
+	if (op_check_name(op, "resource", name) < 0)
+		return -EINVAL;
 	if (other && !json_object_get(op->leaving, name))
 		return op_fail(op, SCHA_ERR_RSRC, "resource %s exists already, in group %s", name,
 			       other->rg->name);

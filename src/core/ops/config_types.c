@@ -51,8 +51,10 @@ const struct rt *need_type(struct rgm *rgm, struct op *op)
 	const struct rt *rt = type_find(rgm, name);
 
 	if (!rt)
-		op_fail(op, SCHA_ERR_RT, "resource type %s is not registered, or the short name is ambiguous",
-			name);
+		op_fail(op, SCHA_ERR_RT,
+			"resource type %s is not registered, or the short name is ambiguous: "
+			"clresourcetype register %s",
+			name, name);
 	return rt;
 }
 

@@ -33,6 +33,8 @@ bool devicetable_name_fits(const char *name)
 	       strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") == strlen(name);
 }
 
+const char *devicetable_name_cure(const char *name) { return name_cure(name, NAME_MAX_BYTES, "use letters, digits, -, _ and dots"); }
+
 bool devicetable_fencing_fits(const char *value)
 {
 	static const char *const values[] = { "global", "prefer3", "scsi2", "scsi3", "pathcount", "nofencing", "nofencing-noscrub" };

@@ -9,6 +9,7 @@ uint32_t devicetable_free_id(const json_t *table);                      /* above
 bool devicetable_is_enabled(const json_t *table, uint32_t id);
 
 bool devicetable_name_fits(const char *name);
+const char *devicetable_name_cure(const char *name);                    /* as name_cure() */
 bool devicetable_fencing_fits(const char *value);                       /* of default_fencing */
 /* Is the property for the driver of the device?  The others are for cmm, or descriptive. */
 bool devicetable_is_for_quorumd(const char *property);

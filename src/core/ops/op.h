@@ -239,6 +239,7 @@ int need_no_file_user(struct op *op, const struct rgm_rs *filesystem /* may be N
 
 /* The checks of single changes (config_*.c).  A change of a whole table must pass them, too. */
 bool rgm_name_ok(const char *name);
+int op_check_name(struct op *op, const char *kind, const char *name);   /* of a new group or resource */
 const struct rt *need_type(struct rgm *rgm, struct op *op);
 int need_installed_nodes(const struct rgm *rgm, struct op *op);
 int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *name, const char *value);

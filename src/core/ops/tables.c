@@ -145,6 +145,8 @@ static int change_infrastructure(struct change *c)
 		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);
 	if (site_check_nodes(c->rgm, c->after, &err) < 0)
 		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);
+	if (!c->op->text)
+		c->op->text = fence_settings_warning((struct fence_tables) { c->before, disks }, (struct fence_tables) { c->after, disks });
 	c->op->data = json_deep_copy(c->after);
 	heartbeat_keep_highest(c->before, c->op->data);
 	keep_hidden(c);
@@ -524,9 +526,8 @@ static int change_group_table(struct change *c)
 	struct op *op = c->op;
 	int r;
 
-	if (!rg && !rgm_name_ok(c->name))
-		return op_fail(op, SCHA_ERR_INVAL, "\"%s\" is not a valid resource group name: use letters, digits, - and _, beginning with a letter",
-			       c->name);
+	if (!rg && op_check_name(op, "resource group", c->name) < 0)
+		return -EINVAL;
 	if (rg && need_steady(c->rgm, op, rg) < 0)
 		return -EINVAL;
 	r = rg ? check_removals(c, rg) : 0;

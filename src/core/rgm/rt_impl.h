@@ -3,6 +3,7 @@
 #include "core/rgm/rt.h"
 
 enum {
+	RGM_NAME_MAX       = 180,               /* bytes of a group or resource */
 	OBJECT_NAME_MAX    = 255,               /* bytes of a property, enum literal, vendor, type or version */
 	PROP_VALUE_MAX     = 4194303,           /* bytes of any value, arrays with their commas included */
 	PROP_ENUM_MAX      = 1024,              /* literals of one ENUM */
