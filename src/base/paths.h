@@ -50,5 +50,10 @@ void daemon_ready(void);
 #define PATH_ALERTS         "/etc/cluster/alerts.d"
 #define PATH_JOURNAL        "/var/cluster/journal"
 #define PATH_LOGS           "/var/cluster/logs"
+#define PATH_RESOURCE_LOGS  PATH_LOGS "/DS"     /* GROUP/RESOURCE in it has these files: */
+#define OUTPUT_FILE         "output.txt"        /* pmfd keeps the output of the monitored processes there */
+#define SERVER_FILE         "server_log.txt"    /* the types of types/servers send it there themselves */
+#define PREVIOUS_FILE       ".1"                /* the ending of the file before */
+#define OUTPUT_FILE_BYTES   (1 << 20)           /* then a new OUTPUT_FILE begins */
 #define PATH_PANIC_LOG      PATH_LOGS "/failfast.log"
 #define PATH_REJOIN_LOG     PATH_LOGS "/rejoin.log"

@@ -84,6 +84,7 @@ MAY_BLOCK = {
     'src/node/pmfd/guard.c': ('access', 'on /run, which is in memory'),
     'src/node/pmfd/keep.c': ('connect open openat FOR_NAMES file_put unlinkat path_mkdirs json_loadfd', 'on /run, which is in memory'),
     'src/node/pmfd/main.c': ('open execvp log_flush', 'before the loop, or after it'),
+    'src/node/pmfd/output_log.c': ('open read write mkdir rename flock stat pthread_join', 'in a thread of a supervisor; a non-blocking pipe leads there'),
     'src/node/pmfd/parking.c': ('openat scan_process poll waitpid', 'on cgroups and /proc; WNOHANG; it waits only when the loop does not run again'),
     'src/node/pmfd/stale_owner.c': ('SCAN_LINE scan_process openat', 'on /proc and cgroups, which do not wait for a disk or process'),
     'src/node/pmfd/run.c': ('read write waitpid', 'non-blocking pipes, WNOHANG; the reaper is a separate process'),

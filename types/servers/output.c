@@ -8,13 +8,13 @@
 #include "base/paths.h"
 #include "servers/server.h"
 
-#define CURRENT      "server_log.txt"
-#define PREVIOUS     "server_log.txt.1"
+#define CURRENT      SERVER_FILE
+#define PREVIOUS     SERVER_FILE PREVIOUS_FILE
 #define OUTPUT_BYTES (16 << 20)         /* a longer file replaces the previous one */
 
 static char *path_of(const struct agent *a, const char *name)
 {
-	return xasprintf("%s/DS/%s/%s/%s", path_state(PATH_LOGS), scds_get_resource_group_name(a->h), scds_get_resource_name(a->h), name);
+	return xasprintf("%s/%s/%s/%s", path_state(PATH_RESOURCE_LOGS), scds_get_resource_group_name(a->h), scds_get_resource_name(a->h), name);
 }
 
 int output_begin(struct agent *a, const char **ret_path, struct err *err)

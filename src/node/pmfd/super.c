@@ -29,6 +29,7 @@
 #include "base/macros.h"
 #include "base/paths.h"
 #include "base/scan.h"
+#include "node/pmfd/output_log.h"
 
 #define KNOWN_MAX   1024                /* processes whose depth is remembered; further ones count as too deep */
 #define GROUPS_MAX  1024
@@ -94,6 +95,7 @@ static bool read_output(struct super *s)
 
 	if (n <= 0)
 		return false;
+	output_log_add(chunk, (size_t)n);
 	new = MIN((size_t)n, sizeof s->said);
 	old = MIN(s->said_n, sizeof s->said - new);
 	memmove(s->said, s->said + s->said_n - old, old);
@@ -487,6 +489,8 @@ static _Noreturn void super_main(const struct super_spec *spec, int ctl)
 	(void)snprintf(name, sizeof name, "pmf:%s", spec->tag);
 	(void)prctl(PR_SET_NAME, name);
 	take_groups(spec);
+	if (spec->output_of)
+		output_log_init(spec->output_of);
 	s.fds[0] = (struct pollfd) { .fd = FD_CTL, .events = POLLIN };
 	s.fds[1] = (struct pollfd) { .fd = signalfd(-1, &chld, SFD_CLOEXEC | SFD_NONBLOCK), .events = POLLIN };
 	s.fds[2] = (struct pollfd) { .fd = FD_LISTEN, .events = POLLIN };
@@ -500,7 +504,7 @@ static _Noreturn void super_main(const struct super_spec *spec, int ctl)
 		if (r < 0 && errno != EINTR)
 			_exit(1);
 		if (r == 0 && s.mode == ALONE && !children)
-			_exit(0);
+			break;
 		if (r > 0 && s.fds[0].revents)
 			obey(&s);
 		if (r > 0 && s.fds[2].revents)
@@ -514,6 +518,9 @@ static _Noreturn void super_main(const struct super_spec *spec, int ctl)
 		children = reap(&s);
 		check_tree(&s, children);
 	}
+	for (int pieces = 0; pieces < PIECES_MAX && read_output(&s); pieces++)
+		;
+	output_log_finish();
 	_exit(0);
 }
 

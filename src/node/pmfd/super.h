@@ -22,6 +22,7 @@ struct super_spec {                     /* borrowed; the fork copies it */
 	int            level;           /* fork depth that is monitored; SUPER_ALL_LEVELS */
 	int            out_fd;          /* output of the command; -1: the supervisor reads it and keeps only the end */
 	bool           journal;         /* output goes to the journal instead */
+	const char    *output_of;       /* what the supervisor reads goes to the log of this resource, too; NULL: to none */
 	int            listen_fd;       /* where the next pmfd connects */
 	struct tree    tree;
 };

@@ -346,7 +346,7 @@ int tag_fork(struct tag *tag, const char *project)
 		.tag = tag->name, .argv = tag->argv.v, .envp = tag->env.v, .action = tag->action, .cwd = tag->cwd,
 		.umask = tag->umask, .set_ids = tag->pmf->set_ids, .uid = tag->owner, .gid = tag->gid,
 		.caller = &tag->caller, .level = tag->level, .out_fd = tag->pmf->out_fd,
-		.journal = tag->pmf->journal,
+		.journal = tag->pmf->journal, .output_of = text_ends_with(tag->name, ".mon") ? NULL : tag->of,
 	};
 	int r;
 

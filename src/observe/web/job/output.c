@@ -11,7 +11,7 @@
 #define TAIL_BYTES   8192       /* of each file */
 #define PMFD_WAIT_MS 5000
 
-static const char *const log_files[] = { "start_stop_log.txt", "server_log.txt" };
+static const char *const log_files[] = { "start_stop_log.txt", SERVER_FILE };
 
 static void add_lines(json_t *lines, const char *text)
 {
@@ -82,7 +82,7 @@ struct answer job_output(const struct job *job)
 	json_t *lines = json_array();
 
 	for (size_t i = 0; i < ARRAY_SIZE(log_files); i++) {
-		_cleanup_free_ char *path = xasprintf(PATH_LOGS "/DS/%s/%s/%s", group, name, log_files[i]);
+		_cleanup_free_ char *path = xasprintf(PATH_RESOURCE_LOGS "/%s/%s/%s", group, name, log_files[i]);
 
 		add_tail(lines, path);
 	}
