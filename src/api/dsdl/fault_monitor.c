@@ -23,18 +23,16 @@ struct fm_config fm_config_of(const struct method *m)
 	return config;
 }
 
-void status_send(struct status_sender *sender, const struct method *m, scha_rsstatus_t status, const char *text)
+static void send_request(struct status_sender *sender, const struct method *m, scha_rsstatus_t status, const char *text, json_t *values)
 {
 	_cleanup_free_ char *path = ask_path(PATH_CLUSTERD_SOCK);
 	struct err err = { 0 };
 	json_t *request;
 	int r;
 
-	if (sender->off || (sender->known && status == sender->status))
-		return;
 	status_sender_done(sender);
-	request = ju_pack("{s:{s:s, s:o, s:o, s:s, s:s}}", "request", "op", "status", "rg", ju_string(m->rg),
-			  "rs", ju_string(m->rs), "status", scha_rsstatus_names[status], "msg", text);
+	request = ju_pack("{s:{s:s, s:o, s:o, s:s, s:s, s:O*}}", "request", "op", "status", "rg", ju_string(m->rg),
+			  "rs", ju_string(m->rs), "status", scha_rsstatus_names[status], "msg", text, "values", values);
 	r = vl_conn_open(path, ASK_TIMEOUT_MS, &sender->conn, &err);
 	if (r < 0)
 		json_decref(request);
@@ -44,6 +42,23 @@ void status_send(struct status_sender *sender, const struct method *m, scha_rsst
 		log_warn("the status was not set: %s", err.text);
 	sender->known = true;
 	sender->status = status;
+}
+
+void status_send(struct status_sender *sender, const struct method *m, scha_rsstatus_t status, const char *text)
+{
+	if (!sender->off && !(sender->known && status == sender->status))
+		send_request(sender, m, status, text, NULL);
+}
+
+void status_send_online(struct status_sender *sender, const struct method *m, const struct inspection *found)
+{
+	bool is_new = !streq(found->replaced, sender->told.replaced) || !streq(found->local_files, sender->told.local_files);
+	_cleanup_json_ json_t *values = inspection_values(found, m);
+	_cleanup_free_ char *text = inspection_text(found);
+
+	if (is_new || !sender->known || sender->status != SCHA_RSSTATUS_OK)
+		send_request(sender, m, SCHA_RSSTATUS_OK, text, values);
+	sender->told = *found;
 }
 
 void status_sender_done(struct status_sender *sender)

@@ -4,10 +4,12 @@
 #include <scha.h>
 
 #include "base/log.h"
+#include "base/paths.h"
 #include "base/service_clock.h"
 #include "api/dsdl/handle.h"
 #include "api/dsdl/trees.h"
 #include "api/dsdl/command.h"
+#include "api/dsdl/pmf_client.h"
 #include "api/lib/scha_act.h"
 
 #define RESPAWN_MS     100              /* pause before a dead tree is restarted; doubled each time ... */
@@ -102,6 +104,29 @@ static scha_err_t do_restart_tree(struct scds *s, struct tree *tree)
 	return scds_code(r);
 }
 
+/* The messages and values of other agents stay as they are documented. */
+static bool is_inspected(const struct scds *s)
+{
+	static const char *const agents[] = { PREFIX_LIB "/rgm/types/gds", PREFIX_LIB "/rgm/types/servers" };
+
+	return IS_ONE_OF(s->values[PROP_rt_rt_basedir].p ?: "", agents);
+}
+
+/* A file may be open only for a moment, so that finding stays. */
+static void inspect_and_report(struct scds *s)
+{
+	_cleanup_free_ char *prefix = xasprintf("%s,%s,", s->m.rg, s->m.rs);
+	_cleanup_shape_ const struct pmf_status_reply *status = NULL;
+	struct inspection found = s->status.told;
+
+	*found.replaced = '\0';
+	if (pmf_list(prefix, false, &status, NULL) == 0)
+		FOR_ALL(tag, status->tags)
+			for (size_t i = 0; i < tag->pids.n && text_ends_with(tag->tag, ".svc"); i++)
+				inspect_process(&found, &s->m, (pid_t)tag->pids.v[i]);
+	status_send_online(&s->status, &s->m, &found);
+}
+
 /* tree: the one that died; NULL: a probe failed. */
 static scha_err_t act(struct scds *s, int status, struct tree *tree)
 {
@@ -115,7 +140,9 @@ static scha_err_t act(struct scds *s, int status, struct tree *tree)
 	config = fm_config_of(&s->m);
 	action = fm_probe(&s->fm, &config, &(struct fm_event) { .now_ms = (uint64_t)clock_ms(), .status = status,
 								.restarts = method_restarts(&s->m) });
-	if (status == 0)
+	if (status == 0 && is_inspected(s))
+		inspect_and_report(s);
+	else if (status == 0)
 		status_send(&s->status, &s->m, SCHA_RSSTATUS_OK, "Service is online.");
 	else
 		log_notice("Probe status %d; action: %s.", status, fm_action_names[action]);

@@ -358,14 +358,40 @@ static void check_health_checks(struct search *s, const struct group_status *gro
 						     .group = group->name });
 }
 
+static void check_inspection(struct search *s, const struct group_status *group, const struct resource_status *resource)
+{
+	const char *g = group->name, *r = resource->name;
+
+	FOR_ALL(on, resource->nodes) {
+		const char *replaced = resource_finding(resource, on, "replaced"), *files = resource_finding(resource, on, "local_files");
+
+		if (replaced)
+			add(s, RISK, (struct draft) { text(s, "%s runs a program that was replaced on %s", r, on->node),
+							text(s, "%s has changed since the start. The next restart or failover runs the new one.",
+							     replaced),
+							"Restart it at a time that suits you.", .node = on->node, .group = g,
+							.command = text(s, "clresourcegroup restart -n %s %s", on->node, g),
+							.of_many = "run programs that were replaced" });
+		if (files && group->nodes.n > 1)
+			add(s, RISK, (struct draft) { text(s, "%s has files that do not move with it", r),
+							text(s, "%s is on a disk of %s alone, so after a failover the service has other files.",
+							     files, on->node),
+							text(s, "Remove the service, and add it with --data. If it does not need them, "
+							     "add the path to the property Local_files of %s.", r),
+							.node = on->node, .group = g, .of_many = "have files that do not move with them" });
+	}
+}
+
 static void check_group(struct search *s, const struct group_status *group)
 {
 	_cleanup_shape_ const struct explain_reply *told = explain_reply_read(ju_obj(s->explain, group->name));
 	unsigned primaries = group_primaries(s->status, group);
 
 	s->told = told;
-	FOR_ALL(resource, group->resources)
+	FOR_ALL(resource, group->resources) {
 		check_health_checks(s, group, resource);
+		check_inspection(s, group, resource);
+	}
 	if (group->managed && group->admin_offline && told->has.serves && !told->online.n)
 		add(s, DOWN, (struct draft) { text(s, "%s has no server", told->serves),
 						text(s, "Its group %s was switched off. Programs that use it wait.", group->name),
@@ -511,6 +537,11 @@ static void check_fencing(struct search *s, const struct node_status *node)
 	FOR_ALL(device, node->fence_devices) {
 		const char *which = text(s, "%s (%s) of %s", device->agent, device->name, name);
 
+		if (device->has.unknown)
+			add(s, RISK, (struct draft) { text(s, "Fence device %s has an unknown setting", which),
+							text(s, "The agent does not declare %s, and may ignore it.", device->unknown),
+							"Correct its name, or remove it.", .node = name,
+							.command = text(s, "clnode set -p %s.%s= %s", device->name, device->unknown, name) });
 		if (device->failing.n)
 			add(s, RISK, (struct draft) { text(s, "Fence device %s does not work", which),
 							text(s, "%s could not use it.", listing(s, &device->failing)),

@@ -106,3 +106,10 @@ struct upgrade status_upgrade(const struct status_reply *status)
 	}
 	return upgrade;
 }
+
+const char *resource_finding(const struct resource_status *resource, const struct resource_on_node *on, const char *name)
+{
+	const json_t *values = on->values ?: resource->values;
+
+	return resource_runs_on(on) && streq(ju_str(values, "seen_on", ""), on->node) ? ju_str(values, name, NULL) : NULL;
+}

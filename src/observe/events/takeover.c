@@ -108,6 +108,15 @@ char *takeover_why_unparkable(const struct status_reply *status)
 			 status->self, (double)status->takeover_time_ms / 1000, status->cannot_park);
 }
 
+static bool has_local_files(const struct group_status *group)
+{
+	FOR_ALL(resource, group->resources)
+		FOR_ALL(on, resource->nodes)
+			if (resource_finding(resource, on, "local_files"))
+				return true;
+	return false;
+}
+
 const struct takeover *takeover_of(const struct status_reply *status, const struct group_status *group)
 {
 	_cleanup_shape_ const struct group_data *data =
@@ -122,7 +131,8 @@ const struct takeover *takeover_of(const struct status_reply *status, const stru
 	if (streq(data->kind, "fenced_disk"))
 		return answer(status->takeover_time_ms, "after", "reservations protect its disks", "");
 	if (!data->json)
-		return answer(status->takeover_time_ms, "after", "no shared data", "");
+		return answer(status->takeover_time_ms, "after",
+			      has_local_files(group) ? "its files do not move" : "no shared data", "");
 	cure = xasprintf(FIND(status->device_groups, name, data->group)
 				 ? "cldevicegroup set -p takeover_after=Auto %s"
 				 : "clresourcegroup set -p Takeover_after=Auto %s",

@@ -1,0 +1,288 @@
+#include "api/dsdl/inspect.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <mntent.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "base/clock.h"
+#include "base/json.h"
+#include "base/paths.h"
+#include "base/plain.h"
+#include "base/scan.h"
+
+#define DELETED	  " (deleted)"
+#define FILES_MAX 1000 /* of a process, and of its working directory */
+
+struct process {
+	pid_t pid;
+	char program[PATH_MAX], directory[PATH_MAX], script[PATH_MAX];
+	struct strlist words;
+	double started; /* by the clock of the files */
+};
+
+static void read_link(char to[static PATH_MAX], pid_t pid, const char *name)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/%s", pid, name);
+
+	to[MAX(readlink(path, to, PATH_MAX - 1), (ssize_t)0)] = '\0';
+}
+
+/* A path as the process sees it. */
+static bool stat_in(const struct process *p, const char *path, struct stat *ret)
+{
+	_cleanup_free_ char *full = xasprintf("/proc/%d/%s/%s", p->pid, *path == '/' ? "root" : "cwd", path);
+
+	return stat(full, ret) == 0;
+}
+
+static double seconds(struct timespec t)
+{
+	return (double)t.tv_sec + (double)t.tv_nsec / 1e9;
+}
+
+/* Rounded up, so that a file that was written just before the start is older. */
+static double start_time(const struct process_stat *st)
+{
+	double booted = (double)(clock_ns(CLOCK_REALTIME) - clock_ns(CLOCK_BOOTTIME)) / 1e9;
+
+	return booted + (double)(st->start + 1) / (double)sysconf(_SC_CLK_TCK);
+}
+
+static void read_words(pid_t pid, struct strlist *ret)
+{
+	char text[4096];
+	ssize_t n = scan_text(text, sizeof text, "/proc/%d/cmdline", pid);
+
+	for (ssize_t at = 0; at < n; at += (ssize_t)strlen(text + at) + 1)
+		strlist_add(ret, text + at);
+}
+
+static bool is_wrapper(const struct strlist *words)
+{
+	return words->n > 2 && text_ends_with(words->v[0], "sh") && streq(words->v[1], "-c");
+}
+
+bool process_is_wrapper(pid_t pid)
+{
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+
+	read_words(pid, &words);
+	return is_wrapper(&words);
+}
+
+/* ---- programs ---- */
+
+static bool is_interpreter(const char *program)
+{
+	static const char *const names[] = { "bash", "dash", "java",   "ksh",  "lua", "node",
+					     "perl", "php",  "python", "ruby", "sh",  "tclsh" };
+	const char *name = strrchr(program, '/') ? strrchr(program, '/') + 1 : program;
+	_cleanup_free_ char *plain = xstrndup(name, strcspn(name, "0123456789."));
+
+	return IS_ONE_OF(plain, names);
+}
+
+/* The first argument that is no option.  After -c, -e and -m it is no file. */
+static void find_script(struct process *p)
+{
+	static const char *const inline_code[] = { "-c", "-e", "-m" };
+
+	for (size_t i = 1; i < p->words.n && is_interpreter(p->program); i++) {
+		const char *word = p->words.v[i];
+
+		if (IS_ONE_OF(word, inline_code))
+			return;
+		if (*word == '-')
+			continue;
+		text_printf(p->script, sizeof p->script, "%s%s%s", *word == '/' ? "" : p->directory,
+			    *word == '/' ? "" : "/", text_after(word, "./") ?: word);
+		return;
+	}
+}
+
+/* NULL: none.  The name of the program may be a link that leads to another release now. */
+static const char *replaced_file(struct process *p)
+{
+	_cleanup_free_ char *running = xasprintf("/proc/%d/exe", p->pid);
+	const char *name = p->words.n ? p->words.v[0] : "";
+	struct stat old, now;
+
+	if (text_after(p->program, PREFIX_LIB "/") || text_after(p->program, "/memfd:"))
+		return NULL;
+	if (text_ends_with(p->program, DELETED)) {
+		p->program[strlen(p->program) - strlen(DELETED)] = '\0';
+		return p->program;
+	}
+	if (*name == '/' && !text_after(name, "/proc/") && stat(running, &old) == 0 &&
+	    stat_in(p, name, &now) && S_ISREG(now.st_mode) && now.st_ino != old.st_ino &&
+	    seconds(now.st_ctim) > seconds(old.st_ctim) && !is_interpreter(p->program))
+		return name;
+	if (*p->script && stat_in(p, p->script, &now) && S_ISREG(now.st_mode) &&
+	    seconds(now.st_ctim) > p->started)
+		return p->script;
+	return NULL;
+}
+
+/* ---- files ---- */
+
+/* 0: unknown.  A path that does not exist yet has the mount of its nearest parent. */
+static uint64_t mount_of(const char *path)
+{
+	_cleanup_free_ char *parent = xstrdup(path);
+	struct statx st;
+
+	while (statx(AT_FDCWD, *parent ? parent : "/", AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT, STATX_MNT_ID,
+		     &st) < 0) {
+		if (!strrchr(parent, '/'))
+			return 0;
+		*strrchr(parent, '/') = '\0';
+	}
+	return st.stx_mask & STATX_MNT_ID ? st.stx_mnt_id : 0;
+}
+
+static bool is_mounted_at_boot(const struct mntent *line)
+{
+	static const char *const types[] = { "auto", "btrfs", "ext2", "ext3", "ext4", "f2fs", "xfs", "zfs" };
+
+	return IS_ONE_OF(line->mnt_type, types) && !hasmntopt(line, "noauto") && !hasmntopt(line, "global");
+}
+
+/* On a file system of the node itself.  What else is mounted may move, or be on all nodes. */
+static bool is_local(const char *path)
+{
+	uint64_t mount = mount_of(path);
+	bool local = mount == mount_of("/") || mount == mount_of(PATH_LOGS);
+	FILE *table = setmntent("/etc/fstab", "re");
+
+	for (const struct mntent *line; table && !local && (line = getmntent(table));)
+		local = is_mounted_at_boot(line) && mount == mount_of(line->mnt_dir);
+	if (table)
+		(void)endmntent(table);
+	return mount && local;
+}
+
+static bool is_below(const char *path, const char *directory)
+{
+	const char *rest = text_after(path, directory);
+
+	return rest && (!*rest || *rest == '/' || text_ends_with(directory, "/"));
+}
+
+static bool may_stay(const struct method *m, const char *path)
+{
+	static const char *const places[] = { "/dev",	    "/proc",	    "/run",	"/sys",	   "/tmp",
+					      "/var/cache", "/var/cluster", "/var/log", "/var/tmp" };
+	static const char *const endings[] = { ".log", ".pid", ".lock" };
+	_cleanup_(strlist_done) struct strlist allowed = { 0 };
+	bool stays = *path != '/';
+
+	method_list(m, "Local_files", &allowed);
+	for (size_t i = 0; i < ARRAY_SIZE(places); i++)
+		strlist_add(&allowed, places[i]);
+	for (size_t i = 0; i < allowed.n; i++)
+		stays |= *allowed.v[i] && is_below(path, allowed.v[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
+		stays |= text_ends_with(path, endings[i]);
+	return stays;
+}
+
+static bool looks_for_files(const struct inspection *found, const struct method *m)
+{
+	return !*found->local_files && method_prop(m, "Local_files") && !method_bool(m, "Scalable", false);
+}
+
+void inspect_directory(struct inspection *found, const struct method *m, const char *path)
+{
+	if (looks_for_files(found, m) && !may_stay(m, path) && is_local(path))
+		plain_copy(found->local_files, sizeof found->local_files, path);
+}
+
+/* The link of a descriptor has its mode.  Only a local file is examined: another one may hang. */
+static void inspect_open_files(struct inspection *found, const struct method *m, pid_t pid)
+{
+	unsigned count = 0;
+
+	FOR_NAMES(fd, "/proc/%d/fd", pid) {
+		_cleanup_free_ char *name = xasprintf("fd/%s", fd),
+				    *link = xasprintf("/proc/%d/%s", pid, name);
+		char path[PATH_MAX];
+		struct stat st;
+
+		if (++count > FILES_MAX || *found->local_files)
+			return;
+		if (streq(fd, "1") || streq(fd, "2") || lstat(link, &st) < 0 || !(st.st_mode & S_IWUSR))
+			continue;
+		read_link(path, pid, name);
+		if (!may_stay(m, path) && is_local(path) && stat(path, &st) == 0 && S_ISREG(st.st_mode))
+			plain_copy(found->local_files, sizeof found->local_files, path);
+	}
+}
+
+/* Many programs open a file only for a moment.  Root also owns the files that an administrator edits. */
+static void inspect_working_directory(struct inspection *found, const struct method *m,
+				      const struct process *p)
+{
+	_cleanup_free_ char *own = xasprintf("/proc/%d", p->pid);
+	struct stat process, st;
+	unsigned count = 0;
+
+	if (stat(own, &process) < 0 || process.st_uid == 0 || may_stay(m, p->directory) ||
+	    !is_local(p->directory))
+		return;
+	FOR_NAMES(name, "%s", p->directory) {
+		_cleanup_free_ char *path = xasprintf("%s/%s", p->directory, name);
+
+		if (++count > FILES_MAX || *found->local_files)
+			return;
+		if (lstat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_uid == process.st_uid &&
+		    !(st.st_mode & S_IXUSR) && seconds(st.st_mtim) > p->started && !streq(path, p->script) &&
+		    !may_stay(m, path))
+			plain_copy(found->local_files, sizeof found->local_files, path);
+	}
+}
+
+void inspect_process(struct inspection *found, const struct method *m, pid_t pid)
+{
+	struct process p = { .pid = pid };
+	struct process_stat st;
+	const char *replaced;
+
+	if (!scan_process(pid, &st))
+		return;
+	p.started = start_time(&st);
+	read_link(p.program, pid, "exe");
+	read_link(p.directory, pid, "cwd");
+	read_words(pid, &p.words);
+	find_script(&p);
+	replaced = *found->replaced || is_wrapper(&p.words) ? NULL : replaced_file(&p);
+	if (replaced)
+		plain_copy(found->replaced, sizeof found->replaced, replaced);
+	if (looks_for_files(found, m))
+		inspect_open_files(found, m, pid);
+	if (looks_for_files(found, m))
+		inspect_working_directory(found, m, &p);
+	strlist_done(&p.words);
+}
+
+char *inspection_text(const struct inspection *found)
+{
+	struct buf text = { 0 };
+
+	buf_puts(&text, "Service is online.");
+	if (*found->replaced)
+		buf_printf(&text, " %s was replaced on disk.", found->replaced);
+	if (*found->local_files)
+		buf_printf(&text, " %s does not move with it.", found->local_files);
+	return buf_take(&text);
+}
+
+json_t *inspection_values(const struct inspection *found, const struct method *m)
+{
+	if (!*found->replaced && !*found->local_files)
+		return json_object();
+	return ju_pack("{ss,ss*,ss*}", "seen_on", m->resource->self, "replaced",
+		       *found->replaced ? found->replaced : NULL, "local_files",
+		       *found->local_files ? found->local_files : NULL);
+}
