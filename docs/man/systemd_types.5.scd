@@ -11,16 +11,17 @@ letters, digits and the characters "-\_.@". The type can have one resource, in a
 
 *Validate*, *Monitor_check*
 	Refuse a unit that is missing, masked, or started at boot. Also disable sockets and timers that would start the unit; that is not checked.
-	Warn about a unit that cannot park.
+	Warn about a unit that cannot park, and about a StateDirectory= that does not move.
 
 *Start*
 	Starts the unit and waits for the end of the job. The unit must then be active, so a unit of the type oneshot needs RemainAfterExit=yes.
+	Then waits until a probe succeeds.
 
 *Stop*
 	Stops the unit. After 75 % of Stop_timeout it kills the processes of the unit.
 
 *Fault monitor*
-	Waits for the signals of systemd; it does not poll. A unit that has failed or was stopped is restarted. After Retry_count restarts within Retry_interval, the group
+	Waits for the signals of systemd, and probes the unit. A unit that has failed, was stopped or fails its probe is restarted. After Retry_count restarts within Retry_interval, the group
 	fails over. *systemctl restart* is not a failure, unless it takes longer than Start_timeout.
 
 The message about a failure has the last three lines that the unit has logged. Every user of the nodes can read them in the status of the resource.
@@ -45,6 +46,10 @@ the unit, as after *env -i su*. The cluster does not see these.
 
 *Start_timeout*, *Stop_timeout* (300), *Retry_count* (2), *Retry_interval* (370), *Failover_mode* (SOFT)
 	See *r_properties*(5). The timeouts of the unit apply, too.
+
+*Probe_command*, *Probe_timeout* (30), *Thorough_probe_interval* (60), *Port_list*, *Local_files*
+	As for *SUNW.gds*(5), but the command runs as root. Without a command the probe connects to each TCP port; without ports it does nothing.
+	A type that release 0.2.0 or an earlier one has registered has no probes until *cluster service add* uses it.
 
 # FILES
 

@@ -16,7 +16,7 @@ foreach name : ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_master', 'crm
                 'crm_failcount', 'crm_resource', 'crm_standby', 'crm_ticket', 'crmadmin', 'stonith_admin']
   install_symlink(name, install_dir: dir / 'pacemaker', pointing_to: '../crm')
 endforeach
-executable('unit', 'unit.c', 'unit_main.c', 'unit_parking.c', include_directories: inc, link_with: foreign_methods,
+executable('unit', 'unit.c', 'unit_health.c', 'unit_main.c', 'unit_parking.c', include_directories: inc, link_with: foreign_methods,
   dependencies: [dsdl_static_dep, gate_cover_dep, dependency('libsystemd')], install: true, install_dir: dir)
 foreach program, own : {'ocf': ['launch', 'listen', 'fini', 'promote', 'demote', 'position', 'check_role'], 'unit': ['fini']}
   foreach name : own + ['start', 'stop', 'validate', 'update', 'monitor_start', 'monitor_stop', 'probe']

@@ -62,6 +62,13 @@ static int unit_rtr(const char *unit, struct buf *out, struct err *err)
 	rtr_text_head(out, &(struct rtr_head) {
 		.vendor = VENDOR_SYSTEMD, .base = unit, .description = description, .version = "1", .program = "unit",
 		.more = "SINGLE_INSTANCE = TRUE;\nfini = unit_fini;\n", .start_s = 300, .stop_s = 300, .validate_s = 60, .retry_interval_s = 370 });
+	buf_puts(out, "{ PROPERTY = Thorough_probe_interval; MIN = 1; MAX = 3600; DEFAULT = 60; TUNABLE = ANYTIME; }\n"
+		      "{ PROPERTY = Probe_command; EXTENSION; STRING; DEFAULT = \"\"; TUNABLE = ANYTIME;\n"
+		      "  DESCRIPTION = \"Command line that checks the service, as for SUNW.gds\"; }\n"
+		      "{ PROPERTY = Probe_timeout; EXTENSION; INT; MIN = 2; DEFAULT = 30; TUNABLE = ANYTIME;\n"
+		      "  DESCRIPTION = \"Timeout of a probe, in seconds\"; }\n"
+		      "{ PROPERTY = Local_files; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = ANYTIME;\n"
+		      "  DESCRIPTION = \"Files and directories that the service writes, and that need not move with it\"; }\n");
 	return 0;
 }
 

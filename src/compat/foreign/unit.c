@@ -103,14 +103,25 @@ bool unit_is_stopping(struct unit *unit)
 	return read_state(unit, &stopping, NULL) >= 0 && stopping;
 }
 
+static void read_list(struct unit *unit, const char *interface, const char *name, struct strlist *ret)
+{
+	if (sd_bus_get_property_strv(unit->bus, SYSTEMD, unit->path, interface, name, NULL, &ret->v) >= 0)
+		while (ret->v && ret->v[ret->n])
+			ret->n++;
+}
+
+void unit_kind_list(struct unit *unit, const char *name, struct strlist *ret)
+{
+	_cleanup_free_ char *interface = kind_interface(unit);
+
+	read_list(unit, interface, name, ret);
+}
+
 bool unit_list_has(struct unit *unit, const char *name, const char *text)
 {
 	_cleanup_(strlist_done) struct strlist list = { 0 };
 
-	if (sd_bus_get_property_strv(unit->bus, SYSTEMD, unit->path, SYSTEMD ".Unit", name, NULL, &list.v) < 0)
-		return false;
-	while (list.v && list.v[list.n])
-		list.n++;
+	read_list(unit, SYSTEMD ".Unit", name, &list);
 	return text ? strlist_has(&list, text) : list.n > 0;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 #include <systemd/sd-bus.h>
 
+#include "base/buf.h"
 #include "base/err.h"
 
 #define UNIT_NO_END INT64_MAX
@@ -31,6 +32,7 @@ char *unit_property(struct unit *unit, const char *name);
 /* The same for the interface of its kind, such as Service; false if the flag cannot be read. */
 char *unit_kind_property(struct unit *unit, const char *name);
 bool  unit_kind_flag(struct unit *unit, const char *name);
+void  unit_kind_list(struct unit *unit, const char *name, struct strlist *ret);         /* ret must be empty */
 /* "unit nginx.service is failed (exit-code); it logged: ...".  Caller frees. */
 char *unit_describe(struct unit *unit);
 /* -EBUSY: systemd starts the unit at boot. */

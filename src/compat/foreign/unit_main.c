@@ -12,6 +12,7 @@
 #include "api/dsdl/command.h"
 #include "compat/foreign/methods.h"
 #include "compat/foreign/unit.h"
+#include "compat/foreign/unit_health.h"
 #include "compat/foreign/unit_parking.h"
 
 #define CLUSTER_UNIT  "parhelion-clusterd.service"
@@ -20,6 +21,8 @@
 #define METHOD_PCT    90                /* share of a method's timeout for systemd; the rest is needed to report why it failed */
 #define ORDERLY_PCT   75                /* share of Stop_timeout before the processes are killed */
 #define RECONNECT_MS  100               /* pause while systemd executes itself again */
+#define PAUSE_MIN_MS  2                 /* between the probes of Start: a tenth of the time so far, within these limits */
+#define PAUSE_MAX_MS  1000
 
 struct task { struct scds *s; int64_t end_ms, kill_ms; };
 typedef int step_fn(struct unit *unit, const struct task *task, struct err *err);
@@ -67,7 +70,8 @@ static int check_unit(struct unit *unit, const struct task *task, struct err *er
 	if (why_not)
 		printf("caution: unit %s cannot be frozen: %s. While it runs, its node does not park, and reboots after a short loss of the "
 		       "interconnect; see systemd_types(5)\n", unit->name, why_not);
-	return unit_check_not_enabled(unit, err);
+	unit_check_state_directory(unit, task->s);
+	return unit_check_not_enabled(unit, err) ?: unit_check_probe(task->s, err);
 }
 
 /* ---- the drop-in ---- */
@@ -108,6 +112,27 @@ static const char *job_mode(void)
 
 /* ---- Start and Stop ---- */
 
+/* Most units are active before they listen. */
+static int wait_serving(struct unit *unit, const struct task *task, struct err *err)
+{
+	for (int64_t began_ms = clock_ms();;) {
+		struct err why = { 0 };
+		int64_t pause_ms;
+		int state;
+
+		if (unit_probe_once(task->s, &why) == 0)
+			return 0;
+		state = unit_state(unit, err);
+		if (state != UNIT_UP)
+			return state < 0 ? state : fail_with_state(unit, "the unit does not stay active", err);
+		pause_ms = MAX((clock_ms() - began_ms) / 10, (int64_t)PAUSE_MIN_MS);
+		pause_ms = MIN(pause_ms, (int64_t)PAUSE_MAX_MS);
+		if (clock_ms() + pause_ms >= task->end_ms)
+			return fail_with_state(unit, why.text, err);
+		(void)poll(NULL, 0, (int)pause_ms);
+	}
+}
+
 static int start_unit(struct unit *unit, const struct task *task, struct err *err)
 {
 	_cleanup_free_ char *what = NULL;
@@ -126,7 +151,7 @@ static int start_unit(struct unit *unit, const struct task *task, struct err *er
 	if (r >= 0)
 		r = unit_state(unit, err);
 	if (r < 0 || r == UNIT_UP)
-		return MIN(r, 0);
+		return r < 0 ? r : wait_serving(unit, task, err);
 	what = xasprintf("the start job ended as \"%s\"", unit->job_result);
 	return fail_with_state(unit, streq(unit->job_result, "done") ? "the unit does not stay active" : what, err);
 }
@@ -159,24 +184,54 @@ static int stop_and_uncover(struct unit *unit, const struct task *task, struct e
 
 /* ---- the fault monitor ---- */
 
-static void report_state(struct verdict *verdict, struct scds *s, struct unit *unit, enum unit_state state, bool overdue)
+struct watch { struct verdict verdict; struct inspection found; };
+
+static void report_online(struct watch *w, struct scds *s, struct unit *unit)
+{
+	_cleanup_json_ json_t *values = NULL;
+	_cleanup_free_ char *text = NULL;
+
+	unit_inspect(unit, &s->m, &w->found);
+	text = inspection_text(&w->found);
+	values = inspection_values(&w->found, &s->m);
+	if (!streq(text, w->verdict.text))
+		method_publish(&s->m, SCHA_RSSTATUS_OK, text, NULL, values);
+	w->verdict = (struct verdict) { 0 };
+	text_printf(w->verdict.text, sizeof w->verdict.text, "%s", text);
+}
+
+/* A probe that meets "systemctl restart" does not count. */
+static void probe_and_report(struct watch *w, struct scds *s, struct unit *unit)
+{
+	struct err why = { 0 };
+	int result = unit_probe_once(s, &why);
+
+	if (result == 0)
+		report_online(w, s, unit);
+	else if (unit_state(unit, NULL) == UNIT_UP)
+		verdict_report(&w->verdict, s, result < SCDS_PROBE_COMPLETE_FAILURE ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_FAULTED, result,
+			       why.text);
+}
+
+/* is_due: the state is the same as before, and its time is over. */
+static void report_state(struct watch *w, struct scds *s, struct unit *unit, enum unit_state state, bool is_due)
 {
 	_cleanup_free_ char *text = NULL;
 
 	if (state == UNIT_UP) {
-		verdict_report(verdict, s, SCHA_RSSTATUS_OK, 0, "Service is online.");
-	} else if (state == UNIT_CHANGING && !overdue) {
-		verdict_report(verdict, s, SCHA_RSSTATUS_DEGRADED, 0, "systemd stops or restarts the unit.");
+		(is_due ? probe_and_report : report_online)(w, s, unit);
+	} else if (state == UNIT_CHANGING && !is_due) {
+		verdict_report(&w->verdict, s, SCHA_RSSTATUS_DEGRADED, 0, "systemd stops or restarts the unit.");
 	} else {
 		text = unit_describe(unit);
-		verdict_report(verdict, s, SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE, text);
+		verdict_report(&w->verdict, s, SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE, text);
 	}
 }
 
 /* "systemctl restart" is not a failure, unless it takes longer than Start_timeout. */
 static int watch_unit(struct unit *unit, const struct task *task, struct err *err)
 {
-	struct verdict verdict = { 0 };
+	struct watch w = { 0 };
 	int64_t due_ms = UNIT_NO_END;
 
 	for (int last = -1;;) {
@@ -187,8 +242,9 @@ static int watch_unit(struct unit *unit, const struct task *task, struct err *er
 		if (state == UNIT_UP && unit_cover(unit, err) < 0)
 			log_warn("%s", err->text);
 		if (state != last || clock_ms() >= due_ms) {
-			report_state(&verdict, task->s, unit, state, state == last);
-			due_ms = verdict.retry_ms ? clock_ms() + verdict.retry_ms :
+			report_state(&w, task->s, unit, state, state == last);
+			due_ms = w.verdict.retry_ms ? clock_ms() + w.verdict.retry_ms :
+				 state == UNIT_UP ? foreign_deadline(task->s, "Thorough_probe_interval", 100) :
 				 state == UNIT_CHANGING ? foreign_deadline(task->s, "Start_timeout", 100) : UNIT_NO_END;
 		}
 		last = state;

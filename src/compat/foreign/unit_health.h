@@ -1,0 +1,16 @@
+/* Does the service of an active unit work?  systemd only knows that its processes exist. */
+#pragma once
+#include "api/dsdl/handle.h"
+#include "api/dsdl/inspect.h"
+#include "compat/foreign/unit.h"
+
+/* False for a type that a release before 0.3.0 has registered. */
+bool unit_has_probes(const struct scds *s);
+/* Runs Probe_command; without one, connects to each port.  Returns the result for scds_fm_action(), and
+ * unless that is 0 the reason in why. */
+int unit_probe_once(struct scds *s, struct err *why);
+int unit_check_probe(const struct scds *s, struct err *err);
+/* For Validate: warns of a StateDirectory= that would not move. */
+void unit_check_state_directory(struct unit *unit, struct scds *s);
+/* Adds what its StateDirectory= and its processes show. */
+void unit_inspect(struct unit *unit, const struct method *m, struct inspection *found);
