@@ -118,6 +118,21 @@ After each property, the parentheses show its default and when you can change it
 *Load_balancing_weights* (empty; anytime)
 	For scalable services; see *SUNW.SharedAddress*(5).
 
+# PROPERTIES THAT SUN CLUSTER DOES NOT HAVE
+
+*User*, *Working_directory*, *Environment_file* (empty; when disabled)
+	All commands run as this user, with the groups, HOME, USER and LOGNAME of the user; in this directory; with the variables of this file.
+
+	Root reads the file before each command. It has at most 1 MiB, in lines _NAME_=_VALUE_, which may begin with *export*. A value may be in
+	single or double quotes; in double quotes, a backslash protects ", $, \` and itself. Nothing is expanded, and no line is continued. A # at the beginning
+	of a line, or behind a blank and outside of quotes, begins a comment.
+
+*Reload_command* (empty; anytime)
+	For *cluster service reload*. The variable MAINPID has the topmost process of the first start command, apart from a shell that only waits for it.
+
+*Local_files* (empty; anytime)
+	Files and directories that the application may write without a warning that they do not move.
+
 # FILES
 
 _/usr/cluster/lib/rgm/rtreg/SUNW.gds_
@@ -125,6 +140,9 @@ _/usr/cluster/lib/rgm/rtreg/SUNW.gds_
 
 _/var/cluster/logs/DS/GROUP/RESOURCE/start_stop_log.txt_, _probe_log.txt_
 	Log files of the resource, see Log_level.
+
+_/var/cluster/logs/DS/GROUP/RESOURCE/output.txt_
+	The output of the application; see *cluster service log*.
 
 # EXAMPLES
 

@@ -303,15 +303,3 @@ void gds_commands_free(struct gds_commands *commands)
 	while (commands->n > 0)
 		free(commands->v[--commands->n]);
 }
-
-/* ---- programs ---- */
-
-int gds_check_program(const char *name, const char *line)
-{
-	char program[SCDS_CMD_SIZE];
-
-	if (scds_check_command(line, program, sizeof program) == SCHA_ERR_NOERR)
-		return 0;
-	scds_syslog(LOG_ERR, "%s: %s cannot be executed on this node", name, program);
-	return 1;
-}

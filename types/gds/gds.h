@@ -24,13 +24,21 @@ int  gds_start_commands(scds_handle_t h, struct gds_commands *ret);
 /* Maximum number of process trees.  Stop uses it because the file may have been changed or removed since the start. */
 int  gds_instances_max(scds_handle_t h);
 void gds_commands_free(struct gds_commands *commands);
+
+/* ---- run_as.c: the commands run as User, in Working_directory, with Environment_file ---- */
+
+scha_err_t gds_start_tree(scds_handle_t h, int instance, const char *line, int level);
+scha_err_t gds_run(scds_handle_t h, const char *line, int timeout, int *ret_code);      /* as scds_timerun() with SIGKILL */
+int  gds_check_user(scds_handle_t h);
 /* Whether the first word of a command line can be executed on this node. */
-int  gds_check_program(const char *property, const char *line);
+int  gds_check_program(scds_handle_t h, const char *property, const char *line);
+void gds_print_same(scds_handle_t h);           /* for Validate */
 
 /* ---- methods ---- */
 
 int gds_svc_start(scds_handle_t h);
 int gds_svc_stop(scds_handle_t h);
+int gds_reload(scds_handle_t h);                /* no method: "cluster service reload" runs it */
 int gds_validate(scds_handle_t h);
 int gds_update(scds_handle_t h);
 int gds_monitor_start(scds_handle_t h);

@@ -11,6 +11,7 @@ static const struct { const char *name; int (*method)(scds_handle_t h); } method
 	{ "gds_monitor_start", gds_monitor_start },
 	{ "gds_monitor_stop",  gds_monitor_stop },
 	{ "gds_monitor_check", gds_validate },
+	{ "gds_reload",        gds_reload },
 	{ "gds_probe",         gds_probe },
 };
 

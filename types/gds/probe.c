@@ -47,7 +47,7 @@ bool probe_possible(const struct probe *probe)
 static int run_command(scds_handle_t h, const struct probe *probe)
 {
 	int code = 0;
-	scha_err_t e = scds_timerun(h, probe->command, probe->timeout_s, SIGKILL, &code);
+	scha_err_t e = gds_run(h, probe->command, probe->timeout_s, &code);
 
 	if (e == SCHA_ERR_TIMEOUT)
 		return TIMED_OUT;

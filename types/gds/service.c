@@ -1,4 +1,5 @@
-/* Start and Stop of the application. */
+/* Start, Stop and reload of the application. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -40,8 +41,7 @@ static int start_trees(scds_handle_t h, const struct gds_commands *commands)
 	int level = gds_number(h, "Child_mon_level", -1);
 
 	for (int i = 0; i < commands->n; i++)
-		if (!is_monitored(h, i) &&
-		    scds_pmf_start(h, SCDS_PMF_TYPE_SVC, i, commands->v[i], level) != SCHA_ERR_NOERR) {
+		if (!is_monitored(h, i) && gds_start_tree(h, i, commands->v[i], level) != SCHA_ERR_NOERR) {
 			gds_log(h, GDS_LOG_START, true, "Start failed. [%s]", commands->v[i]);
 			return 1;
 		}
@@ -154,7 +154,7 @@ static void run_stop_command(scds_handle_t h, const char *line, int n, int timeo
 
 	for (int i = 0; i < n; i++)
 		(void)scds_pmf_stop_monitoring(h, SCDS_PMF_TYPE_SVC, i);        /* after an error here, stop_trees() fails, too */
-	e = scds_timerun(h, line, timeout > 0 ? timeout : 1, SIGKILL, &code);
+	e = gds_run(h, line, timeout, &code);
 	if (e != SCHA_ERR_NOERR)
 		gds_log(h, GDS_LOG_STOP, true, "Stop_command %s: %s", line, scds_error_string(e));
 	else if (code != 0)
@@ -180,4 +180,22 @@ int gds_svc_stop(scds_handle_t h)
 		gds_log(h, GDS_LOG_STOP, false, "Successfully stopped the application");
 	free(line);
 	return rc;
+}
+
+/* ---- reload ---- */
+
+int gds_reload(scds_handle_t h)
+{
+	char *line = gds_command(h, "Reload_command");
+	int code = 0;
+	scha_err_t e = gds_run(h, line, scds_get_rs_start_timeout(h), &code);
+
+	if (e != SCHA_ERR_NOERR)
+		gds_log(h, GDS_LOG_START, true, "Reload_command %s: %s", line, scds_error_string(e));
+	else if (code != 0)
+		gds_log(h, GDS_LOG_START, true, "Reload_command %s failed with exit status %d", line, code);
+	else
+		printf("Reload_command has succeeded");
+	free(line);
+	return e != SCHA_ERR_NOERR || code != 0;
 }

@@ -24,20 +24,20 @@ static int check_storage(scds_handle_t h, bool *ret_files_here)
 
 static int check_programs(scds_handle_t h)
 {
-	static const char *const properties[] = { "Stop_command", "Probe_command", "Validate_command" };
+	static const char *const properties[] = { "Stop_command", "Probe_command", "Validate_command", "Reload_command" };
 	struct gds_commands start;
 	int rc = gds_start_commands(h, &start);
 
 	if (rc)
 		return rc;
 	for (int i = 0; i < start.n && !rc; i++)
-		rc = gds_check_program("Start_command", start.v[i]);
+		rc = gds_check_program(h, "Start_command", start.v[i]);
 	gds_commands_free(&start);
 	for (size_t i = 0; i < sizeof properties / sizeof properties[0] && !rc; i++) {
 		char *line = gds_command(h, properties[i]);
 
 		if (*line)
-			rc = gds_check_program(properties[i], line);
+			rc = gds_check_program(h, properties[i], line);
 		free(line);
 	}
 	return rc;
@@ -119,8 +119,8 @@ static int check_all(scds_handle_t h, bool *ret_files_here)
 
 	if (!rc)
 		rc = check_texts(h);
-	if (!rc && *ret_files_here)
-		rc = check_programs(h);
+	if (!rc)
+		rc = *ret_files_here ? check_programs(h) : gds_check_user(h);
 	if (!rc)
 		rc = check_times(h);
 	if (!rc)
@@ -155,7 +155,7 @@ static int run_validate_command(scds_handle_t h)
 	scha_err_t e = SCHA_ERR_NOERR;
 
 	if (*line)
-		e = scds_timerun(h, line, limit > 0 ? limit : 1, SIGKILL, &code);
+		e = gds_run(h, line, limit, &code);
 	if (e != SCHA_ERR_NOERR)
 		gds_log(h, GDS_LOG_VALIDATE, true, "Validate_command %s: %s", line, scds_error_string(e));
 	else if (code != 0)
@@ -170,5 +170,7 @@ int gds_validate(scds_handle_t h)
 	bool files_here;
 	int rc = check_all(h, &files_here);
 
+	if (!rc)
+		gds_print_same(h);
 	return rc || !files_here ? rc : run_validate_command(h);
 }

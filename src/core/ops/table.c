@@ -69,7 +69,7 @@ static const struct argument {
 	ARGUMENT(bases,    "[string]int", "base of these tables; the others may have any generation"),
 	ARGUMENT(start,    "[]string", "resource groups that come online with the change"),
 	ARGUMENT(stop,     "bool", "stop, move or create anew what is in the way of the change; a step may remove what runs"),
-	ARGUMENT(tool,     "string", "a tool of a replicated database: backup, compare, slots, log, upgrade or recopy"),
+	ARGUMENT(tool,     "string", "output or reload; of a replicated database also backup, compare, slots, log, peer, upgrade or recopy"),
 	ARGUMENT(tool_input, "string", "what the tool is to do; the journal does not record it"),
 	ARGUMENT(message,  "string", "why the request is made, for the history; every request may have it"),
 	ARGUMENT(cmd,      "string", NULL),     /* clusterd sets this and the following ones */

@@ -1,6 +1,6 @@
-/* The request resource_tool: a command runs a tool of a replicated database on other nodes.  A tool is the
- * program TYPE_TOOL in RT_basedir.  It gets the arguments of a method, and "-x Input=TEXT".  It does not wait
- * for the methods of the resource, nor they for it. */
+/* The request resource_tool: a command runs a tool of a resource on other nodes.  A tool of a replicated
+ * database is the program TYPE_TOOL in RT_basedir; those of all resources are service_TOOL.  A tool gets the
+ * arguments of a method, and "-x Input=TEXT".  It does not wait for the methods, nor they for it. */
 #include <errno.h>
 
 #include "base/shapes/cluster.h"
@@ -20,7 +20,8 @@ int start_resource_tool(struct rgm *rgm, struct op *op, struct core_update *u)
 
 	if (!rs || parse_nodes(rgm, op, rs->rg, &run.nodes) < 0)
 		return -EINVAL;
-	if (!IS_ONE_OF(op->args.tool, tools) || !text_ends_with(rs->rt->base, "_replica"))
+	if (!tool_is_common(op->args.tool) &&
+	    (!IS_ONE_OF(op->args.tool, tools) || !text_ends_with(rs->rt->base, "_replica")))
 		return op_fail(op, SCHA_ERR_INVAL, "resource %s has no tool \"%s\"", rs->name, op->args.tool);
 	if (strlen(op->args.tool_input ?: "") > INPUT_MAX_BYTES)
 		return op_fail(op, SCHA_ERR_INVAL, "the input has more than %d bytes", INPUT_MAX_BYTES);

@@ -71,6 +71,8 @@ struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_
 #define NODECHECK "nodecheck"
 #define REHEARSE  "rehearse"
 #define TOOL      "tool"
+/* The tools that every resource has. */
+static inline bool tool_is_common(const char *tool) { return streq(tool, "output") || streq(tool, "reload"); }
 struct rgm_run {
 	const char *id, *method, *rs, *type, *rg, *mode, *tool_input;
 	const char *draft;              /* the method reads the draft with this id; NULL: the present configuration */

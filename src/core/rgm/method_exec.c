@@ -872,6 +872,8 @@ static json_t *program_argv(const struct rgm_run *run, const struct rt *rt, cons
 {
 	if (!streq(program, TOOL))
 		return ju_pack("[o,s]", json_sprintf(PREFIX_SC "/%s", program), run->rs);
+	if (tool_is_common(run->mode))
+		return ju_pack("[o,s,s,s,s,s,s]", json_sprintf(PREFIX_SC "/service_%s", run->mode), "-R", run->rs, "-T", rt->name, "-G", run->rg);
 	return ju_pack("[o,s,s,s,s,s,s,s,o]", json_sprintf("%s/%s_%s", rt->basedir, rt->base, run->mode), "-R", run->rs, "-T", rt->name, "-G",
 		       run->rg, "-x", json_sprintf("Input=%s", run->tool_input ?: ""));
 }

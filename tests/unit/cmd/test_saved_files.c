@@ -21,6 +21,7 @@
 #include "network/pnm/files.h"
 #include "node/quorum/qs_tls.h"
 #include "servers/dfstab.h"
+#include "service/env_file.h"
 #include "storage/mount/table.h"
 
 #define FILE_MAX 65536
@@ -107,6 +108,18 @@ static int read_dfstab(struct buf *out, struct err *err)
 	return 0;
 }
 
+static int read_env_file(struct buf *out, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist variables = { 0 };
+	_cleanup_free_ char *text = NULL;
+
+	if (file_read_text(path, FILE_MAX, &text, err) < 0 || env_file_parse(text, &variables, err) < 0)
+		return -EINVAL;
+	for (size_t i = 0; i < variables.n; i++)
+		buf_printf(out, "<%s>", variables.v[i]);
+	return 0;
+}
+
 static int read_pnm(const char *config, const char *params, struct buf *out, struct err *err)
 {
 	static struct pnm_files files;
@@ -177,6 +190,8 @@ static const struct format {
 	  "/dev/a - /a ext4 - no -;/dev/b - /bücher ext4 - no ro;" },
 	{ "dfstab", read_dfstab, "share -o ro /a\nshare -F nfs /srv/bücher\n", "ro,root_squash,",
 	  "SHARE -o RO /a\n" },
+	{ "env-file", read_env_file, "A=Bücher#1\nexport B = \"x\\\"y\"\nC='$A'\n",
+	  "<A=Bücher#1><B=x\"y><C=$A>" },
 	{ "pnmconfig", read_pnmconfig, "nafo0 eth0:eth1\nnafo1 eth2\n", "nafo0 eth0:eth1\nnafo1 eth2\n",
 	  "NAFO0 eth0 : eth1\nNafo1 eth2\n" },
 	{ "pnmparams", read_pnmparams, "inactive_time = 2\nrepeat_test=9\n", "2 9",
