@@ -94,6 +94,13 @@ handlers { fence-peer "/usr/cluster/lib/sc/drbd_fence"; }
 
 	The group is Degraded unless *drbdadm dstate* _name_ shows UpToDate for both disks.
 
+# A COPY OF A DIRECTORY
+
+*create --data* _directory_ takes one empty disk of the type rawdisk, or a pair. It makes an ext4 with the files that this node has in the directory, and a line in /etc/fstab
+of each node; *delete* removes the lines. If this node does not get the group, the files are those of its first node. Nothing is mounted, and the original files stay.
+The copy must end within Prenet\_start\_timeout, 300 s. It is refused while a process has a file there open for writing, and if the files need more than 80 % of the disk.
+The user of *--owner* must have the same id on all nodes.
+
 # PAIRS
 
 *create -t drbd -d* _node_:_disk_,_node_:_disk_ _name_ sets up DRBD on two disks. Both nodes must be members, and have the package drbd-utils and

@@ -11,10 +11,11 @@ struct devices {
 	const char    *name;            /* of the volume group, array or DRBD resource */
 	struct strlist disks;           /* of rawdisk and md: device ids; of a pair: NODE:DISK */
 	bool           is_new;          /* the device group does not exist yet, so nothing may use the disks */
-	/* Only a pair has these; DCS.devicegroup.in explains them. */
+	/* DCS.devicegroup.in explains these.  A text that is not set is "". */
 	int            minor;
-	const char    *mount_point;     /* "": none */
+	const char    *mount_point, *copy_from, *owner;
 	bool           format;
+	const char    *self;            /* the name of this node; only with copy_from */
 };
 
 /* trouble: why the data have fewer copies than they should; "": they have all.  peer_stale: the other node has old data, so it cannot take over. */
@@ -33,6 +34,9 @@ struct device_kind {
 	int (*watch)(const struct devices *d, report_fn *report, void *ctx, struct err *err);
 };
 extern const struct device_kind rawdisk_kind, lvm_kind, md_kind, drbd_kind, pair_kind;
+
+/* For uninstall().  1: the device group was deleted; 0: it goes into maintenance. */
+int devices_are_deleted(const struct devices *d, struct err *err);
 
 /* ---- rawdisk.c, for md.c ---- */
 

@@ -3,7 +3,6 @@
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
@@ -24,16 +23,6 @@ static int read_table(char **ret, struct err *err)
 	return r == -ENOENT ? 0 : r;
 }
 
-static bool would_hide_files(const char *point)
-{
-	_cleanup_free_ char *pattern = xasprintf("%s/*", point);
-	glob_t found = { 0 };
-	bool empty = glob(pattern, GLOB_PERIOD, NULL, &found) == 0 && found.gl_pathc == 2;      /* "." and ".." */
-
-	globfree(&found);
-	return !empty && (access(point, F_OK) == 0 || errno != ENOENT);
-}
-
 int fstab_check_free(const char *point, struct err *err)
 {
 	_cleanup_(mount_line_done) struct mount_line line = { 0 };
@@ -43,7 +32,7 @@ int fstab_check_free(const char *point, struct err *err)
 		return -EINVAL;
 	if (mount_table_find(text, FSTAB, path, &line, NULL) != -ENOENT)
 		return err_set(err, -EEXIST, FSTAB " has a line for %s already: remove it, or choose another mount point", path);
-	return would_hide_files(path) ? err_set(err, -EEXIST, "%s is not an empty directory: choose another mount point", path) : 0;
+	return 0;
 }
 
 /* systemd may unmount a file system that contradicts the table that it has read. */

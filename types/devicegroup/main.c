@@ -6,6 +6,7 @@
 #include "HAStoragePlus/claims.h"
 #include "HAStoragePlus/devices.h"
 #include "devicegroup/devicegroup.h"
+#include "api/lib/ask.h"
 #include "api/lib/method.h"
 #include "base/clock.h"
 
@@ -28,16 +29,33 @@ static int read_pair(const struct method *m, struct devices *ret, struct err *er
 {
 	ret->name = m->rg;
 	ret->minor = (int)method_int(m, "Minor", 0);
-	ret->mount_point = method_str(m, "MountPoint", "");
-	ret->format = method_bool(m, "Format", false);
 	if (m->update && !streq(method_old(m, "Devices"), method_str(m, "Devices", "")))
 		return err_set(err, -EINVAL, "the disks of device group %s cannot be changed; cldevicegroup(1m) explains how to replace one", m->rg);
 	return 0;
 }
 
+static int read_filesystem(const struct method *m, struct devices *ret, struct err *err)
+{
+	static char *self;
+
+	ret->mount_point = method_str(m, "MountPoint", "");
+	ret->format = method_bool(m, "Format", false);
+	ret->copy_from = method_str(m, "Copy_from", "");
+	ret->owner = method_str(m, "Owner", "");
+	if (*ret->copy_from && !self) {
+		_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
+
+		if (ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, err) != SCHA_ERR_NOERR)
+			return -EIO;
+		self = xstrdup(cluster->self);
+	}
+	ret->self = self ?: "";
+	return 0;
+}
+
 static int read_devices(struct method *m, struct devices *ret, const struct device_kind **ret_kind, struct err *err)
 {
-	int r = method_load(m, err);
+	int r = method_load(m, err) ?: read_filesystem(m, ret, err);
 
 	if (r < 0)
 		return r;
@@ -51,10 +69,22 @@ static int read_devices(struct method *m, struct devices *ret, const struct devi
 		*ret_kind = &pair_kind;
 		return read_pair(m, ret, err);
 	}
+	if (m->update && *ret->mount_point && !streq(method_old(m, "Devices"), method_str(m, "Devices", "")))
+		return err_set(err, -EINVAL, "device group %s has the file system %s, so its disk cannot be changed", m->rg, ret->mount_point);
 	if (!(*ret_kind)->has_ids && ret->disks.n > 1)
 		return err_set(err, -EINVAL, "a device group of the kind %s has one device, not %zu", (*ret_kind)->name, ret->disks.n);
 	return (*ret_kind)->has_ids && !ret->disks.n ? err_set(err, -EINVAL, "the device group has no disks: give their device ids, such "
 							       "as d4") : 0;
+}
+
+/* Fini also runs when the maintenance begins. */
+int devices_are_deleted(const struct devices *d, struct err *err)
+{
+	_cleanup_shape_ const struct status_reply *status = NULL;
+
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR || !status->ready)
+		return err_set(err, -EIO, "the cluster does not say whether device group %s still exists, so its files stay", d->name);
+	return !FIND(status->device_groups, name, d->name);
 }
 
 /* ---- methods ---- */

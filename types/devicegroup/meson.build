@@ -1,5 +1,6 @@
 dir = types_dir / 'devicegroup'
 executable('devicegroup', 'main.c', 'rawdisk.c', 'lvm.c', 'lvm_raid.c', 'md.c', 'drbd.c', 'drbd_connect.c', 'pair.c', 'pair_config.c', 'blank.c', 'fstab.c',
+  'new_filesystem.c',
   include_directories: [inc, types_inc, public_inc], dependencies: [method_dep, mount_dep, net_dep, pmf_wire_dep, storage_dep],
   link_with: dsdl_static, install: true, install_dir: dir)
 foreach name : ['devicegroup_prenet_start', 'devicegroup_postnet_stop', 'devicegroup_validate', 'devicegroup_init', 'devicegroup_fini',

@@ -5,7 +5,6 @@
  *   Boot          writes the configuration, attaches the disk, connects.  Never overwrites a disk
  *   Prenet_start  while the property Format is set: declares the new disks equal, and makes the file system
  *   Fini          stops DRBD.  If the device group was deleted, removes everything but the data */
-#include <ctype.h>
 #include <errno.h>
 #include <poll.h>
 
@@ -13,8 +12,8 @@
 #include "base/program.h"
 #include "devicegroup/blank.h"
 #include "devicegroup/fstab.h"
+#include "devicegroup/new_filesystem.h"
 #include "devicegroup/pair_config.h"
-#include "api/lib/ask.h"
 
 /* clusterd sets the private addresses while the node joins, and has no event for that. */
 #define ADDRESS_LOOK_MS 50
@@ -46,14 +45,6 @@ static int check_address(const struct sockaddr_in *address, struct err *err)
 		(void)poll(NULL, 0, ADDRESS_LOOK_MS);
 	}
 	return 0;
-}
-
-static int check_mount_point(const char *point, struct err *err)
-{
-	for (const char *c = point; *c; c++)
-		if (!isalnum((unsigned char)*c) && !strchr("/._-", *c))
-			return err_set(err, -EINVAL, "the mount point may contain only letters, digits and the characters / . _ -");
-	return fstab_check_free(point, err);
 }
 
 static int check_resource_free(const struct devices *d, const struct pair *pair, struct err *err)
@@ -90,7 +81,7 @@ static int check(const struct devices *d, struct err *err)
 	if (r == 0)
 		r = blank_check(pair.disk, err);
 	if (r == 0 && *d->mount_point)
-		r = check_mount_point(d->mount_point, err);
+		r = filesystem_check_new(d, pair.disk, err);
 	return r == 0 ? check_resource_free(d, &pair, err) : r;
 }
 
@@ -158,40 +149,22 @@ static int skip_first_copy(const struct devices *d, struct err *err)
 	return drbd_disks_are(d, DRBD_NO_DATA) ? RUN(err, "drbdadm", "new-current-uuid", "--clear-bitmap", volume) : 0;
 }
 
-/* The file system exists if an earlier attempt has made it. */
-static int make_file_system(const struct devices *d, struct err *err)
-{
-	_cleanup_free_ char *device = xasprintf("/dev/drbd%d", d->minor), *signatures = NULL;
-	int r = program_do((const char *[]) { "wipefs", device, NULL }, &signatures, err);
-
-	return r < 0 || *signatures ? r : RUN(err, "mkfs.ext4", "-q", "-b", "4096", "-E", "nodiscard", device);
-}
-
 /* The cluster only logs a failure of Init or Boot.  So this tries again, and reports the reason. */
 static int take(const struct devices *d, struct err *err)
 {
+	_cleanup_free_ char *device = xasprintf("/dev/drbd%d", d->minor);
 	int r = is_started(d) ? 0 : prepare(d, err);
 
 	if (r == 0 && d->format && drbd_disks_are(d, "Inconsistent/"))
 		r = skip_first_copy(d, err);
 	if (r == 0)
 		r = drbd_kind.take(d, err);
-	return r == 0 && d->format && *d->mount_point ? make_file_system(d, err) : r;
+	return r == 0 && d->format && *d->mount_point ? filesystem_make(d, device, err) : r;
 }
 
 static int give_up(const struct devices *d, struct err *err) { return is_started(d) ? drbd_kind.give_up(d, err) : 0; }
 
 /* ---- removal ---- */
-
-/* Fini also runs when the maintenance begins.  1: deleted; 0: not. */
-static int is_deleted(const struct devices *d, struct err *err)
-{
-	_cleanup_shape_ const struct status_reply *status = NULL;
-
-	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR || !status->ready)
-		return err_set(err, -EIO, "the cluster does not say whether device group %s still exists, so its files stay", d->name);
-	return !FIND(status->device_groups, name, d->name);
-}
 
 /* The metadata are at the end of the disk.  Without them it is an ordinary disk with the file system. */
 static int uninstall(const struct devices *d, struct err *err)
@@ -200,7 +173,7 @@ static int uninstall(const struct devices *d, struct err *err)
 	int r = stop(d, err);
 
 	if (r == 0)
-		r = is_deleted(d, err);
+		r = devices_are_deleted(d, err);
 	if (r <= 0)
 		return r;
 	if (pair_read(d, &pair, err) < 0)

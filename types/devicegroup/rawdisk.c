@@ -11,7 +11,9 @@
 #include "base/clock.h"
 #include "base/paths.h"
 #include "base/log.h"
-#include "devicegroup/devicegroup.h"
+#include "devicegroup/blank.h"
+#include "devicegroup/fstab.h"
+#include "devicegroup/new_filesystem.h"
 #include "api/lib/ask.h"
 
 #define READ_MS    3000                 /* as long as devd waits for a disk */
@@ -29,8 +31,12 @@ static int open_disk(const char *disk, int *ret, struct err *err)
 	return *ret < 0 ? err_set(err, -errno, "%s cannot be opened: %s", path, strerror(errno)) : 0;
 }
 
+/* The file system of MountPoint is on the first disk.  Caller frees. */
+static char *first_disk(const struct devices *d) { return xasprintf(PATH_DID "/dsk/%s", d->disks.v[0]); }
+
 static int check(const struct devices *d, struct err *err)
 {
+	_cleanup_free_ char *disk = first_disk(d);
 	int r = 0;
 
 	for (size_t i = 0; i < d->disks.n && r == 0; i++) {
@@ -38,7 +44,7 @@ static int check(const struct devices *d, struct err *err)
 
 		r = open_disk(d->disks.v[i], &fd, err);
 	}
-	return r;
+	return r < 0 || !d->is_new || !d->format || !*d->mount_point ? r : blank_check(disk, err) ?: filesystem_check_new(d, disk, err);
 }
 
 /* A fenced disk refuses the writes of a node without a key. */
@@ -96,13 +102,14 @@ int rawdisk_check_path(const struct status_reply *status, const char *disk, stru
 static int take(const struct devices *d, struct err *err)
 {
 	_cleanup_shape_ const struct status_reply *status = NULL;
+	_cleanup_free_ char *disk = first_disk(d);
 	int r = check(d, err);
 
 	if (r == 0 && ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
 		return -EIO;
 	for (size_t i = 0; i < d->disks.n && r == 0; i++)
 		r = rawdisk_check_path(status, d->disks.v[i], err);
-	return r;
+	return r == 0 && d->format && *d->mount_point ? filesystem_make(d, disk, err) : r;
 }
 
 /* Writes what is still in memory, and forgets it: the next node changes the disk. */
@@ -121,4 +128,22 @@ static int give_up(const struct devices *d, struct err *err)
 	return 0;
 }
 
-const struct device_kind rawdisk_kind = { .name = "rawdisk", .has_ids = true, .check = check, .take = take, .give_up = give_up };
+/* Also after a boot: the node may have been away when it got the device group. */
+static int prepare(const struct devices *d, struct err *err)
+{
+	_cleanup_free_ char *disk = first_disk(d);
+
+	return give_up(d, err) ?: *d->mount_point ? fstab_add(disk, d->mount_point, err) : 0;
+}
+
+static int uninstall(const struct devices *d, struct err *err)
+{
+	_cleanup_free_ char *disk = first_disk(d);
+	int r = *d->mount_point ? devices_are_deleted(d, err) : 0;
+
+	return r <= 0 ? r : fstab_remove(disk, err);
+}
+
+const struct device_kind rawdisk_kind = {
+	.name = "rawdisk", .has_ids = true, .check = check, .take = take, .give_up = give_up, .prepare = prepare, .uninstall = uninstall,
+};

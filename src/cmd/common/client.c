@@ -159,6 +159,13 @@ void client_tell_stale(const struct cmdline *line)
 	client_forget_stale();
 }
 
+int client_need_level(const struct cmdline *line, const char *what, const struct status_reply *status, int level)
+{
+	_cleanup_free_ char *why = xasprintf("that needs level %d; upgrade all nodes, then run scversions -c", level);
+
+	return status->level >= level ? EXIT_OK : command_failed(line, EXIT_STATE, what, why);
+}
+
 int client_need_current(const struct cmdline *line, const char *what, const struct status_reply *status)
 {
 	_cleanup_shape_ const struct stale *stale = status_stale(status);

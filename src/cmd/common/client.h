@@ -18,6 +18,8 @@ void client_tell_stale(const struct cmdline *line);
 void client_forget_stale(void);         /* the command has said it in its own way */
 /* EXIT_OK, or EXIT_NOT_MEMBER after a message: the status is not current. */
 int  client_need_current(const struct cmdline *line, const char *what, const struct status_reply *status);
+/* EXIT_OK, or EXIT_STATE after a message: the cluster works at a lower level. */
+int  client_need_level(const struct cmdline *line, const char *what, const struct status_reply *status, int level);
 
 /* Requests that are sent at the same time, each on a connection of its own. */
 struct request {
@@ -60,6 +62,7 @@ int  request_if_allowed(const struct cmdline *line, json_t *body, const char *wh
 /* While the batch of a line is open, requests that can be steps of config_change are only collected, and succeed.  Queries do not see them. */
 struct batch {
 	bool is_open, is_printed;       /* the second: as commands, by steps.h */
+	bool is_trial;                  /* its steps are not printed */
 	bool may_stop, changed;         /* the argument "stop"; the change was made, even if a start has failed */
 	struct requests steps;
 	struct strlist start;           /* groups to bring online */

@@ -13,6 +13,8 @@
 #include "cmd/common/props.h"
 
 #define OPT_MOUNT '3'
+#define OPT_DATA  '4'
+#define OPT_OWNER '6'
 
 /* ---- listings ---- */
 
@@ -145,6 +147,11 @@ static int create_group(const struct cmdline *line)
 	ju_set_str(change, "name", line->operands.v[0]);
 	if (cmdline_has(line, OPT_MOUNT))
 		ju_set_str(change, "MountPoint", cmdline_get(line, OPT_MOUNT));
+	if (cmdline_has(line, OPT_DATA)) {
+		ju_set_str(change, "MountPoint", cmdline_get(line, OPT_DATA));
+		ju_set_str(change, "Copy_from", "");    /* the plan chooses the node */
+		ju_set_str(change, "Owner", cmdline_get(line, OPT_OWNER) ?: "");
+	}
 	if (r == EXIT_OK)
 		r = device_group_change(line, change);
 	json_decref(change);
@@ -237,9 +244,12 @@ static const struct option_info create_options[] = {
 	{ 't', "type", "TYPE", "rawdisk, lvm, md or drbd" }, NODES, DEVICES, PROPS, VERBOSE,
 	{ 'i', "input", "FILE", "configuration as XML" },
 	{ OPT_MOUNT, "mount", "DIRECTORY", "with -t drbd -d NODE:DISK,NODE:DISK: make a file system, and a resource group that mounts it there" },
+	{ OPT_DATA, "data", "DIRECTORY", "on an empty disk, or two of DRBD: make a file system with a copy of it, and a line in fstab" },
+	{ OPT_OWNER, "owner", "USER", "with --data: the user who owns that directory" },
 };
 static const struct form create_forms[] = {
 	{ "t", "ndpv3", NULL, PRIVILEGE_CHANGE, "create a device group, and bring it online", create_group, .operands = GROUP },
+	{ "td4", "npv6", NULL, PRIVILEGE_CHANGE, "the same, with a copy of a directory", create_group, .operands = GROUP },
 	{ "i", "tndpv", NULL, PRIVILEGE_CHANGE, "create device groups from a file", xml_input, .operands = ANY },
 };
 static const struct option_info set_options[] = { NODES, DEVICES, PROPS, VERBOSE };

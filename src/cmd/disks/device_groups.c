@@ -165,7 +165,8 @@ static json_t *properties(const json_t *change, const char *const *names)
 }
 
 static const char *const of_group[] = { "Nodelist", "Failback", "Takeover_after", NULL };
-static const char *const of_resource[] = { "Kind", "Devices", "Preferenced", "Numsecondaries", "Minor", "MountPoint", "Format", NULL };
+static const char *const of_resource[] = { "Kind", "Devices", "Preferenced", "Numsecondaries", "Minor", "MountPoint", "Format", "Copy_from", "Owner",
+					   NULL };
 
 /* An administrator who names a disk for a device group gives it to the cluster. */
 static int claim_disks(const struct cmdline *line, const struct view *view, const char *kind, const char *devices)
@@ -182,7 +183,7 @@ static int claim_disks(const struct cmdline *line, const struct view *view, cons
 	return r;
 }
 
-static int start_pair(const struct cmdline *line, const json_t *plan, const char *what)
+static int start_formatted(const struct cmdline *line, const json_t *plan, const char *what)
 {
 	_cleanup_shape_ const struct device_group_change *change = device_group_change_read(plan);
 	_cleanup_json_ json_t *undo = ju_pack("{ss,ss}", "do", "delete", "name", change->name);
@@ -205,11 +206,15 @@ static int create(const struct cmdline *line, struct view *view, const struct de
 		return command_failed(line, EXIT_TYPE, what, "there is no Solaris Volume Manager or VxVM on Linux; use the type lvm");
 	if (!streq(kind, "rawdisk") && !streq(kind, "lvm") && !streq(kind, "md") && !streq(kind, "drbd"))
 		return command_failed(line, EXIT_TYPE, what, "the types of device groups are rawdisk, lvm, md and drbd");
-	if (!pair && change->has.MountPoint)
+	if (!pair && change->has.MountPoint && !change->has.Copy_from)
 		return command_usage(line, "--mount needs two empty disks: -t drbd -d NODE:DISK,NODE:DISK");
 	if (!pair && !change->has.Nodelist)
 		return command_usage(line, "give the nodes of the device group with -n");
-	r = pair ? disk_pair_plan(line, view, change, plan, what) : claim_disks(line, view, kind, change->Devices);
+	r = pair ? disk_pair_plan(line, view, change, plan, what) : EXIT_OK;
+	if (r == EXIT_OK && change->has.Copy_from)
+		r = disk_copy_plan(line, view, change, plan, what);
+	if (r == EXIT_OK && !pair)
+		r = claim_disks(line, view, kind, change->Devices);
 	if (r == EXIT_OK)
 		r = rtr_register_once(line, TYPE);
 	if (r != EXIT_OK)
@@ -224,7 +229,7 @@ static int create(const struct cmdline *line, struct view *view, const struct de
 		(void)ask(line, "group_remove", "rg", name, NULL, "undo the creation");
 		return r;
 	}
-	return pair ? start_pair(line, plan, what) : device_group_do(line, DG_ENABLE, name, NULL);
+	return pair || change->has.Copy_from ? start_formatted(line, plan, what) : device_group_do(line, DG_ENABLE, name, NULL);
 }
 
 static int set(const struct cmdline *line, const json_t *change, const struct group_status *group, const char *what)
@@ -241,8 +246,13 @@ static int set(const struct cmdline *line, const json_t *change, const struct gr
 	return r;
 }
 
-/* Fini cleans up the nodes of a pair.  It runs only if the group is managed when its resource is removed. */
-static int stop_pair(const struct cmdline *line, const struct view *view, const struct group_status *group, const char *what)
+static bool is_pair(const struct group_status *group)
+{
+	return disk_pair_is(device_group_property(group, "Kind"), device_group_property(group, "Devices"));
+}
+
+/* Fini cleans up the nodes of a pair, and /etc/fstab.  It runs only if the group is managed when its resource is removed. */
+static int stop_formatted(const struct cmdline *line, const struct view *view, const struct group_status *group, const char *what)
 {
 	const char *name = group->name;
 	int r = group->managed ? device_group_do(line, DG_OFFLINE, name, NULL) : ask(line, "group_manage", "rg", name, NULL, what);
@@ -250,9 +260,12 @@ static int stop_pair(const struct cmdline *line, const struct view *view, const 
 	if (r != EXIT_OK)
 		return r;
 	FOR_ALL(node, group->nodes)
-		if (!is_up(view, node->node))
+		if (!is_up(view, node->node) && is_pair(group))
 			command_note(line, "%s is down.  When it is back, remove there /etc/drbd.d/%s.* and any line of %s in /etc/fstab",
 				     node->node, name, name);
+		else if (!is_up(view, node->node))
+			command_note(line, "%s is down.  When it is back, remove there the line of %s in /etc/fstab", node->node,
+				     device_group_property(group, "MountPoint"));
 	return request_run(line, ju_pack("{ss,s[s]}", "op", "resource_disable", "names", resource_of(group)->name), "%s", what);
 }
 
@@ -261,8 +274,8 @@ static int delete(const struct cmdline *line, struct view *view, const struct gr
 	const char *name = group->name, *rs = resource_of(group)->name;
 	int r = check_unused(line, view, name, what);
 
-	if (r == EXIT_OK && disk_pair_is(device_group_property(group, "Kind"), device_group_property(group, "Devices")))
-		r = stop_pair(line, view, group, what);
+	if (r == EXIT_OK && (is_pair(group) || *device_group_property(group, "MountPoint")))
+		r = stop_formatted(line, view, group, what);
 	else if (r == EXIT_OK && group->managed)
 		r = device_group_do(line, DG_DISABLE, name, NULL);
 	if (r == EXIT_OK)

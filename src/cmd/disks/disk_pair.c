@@ -83,18 +83,47 @@ int disk_pair_plan(const struct cmdline *line, struct view *view, const struct d
 	minor = free_minor(view);
 	ju_set_str(plan, "Minor", minor);
 	ju_set_str(plan, "Format", "TRUE");
-	return change->has.MountPoint ? plan_mount(line, view, change, plan, what) : EXIT_OK;
+	return change->has.MountPoint && !change->has.Copy_from ? plan_mount(line, view, change, plan, what) : EXIT_OK;
+}
+
+/* The files are those of this node, if it gets the device group; else those of its first node. */
+int disk_copy_plan(const struct cmdline *line, const struct view *view, const struct device_group_change *change, json_t *plan, const char *what)
+{
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+	_cleanup_free_ char *point = xstrdup(change->MountPoint);
+
+	if (!disk_pair_is(change->Kind, change->Devices) && (!streq(change->Kind, "rawdisk") || strchr(change->Devices, ',')))
+		return command_usage(line, "--data needs an empty disk: -t rawdisk -d d1, or -t drbd -d NODE:DISK,NODE:DISK");
+	if (mount_point_check(point, NULL) < 0)
+		return command_usage(line, "--data takes the full path of a directory, such as /var/lib/app");
+	if (client_need_level(line, what, view->status, 3) != EXIT_OK)
+		return EXIT_STATE;
+	strlist_split(&nodes, ju_str(plan, "Nodelist", ""), ",");
+	for (size_t i = 0; i < nodes.n; i++) {
+		const struct node_status *node = FIND(view->status->nodes, name, nodes.v[i]);
+		_cleanup_free_ char *why = xasprintf("%s is down, so its directory cannot be checked; boot it first", nodes.v[i]);
+
+		if (node && !node->member)
+			return command_failed(line, EXIT_STATE, what, why);
+	}
+	ju_set_str(plan, "MountPoint", point);
+	ju_set_str(plan, "Copy_from", strlist_has(&nodes, view->status->self) ? view->status->self : nodes.v[0]);
+	ju_set_str(plan, "Format", "TRUE");
+	return EXIT_OK;
 }
 
 /* ---- the start ---- */
 
 static json_t *group_request(const char *op, const char *group) { return ju_pack("{ss,ss}", "op", op, "rg", group); }
 
-static int format_disks(const struct cmdline *line, const char *name, const char *what)
+/* node: the one that formats them; NULL: any. */
+static int format_disks(const struct cmdline *line, const char *name, const char *node, const char *what)
 {
 	_cleanup_free_ char *rs = xasprintf("%s-devices", name);
-	int r = request_run(line, group_request("group_bring", name), "%s", what);
+	int r = request_run(line, group_request(node ? "group_manage" : "group_bring", name), "%s", what);
 
+	if (r == EXIT_OK && node)
+		r = request_run(line, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", name, "nodes", node), "%s", what);
 	return r ? r : request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "resource_change", "rs", rs, "ext", "Format", "FALSE"), "%s", what);
 }
 
@@ -107,7 +136,7 @@ static int start_storage(const struct cmdline *line, const char *name, const cha
 
 	if (r != EXIT_OK)
 		return r;
-	r = format_disks(line, name, what);
+	r = format_disks(line, name, NULL, what);
 	if (r == EXIT_OK)
 		r = request_run(line, group_request("group_bring", group), "mount %s", point);
 	if (r == EXIT_OK)
@@ -123,8 +152,8 @@ int disk_pair_start(const struct cmdline *line, const struct device_group_change
 	_cleanup_free_ char *group = xasprintf("%s-rg", name);
 	int r;
 
-	if (!change->has.MountPoint)
-		return format_disks(line, name, what);
+	if (!change->has.MountPoint || change->has.Copy_from)
+		return format_disks(line, name, change->has.Copy_from ? change->Copy_from : NULL, what);
 	r = rtr_register_once(line, STORAGE_TYPE);
 	if (r == EXIT_OK)                       /* Init writes the line of /etc/fstab, which the resource needs */
 		r = request_run(line, group_request("group_manage", name), "%s", what);

@@ -89,7 +89,7 @@ static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 static json_t *device_group_json(const struct rgm *rgm, const struct rgm_rg *rg)
 {
 	static const char *const of_group[] = { "Nodelist", "Failback", "Takeover_after" };
-	static const char *const of_resource[] = { "Kind", "Devices", "Preferenced", "Numsecondaries", "Minor" };
+	static const char *const of_resource[] = { "Kind", "Devices", "Preferenced", "Numsecondaries", "Minor", "MountPoint" };
 	json_t *json = rg_status_json(rgm, rg), *props = json_object();
 
 	for (size_t i = 0; i < ARRAY_SIZE(of_group); i++)
