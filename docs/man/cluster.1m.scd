@@ -224,6 +224,13 @@ Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg w
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can
 fix the cause.
 
+*--user*, *--dir*, *--env-file* and *--reload* set the properties User, Working\_directory, Environment\_file and Reload\_command. *--probe* sets Probe\_command, and
+Thorough\_probe\_interval and Probe\_timeout to 10. *--address* needs *--port*, except for a unit and with *--probe*.
+
+*--data* adds _SERVICE_-fs of the type *SUNW.HAStoragePlus*(5). Without *--disk*, the directory must be on a cluster file system, have a line in /etc/fstab, or have a device group
+already. With *--disk*, the command first checks all that does not need the data, and then makes the device group _SERVICE_-data (*cldevicegroup*(1m)). That stays
+if a later step is refused. A dry run does not check the disk.
+
 Without *--address*, clients use the addresses of the nodes. With *--port* or *--health-port* the group then gets a *PARHELION.public\_network*(5), which moves
 it away from a node without network. *--health-port* creates _SERVICE_-health-rg with a *PARHELION.health\_check*(5) for load balancers. *--routed* and
 *--route-command* set the properties Routed and Route\_command of *SUNW.LogicalHostname*(5).
@@ -233,8 +240,14 @@ the real run. If the service may run on this node, it also looks for the program
 methods run on each machine, and find a wrong configuration file or a missing program. They see the planned objects through *scha\_resource\_get* and its
 relatives, but not through other commands. Validate is left out for containers, for users without the role admin, and until an upgrade from 0.1.0 is committed.
 A dry run starts nothing, so it does not notice that a machine outside the cluster uses the address.
+@more service log@
+_SERVICE_ may be any resource. Each member sends at most 60 kB: from the files that *pmfd*(1m) keeps, or for a unit from the journal. Times are local. The
+types of *data\_services*(5) keep their output without times. A node that is down is named, and the command fails only if no node has answered.
+@more service reload@
+Runs Reload\_command of *SUNW.gds*(5), or *systemctl reload*. Apache gets SIGUSR1; nginx, BIND, Samba, PostgreSQL and MariaDB get SIGHUP, and only their own log says whether they have
+accepted the configuration. Other types are refused. Without *--local* it is an error if the service runs on no node.
 @more service remove@
-Its groups are removed with all resources. For a replicated database, use *database remove*.
+Its groups are removed with all resources; a device group stays. For a replicated database, use *database remove*.
 @more show@
 Shows the cluster, its nodes, quorum devices, shared disks and resource types, and the resource groups with their resources.
 @more show-schema@

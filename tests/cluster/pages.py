@@ -4,7 +4,7 @@
     ```output                         the output of the last block must contain these lines
     ```conf PATH, ```json PATH        this file is written on all nodes
     <!-- test: ... -->                a manual action of the text: crash N, boot N, disk NAME SIZE [NODES],
-                                       wait GROUP, file NODE PATH (wait until it is there)
+                                       wait GROUP, file NODE PATH (wait until it is there), until NODE COMMAND (wait until it succeeds)
 Blocks of other kinds (text) are ignored.
 """
 import re
@@ -36,6 +36,9 @@ class Reader:
             lab.disk_add(*words, kind="scsi", wwid=f"naa.6001405{words[0].encode().hex():0<9.9}")
         elif verb == "file":
             self.cluster.wait_for(lambda _: lab.exec(words[0], "test", "-e", words[1], check=False).returncode == 0, words[0], why=words[1])
+        elif verb == "until":
+            script = " ".join(("PATH=/usr/cluster/bin:$PATH;", *words[1:]))
+            self.cluster.wait_for(lambda _: lab.exec(words[0], "sh", "-c", script, check=False).returncode == 0, words[0], why=script)
         elif verb == "wait":
             up = self.up()      # after a crash, the others may still believe for a moment that the group is online there
             self.cluster.wait_for(lambda s: any(self.cluster.group_state(s, words[0], n) == "ONLINE" for n in up), up[0], 60, f"{words[0]} online")
@@ -65,5 +68,5 @@ class Reader:
                     assert " ".join(line.split()) in said, f"{line}\nis not in\n{self.said}"
             elif argument.startswith("/"):
                 for node in self.up():
-                    self.cluster.lab.exec(node, "sh", "-c", f"cat >{argument}", input=text)
+                    self.cluster.lab.exec(node, "sh", "-c", f"mkdir -p $(dirname {argument}); cat >{argument}", input=text)
         return self.ran

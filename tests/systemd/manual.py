@@ -59,6 +59,8 @@ def act(site, verb, *words):
     elif verb == "boot":
         site[words[0]].boot()
         wait_members(site)
+    elif verb == "until":
+        wait(lambda: site[words[0]].works(" ".join(words[1:])), " ".join(words[1:]))
     elif verb == "wait":
         wait_online(site, words[0])
     else:

@@ -114,21 +114,41 @@ static const struct option_info service_options[] = {
 	{ '3', "address", "HOST[,..]", "host name for the clients; its address moves with the service (default: none)" },
 	{ '4', "port", "PORT[,..]", "port of the service: PORT or PORT/PROTOCOL" },
 	{ '6', "run", "COMMAND", "shell command that starts the service" },
-	{ 't', "type", "TYPE", "resource type that runs the service, such as PARHELION.nginx" },
+	{ 't', "type", "TYPE", "resource type that runs the service, such as PARHELION.nginx or systemd:UNIT" },
+	{ 'u', "user", "USER", "with --run: the user who runs it (default: root)" },
+	{ 'd', "dir", "DIRECTORY", "with --run: its working directory" },
+	{ 'e', "env-file", "FILE", "with --run: a file on each node, with its variables as NAME=VALUE" },
+	{ 'r', "reload", "SIGNAL|COMMAND", "with --run: what makes it read its configuration again, such as HUP" },
+	{ 'P', "probe", "URL|COMMAND", "with --run or a unit: checks every 10 s that it works" },
+	{ 'D', "data", "DIRECTORY", "its files, which must move with it" },
+	{ 'k', "disk", "DISK", "with --data: an empty shared disk such as d1, or NODE:DISK,NODE:DISK for DRBD; it gets a copy of the files" },
 	{ 'S', "scalable", NULL, "run on all nodes at once; the cluster distributes the clients" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	{ 'p', "property", "NAME=VALUE", "another property of the type or of SUNW.gds(5), such as Probe_command", true },
 	CLIENT_OPTIONS, ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
-	{ "6", "34RCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
+	{ "6", "34uderPDkRCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
-	{ "t", "34RCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
+	{ "t", "34PDkRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
 };
 static const struct form service_remove_forms[] = {
 	{ "", "52", NULL, PRIVILEGE_CHANGE, "stop a service and remove it from the configuration", cluster_service_remove, NULL, { "SERVICE", 1, 1 },
 	  .plans = true },
+};
+static const struct option_info service_reload_options[] = {
+	{ 'L', "local", NULL, "only on this node; do nothing if it does not run here" }, VERBOSE,
+};
+static const struct form service_reload_forms[] = {
+	{ "", "Lv", NULL, PRIVILEGE_CHANGE, "make a service read its configuration again, where it runs", cluster_service_reload, NULL,
+	  { "SERVICE", 1, 1 } },
+};
+static const struct option_info service_log_options[] = {
+	{ 'n', "node", "NODE[,..]", "only the output on these nodes" }, { 'l', "lines", "NUMBER", "how many lines (default: 50)" },
+};
+static const struct form service_log_forms[] = {
+	{ "", "nl", NULL, PRIVILEGE_CHANGE, "show the last output of a service on all its nodes", cluster_service_log, NULL, { "SERVICE", 1, 1 } },
 };
 #define DATABASE       { "DATABASE", 1, 1 }
 #define ONLY_PRINT     { '5', "dry-run", NULL, "only print the commands" }
@@ -455,6 +475,8 @@ static const struct command_info subcommands[] = {
 	{ "cluster restore",       "put an exported configuration back",               TABLE(restore_options, restore_forms) },
 	{ "cluster restore-netprops", "use the default private network again", NULL, 0, restore_net_forms, ARRAY_SIZE(restore_net_forms) },
 	{ "cluster service add",    "make a program highly available",            TABLE(service_options, service_add_forms) },
+	{ "cluster service log",    "show the output of a service",               TABLE(service_log_options, service_log_forms) },
+	{ "cluster service reload", "make a service read its configuration again", TABLE(service_reload_options, service_reload_forms) },
 	{ "cluster service remove", "stop a service and remove it from the configuration",
 	               TABLE(service_options, service_remove_forms) },
 	{ "cluster set",           "set properties of the cluster",                  TABLE(set_options, set_forms) },

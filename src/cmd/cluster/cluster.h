@@ -25,6 +25,8 @@ int cluster_list_checks(const struct cmdline *line);
 int cluster_check_removal(const struct cmdline *line);
 int cluster_remove_device(const struct cmdline *line);
 int cluster_service_add(const struct cmdline *line);
+int cluster_service_log(const struct cmdline *line);
+int cluster_service_reload(const struct cmdline *line);
 int cluster_service_remove(const struct cmdline *line);
 int cluster_manager_show(const struct cmdline *line);
 int cluster_manager_set(const struct cmdline *line);

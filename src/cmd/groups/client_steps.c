@@ -27,16 +27,11 @@ static int create(const struct cmdline *line, struct strlist *words, const char 
 	return step_run(line, words);
 }
 
-static int register_type(const struct cmdline *line, const struct objects *objects, const char *type)
-{
-	return types_fitting(objects, type) ? 0 : step_on(line, "clresourcetype register", type);
-}
-
 static int step_public_network(const struct cmdline *line, const struct objects *objects, const char *name,
 			       const char *group)
 {
 	struct strlist words = { 0 };
-	int code = register_type(line, objects, PUBLIC_NETWORK_TYPE);
+	int code = step_register(line, objects, PUBLIC_NETWORK_TYPE);
 
 	if (code)
 		return code;
@@ -71,7 +66,7 @@ int step_health_check(const struct cmdline *line, const struct objects *objects,
 
 	if (!cmdline_has(line, OPT_HEALTH_PORT))
 		return 0;
-	code = register_type(line, objects, HEALTH_CHECK_TYPE);
+	code = step_register(line, objects, HEALTH_CHECK_TYPE);
 	if (code)
 		return code;
 	step_words(&words, "clresource create -t " HEALTH_CHECK_TYPE);

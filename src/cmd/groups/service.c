@@ -3,12 +3,14 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/type_name.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
 #include "cmd/databases/database.h"
 #include "cmd/groups/address_check.h"
 #include "cmd/groups/client_steps.h"
+#include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt.h"
 
@@ -20,7 +22,7 @@ static char *port_list(const struct cmdline *line)
 	_cleanup_(strlist_done) struct strlist ports = { 0 };
 	struct buf b = { 0 };
 
-	strlist_split(&ports, cmdline_get(line, '4'), ", \t");
+	strlist_split_list(&ports, cmdline_get(line, OPT_PORT));
 	for (size_t i = 0; i < ports.n; i++) {
 		const char *slash = strchr(ports.v[i], '/');
 
@@ -36,20 +38,30 @@ struct service {
 	bool        scalable;
 	char       *group, *ip;         /* names of the group and the address resource */
 	char       *address_group;      /* that of the address, if the service is scalable */
-	char       *health_group;
+	char       *health_group, *storage;
+	struct service_data data;
+	bool        is_trial;           /* leave out the storage, which does not exist yet */
 };
 
 /* A scalable service without an address only runs on several nodes; a load balancer distributes its clients. */
 static bool is_shared(const struct service *s) { return s->scalable && s->address; }
 
-static int make_a_group(const struct cmdline *line, const char *command, const char *group)
+static bool is_unit(const struct service *s)
 {
+	_cleanup_free_ char *type = type_name_canonical(s->type);
+
+	return type_name_after(type, VENDOR_SYSTEMD);
+}
+
+static int make_a_group(const struct cmdline *line, const char *command, const char *group, const char *usual_nodes)
+{
+	const char *nodes = cmdline_get(line, 'n') ?: usual_nodes;
 	struct strlist words = { 0 };
 
 	step_words(&words, command);
-	if (cmdline_has(line, 'n')) {
+	if (nodes) {
 		strlist_add(&words, "-n");
-		strlist_add(&words, cmdline_get(line, 'n'));
+		strlist_add(&words, nodes);
 	}
 	strlist_add(&words, group);
 	return step_run(line, &words);
@@ -60,12 +72,12 @@ static int make_group(const struct cmdline *line, const struct service *s)
 	_cleanup_free_ char *command = is_shared(s) ? xasprintf("clresourcegroup create -S -p RG_dependencies=%s", s->address_group)
 						    : xstrdup(s->scalable ? "clresourcegroup create -S" : "clresourcegroup create");
 
-	return make_a_group(line, command, s->group);
+	return make_a_group(line, command, s->group, s->data.nodes);
 }
 
 static int make_address_group(const struct cmdline *line, const struct service *s)
 {
-	return make_a_group(line, "clresourcegroup create", s->address_group);
+	return make_a_group(line, "clresourcegroup create", s->address_group, NULL);
 }
 
 static int make_shared_address(const struct cmdline *line, const struct service *s)
@@ -82,7 +94,7 @@ static int make_shared_address(const struct cmdline *line, const struct service 
 
 static int make_application(const struct cmdline *line, const struct service *s)
 {
-	_cleanup_free_ char *ports = cmdline_has(line, '4') ? port_list(line) : NULL;
+	_cleanup_free_ char *ports = cmdline_has(line, OPT_PORT) ? port_list(line) : NULL;
 	const struct strlist *more = &line->values['p'];
 	struct strlist words = { 0 };
 
@@ -96,10 +108,13 @@ static int make_application(const struct cmdline *line, const struct service *s)
 		step_property(&words, s->scalable ? "Network_resources_used" : "Resource_dependencies", s->ip);
 	if (ports)
 		step_property(&words, "Port_list", ports);
-	else if (cmdline_has(line, '6'))
+	else if (cmdline_has(line, OPT_RUN))
 		step_property(&words, "Network_aware", "FALSE");
-	if (cmdline_has(line, '6'))
-		step_property(&words, "Start_command", cmdline_get(line, '6'));
+	if (s->data.directory && !s->is_trial)
+		step_property(&words, "Resource_dependencies_offline_restart", s->storage);
+	else if (s->data.directory && is_unit(s))
+		step_property(&words, "Local_files", s->data.directory);
+	service_program_words(line, s->is_trial ? s->data.directory : NULL, &words);
 	for (size_t i = 0; i < more->n; i++) {
 		strlist_add(&words, "-p");
 		strlist_add(&words, more->v[i]);
@@ -111,8 +126,8 @@ static int make_application(const struct cmdline *line, const struct service *s)
 /* What this node can tell without Validate, which not every user may run. */
 static int check_dry_run(const struct cmdline *line, const char *self, const char *what)
 {
-	const char *command = cmdline_has(line, '6') ? cmdline_get(line, '6') : "";
-	_cleanup_free_ char *ports = cmdline_has(line, '4') ? port_list(line) : NULL, *canonical = NULL;
+	const char *command = cmdline_has(line, OPT_RUN) ? cmdline_get(line, OPT_RUN) : "";
+	_cleanup_free_ char *ports = cmdline_has(line, OPT_PORT) ? port_list(line) : NULL, *canonical = NULL;
 	_cleanup_free_ char *program = xstrndup(command, strcspn(command, " \t;&|<>"));
 	_cleanup_(strlist_done) struct strlist hosts = { 0 };
 	bool runs_here = steps_use_node(line, self);
@@ -152,32 +167,91 @@ static int make_health_checks(const struct cmdline *line, const struct objects *
 
 	if (!cmdline_has(line, OPT_HEALTH_PORT))
 		return 0;
-	code = make_a_group(line, "clresourcegroup create -S", s->health_group) ?: step_health_check(line, objects, s->name, s->health_group);
+	code = make_a_group(line, "clresourcegroup create -S", s->health_group, s->data.nodes)
+	       ?: step_health_check(line, objects, s->name, s->health_group);
 	if (!code)
 		step_online(line, s->health_group);
 	return code;
 }
 
-static int add(const struct cmdline *line, const struct objects *objects, const struct service *s)
+static int collect_steps(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
-	bool has_clients = cmdline_has(line, '4') || cmdline_has(line, OPT_HEALTH_PORT);
+	bool has_clients = s->address || cmdline_has(line, OPT_PORT) || cmdline_has(line, OPT_HEALTH_PORT);
 	int code;
 
 	steps_begin(line);
-	code = types_fitting(objects, s->type) ? 0 : step_on(line, "clresourcetype register", s->type);
+	code = step_register(line, objects, s->type);
 	if (is_shared(s))
 		code = code ?: make_address_group(line, s) ?: make_shared_address(line, s);
 	if (is_shared(s) && !code)
 		step_online(line, s->address_group);
 	code = code ?: make_group(line, s) ?: (has_clients && !s->scalable ? step_address(line, objects, s->name, s->group) : 0);
+	if (s->data.directory && !s->is_trial)
+		code = code ?: step_storage(line, objects, &s->data, s->group, s->storage);
 	code = code ?: make_application(line, s);
 	if (!code)
 		step_online(line, s->group);
-	code = steps_end(line, code ?: make_health_checks(line, objects, s));
+	return code ?: make_health_checks(line, objects, s);
+}
+
+/* A dry run of all that does not need the data, before a disk is formatted.  A type of a server reads its files in Validate. */
+static int try_without_data(const struct cmdline *line, const struct objects *objects, const struct service *s)
+{
+	struct batch batch = { .is_trial = true };
+	struct cmdline trial = *line;
+	struct service without = *s;
+	int code;
+
+	trial.batch = &batch;
+	trial.count[OPT_SHOW_ONLY] = 1;
+	without.is_trial = true;
+	code = collect_steps(&trial, objects, &without);
+	if (code || cmdline_has(line, OPT_RUN) || is_unit(s))
+		code = steps_end(&trial, code);
+	batch_done(&batch);
+	return code;
+}
+
+static int make_storage(const struct cmdline *line, const struct objects *objects, const struct service *s)
+{
+	int code = try_without_data(line, objects, s);
+
+	if (!code && (code = step_device_group(line, &s->data)))
+		code += EXIT_NUMBER;
+	if (code && !cmdline_has(line, OPT_SHOW_ONLY))
+		(void)fputs("Nothing was changed.\n", stderr);
+	return code;
+}
+
+static void tell_outcome(const struct cmdline *line, const struct service *s, int code)
+{
 	if (code && line->batch->changed)
-		(void)fprintf(stderr, "The service is configured, but it does not run.  See: clresource status -v -g %s.  "
+		(void)fprintf(stderr, "The service is configured, but it does not run.  See: clresource status -v -g %s, and: "
+				      "cluster service log %s.  "
 				      "Fix the problem, then run: clresourcegroup online %s; or remove the service: cluster service remove %s.\n",
-			      s->group, s->group, s->name);
+			      s->group, s->name, s->group, s->name);
+	else if (code && s->data.disks)
+		(void)fprintf(stderr, "Only the device group %s stays, with a copy of %s.  The corrected command will use it.\n",
+			      s->data.device_group, s->data.directory);
+	else if (!code && cmdline_has(line, OPT_RUN) && !s->data.directory && !s->scalable && isatty(STDERR_FILENO))
+		command_note(line, "Files that the program writes stay on their node.  If it needs them after a failover, add it with --data");
+}
+
+static int add(const struct cmdline *line, const struct objects *objects, struct service *s)
+{
+	_cleanup_free_ char *type = type_name_canonical(s->type);
+	int code = service_program_check(line, objects, type) ?: service_data_plan(line, objects, &s->data);
+
+	code = code ?: service_refresh_unit_type(line, objects, type) ?: s->data.disks ? make_storage(line, objects, s) : EXIT_OK;
+	if (code)
+		return code;
+	code = collect_steps(line, objects, s);
+	if (s->data.disks && cmdline_has(line, OPT_SHOW_ONLY)) {        /* the cluster would miss the device group */
+		batch_done(line->batch);
+		return code ? EXIT_NUMBER + code : EXIT_OK;
+	}
+	code = steps_end(line, code);
+	tell_outcome(line, s, code);
 	return code;
 }
 
@@ -186,22 +260,25 @@ static int remove_groups(const struct cmdline *line, const struct objects *objec
 	const struct group_config *health = group_config(objects, s->health_group);
 	bool is_ours = health->resources.n == 1 && type_fits(health->resources.v[0]->type, HEALTH_CHECK_TYPE);
 	const char *groups[] = { is_ours ? health->name : "", s->group, group_config(objects, s->address_group)->name, NULL };
+	int code = steps_delete_groups(line, objects, groups);
 
-	return steps_delete_groups(line, objects, groups);
+	if (!code && !cmdline_has(line, OPT_SHOW_ONLY))
+		service_data_tell_kept(line, objects, s->group);
+	return code;
 }
 
 static int run_steps(const struct cmdline *line, bool adding)
 {
 	const char *name = line->operands.v[0];
 	_cleanup_free_ char *group = xasprintf("%s-rg", name), *ip = xasprintf("%s-ip", name), *address_group = xasprintf("%s-sa-rg", name);
-	_cleanup_free_ char *health_group = xasprintf("%s-health-rg", name);
+	_cleanup_free_ char *health_group = xasprintf("%s-health-rg", name), *storage = xasprintf("%s-fs", name);
 	struct service s = { .name = name, .address = cmdline_get(line, '3'), .scalable = cmdline_has(line, 'S'), .group = group, .ip = ip,
-			     .address_group = address_group, .health_group = health_group,
+			     .address_group = address_group, .health_group = health_group, .storage = storage,
 			     .type = cmdline_has(line, 't') ? cmdline_get(line, 't') : GENERIC_TYPE };
 	struct objects objects = { 0 };
 	int r;
 
-	if (s.address && !cmdline_has(line, '4'))
+	if (s.address && !cmdline_has(line, OPT_PORT) && (s.scalable || !(is_unit(&s) || cmdline_has(line, OPT_PROBE))))
 		return command_usage(line, "--address needs --port");
 	if (s.scalable && !s.address && !cmdline_has(line, OPT_HEALTH_PORT))
 		return command_usage(line, "--scalable needs --address and --port, or --health-port for a load balancer");
@@ -214,6 +291,7 @@ static int run_steps(const struct cmdline *line, bool adding)
 		r = add(line, &objects, &s);
 	else if (r == EXIT_OK)
 		r = remove_groups(line, &objects, &s);
+	service_data_done(&s.data);
 	objects_done(&objects);
 	return r;
 }

@@ -13,7 +13,7 @@ void steps_begin(const struct cmdline *line)
 
 static void print_step(const struct cmdline *line, const struct strlist *words)
 {
-	if (cmdline_has(line, OPT_JSON))
+	if (cmdline_has(line, OPT_JSON) || line->batch->is_trial)
 		return;
 	(void)printf("  ");
 	dialogue_print(stdout, words);
@@ -64,6 +64,11 @@ int step_on(const struct cmdline *line, const char *command, const char *name)
 	step_words(&words, command);
 	strlist_add(&words, name);
 	return step_run(line, &words);
+}
+
+int step_register(const struct cmdline *line, const struct objects *objects, const char *type)
+{
+	return types_fitting(objects, type) ? 0 : step_on(line, "clresourcetype register", type);
 }
 
 void step_property(struct strlist *words, const char *name, const char *value)

@@ -15,6 +15,7 @@ int  steps_delete_groups(const struct cmdline *line, const struct objects *objec
 int  step_run(const struct cmdline *line, struct strlist *words);
 /* Runs "command name". */
 int  step_on(const struct cmdline *line, const char *command, const char *name);
+int  step_register(const struct cmdline *line, const struct objects *objects, const char *type);     /* unless the type is registered */
 /* True if the option -n names the node, or is not given. */
 bool steps_use_node(const struct cmdline *line, const char *node);
 void step_words(struct strlist *words, const char *text);       /* appends the words of a text without quotes */

@@ -1,0 +1,145 @@
+/* Translates --run, --user, --dir, --env-file, --probe and --reload into properties. */
+#include <signal.h>
+
+#include "base/json.h"
+#include "base/type_name.h"
+#include "cmd/agents/signame.h"
+#include "cmd/agents/template.h"
+#include "cmd/common/client.h"
+#include "cmd/groups/rtr_file.h"
+#include "cmd/groups/service.h"
+#include "cmd/groups/steps.h"
+#include "storage/mount/table.h"
+
+#define PROBE_S "10" /* interval and timeout of --probe */
+
+static bool is_url(const char *probe)
+{
+	return strncasecmp(probe, "http://", strlen("http://")) == 0 ||
+	       strncasecmp(probe, "https://", strlen("https://")) == 0;
+}
+
+static bool has_login(const char *url)
+{
+	const char *host = strstr(url, "//") + 2;
+
+	return memchr(host, '@', strcspn(host, "/?#"));
+}
+
+int service_program_check(const struct cmdline *line, const struct objects *objects, const char *type)
+{
+	static const char options[] = { OPT_USER, OPT_DIR, OPT_ENV_FILE, OPT_PROBE, OPT_RELOAD, OPT_DATA };
+	const char *probe = cmdline_get(line, OPT_PROBE);
+
+	if (probe && !cmdline_has(line, OPT_RUN) && !type_name_after(type, VENDOR_SYSTEMD))
+		return command_usage(
+			line, "the type %s has a probe of its own; --probe is for --run and for units", type);
+	if (probe && is_url(probe) && has_login(probe))
+		return command_usage(line, "a password in the URL would be visible to all users; "
+					   "give --probe a command that reads it from a file");
+	for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
+		const char *value = cmdline_get(line, options[i]);
+		_cleanup_free_ char *name = option_name(option_find(line->command, options[i]));
+		_cleanup_free_ char *what =
+			xasprintf("add a service with --%s", option_find(line->command, options[i])->name);
+
+		if (value && !value[strspn(value, " \t")])
+			return command_usage(line, "the argument of %s is empty", name);
+		if (value && client_need_level(line, what, objects->status, 3) != EXIT_OK)
+			return EXIT_STATE;
+	}
+	return EXIT_OK;
+}
+
+/* Exit status 1 of a Probe_command is only a hundredth of a failure.  curl does not check the certificate,
+ * because a restart does not mend it.  Caller frees. */
+static char *probe_command(const char *probe)
+{
+	struct buf command = { 0 };
+
+	if (is_url(probe))
+		buf_puts(&command, "curl -qfgksS --noproxy '*' -o /dev/null ");
+	else if (strpbrk(probe, ";&#\n") || text_after(probe, "exec ") || text_after(probe, "exit "))
+		buf_puts(&command, "sh -c ");
+	if (command.len)
+		template_shell_argument(&command, probe);
+	else
+		buf_puts(&command, probe);
+	buf_puts(&command, " || exit 100");
+	return buf_take(&command);
+}
+
+/* A signal, or a command.  Caller frees. */
+static char *reload_command(const char *reload)
+{
+	int signal = signal_parse(text_after(reload, "SIG") ?: reload);
+
+	return signal > 0 && sigabbrev_np(signal) ? xasprintf("kill -%s $MAINPID", sigabbrev_np(signal))
+						  : xstrdup(reload);
+}
+
+static bool is_in(const char *path, const char *absent)
+{
+	return absent && path && path_is_in(path, absent);
+}
+
+/* Is its program in the absent directory, or may it be? */
+static bool needs(const struct cmdline *line, const char *command, const char *absent)
+{
+	_cleanup_free_ char *program = xstrndup(command, strcspn(command, " \t"));
+
+	return is_in(program, absent) ||
+	       (is_in(cmdline_get(line, OPT_DIR), absent) && *program != '/' && strchr(program, '/'));
+}
+
+static void add_default(const struct cmdline *line, struct strlist *words, const char *name,
+			const char *value)
+{
+	FOR_ALL(given, line->values['p'])
+		if (strncasecmp(given, name, strlen(name)) == 0 && given[strlen(name)] == '=')
+			return;
+	step_property(words, name, value);
+}
+
+void service_program_words(const struct cmdline *line, const char *absent, struct strlist *words)
+{
+	static const struct {
+		char option;
+		const char *property;
+	} plain[] = { { OPT_USER, "User" },
+		      { OPT_DIR, "Working_directory" },
+		      { OPT_ENV_FILE, "Environment_file" } };
+	const char *run = cmdline_get(line, OPT_RUN), *probe = cmdline_get(line, OPT_PROBE),
+		   *reload = cmdline_get(line, OPT_RELOAD);
+	_cleanup_free_ char *probing = probe ? probe_command(probe) : NULL,
+			    *reloading = reload ? reload_command(reload) : NULL;
+
+	if (run)
+		step_property(words, "Start_command", needs(line, run, absent) ? "true" : run);
+	for (size_t i = 0; i < ARRAY_SIZE(plain); i++)
+		if (cmdline_has(line, plain[i].option) && !is_in(cmdline_get(line, plain[i].option), absent))
+			step_property(words, plain[i].property, cmdline_get(line, plain[i].option));
+	if (reload && !needs(line, reload, absent))
+		step_property(words, "Reload_command", reloading);
+	if (!probe || needs(line, probe, absent))
+		return;
+	step_property(words, "Probe_command", probing);
+	add_default(line, words, "Thorough_probe_interval", PROBE_S);
+	add_default(line, words, "Probe_timeout", PROBE_S);
+}
+
+int service_refresh_unit_type(const struct cmdline *line, const struct objects *objects, const char *type)
+{
+	const struct type_config *registered = NULL;
+	_cleanup_free_ char *table = NULL;
+	_cleanup_json_ json_t *data = NULL;
+
+	FOR_ALL(each, objects->config->types)
+		registered = type_fits(each->name, type) ? each : registered;
+	if (!type_name_after(type, VENDOR_SYSTEMD) || !registered || *registered->path ||
+	    objects->status->level < 3 || cmdline_has(line, OPT_SHOW_ONLY) ||
+	    rtr_table(type, &table, &data, &(struct err){ 0 }) < 0)
+		return EXIT_OK;
+	return request_run(line, ju_pack("{ss,ss}", "op", "type_refresh", "rtr", ju_str(data, "rtr", "")),
+			   "renew resource type %s", registered->name);
+}

@@ -1,0 +1,88 @@
+"""A small program with a data directory becomes highly available, by a command and as a unit."""
+from machines import Failure, each, wait
+from manual import expect, sections, type_blocks, wait_members, wait_online
+
+PAGE = "docs/services.md"
+PACKAGES = "./parhelion_*.deb ./parhelion-agents_*.deb python3-minimal libpython3-stdlib"
+SLOW_UNIT = """[Service]
+StateDirectory=slow
+ExecStart=sh -c 'sleep 3; exec python3 -m http.server 8001'
+"""
+
+
+def downloads():
+    return [PACKAGES.split()]
+
+
+def type_sections(site, *headings):
+    """The machines have their disk from the start."""
+    for heading in headings:
+        type_blocks(site, [block for block in sections(PAGE)[heading] if not block[1].startswith("disk ")])
+
+
+def count(site):
+    return int(site["client"].sh("curl -sm5 --retry 30 --retry-delay 1 --retry-all-errors "
+                                 "http://10.88.0.201:8000/").split()[-1])
+
+
+def until(node, script, text):
+    wait(lambda: text in node.says(script), f"{script} says {text}")
+
+
+def program(site):
+    """a program with a user, variables, a probe and a data directory, in one command; reload and output"""
+    each(site.nodes(), lambda node: node.sh(f"apt install {PACKAGES}"))
+    site["node1"].sh("cluster create --nodes node1,node2,node3 demo; cluster set -p takeover_time=2000")
+    type_sections(site, "A program with a data directory", "Output, reload, updates")
+    until(site["node1"], "cluster service log counter", "node2 reloaded")
+    expect("reloaded", site["node1"].sh("cluster report /root/r.tar.gz; "
+                                        "tar -xOzf /root/r.tar.gz ./node2/output/counter.txt"))
+
+
+def unit(site):
+    """the same program as a unit finds its files again, is reloaded, and shows its journal"""
+    type_sections(site, "Remove it", "A systemd unit")
+    if count(site) != 44:
+        raise Failure("the unit does not have the count of the program")
+    holder = wait_online(site, "counter-rg")
+    other = next(node for node in site.nodes() if node is not holder)
+    other.sh("cluster service reload counter")
+    until(other, "cluster service log counter | grep 'python3\\['", "reloaded")
+    if "move" in other.says("clrs status counter; cluster status --short"):
+        raise Failure("the status warns of files that are on the shared disk")
+
+
+def hang(site):
+    """a unit that hangs is restarted; a replaced script is told"""
+    holder = wait_online(site, "counter-rg")
+    holder.sh("clrs set -p Thorough_probe_interval=1 -p Probe_timeout=2 -p Stop_timeout=8 counter")
+    hung = holder.sh("systemctl kill -s STOP counter; systemctl show -P MainPID counter")
+    wait(lambda: holder.says("systemctl show -P MainPID counter") not in (hung, "0\n"), "the unit runs again")
+    until(holder, "clrs status counter", "Service is online.")
+    holder.sh("cp /opt/counter.py /opt/new; mv /opt/new /opt/counter.py")
+    until(holder, "cluster status --short", "counter runs a program that was replaced")
+
+
+def crash(site):
+    """the count goes on after a power cut"""
+    before, holder = count(site), wait_online(site, "counter-rg")
+    holder.cut_power()
+    if count(site) != before + 1:
+        raise Failure("the count has not moved")
+    holder.boot()
+    wait_members(site)
+
+
+def ports(site):
+    """a unit needs no port; with one the command waits for it; its StateDirectory is said to stay behind"""
+    one = site["node1"]
+    for node in site.nodes():
+        node.write("/etc/systemd/system/slow.service", SLOW_UNIT)
+    add = "cluster service add slow -t systemd:slow --address app2"
+    expect("in /var/lib/slow will not move with it", one.sh(add))
+    until(one, "cluster status --short", "slow has files that do not move with it")
+    expect("its files do not move", one.sh("clrg explain slow-rg"))
+    one.sh(f"cluster service remove slow; {add} --port 8001; curl -sf http://app2:8001/")
+
+
+STEPS = [program, unit, hang, crash, ports]
