@@ -1,5 +1,6 @@
 """The OCF agents that are tried with their real server, and how each is set up on Debian."""
 import dataclasses
+import glob
 
 
 @dataclasses.dataclass
@@ -17,7 +18,7 @@ def kill(pid_file):
     return f"kill -9 $(head -1 {pid_file})"
 
 
-PG = "/usr/lib/postgresql/15/bin"
+PG = max(glob.glob("/usr/lib/postgresql/*/bin"), default="")
 GET = "wget -q -t1 -T10 -O/dev/null http://127.0.0.1"
 SERVERS = {
     "Dummy": Server("/bin/sh", {"state": "/run/dummy"}, "test -e /run/dummy", "rm /run/dummy", daemon=False),
@@ -35,7 +36,10 @@ SERVERS = {
                     kill("/run/mysqld/mysqld.pid"), "mariadb-install-db --user=mysql --datadir=/srv/my"),
     "redis": Server("/usr/bin/redis-server", {}, "redis-cli ping | grep -q PONG", kill("/run/redis/redis-server.pid")),
     "named": Server("/usr/sbin/named", {"named_user": "bind", "named_config": "/etc/bind/named.conf"}, "host -T localhost 127.0.0.1",
-                    kill("/run/named/named.pid")),
+                    kill("/run/named/named.pid"),       # Debian 13 has no zone for the name that the agent asks for
+                    r"""printf '@ 60 SOA @ root 1 60 60 60 60\n@ 60 NS @\n@ 60 A 127.0.0.1\n' >/etc/bind/db.test
+                    echo 'options { directory "/var/cache/bind"; }; zone "localhost" { type primary; file "/etc/bind/db.test"; };' \
+                        >/etc/bind/named.conf"""),
     "rsyncd": Server("/usr/bin/rsync", {}, "rsync 127.0.0.1::srv", kill("/run/rsyncd.pid"),
                      r"printf 'pid file = /run/rsyncd.pid\nreverse lookup = no\n[srv]\npath = /srv\n' >/etc/rsyncd.conf", restarts=False),
     "tomcat": Server("/usr/share/tomcat10/bin/catalina.sh",

@@ -7,6 +7,7 @@ import shutil
 import pytest
 
 from conftest import SOURCE, do
+from database_lab import HOST_VERSION
 from pages import Reader
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(600)]
@@ -32,6 +33,8 @@ def installed(make_cluster):
         if not shutil.which(program, path="/usr/sbin:/usr/bin"):
             pytest.skip(f"there is no {program}; see packaging/long-packages")
     cluster = make_cluster(nodes=3)
+    for node in cluster.nodes():        # the page is written for Debian 12
+        cluster.lab.sh(node, f"cd /usr/lib/postgresql; [ -e 15 ] || ln -s {HOST_VERSION} 15")
     assert Reader(cluster).read(SOURCE / "docs/applications.md") > 15
     do(cluster, "clrg set -p Pingpong_interval=1 app-rg")
     for name in (*SERVERS, "nginx"):

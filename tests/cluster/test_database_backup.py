@@ -10,7 +10,7 @@ import pytest
 from backup_lab import SECRET, S3Server, install_pgbackrest, shared_directory
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
-from database_lab import Database, Writer, until
+from database_lab import HOST_VERSION, Database, Writer, until
 from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 
 from conftest import BUILD
@@ -463,7 +463,8 @@ def a_new_identity_gets_a_full_backup_and_so_does_the_way_back(db):
     replace_cluster(db, export, f"rm -rf {db.data_dir}; mv {db.data_dir}.first {db.data_dir}")
     await_sound(db)
     assert [backup["kind"] for backup in backups(db)[count:]] == ["full", "full"]
-    assert db.lab.sh("node1", "ls /shared/backups/archive/db").split()[:3] == ["15-1", "15-2", "15-3"]
+    assert db.lab.sh("node1", "ls /shared/backups/archive/db").split()[:3] == [
+        f"{HOST_VERSION}-{n}" for n in (1, 2, 3)]
     command(db, "restore", "--to", early.text, "-y")
     assert rows(db) & {80, 81} == {80}
     await_sound(db)

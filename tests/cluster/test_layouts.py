@@ -1,11 +1,10 @@
 """Debian's servers, moved to where RHEL, SUSE and the packages of postgresql.org have them."""
-import glob
 import shutil
 
 import pytest
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
-from database_lab import Database
+from database_lab import HOST_VERSION, Database
 from manager_lab import USERS, Session
 from mariadb_lab import MariaDatabase
 
@@ -15,7 +14,6 @@ pytestmark = [pytest.mark.long, pytest.mark.timeout(600), pytest.mark.skipif(
     not all(shutil.which(name, path="/usr/sbin") for name in ("apache2", "mariadbd")),
     reason="needs packaging/long-packages")]
 
-VERSION = max((path.split("/")[4] for path in glob.glob("/usr/lib/postgresql/*/bin/postgres")), default="")
 MOVE_POSTGRESQL = """set -e; old=/usr/lib/postgresql/{version}
     mkdir -p {top}/bin {top}/lib
     rm -f /usr/bin/psql /usr/bin/pg_*
@@ -64,10 +62,10 @@ def fails_over(db):
     return db.settle([node for node in db.cluster.nodes() if node != old])
 
 
-@pytest.mark.parametrize("top", [f"/usr/pgsql-{VERSION}", f"/usr/lib/postgresql{VERSION}", "/usr"],
-                         ids=["PGDG", "SUSE", "RHEL"])
+@pytest.mark.parametrize("top", [f"/usr/pgsql-{HOST_VERSION}", f"/usr/lib/postgresql{HOST_VERSION}",
+                                 "/usr"], ids=["PGDG", "SUSE", "RHEL"])
 def test_replicated_postgresql(cluster, top):
-    everywhere(cluster, MOVE_POSTGRESQL.format(version=VERSION, top=top))
+    everywhere(cluster, MOVE_POSTGRESQL.format(version=HOST_VERSION, top=top))
     db = Database(cluster)
     db.create()
     assert db.sql(fails_over(db), "select setting from pg_config where name = 'BINDIR' union all "

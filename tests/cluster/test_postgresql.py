@@ -5,8 +5,9 @@ import time
 import pytest
 
 from conftest import do
+from database_lab import HOST_BIN
 
-BIN = "/usr/lib/postgresql/15/bin"
+BIN = HOST_BIN
 DATA = "/etc/pg"
 PG_CTL = f"runuser -u postgres -- {BIN}/pg_ctl -D {DATA} -l /dev/null"
 pytestmark = [pytest.mark.long, pytest.mark.skipif(not os.path.exists(BIN), reason="needs postgresql")]

@@ -2,13 +2,13 @@
 import time
 
 import pytest
-from database_lab import NO_DEBIAN_SERVER, SCHEMA, Database, Writer
+from database_lab import HOST_BIN, HOST_VERSION, NO_DEBIAN_SERVER, SCHEMA, Database, Writer
 
 pytestmark = pytest.mark.long
-DATA = "/var/lib/postgresql/15/adopted"
-ETC = "/etc/postgresql/15/adopted"
+DATA = f"/var/lib/postgresql/{HOST_VERSION}/adopted"
+ETC = f"/etc/postgresql/{HOST_VERSION}/adopted"
 ADOPT = ("create", "--address", "app1", "--adopt", "node2", "--data-dir", DATA)
-START, STOP = "pg_ctlcluster 15 adopted start", "pg_ctlcluster 15 adopted stop"
+START, STOP = (f"pg_ctlcluster {HOST_VERSION} adopted {action}" for action in ("start", "stop"))
 # The files at the usual places let everybody in, and are not used.
 CONFIGURE = f"""cd {ETC}
     sed -i "s|^data_directory = |data_directory=|" postgresql.conf
@@ -39,11 +39,11 @@ def db(make_cluster):
     lab.sh("node1", "clquorum add -p path=/shared/q q")
     for node in cluster.nodes():
         lab.sh(node, NO_DEBIAN_SERVER)
-    lab.sh("node2", f"set -e; pg_createcluster 15 adopted -p 5432; {CONFIGURE}; {START}")
+    lab.sh("node2", f"set -e; pg_createcluster {HOST_VERSION} adopted -p 5432; {CONFIGURE}; {START}")
     made.sql("node2", f"{SCHEMA}; insert into rows values (7)")
     made.sql("node2", "create unlogged table cart as select generate_series(1, 1000)")
     made.sql("node2", "alter system set temp_buffers = '9MB'")
-    assert "pg_ctlcluster 15 adopted stop" in made.command(*ADOPT, check=False).stderr
+    assert STOP in made.command(*ADOPT, check=False).stderr
     lab.sh("node2", f"{STOP}; echo manual >{ETC}/start.conf")
     return made
 
@@ -68,9 +68,9 @@ def test_an_unknown_version_is_not_called_damaged(db):
     db.lab.sh("node2", "mkdir -p /srv/new/global; cd /srv/new; echo 19 >PG_VERSION;"
                        r"(printf '12345678\154\7'; head -c 8182 /dev/zero) >global/pg_control")
     assert "has data of PostgreSQL 19" in db.command(*ADOPT[:-1], "/srv/new", check=False).stderr
-    db.lab.sh("node2", "mkdir /srv/bin; cd /srv/bin; ln -s /usr/lib/postgresql/15/bin/* .; rm postgres;"
+    db.lab.sh("node2", f"mkdir /srv/bin; cd /srv/bin; ln -s {HOST_BIN}/* .; rm postgres;"
                        r"printf '#!/bin/sh\necho postgres 19.1\n' >postgres; chmod 755 postgres")
-    db.lab.sh("node1", "mkdir -p /srv; ln -s /usr/lib/postgresql/15/bin /srv/bin")
+    db.lab.sh("node1", f"mkdir -p /srv; ln -s {HOST_BIN} /srv/bin")
     said = db.command(*ADOPT[:3], "-p", "Bin_dir=/srv/bin", check=False).stderr
     assert "cannot read the log of PostgreSQL 19" in said
 

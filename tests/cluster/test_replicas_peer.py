@@ -5,7 +5,7 @@ import time
 import pytest
 from clusterlab_lib import Lab
 from conftest import BUILD
-from database_lab import Writer, until
+from database_lab import HOST_VERSION, Writer, until
 from peer_lab import PASSWORD, PeerDatabase, start_sides
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(450)]
@@ -44,7 +44,7 @@ class Pair:
         return self.main.settle(timeout=120), self.follower.settle_following()
 
 
-@pytest.fixture(scope="module", params=[15, 17])
+@pytest.fixture(scope="module", params=sorted({HOST_VERSION, 17}))
 def made(lab_name, request):
     lab = Lab(lab_name)
     try:

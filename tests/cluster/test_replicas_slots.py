@@ -6,7 +6,7 @@ import pytest
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
 from conftest import BUILD
-from database_lab import Writer, until
+from database_lab import HOST_VERSION, Writer, until
 from streams_lab import AS_POSTGRES, Streams
 
 pytestmark = pytest.mark.long
@@ -16,7 +16,7 @@ CAUGHT_UP = "select active and restart_lsn >= pg_current_wal_flush_lsn() from pg
 DROP_ALL = "select pg_drop_replication_slot(slot_name) from pg_replication_slots"
 
 
-@pytest.fixture(scope="module", params=[15, 17])
+@pytest.fixture(scope="module", params=sorted({HOST_VERSION, 17}))
 def made(request, lab_name):
     db = Streams(Cluster(Lab(lab_name), str(BUILD / "stage")), version=request.param)
     try:

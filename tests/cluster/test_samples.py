@@ -10,8 +10,9 @@ from conftest import BUILD
 
 from clusterlab_lib import Lab
 from cluster_lab import SHORT_HEARTBEAT_MS, Cluster
+from database_lab import HOST_BIN
 
-BIN = "/usr/lib/postgresql/15/bin"
+BIN = HOST_BIN
 NEEDED = {"named": "bind9", "dig": "bind9-dnsutils", f"{BIN}/postgres": "postgresql", "cc": "build-essential", "make": "build-essential",
           "mkfs.ext4": "e2fsprogs"}
 SAMPLES = "/usr/cluster/lib/rgm/types/sample"

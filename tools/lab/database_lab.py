@@ -1,4 +1,5 @@
 """A replicated PostgreSQL in a lab, and clients that commit all the time."""
+import glob
 import json
 import os
 import subprocess
@@ -12,6 +13,9 @@ from clusterlab_lib import Lab, LabError
 T = TypeVar("T")
 WRITER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "database_writer.py")
 CLIENTS = os.path.join(os.path.dirname(WRITER), "database_clients.py")
+# The PostgreSQL of this Debian; 0: there is none.
+HOST_VERSION = max((int(path.split("/")[4]) for path in glob.glob("/usr/lib/postgresql/*/bin")), default=0)
+HOST_BIN = f"/usr/lib/postgresql/{HOST_VERSION}/bin"
 NO_DEBIAN_SERVER = 'for f in /etc/postgresql/*/*/start.conf; do [ ! -e "$f" ] || echo disabled >"$f"; done'
 SCHEMA = ("create role writer login password 'secret'; create table rows (n bigint primary key);"
           "grant all on rows to writer; grant create on schema public to writer")
