@@ -5,14 +5,14 @@ STAGE    = $(abspath $(BUILD))/stage
 PYTHON   = /usr/bin/python3
 SEEDS   ?= 20000
 SUITE   ?= $(shell sed -n s/^VERSION_CODENAME=//p /etc/os-release)
-SUITES  ?= deb live upgrade web vm long
+SUITES  ?= deb rpm live upgrade web vm long agents
 RELEASE ?= c5efcefe
 PARHELION_CACHE ?= /var/cache/parhelion-tests
 JOBS     = $(shell nproc)
 MINUTES ?= 2
 export BUILD SUITE PARHELION_CACHE
 
-.PHONY: all build deps stage demo lint check check-release check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
+.PHONY: all build deps stage demo lint check check-release check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
 
@@ -54,7 +54,17 @@ check-long: stage
 # All long suites, one after the other, and a table of their results: check-release [SUITES="deb live"].  The logs are in $(BUILD)/suites.
 check-release: export LONG ?= 1
 check-release:
-	@$(PYTHON) -B tests/suites.py $(patsubst deb,deb-check,$(foreach s,$(SUITES),$(if $(filter long web upgrade,$s),check-$s,$s)))
+	@$(PYTHON) -B tests/suites.py $(foreach s,$(SUITES),$(if $(filter long web upgrade agents,$s),check-)$s$(if $(filter deb rpm,$s),-check))
+
+# Builds the tree on Debian 13, and runs the long tests of agents and databases with its servers and OCF agents: check-agents [TESTS=FILES].
+# The tests of an upgrade from PostgreSQL 15 are left out.
+check-agents: TESTS ?= $(filter-out %_upgrade.py %_years.py, \
+	$(wildcard $(patsubst %,tests/cluster/test_%.py,agents ocf* applications samples postgresql database_* replicas*)))
+check-agents:
+	@packaging/install-deps deb-packages
+	@$(if $(filter %backup.py,$(TESTS)),tools/lab/conda-tree seaweedfs >/dev/null)
+	@packaging/in-debian trixie agents-packages make -o deps stage BUILD=build-trixie
+	@LONG=1 BUILD=build-trixie packaging/in-debian trixie agents-packages $(PYTHON) -B -m pytest -q -p no:cacheprovider --timeout=600 $(TESTS)
 
 # Builds the releases from the git history, and upgrades clusters of them node by node and back, first from the last one.
 check-upgrade: stage
@@ -95,6 +105,15 @@ deb: deps
 # Installs the packages in a fresh Debian in a directory, tries the commands, upgrades and purges the packages.
 deb-check: deb
 	@packaging/deb-check $(BUILD)
+
+# Builds the packages for RHEL and SUSE in $(BUILD)/rpm, with the rpm of Debian.  On those systems run packaging/make-rpm.
+rpm: deps
+	@packaging/install-deps rpm-packages
+	@packaging/make-rpm $(BUILD)/rpm $(if $(filter nocheck,$(DEB_BUILD_OPTIONS)),--nocheck)
+
+# Inspects these packages, and installs, uses and removes them on simulated machines.
+rpm-check: rpm stage
+	@LONG=1 $(PYTHON) -B -m pytest -q -p no:cacheprovider --timeout=600 tests/rpm
 
 # How long a client gets no answer after a switch, a killed server and a lost machine, relative to the unavoidable minimum.
 # bench-failover [RUNS=5] [TAKEOVER_MS=220]
@@ -236,4 +255,4 @@ mutants: deps
 	@$(PYTHON) tests/mutants/run.py --results tests/mutants/results.md
 
 clean:
-	rm -rf build build-asan build.log build-asan.log
+	rm -rf build build-asan build-trixie build.log build-asan.log build-trixie.log

@@ -1,7 +1,5 @@
-# For systems with rpm.  Built and inspected with the rpm of Debian 12 (--nodeps); not yet tested on an rpm-based system.
-#
-#     tar -czf ~/rpmbuild/SOURCES/parhelion-0.3.0.tar.gz --transform 's,^\.,parhelion-0.3.0,' --exclude=./build --exclude=./.git .
-#     rpmbuild -bb packaging/parhelion.spec
+# For RHEL and SUSE.  packaging/make-rpm builds it.  It has only been built and installed with the rpm of Debian 12; see docs/systems.md.
+# The lists of files are debian/*.install.
 Name:           parhelion
 Version:        0.3.0
 Release:        1%{?dist}
@@ -9,21 +7,30 @@ Summary:        High-availability cluster framework
 License:        Apache-2.0 AND BSD-3-Clause
 Source0:        %{name}-%{version}.tar.gz
 
-BuildRequires:  clang, gcc, meson >= 1.0, ninja-build, pkgconf-pkg-config, python3, scdoc, /usr/bin/esbuild
-BuildRequires:  corosynclib-devel, fuse3-devel, gnutls-devel, jansson-devel, libbpf-devel, libcmocka-devel, libiscsi-devel, libnl3-devel, libuv-devel
-BuildRequires:  gmp-devel, libmicrohttpd-devel, libxml2-devel, nettle-devel, pam, systemd-devel, systemd-rpm-macros, zlib-devel
-Requires:       corosync >= 3.1, iproute, openssh-clients, pam
-Requires(pre):  shadow-utils
+BuildRequires:  binutils, clang, gcc, gcc-c++, meson >= 1.0, python3, scdoc, /usr/bin/esbuild, /usr/bin/ninja, /usr/bin/pkg-config, pam-devel
+BuildRequires:  pkgconfig(blkid), pkgconfig(cmocka), pkgconfig(fuse3), pkgconfig(gmp), pkgconfig(gnutls), pkgconfig(hogweed), pkgconfig(jansson)
+BuildRequires:  pkgconfig(libbpf), pkgconfig(libcfg), pkgconfig(libcmap), pkgconfig(libcorosync_common), pkgconfig(libcpg), pkgconfig(libiscsi)
+BuildRequires:  pkgconfig(libmariadb), pkgconfig(libmicrohttpd), pkgconfig(libnl-3.0), pkgconfig(libnl-route-3.0), pkgconfig(libpq), pkgconfig(libqb)
+BuildRequires:  pkgconfig(libsystemd), pkgconfig(libuv), pkgconfig(libxml-2.0), pkgconfig(mount), pkgconfig(nettle), pkgconfig(zlib)
+Requires:       corosync >= 3.1, curl, e2fsprogs, (iproute or iproute2), pam, /usr/bin/setpriv, /usr/bin/ssh
+Requires(pre):  /usr/sbin/groupadd, /usr/sbin/useradd
+Recommends:     %{name}-agents
 
 # Agents and scripts for Sun Cluster expect this path.
-%global _prefix /usr/cluster
-%global _mandir /usr/share/man
-%global sc      %{_prefix}/lib/sc
-%global units   /usr/lib/systemd/system
+%global cluster /usr/cluster
+%global sc      %{cluster}/lib/sc
+%global pam     %{?suse_version:suse}%{!?suse_version:rhel}
 
 %description
 Parhelion keeps applications running when a machine dies: the other machines restart them within a second, under the same
 address.  Commands, interfaces and agents are compatible with Sun Cluster 3.x.
+
+%package agents
+Summary:        Resource types of Parhelion
+Requires:       %{name} = %{version}-%{release}
+Recommends:     iputils
+%description agents
+SUNW.gds makes any program highly available that can be started by a command.  Further types run databases, file servers and web servers.
 
 %package devel
 Summary:        Development of agents for Parhelion
@@ -33,7 +40,7 @@ Headers and libraries of the resource management API and of the data service dev
 
 %package lab
 Summary:        Simulated machines for tests of Parhelion
-Requires:       %{name} = %{version}-%{release}, curl, nftables, python3
+Requires:       %{name}-agents = %{version}-%{release}, curl, nftables, python3
 %description lab
 clusterlab creates a cluster of simulated machines on one host, with Linux namespaces.
 
@@ -42,31 +49,41 @@ Summary:        Quorum server for Parhelion clusters
 %description quorum-server
 Runs on a third machine and decides which nodes go on when the nodes of a cluster lose contact.
 
+%package doc
+Summary:        The manual of Parhelion
+BuildArch:      noarch
+%description doc
+The manual, and the interfaces of the daemons.  The commands have their own manual pages.
+
 %prep
-%autosetup
+%setup -q
 
 %build
-meson setup --prefix=%{_prefix} --libdir=lib --mandir=%{_mandir} -Dsystemd_dir=%{units} --buildtype=plain out
-ninja -C out
+%{?set_build_flags}
+CFLAGS="${CFLAGS:-%{optflags}}" meson setup --prefix=%{cluster} --libdir=lib --mandir=share/man -Dsystemd_dir=/usr/lib/systemd/system \
+	--buildtype=debugoptimized --wrap-mode=nodownload out
+ninja -C out %{?_smp_mflags}
 
 %install
-DESTDIR=%{buildroot} meson install -C out --no-rebuild
-install -d %{buildroot}/usr/share/bash-completion
-mv %{buildroot}%{_prefix}/share/bash-completion/completions %{buildroot}/usr/share/bash-completion/
-rm -r %{buildroot}%{_prefix}/share
-install -D -m 644 debian/parhelion.sh %{buildroot}/etc/profile.d/parhelion.sh
-install -D -m 644 -t %{buildroot}/usr/lib/firewalld/services packaging/firewall/*.xml
-install -d %{buildroot}/etc/pam.d
-printf 'auth include password-auth\naccount include password-auth\n' >%{buildroot}/etc/pam.d/parhelion
-# Move the manual pages to the directories where man looks for them: man1, man3, man5.
-for section in 1 3 5; do
-	for dir in %{buildroot}%{_mandir}/man$section?*; do
-		[ ! -d "$dir" ] || { install -d %{buildroot}%{_mandir}/man$section; mv "$dir"/* %{buildroot}%{_mandir}/man$section/; rmdir "$dir"; }
+DESTDIR=%{buildroot} meson install -C out --no-rebuild --quiet
+packaging/arrange %{buildroot}
+# The dynamic linker of these systems looks in /usr/lib64.
+if [ %{_libdir} != /usr/lib ]; then
+	install -d %{buildroot}%{_libdir}
+	for link in %{buildroot}/usr/lib/lib*.so.*; do
+		ln -sr %{buildroot}%{cluster}/lib/"${link##*/}" %{buildroot}%{_libdir}/
+		rm "$link"
 	done
+fi
+install -D -m 644 packaging/pam/%{pam} %{buildroot}/etc/pam.d/parhelion
+for list in debian/*.install; do
+	packaging/rpm-files %{buildroot} %{_libdir} "$list" >"$(basename "$list" .install).files"
 done
+# Resources must stop while the methods of their types exist.
+echo "[ \"\$1\" != 0 ] || %{sc}/node-leave" $(sed -n 's,^/.*/rtreg/,,p' parhelion-agents.files) >agents.preun
 
 %check
-meson test -C out --suite unit --print-errorlogs --timeout-multiplier 20
+meson test -C out --no-rebuild --suite unit --print-errorlogs --timeout-multiplier 20
 
 %pre
 for group in cluster-admin cluster-operate cluster-read cluster-web; do
@@ -74,71 +91,40 @@ for group in cluster-admin cluster-operate cluster-read cluster-web; do
 done
 getent passwd cluster-web >/dev/null || useradd --system --gid cluster-web --home-dir /nonexistent --shell /usr/sbin/nologin cluster-web
 
+# "cluster create" or the administrator starts a node.  An upgrade does not restart it, because on several nodes at once that would cost the quorum.
 %posttrans
 %{sc}/command-links update
+[ ! -d /run/systemd/system ] || systemctl daemon-reload || :
 
-# "cluster create" or the administrator starts a node.  An upgrade does not restart it, because on several nodes at once that would cost the quorum.
 %preun
 if [ "$1" = 0 ]; then
 	%{sc}/node-leave || exit 1
 	%{sc}/command-links remove
+	[ ! -d /run/systemd/system ] || systemctl disable --now parhelion.target || :
 fi
-%systemd_preun parhelion.target
+
+%preun agents -f agents.preun
 
 %preun quorum-server
-%systemd_preun parhelion-quorum-server.service
+[ "$1" != 0 ] || [ ! -d /run/systemd/system ] || systemctl disable --now parhelion-quorum-server.service || :
 
-%files
+%transfiletriggerin -- %{cluster}/bin
+%{sc}/command-links update
+
+%transfiletriggerpostun -- %{cluster}/bin
+[ ! -x %{sc}/command-links ] || %{sc}/command-links update
+
+%files -f parhelion.files
 %license LICENSE
-%doc README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs
-%config(noreplace) /etc/profile.d/parhelion.sh
 %config(noreplace) /etc/pam.d/parhelion
-/usr/lib/firewalld/services/parhelion.xml
-/usr/lib/firewalld/services/parhelion-manager.xml
-%{units}/parhelion*
-/usr/lib/udev/rules.d/60-parhelion.rules
-/usr/sbin/mount.cfs
-%exclude %{units}/parhelion-quorum-server.service
-%{_prefix}
-%exclude %{_prefix}/include
-%exclude %{_prefix}/bin/agentcheck
-%exclude %{_prefix}/bin/clusterlab
-%exclude %{_prefix}/bin/scds*
-%exclude %{_prefix}/lib/agentcheck
-%exclude %{_prefix}/lib/builder
-%exclude %{_prefix}/lib/pkgconfig
-%exclude %{_prefix}/lib/*.a
-%exclude %{_prefix}/lib/*.so
-%exclude %{sc}/*.py
-%exclude %{sc}/lab*
-%exclude %{sc}/node-boot
-%exclude %{sc}/rtrdump
-%exclude %{sc}/scqsd
-/usr/share/bash-completion/completions
-%{_mandir}/man1/*
-%{_mandir}/man5/*
-%exclude %{_mandir}/man1/scqsd*
 
-%files devel
-%{_prefix}/include
-%{_prefix}/bin/agentcheck
-%{_prefix}/bin/scds*
-%{_prefix}/lib/agentcheck
-%{_prefix}/lib/builder
-%{_prefix}/lib/pkgconfig
-%{_prefix}/lib/*.a
-%{_prefix}/lib/*.so
-%{sc}/rtrdump
-%{_mandir}/man3/*
+%files agents -f parhelion-agents.files
 
-%files lab
-%{_prefix}/bin/clusterlab
-%{sc}/*.py
-%{sc}/lab*
-%{sc}/node-boot
+%files devel -f parhelion-dev.files
 
-%files quorum-server
-%{units}/parhelion-quorum-server.service
-/usr/lib/firewalld/services/parhelion-quorum-server.xml
-%{sc}/scqsd
-%{_mandir}/man1/scqsd*
+%files lab -f parhelion-lab.files
+
+%files quorum-server -f parhelion-quorum-server.files
+%license LICENSE
+
+%files doc -f parhelion-doc.files
