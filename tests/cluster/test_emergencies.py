@@ -72,12 +72,18 @@ def cold_start(cluster, nodes):
 
 
 def test_required_means_required(cluster):
-    assert "needs a way to fence node node1" in run(cluster, "cluster set -p fencing_policy=required 2>&1")
-    assert "There is no way to fence node1" in run(cluster, "cluster status --short || :")
+    def warning(line):
+        return cluster.cmd("node1", *line.split(), check=True).stderr
+
+    def problems():
+        return cluster.cmd("node1", "cluster", "status", "--short").stdout
+
+    assert "needs a way to fence node node1" in warning("cluster set -p fencing_policy=required")
+    assert "There is no way to fence node1" in problems()
     with_agents(cluster)
-    assert "fence node node2" in run(cluster, "clnode set -p fence.2.agent= node2 2>&1")
+    assert "fence node node2" in warning("clnode set -p fence.2.agent= node2")
     with_agents(cluster)
-    assert "no way to fence" not in run(cluster, "cluster status --short || :")
+    assert "no way to fence" not in problems()
     for wrong in ("fence.2.action=monitor", "fence.x.agent=fence_note", "fence.2.timeout=soon",
                   "fence.1.2.agent=fence_note", "fence.2.agent=/bin/true"):
         assert "fence." in refusal(cluster, f"clnode set -p {wrong} node2")

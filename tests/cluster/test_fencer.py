@@ -132,7 +132,7 @@ def test_parameters(bench):
     assert sorted(bench.lines("input")) == ["action=status", "nodename=beta.example", "passwd=one two",
                                             "plug=beta", "ssl_insecure=1", "token_file=/run/own"]
     settings["1.secret_file"] = settings["1.passwd_file"]
-    assert "no parameter secret_file" in bench.run("status", settings)["devices"][0]["error"]
+    assert bench.run("status", settings)["devices"][0]["unknown"] == "secret_file"
     assert bench.run("fence", settings) == {"by": "fence_a"}
     assert not [line for line in bench.lines("input") if line.startswith("secret")]
 

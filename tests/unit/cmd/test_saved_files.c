@@ -251,6 +251,9 @@ static const struct {
 	{ "dfstab", "Latin-1",
 	  "line 2: the path must be absolute, and consist of letters, digits and /-_.+, in UTF-8" },
 	{ "dfstab", "other case", "line 1: write share" },
+	{ "env-file", "Latin-1",
+	  "<A=B\xFC"
+	  "cher#1>" },
 	{ "password", "Latin-1", "<p\xE4#ss>" },
 	{ "password", "indented", "begins or ends with a blank" },
 	{ "password", "trailing blanks", "begins or ends with a blank" },
