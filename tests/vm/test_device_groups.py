@@ -118,6 +118,16 @@ def test_pair_refuses_to_destroy_data(cluster, pair):
     two.sh(f"dd if=/dev/zero of={spare} bs=1M count=1")
 
 
+def test_a_service_takes_its_files_to_a_pair(cluster, pair):
+    one, two = cluster.nodes
+    two.sh("mkdir -p /srv/app; echo 41 >/srv/app/count")
+    two.sh(f"cluster service add app --run 'sleep 9999' --data /srv/app --disk {cluster.disks('spare')}")
+    assert one.sh("clresourcegroup switch -n node1 app-rg; findmnt -no SOURCE /srv/app; cat /srv/app/count") == "/dev/drbd101\n41\n"
+    one.sh("cluster service remove app; cldevicegroup delete app-data")
+    for node in cluster.nodes:
+        node.sh(f"! grep /srv/app /etc/fstab; wipefs -a {node.virtio_disk('spare')}; dd if=/dev/zero of={node.virtio_disk('spare')} bs=1M count=1")
+
+
 def test_failed_pair_leaves_nothing_and_shows_no_secret(cluster, pair):
     """SUNW.HAStoragePlus refuses the mount point when DRBD runs already."""
     one = cluster.nodes[0]
