@@ -409,3 +409,13 @@ def test_the_consent_to_empty_unlogged_tables_is_for_one_adoption(cluster):
     removed = cluster.cmd("node1", "cluster", "database", "remove", "other", check=True).stdout
     assert shown.split()[-1].upper() == "FALSE"
     assert "--adopt node1" in removed and "Empty_unlogged" not in removed
+
+
+@pytest.mark.long
+def test_a_dry_run_leaves_no_secret(cluster):
+    cluster.lab.sh("node1", "umask 077; echo not-for-the-store >/root/peer")
+    done = cluster.cmd("node1", "cluster", "database", "create", "--dry-run", "--port", "5599", "--follow",
+                       "client1", "--peer-password-file", "/root/peer", "follower")
+    assert "Peer_password_file=/etc/cluster/secrets/" in done.stdout, done.stderr
+    for node in cluster.nodes():
+        assert cluster.cmd(node, "grep", "-rl", "not-for-the-store", "/etc/cluster").stdout == ""

@@ -27,8 +27,9 @@ int database_named_node(const struct cmdline *line, const char *verb, const stru
 int database_run_tool(const struct cmdline *line, const char *tool, const char *node, const char *input,
 		      bool *ret_ok, char **ret_output);
 /* Puts the first line of a file into the store for secrets, from which instance_secret() takes it on each
- * node.  *ret_path: the value for a property; caller frees. */
-int database_store_secret(const struct cmdline *line, const char *file, char **ret_path);
+ * node.  *ret_path: the value for a property; caller frees.  only_form: stores a stand-in of the same length,
+ * for a Validate that checks no more than that. */
+int database_store_secret(const struct cmdline *line, const char *file, bool only_form, char **ret_path);
 /* Refuses to delete these groups if the rest of a database would stay without them. */
 int database_check_removal(const struct cmdline *line, const struct objects *objects,
 			   const struct group_config_list *groups);

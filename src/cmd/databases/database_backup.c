@@ -32,15 +32,6 @@ static const char *place_of(const struct database *db)
 	return resource_prop(db->config, "Backup")->value;
 }
 
-static int need_level(const struct cmdline *line, const char *what, const struct objects *objects)
-{
-	return objects->status->level >= LEVEL
-		       ? EXIT_OK
-		       : command_failed(
-				 line, EXIT_STATE, what,
-				 "backups need the new level of the cluster; commit it with scversions -c");
-}
-
 int backup_need_place(const struct cmdline *line, const char *what, const struct objects *objects,
 		      const struct database *db)
 {
@@ -48,7 +39,7 @@ int backup_need_place(const struct cmdline *line, const char *what, const struct
 		"it has no place for backups; name one with cluster database set -p Backup=PLACE %s",
 		db->config->name);
 
-	return need_level(line, what, objects)
+	return client_need_level(line, what, objects->status, LEVEL)
 		       ?: *place_of(db) ? EXIT_OK
 					: command_failed(line, EXIT_STATE, what, why);
 }
@@ -228,8 +219,8 @@ int backup_prepare_set(const struct cmdline *line, const struct objects *objects
 		is_about_backups |= strncasecmp(property, "Backup", strlen("Backup")) == 0;
 	if (!is_about_backups)
 		return EXIT_OK;
-	return need_level(line, "set up backups", objects)
-		       ?: key ? database_store_secret(line, key, ret_key_file)
+	return client_need_level(line, "set up backups", objects->status, LEVEL)
+		       ?: key ? database_store_secret(line, key, false, ret_key_file)
 			      : EXIT_OK;
 }
 

@@ -60,10 +60,7 @@ int database_need_peers(const struct cmdline *line, const struct objects *object
 	if (!type_fits(type, "PARHELION.postgresql_replica"))
 		return command_failed(line, EXIT_INVALID, "use a peer",
 				      "only PostgreSQL can follow a server outside the cluster");
-	return objects->status->level >= 3
-		       ? EXIT_OK
-		       : command_failed(line, EXIT_STATE, "use a peer",
-					"that needs level 3; upgrade all nodes, then run scversions -c");
+	return client_need_level(line, "use a peer", objects->status, 3);
 }
 
 int database_add_peer_login(const struct cmdline *line, const struct objects *objects, const char *type,
@@ -75,7 +72,7 @@ int database_add_peer_login(const struct cmdline *line, const struct objects *ob
 							    : EXIT_OK;
 
 	if (r == EXIT_OK && file)
-		r = database_store_secret(line, file, &path);
+		r = database_store_secret(line, file, cmdline_has(line, OPT_SHOW_ONLY), &path);
 	if (path)
 		step_property(words, "Peer_password_file", path);
 	if (user)

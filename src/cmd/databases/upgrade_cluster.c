@@ -8,11 +8,11 @@
 #include "cmd/common/dialogue.h"
 #include "cmd/common/view.h"
 #include "cmd/databases/upgrade.h"
+#include "cmd/groups/resource_tool.h"
 #include "cmd/groups/steps.h"
 
 #define LOOK_MS	     25
-#define LAST_LOOK_MS 2000  /* before the deadline */
-#define ANSWER_MS    10000 /* for the answer, after the time of a tool is over */
+#define LAST_LOOK_MS 2000 /* before the deadline */
 #define ELECTION_MS  30000
 
 int upgrade_look(struct upgrade_run *run)
@@ -149,22 +149,15 @@ int upgrade_run_tool(const struct upgrade_run *run, const char *node, json_t *in
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	_cleanup_shape_ const struct request_reply *reply = NULL;
 	_cleanup_free_ char *text = ju_dump(input);
-	json_t *names = json_array(), *request;
-	struct cmdline line = run->line;
 	int r;
 
 	json_decref(input);
 	FOR_ALL(on, run->db.instances->nodes)
-		if (node ? streq(on->node, node) : upgrade_instance(run, on->node) != NULL) {
+		if (node ? streq(on->node, node) : upgrade_instance(run, on->node) != NULL)
 			strlist_add(&nodes, on->node);
-			ju_push(names, ju_string(on->node));
-		}
-	request = ju_pack("{ss,ss,ss,ss,so,si}", "op", "resource_tool", "rs", run->db.config->name, "tool",
-			  "upgrade", "tool_input", text, "nodes", names, "seconds",
-			  client_time_left(&line) / 1000 + 1);
-	line.deadline_ms += ANSWER_MS;
-	r = CLIENT_READ(&line, run->what, "Request", ju_pack("{so,ss}", "request", request, "cmd", line.text),
-			request_reply, &reply);
+	r = resource_tool_run(&run->line,
+			      &(struct tool_call){ run->db.config->name, "upgrade", text, &nodes, run->what },
+			      &reply);
 	r = r ?: read_answers(run, &nodes, reply, answers);
 	if (r == EXIT_OK && ret)
 		*ret = TAKE_PTR(answers);
