@@ -92,7 +92,7 @@ def ratio_becomes(node, low, high):
     def fits():
         big, small = usage(node)
         return low < big / small < high
-    wait(fits, 40, f"a ratio between {low} and {high}")
+    wait(fits, 90, f"a ratio between {low} and {high}")
 
 
 def test_shares_and_sets(node):

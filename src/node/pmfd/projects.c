@@ -40,13 +40,15 @@ static bool lists(const char *dir, const char *file, const char *controller)
 	return text_has_word(text, " ", controller);
 }
 
+/* The helper of base/names.c is no descendant of pmfd.  A process that has ended is not in the way. */
 static bool is_ours(pid_t pid)
 {
 	struct process_stat st;
 
-	while (pid > 1 && pid != getpid() && scan_process(pid, &st))
-		pid = st.parent;
-	return pid == getpid() || (pid > 1 && !scan_process(pid, &st));
+	for (; pid > 1; pid = st.parent)
+		if (pid == getpid() || !scan_process(pid, &st) || streq(st.name, "user-names"))
+			return true;
+	return false;
 }
 
 /* Only the root cgroup may have both processes and controllers for its children.  So pmfd and its helpers
