@@ -113,8 +113,8 @@ def test_shares_and_sets(node):
 
 def test_the_cap_of_a_project(node):
     node.write("/etc/project", "tight:100::::project.cpu-cap=(privileged,20,deny)\n")
-    node.sh("clrg offline small-rg; clrg set -p RG_slm_type=manual -p RG_slm_CPU_SHARES=1 "
+    node.sh("clrg offline big-rg; clrg set -p RG_slm_type=manual -p RG_slm_CPU_SHARES=1 "
             "-p RG_slm_pset_type=default -p RG_slm_pset_min=0 -p RG_project_name=tight big-rg; "
-            "clrg offline big-rg; clrg online -M big-rg small-rg", timeout=180)
+            "clrg online -M big-rg small-rg", timeout=300)
     wait(lambda: 0.15 < usage(node)[0] < 0.22, 40, "a fifth of a processor")
     assert faults(node) == ""
