@@ -10,6 +10,7 @@ foreach unit : ['failfastd', 'pmfd', 'corosync', 'clusterd', 'webd', 'container'
     configuration: paths, install: true, install_dir: get_option('systemd_dir'))
 endforeach
 install_data('systemd/parhelion.target', install_dir: get_option('systemd_dir'))
+install_data('systemd/corosync-on-a-node.conf', install_dir: get_option('systemd_dir') / 'corosync.service.d', rename: 'parhelion.conf')
 configure_file(input: 'udev/60-parhelion.rules.in', output: '60-parhelion.rules', configuration: paths, install: true,
   install_dir: get_option('systemd_dir').replace('systemd/system', 'udev/rules.d'))
 

@@ -28,8 +28,8 @@ started, the node panics instead. For the quarantine, a rejoin counts as an orde
 # STARTING WITH SYSTEMD
 
 _parhelion.target_ starts failfastd, pmfd, corosync and clusterd in this order, and stops them in the reverse order. *cluster create*
-enables it. _parhelion-corosync.service_ writes the configuration of corosync before it starts corosync; it cannot run together with the
-corosync.service of the distribution. systemd does not restart these daemons, because the node panics when one dies. The exception is a
+enables it. _parhelion-corosync.service_ writes the configuration of corosync before it starts corosync; it stops the
+corosync.service of the distribution. That one does not start on a node, unless the node stays out of the cluster; so *systemctl restart corosync* does nothing. systemd does not restart these daemons, because the node panics when one dies. The exception is a
 clusterd that was killed before failfastd guarded it.
 
 To boot a machine without joining the cluster, add *cluster=off* to its kernel command line, or create the file _/etc/cluster/off_.
@@ -39,6 +39,10 @@ Environment variables such as PARHELION_WATCHDOG can be set in _/etc/default/par
 
 *-n*, *--no-failfast*
 	Do not register with failfastd. Only for tests: the node then does not panic when it must.
+
+*--sweep*
+	Remove the private addresses, their routes and tunnels, and the packet filters that the stopped cluster software has left in the kernel, and exit.
+	The packages do this when they are removed.
 
 *-h*, *--help*
 	Print the usage.

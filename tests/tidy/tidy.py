@@ -65,6 +65,7 @@ MAY_BLOCK = {
     'src/node/clusterd/jobs/projects.c': ('file_read_text', 'on a worker'),
     'src/node/clusterd/leaselink.c': ('open read poll', 'before the loop; at most 12 ms, after the end of the lease, when this node must not act'),
     'src/node/clusterd/leftovers.c': ('poll waitpid vl_call_sync', 'before the loop'),
+    'src/node/clusterd/sweep.c': ('file_read path_mkdirs vl_conn_open', 'instead of the loop'),
     'src/node/clusterd/main.c': ('fopen mkdir', 'before the loop'),
     'src/node/clusterd/node_end.c': ('open access path_mkdirs unlink poll execl log_flush', 'before the loop, on /run, or before a panic'),
     'src/node/clusterd/ring/nodelist.c': ('open read file_write corosync_cfg_initialize corosync_cfg_reload_config',

@@ -86,6 +86,25 @@ static int read_links(struct nl_cache **ret, struct err *err)
 	return r < 0 ? err_set(err, -EIO, "cannot read the adapters: %s", nl_geterror(r)) : 0;
 }
 
+int gate_adapters_release(struct err *err)
+{
+	struct nl_cache *links = NULL;
+	int r = read_links(&links, err);
+
+	if (r < 0)
+		return r;
+	(void)libbpf_set_print(NULL);
+	for (struct nl_object *o = nl_cache_get_first(links); o; o = nl_cache_get_next(o)) {
+		struct bpf_tc_hook hook =
+			hook_on(rtnl_link_get_ifindex((struct rtnl_link *)o), BPF_TC_EGRESS);
+		struct bpf_tc_opts filter = our_filter();
+
+		(void)bpf_tc_detach(&hook, &filter); /* not all adapters have it */
+	}
+	nl_cache_free(links);
+	return 0;
+}
+
 int gate_adapters_guard(const struct gate_page *page, struct err *err)
 {
 	_cleanup_close_ int fd = gate_page_object(page, GATE_ADAPTER_PROGRAM);

@@ -17,6 +17,7 @@
 #include "node/clusterd/rejoin.h"
 #include "node/clusterd/disk/space_watch.h"
 #include "node/clusterd/jobs/projects.h"
+#include "node/clusterd/sweep.h"
 #include "node/failfastd/failfast.h"
 #include "node/failfastd/panic.h"
 #include "core/ops/ops.h"
@@ -119,9 +120,10 @@ static void on_signal(uv_signal_t *handle, int signum)
 
 static void usage(FILE *to)
 {
-	fprintf(to, "usage: clusterd [-n]\n\n"
+	fprintf(to, "usage: clusterd [-n | --sweep]\n\n"
 		    "The cluster daemon of this node.  Needs failfastd, pmfd and corosync.\n"
 		    "  -n, --no-failfast   do not register with failfastd (for tests on one machine)\n"
+		    "      --sweep         remove what the stopped cluster software has left in the kernel\n"
 		    "  -h, --help          this text\n");
 }
 
@@ -132,13 +134,24 @@ static void add_old_paths(void)
 	(void)mkdir(path_state("/run/scrpc"), 0755);
 }
 
+static int sweep(void)
+{
+	struct err err = { 0 };
+
+	if (sweep_kernel(read_node_id(), &err) == 0)
+		return 0;
+	(void)fprintf(stderr, "clusterd: cannot sweep: %s\n", err.text);
+	return 1;
+}
+
 int main(int argc, char **argv)
 {
-	static const struct option options[] = { { "no-failfast", no_argument, NULL, 'n' }, { "help", no_argument, NULL, 'h' }, { 0 } };
+	static const struct option options[] = { { "no-failfast", no_argument, NULL, 'n' }, { "sweep", no_argument, NULL, 's' },
+						 { "help", no_argument, NULL, 'h' }, { 0 } };
 	static uv_signal_t term, interrupt;
 	struct node node = { .loop = uv_default_loop(), .failfast_fd = -1 };
 	struct err err = { 0 };
-	bool failfast = true;
+	bool failfast = true, sweeps = false;
 	int opt;
 
 	/* libuv has 4 threads for all that may block.  The kernel can hold up each of the workers that change networks, and the disk must not wait
@@ -148,11 +161,15 @@ int main(int argc, char **argv)
 	while ((opt = getopt_long(argc, argv, "nh", options, NULL)) != -1) {
 		if (opt == 'n')
 			failfast = false;
+		else if (opt == 's')
+			sweeps = true;
 		else {
 			usage(opt == 'h' ? stdout : stderr);
 			return opt == 'h' ? 0 : 2;
 		}
 	}
+	if (sweeps)
+		return sweep();
 	log_open("Cluster.clusterd");
 	umask(022);
 	(void)signal(SIGPIPE, SIG_IGN);         /* a fence agent or a helper may end before it has read its input */

@@ -160,6 +160,18 @@ void routes_end(struct routes *routes)
 		(void)private_apply(&routes->in_force, &none, NULL);
 }
 
+int routes_sweep(const json_t *table, uint32_t self, struct err *err)
+{
+	static const struct private_net none;
+	struct link_states links = { .self = self };
+	struct private_net left;
+
+	for (unsigned id = infra_next_node(table, 0); id; id = infra_next_node(table, id))
+		links.peers |= id == self ? 0 : node_bit(id);
+	want_private(&left, table, &links);
+	return private_apply(&left, &none, err);
+}
+
 struct routes *routes_new(uv_loop_t *loop)
 {
 	struct routes *routes = xcalloc(1, sizeof *routes);
