@@ -80,7 +80,7 @@ _/run/cluster/pmfd.sock.root_
 	The same for root only, so that other users cannot delay the cluster.
 
 _/etc/corosync/authkey_
-	The key of the cluster, which pmfd reads at the start. Without a key no port is opened.
+	The key of the cluster, which pmfd reads for each question. Without a key at the start no port is opened.
 
 _/run/cluster/pmf_
 	The state of each tag, for the next pmfd. If the file of a tag that still runs is damaged or has an unknown version, pmfd names it and does not start.

@@ -12,7 +12,11 @@
 
 int pmf_key_read(struct pmf_key *ret, struct err *err)
 {
-	const char *path = path_state(PMF_KEY_FILE);
+	return pmf_key_read_file(path_state(PMF_KEY_FILE), ret, err);
+}
+
+int pmf_key_read_file(const char *path, struct pmf_key *ret, struct err *err)
+{
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	struct pmf_key key;
 	ssize_t n;

@@ -30,6 +30,7 @@ struct pmf_question {
 
 /* -ENOENT: this machine has no key; -EACCES: the caller may not read it. */
 int  pmf_key_read(struct pmf_key *ret, struct err *err);
+int  pmf_key_read_file(const char *path, struct pmf_key *ret, struct err *err);
 /* Sets proof. */
 void pmf_question_sign(struct pmf_question *question, const struct pmf_key *key, const unsigned char challenge[PMF_PROOF_BYTES]);
 /* Checks the proof, and that owner and tag are terminated by NUL. */

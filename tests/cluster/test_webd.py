@@ -347,8 +347,8 @@ def test_bad_input_runs_no_command(manager, users):
 SHELL_ONLY = {
     "has its own route": "cluster grow",
     "need root or ssh": "cluster create, cluster force-quorum, cluster manager, cluster remove-device, cluster report, cluster trim, "
-                        "clnode add, clnode rename, cldevice attach, cldevice detach",
-    "reads and writes the files of the node": "cluster corosync-conf",
+                        "cluster rotate-key, clnode add, clnode copy-key, clnode rename, cldevice attach, cldevice detach",
+    "reads and writes the files of the node": "cluster corosync-conf, clnode set-address",
     "follows work on the files of the nodes": "cluster database restore",
     "does not end": "cluster watch",
 }

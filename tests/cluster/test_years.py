@@ -69,3 +69,52 @@ def test_sweep_leaves_the_kernel_as_it_was(machines):
     assert machines.run(look).stdout != bare
     machines.run(sweep)
     assert machines.run(look).stdout == bare
+
+
+def renumber(machines, node, old, new):
+    machines.run(f"ip address del {old}/24 dev eth0; ip address add {new}/24 dev eth0", node=node)
+
+
+def tables(machines, nodes):
+    return {machines.run("cat /etc/cluster/ccr/global/infrastructure", node=node).stdout for node in nodes}
+
+
+@pytest.mark.parametrize("count", [3, 2])
+def test_a_node_with_one_adapter_gets_another_address(machines, count):
+    nodes = [f"node{n + 1}" for n in range(count)]
+    last = nodes[-1]
+    create(machines, ",".join(nodes), "--networks 10.88.0.0/24")
+    if count == 2:
+        machines.run("truncate -s 1M /shared/quorum; clquorum add -p path=/shared/quorum d1")
+    change = f"clnode set-address -e 10.88.0.33 {last}"
+    assert "node-service stop" in machines.run(change, 9).stderr
+    machines.run(f"{SERVICE} stop", node=last)
+    epoch = machines.wait_members(nodes[:-1])["epoch"]
+    steps = re.findall(r"^    (.*)", machines.run(change).stdout, re.M)
+    renumber(machines, last, f"10.88.0.{count}", "10.88.0.33")
+    machines.run(f"clnode set-address -e 10.88.0.34 {last}", node=last)     # a slip does no harm
+    machines.run("cluster set -p fencing_startup_delay=200")
+    assert machines.status()["epoch"] == epoch
+    for step in steps:
+        machines.run(step, node=last)
+    machines.wait_members(nodes)
+    wait_until(lambda: len(tables(machines, nodes)) == 1, "the same table on all nodes")
+    wait_until(lambda: not machines.cmd("node1", "ping", "-c1", "-W1", f"172.16.193.{count}").returncode,
+               "the private address")
+    assert "does not accept" not in machines.log("node1")
+
+
+def test_all_nodes_get_other_addresses(machines):
+    nodes = ["node1", "node2", "node3"]
+    create(machines, ",".join(nodes), "--networks 10.88.0.0/24")
+    for node in nodes:
+        machines.run("touch /etc/cluster/off", node=node)
+    for node in nodes:
+        machines.lab.crash(node)
+    for n, node in enumerate(nodes, 1):
+        machines.lab.boot(node)
+        renumber(machines, node, f"10.88.0.{n}", f"10.77.0.{n}")
+        for other in (1, 2, 3):
+            machines.run(f"clnode set-address -e 10.77.0.{other} node{other}", node=node)
+        machines.run(f"{SERVICE} start", node=node)
+    machines.wait_members(nodes)

@@ -19,7 +19,8 @@ import interface  # noqa: E402
 STRAY = "stray"
 ANSWERS = {**TABLES, **answers(), "Config": GROUPS["Config"]}
 # These would work on this machine or on others.  They get only too many operands.
-NOT_RUN = ("cluster create", "cluster report", "cluster check-removal", "scinstall", "clnode add")
+NOT_RUN = ("cluster create", "cluster report", "cluster check-removal", "scinstall", "clnode add",
+           "cluster rotate-key", "clnode copy-key")
 OWN_SYNTAX = ["pmfadm -q tag", "pmfadm -l tag", "pmfadm -L", "pmfadm -m tag -n 1", "pmfadm -s tag KILL",
               "pmfadm -k tag KILL"]
 OTHERS = sorted(program.name for program in (PREFIX / "bin").iterdir()

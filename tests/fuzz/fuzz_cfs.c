@@ -11,7 +11,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static const struct pmf_key key = { .bytes = { 1 }, .len = 1 };
+static struct cluster_keys keys = { .own = { .bytes = { 1 }, .len = 1 } };
 static struct sockaddr_un address = { .sun_family = AF_UNIX };
 static socklen_t address_len = sizeof address;
 static struct link_end end;
@@ -45,7 +45,7 @@ static void on_connection(uv_stream_t *listener, int status)
 {
 	static const struct link_events events = { on_hello, on_ready, on_message, on_closed, NULL };
 
-	(void)link_accept(listener, &key, &events, NULL);
+	(void)link_accept(listener, &keys, &events, NULL);
 }
 
 /* A Unix socket with a name that the kernel chooses: TCP would run out of ports. */
@@ -69,7 +69,7 @@ static void say_hello(int fd)
 
 	while (recv(fd, challenge, sizeof challenge, 0) != sizeof challenge)
 		(void)uv_run(uv_default_loop(), UV_RUN_ONCE);
-	hmac_sha256_set_key(&hmac, key.len, key.bytes);
+	hmac_sha256_set_key(&hmac, keys.own.len, keys.own.bytes);
 	hmac_sha256_update(&hmac, sizeof purpose, (const uint8_t *)purpose);
 	hmac_sha256_update(&hmac, sizeof challenge, challenge);
 	hmac_sha256_update(&hmac, sizeof hello - sizeof hello.proof,
@@ -83,10 +83,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	_cleanup_close_ int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
 	_cleanup_(buf_done) struct buf replies = { 0 };
 
-	if (!end.key)
+	if (!end.keys)
 		start_server();
 	stream_done(&end.stream);
-	end = (struct link_end){ .key = &key };
+	end = (struct link_end){ .keys = &keys };
 	was_ready = false;
 	assert(connect(fd, (struct sockaddr *)&address, address_len) == 0);
 	say_hello(fd);

@@ -102,6 +102,22 @@ def test_pair_is_degraded_without_its_second_disk(cluster, pair):
     cluster.wait_for("cldevicegroup status data | grep Online", [one])
 
 
+def test_pair_follows_a_new_key(cluster, pair):
+    """The machines have no ssh, so the test takes the steps of cluster rotate-key.  Then node2 starts DRBD anew, as after a boot."""
+    one, two = cluster.nodes
+    secret = "drbdsetup show data | grep shared-secret"
+    one.sh("clresourcegroup switch -n node1 data-rg")
+    old = one.sh(secret)
+    for node in cluster.nodes:
+        node.sh("cluster create --serve", input='{"op": "stage", "authkey": "%s"}\n' % ("5a" * 128))
+    cluster.wait_for("cluster status --json | grep next_id", cluster.nodes)
+    one.sh("cluster create --serve", input='{"op": "switch"}\n')
+    cluster.wait_for("test \"$(ls /etc/corosync/authkey*)\" = /etc/corosync/authkey", cluster.nodes)
+    assert one.sh(secret) == two.sh(secret) != old and one.sh("drbdadm cstate data") == "Connected\n"
+    two.sh("drbdadm down data; drbdadm up data")
+    cluster.wait_for("cldevicegroup status data | grep Online; drbdadm dstate data | grep UpToDate/UpToDate", [one])
+
+
 def test_pair_refuses_to_destroy_data(cluster, pair):
     one, two = cluster.nodes
     spare = two.virtio_disk("spare")

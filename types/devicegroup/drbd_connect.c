@@ -7,7 +7,7 @@
 #include <netlink/netlink.h>
 
 /* The kernel does not install its header with these numbers, linux/drbd_genl.h. */
-enum { INTERFACE_VERSION = 1, COMMAND_CONNECT = 10, STATE_CHANGED = 1 };
+enum { INTERFACE_VERSION = 1, COMMAND_CONNECT = 10, COMMAND_SET_NET = 29, STATE_CHANGED = 1, NO_ERROR = 101 };
 enum { PART_CONTEXT = 2, PART_NET = 5 };
 enum { CONTEXT_RESOURCE = 2, CONTEXT_OWN = 3, CONTEXT_PEER = 4 };
 enum { NET_SECRET = 1, NET_HMAC = 2, NET_CONNECT = 7, NET_PING = 9, NET_PING_TIMEOUT = 10 };
@@ -52,7 +52,7 @@ static bool put_context(struct nl_msg *m, const char *resource, const struct drb
 {
 	struct nlattr *part = nla_nest_start(m, PART_CONTEXT | NLA_F_NESTED);
 
-	return part && !nla_put_string(m, CONTEXT_RESOURCE, resource) && !nla_put(m, CONTEXT_OWN, sizeof link->own, &link->own) &&
+	return part && (!resource || !nla_put_string(m, CONTEXT_RESOURCE, resource)) && !nla_put(m, CONTEXT_OWN, sizeof link->own, &link->own) &&
 	       !nla_put(m, CONTEXT_PEER, sizeof link->peer, &link->peer) && !nla_nest_end(m, part);
 }
 
@@ -66,22 +66,26 @@ static bool put_options(struct nl_msg *m, const struct drbd_link *link)
 	       !nla_put_u32(m, NET_PING_TIMEOUT, DRBD_PING_TIMEOUT_DS) && !nla_nest_end(m, part);
 }
 
-int drbd_connect(const char *resource, const struct drbd_link *link, struct err *err)
+/* An existing connection is named only by its addresses. */
+static int send_link(const char *resource, const struct drbd_link *link, bool is_new, struct err *err)
 {
 	int family = find_family();
 	_cleanup_(message_freep) struct nl_msg *request = nlmsg_alloc_simple(family, 0);
 	_cleanup_free_ struct nlmsghdr *answer = NULL;
-	struct header header = { .generic = { .cmd = COMMAND_CONNECT, .version = INTERFACE_VERSION }, .minor = UINT32_MAX };
+	struct header header = { .generic = { .cmd = is_new ? COMMAND_CONNECT : COMMAND_SET_NET, .version = INTERFACE_VERSION }, .minor = UINT32_MAX };
 
 	if (!family)
 		return err_set(err, -EIO, "the kernel of this node does not have DRBD 8.4; with another version, set up the resource by hand");
-	if (request && !nlmsg_append(request, &header, sizeof header, NLMSG_ALIGNTO) && put_context(request, resource, link) &&
+	if (request && !nlmsg_append(request, &header, sizeof header, NLMSG_ALIGNTO) && put_context(request, is_new ? resource : NULL, link) &&
 	    put_options(request, link))
 		answer = exchange(request, sizeof header);
 	if (!answer)
 		return err_set(err, -EIO, "the kernel does not accept the request to connect DRBD resource %s", resource);
 	memcpy(&header, nlmsg_data(answer), sizeof header);
-	if (header.result != STATE_CHANGED)
+	if (header.result != (is_new ? STATE_CHANGED : NO_ERROR))
 		return err_set(err, -EIO, "DRBD does not connect resource %s: error %d; see dmesg", resource, header.result);
 	return 0;
 }
+
+int drbd_connect(const char *resource, const struct drbd_link *link, struct err *err)    { return send_link(resource, link, true, err); }
+int drbd_set_secret(const char *resource, const struct drbd_link *link, struct err *err) { return send_link(resource, link, false, err); }

@@ -17,3 +17,5 @@ struct drbd_link {
 
 /* Returns at once; the kernel tries until the other node answers.  -EIO: refused. */
 int drbd_connect(const char *resource, const struct drbd_link *link, struct err *err);
+/* For the next connection; the present one goes on.  Fails if the resource is StandAlone. */
+int drbd_set_secret(const char *resource, const struct drbd_link *link, struct err *err);

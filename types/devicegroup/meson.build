@@ -8,3 +8,5 @@ foreach name : ['devicegroup_prenet_start', 'devicegroup_postnet_stop', 'deviceg
   install_symlink(name, install_dir: dir, pointing_to: 'devicegroup')
 endforeach
 executable('drbd_fence', 'drbd_fence.c', include_directories: [inc, public_inc], dependencies: [method_dep], install: true, install_dir: sc_dir)
+executable('drbd_rekey', 'rekey.c', 'drbd_connect.c', 'pair_config.c', include_directories: [inc, types_inc, public_inc],
+  dependencies: [method_dep, net_dep, pmf_wire_dep], install: true, install_dir: dir)

@@ -203,6 +203,7 @@ int replica_main(const struct database *db, int argc, char **argv);
 
 int instance_init(struct instance *in, struct method *m, const struct database *db, struct err *err);
 void instance_done(struct instance *in);
+int instance_derive_secret(struct instance *in, struct err *err); /* from the present key of the cluster */
 int instance_load_nodes(struct instance *in, struct err *err);
 uint32_t instance_node(const struct instance *in, const char *name); /* 0: unknown */
 char *instance_host(const struct instance *in, uint32_t node);	     /* for replication; caller frees */

@@ -22,7 +22,7 @@
 #define OUTPUT_MAX 65536
 
 /* Every node has the key of the cluster, so the password needs no file and no transfer. */
-static int derive_secret(struct instance *in, struct err *err)
+int instance_derive_secret(struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *purpose = xasprintf("replication of %s", in->m->rs);
 	uint8_t digest[SHA256_DIGEST_SIZE];
@@ -86,7 +86,7 @@ int instance_init(struct instance *in, struct method *m, const struct database *
 			       in->user);
 	in->uid = user->pw_uid;
 	in->gid = user->pw_gid;
-	return instance_load_nodes(in, err) ?: derive_secret(in, err);
+	return instance_load_nodes(in, err) ?: instance_derive_secret(in, err);
 }
 
 void instance_done(struct instance *in)

@@ -227,6 +227,7 @@ static void do_chores(struct keeper *k)
 	if (k->primary.term && k->now_ms >= k->hurry_until_ms)
 		(void)instance_load_nodes(k->in, NULL); /* their sites may have changed */
 	peer_load_password(k->in);
+	(void)instance_derive_secret(k->in, NULL); /* the key may have been rotated */
 	k->standing = memory_judge(k->in, &err);
 	if (k->standing < STANDING_BEHIND && k->standing != STANDING_EMPTY && !k->trouble.code)
 		k->trouble = err;

@@ -101,6 +101,10 @@ static const struct option_info force_options[] = { { 'y', "yes", NULL, "do not 
 static const struct form force_forms[] = {
 	{ "", "y", NULL, PRIVILEGE_CHANGE, "go on without the absent nodes, which must be off", cluster_force_quorum },
 };
+static const struct option_info rotate_options[] = { { 'F', "force", NULL, "leave out the nodes that are not members" } };
+static const struct form rotate_forms[] = {
+	{ "", "F", NULL, PRIVILEGE_CHANGE, "replace the key of the cluster and all that derives from it; services go on", cluster_rotate_key },
+};
 static const struct form report_forms[] = {
 	{ "", "", NULL, PRIVILEGE_CHANGE, "collect state, configuration and logs of all nodes in one archive for a bug report", cluster_report, NULL,
 	  { "FILE", 0, 1 } },
@@ -474,6 +478,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster report", "collect data for a bug report", NULL, 0, report_forms, ARRAY_SIZE(report_forms), .manager = MANAGER_NEVER },
 	{ "cluster restore",       "put an exported configuration back",               TABLE(restore_options, restore_forms) },
 	{ "cluster restore-netprops", "use the default private network again", NULL, 0, restore_net_forms, ARRAY_SIZE(restore_net_forms) },
+	{ "cluster rotate-key",    "replace the key of the cluster", TABLE(rotate_options, rotate_forms), .manager = MANAGER_NEVER },
 	{ "cluster service add",    "make a program highly available",            TABLE(service_options, service_add_forms) },
 	{ "cluster service log",    "show the output of a service",               TABLE(service_log_options, service_log_forms) },
 	{ "cluster service reload", "make a service read its configuration again", TABLE(service_reload_options, service_reload_forms) },

@@ -19,4 +19,6 @@
 int cluster_create_nodes(const struct cmdline *line);
 int cluster_create_serve(const struct cmdline *line);
 int clnode_add_machine(const struct cmdline *line);
+int cluster_rotate_key(const struct cmdline *line);
+int clnode_copy_key(const struct cmdline *line);
 int scinstall_dialogue(const struct cmdline *line);

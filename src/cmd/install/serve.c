@@ -8,6 +8,7 @@
 #include <sys/file.h>
 
 #include "api/lib/ask.h"
+#include "base/cluster_keys.h"
 #include "base/paths.h"
 #include "base/shapes/cluster.h"
 #include "base/shapes/install.h"
@@ -45,7 +46,7 @@ static int take_lock(struct server *s, struct err *err)
 	if (flock(s->lock, LOCK_EX | LOCK_NB) < 0)
 		return err_set(
 			err, -EBUSY,
-			"another cluster create or clnode add works on this machine, or two of the names "
+			"another cluster create, rotate-key or clnode add works on this machine, or two of the names "
 			"lead to it: wait for that command, or correct the names");
 	return 0;
 }
@@ -133,22 +134,48 @@ static int tell_status(struct server *s, const struct serve_request *request, js
 	_cleanup_shape_ const struct status_reply *status = read_status();
 
 	ju_set_bool(reply, "ready", status->ready);
+	if (status->has.key)
+		ju_set_new(reply, "key", json_incref(status->key.json));
 	ju_set_str(reply, "waiting_for",
 		   status->has.waiting_for ? status->waiting_for : "clusterd does not answer");
 	return 0;
 }
 
+/* ---- the key ---- */
+
+static int add_key(json_t *reply, const char *member, const struct pmf_key *key, struct err *err)
+{
+	_cleanup_free_ char *hex = key_to_hex(key->bytes);
+
+	if (key->len != AUTHKEY_BYTES)
+		return err_set(err, -EINVAL, AUTHKEY_FILE " has %zu bytes, a key has %d", key->len, AUTHKEY_BYTES);
+	ju_set_str(reply, member, hex);
+	return 0;
+}
+
 static int tell_key(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
-	_cleanup_(share_done) struct share share = { 0 };
-	_cleanup_free_ char *hex = NULL;
-	int r = share_read_key(&share, err);
+	struct cluster_keys keys = { 0 };
+	int r = cluster_keys_read(&keys, err) ?: add_key(reply, "authkey", &keys.own, err);
 
-	if (r < 0)
-		return r;
-	hex = key_to_hex(share.key);
-	ju_set_str(reply, "authkey", hex);
-	return 0;
+	if (r == 0 && keys.other.len)
+		r = add_key(reply, "goal", keys.is_staged ? &keys.other : &keys.own, err);
+	explicit_bzero(&keys, sizeof keys);
+	return r;
+}
+
+static int stage_key(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
+{
+	struct pmf_key next = { .len = AUTHKEY_BYTES };
+	int r = key_from_hex(request->authkey, next.bytes, err) ?: cluster_keys_stage(&next, err);
+
+	explicit_bzero(&next, sizeof next);
+	return r;
+}
+
+static int switch_key(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
+{
+	return cluster_keys_switch(err);
 }
 
 /* ---- testing the links ---- */
@@ -253,7 +280,7 @@ static int carry_out(struct server *s, const struct serve_request *request, json
 		{ "inspect", inspect },	 { "check", check },	    { "listen", open_links },
 		{ "send", send_tokens }, { "hear", hear_tokens },   { "install", install },
 		{ "keep", keep },	 { "undo", undo },	    { "disable", disable },
-		{ "start", start },	 { "status", tell_status }, { "key", tell_key },
+		{ "start", start },	 { "status", tell_status }, { "key", tell_key }, { "stage", stage_key }, { "switch", switch_key },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ops); i++)

@@ -11,6 +11,7 @@
 #include "cmd/forecast/foretell.h"
 #include "cmd/cmd.h"
 #include "cmd/nodes/emergency.h"
+#include "cmd/nodes/node_address.h"
 #include "cmd/nodes/node_rename.h"
 #include "cmd/nodes/fence_test.h"
 #include "cmd/install/commands.h"
@@ -491,6 +492,17 @@ static const struct form rename_forms[] = {
 	{ "n", "v", NULL, PRIVILEGE_CHANGE, "change the name of a node (default: this one) while the cluster is down", clnode_rename,
 	  .operands = { "node", 0, 1 } },
 };
+static const struct option_info address_options[] = {
+	{ 'e', "endpoint", "LINK[,..]", "the new addresses, one for each link: ADDRESS or ADAPTER=ADDRESS" },
+};
+static const struct form address_forms[] = {
+	{ "e", "", NULL, PRIVILEGE_CHANGE, "change the addresses of a stopped node on the interconnect", clnode_set_address, .operands = { "node", 1, 1 } },
+};
+static const struct option_info copy_key_options[] = { { 'F', "force", NULL, "although this node is not a member" } };
+static const struct form copy_key_forms[] = {
+	{ "", "F", NULL, PRIVILEGE_CHANGE, "give the key of the cluster to nodes that have missed a rotation", clnode_copy_key,
+	  .operands = { "node", 1, OPERANDS_MANY } },
+};
 static const struct option_info clear_options[] = { FORCE, VERBOSE };
 static const struct form clear_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "remove all traces of nodes that are gone for good", remove_nodes, SOME },
@@ -543,6 +555,7 @@ static const struct command_info subcommands[] = {
 	{ "clnode check-stop",   "say whether nodes may be stopped now",          ROWS(check_stop_options, check_stop_forms) },
 	{ "clnode clear",        "remove all traces of a node that is gone",    ROWS(clear_options, clear_forms) },
 	{ "clnode confirm-off",  "say that absent nodes are off",                 ROWS(verbose_options, confirm_forms) },
+	{ "clnode copy-key",     "give the key of the cluster to nodes",          ROWS(copy_key_options, copy_key_forms), .manager = MANAGER_NEVER },
 	{ "clnode create-loadlimit", "create a load limit of nodes",               ROWS(limit_options, create_limit_forms) },
 	{ "clnode delete-loadlimit", "delete a load limit of nodes",     ROWS(delete_limit_options, delete_limit_forms) },
 	{ "clnode evacuate",     "move all groups away from nodes",               ROWS(evacuate_options, evacuate_forms), .manager = MANAGER_ANY },
@@ -553,6 +566,7 @@ static const struct command_info subcommands[] = {
 	{ "clnode remove-container", "remove containers from the configuration",  ROWS(verbose_options, remove_container_forms) },
 	{ "clnode rename",       "change the name of a node",                     ROWS(rename_options, rename_forms), .manager = MANAGER_NEVER },
 	{ "clnode set",          "set properties of nodes",                       ROWS(set_options, set_forms) },
+	{ "clnode set-address",  "change the addresses of a node",                ROWS(address_options, address_forms), .manager = MANAGER_NEVER },
 	{ "clnode set-loadlimit", "change a load limit of nodes",             ROWS(limit_options, set_limit_forms) },
 	{ "clnode show",         "show the configuration of the nodes",                ROWS(list_options, show_forms) },
 	{ "clnode show-rev",     "print the release on this node",               ROWS(rev_options, rev_forms) },

@@ -99,6 +99,57 @@ int corosync_conf(const json_t *table, const char *keyfile, char **ret, struct e
 	return r;
 }
 
+/* ---- a change of addresses ---- */
+
+#define NODE_BEGIN "\tnode {\n"
+#define NODE_END   "\t}\n"
+
+/* The first node in the text; caller frees.  NULL: there is none.  *text moves behind it. */
+static char *next_node(const char **text)
+{
+	const char *begin = strstr(*text, NODE_BEGIN), *end = begin ? strstr(begin, NODE_END) : NULL;
+
+	if (!end)
+		return NULL;
+	*text = end + strlen(NODE_END);
+	return xstrndup(begin, (size_t)(*text - begin));
+}
+
+/* Do both have a line with this beginning, and is the rest different? */
+static bool differ_at(const char *a, const char *b, const char *beginning)
+{
+	a = strstr(a, beginning);
+	b = strstr(b, beginning);
+	return a && b && strncmp(a, b, strcspn(a, "\n") + 1) != 0;
+}
+
+static bool has_moved(const char *node, const char *before)
+{
+	bool moved = false;
+
+	for (char *old; (old = next_node(&before)); free(old))
+		for (unsigned k = 0; k < LINKS_MAX && !differ_at(node, old, "nodeid: "); k++) {
+			_cleanup_free_ char *link = xasprintf("ring%u_addr: ", k);
+
+			moved |= differ_at(node, old, link);
+		}
+	return moved;
+}
+
+char *corosync_conf_step(const char *before, const char *goal)
+{
+	struct buf out = { 0 };
+	const char *copied = goal;
+
+	for (char *node; (node = next_node(&goal)); free(node))
+		if (has_moved(node, before)) {
+			buf_add(&out, copied, (size_t)(goal - copied) - strlen(node));
+			copied = goal;
+		}
+	buf_puts(&out, copied);
+	return buf_take(&out);
+}
+
 /* ---- from corosync.conf to the infrastructure table ---- */
 
 struct reader {

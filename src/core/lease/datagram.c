@@ -55,11 +55,16 @@ void lease_encode(struct lease_key *key, const struct lease_beat *beat, uint8_t 
 	sign(key, ret, ret + MAC_AT);
 }
 
+bool lease_looks_like_beat(const uint8_t *data, size_t bytes)
+{
+	return (bytes == LEASE_DATAGRAM_BYTES || bytes == LEASE_LONG_BYTES) && get32(data) == MAGIC;
+}
+
 bool lease_decode(struct lease_key *key, const uint8_t *data, size_t bytes, struct lease_beat *ret)
 {
 	uint8_t mac[SHA256_DIGEST_SIZE];
 
-	if ((bytes != LEASE_DATAGRAM_BYTES && bytes != LEASE_LONG_BYTES) || get32(data) != MAGIC)
+	if (!lease_looks_like_beat(data, bytes))
 		return false;
 	sign(key, data, mac);
 	if (!memeql_sec(mac, data + MAC_AT, sizeof mac))

@@ -37,6 +37,27 @@ static bool is_there(context *c, uint32_t node, size_t link, const char *adapter
 	return streq(infra_link(c->table, node, link, LINK_ADAPTER), adapter) && streq(infra_link(c->table, node, link, LINK_ADDRESS), address);
 }
 
+/* A node that is away would come back with the old address in its node list. */
+void aim_node_address(struct change *r, context *c, json_t *goal)
+{
+	uint32_t node = change_need_node(r, c);
+	nodeset away = cmm_config_votes(c->cmm)->configured & ~cmm_membership(c->cmm)->ready;
+	struct err err = { 0 };
+
+	if (!node)
+		return;
+	if (nodetable_set_addresses(goal, node, r->op->args.links, &err) < 0)
+		change_refuse(r, SCHA_ERR_INVAL, "%s", err.text);
+	if (json_equal(goal, c->table))
+		return;
+	away &= ~node_bit(node);
+	if (nodeset_has(cmm_view(c->cmm) | cmm_membership(c->cmm)->members, node))
+		change_refuse(r, SCHA_ERR_STATE, "node %s is up; first run /usr/cluster/lib/sc/node-service stop there", infra_node(c->table, node, NODE_NAME));
+	else if (away)
+		change_refuse(r, SCHA_ERR_STATE, "node %s is not a member now, and would not learn the address; start it first, or remove it",
+			      infra_node(c->table, nodeset_next(away, 0), NODE_NAME));
+}
+
 void aim_link_add(struct change *r, context *c, json_t *goal)
 {
 	uint32_t node = change_need_node(r, c);

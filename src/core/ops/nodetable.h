@@ -19,6 +19,8 @@ int nodetable_check_name(const json_t *table, const char *name, struct err *err)
 int nodetable_add(json_t *table, const struct node_wanted *wanted, struct err *err);
 /* Sets the adapter of a node on a link, which counts from 0.  -EINVAL, -EEXIST: as above. */
 int nodetable_put_link(json_t *table, uint32_t node, size_t link, const char *adapter, const char *address, struct err *err);
+/* links: as for a new node, one for each link that the node has.  After a failure the caller must discard the table. */
+int nodetable_set_addresses(json_t *table, uint32_t node, const json_t *links, struct err *err);
 /* -EBUSY: another table (rgm_*) or a quorum device needs the node; err says which.  data: the content of `table`. */
 int nodetable_needed(const char *table, const json_t *data, const char *name, uint32_t id, struct err *err);
 /* The same, but only for the instances of a replicated database. */

@@ -3,13 +3,14 @@
 #include <errno.h>
 #include <netdb.h>
 
+#include "base/cluster_keys.h"
 #include "base/log.h"
-#include "base/pmf_wire.h"
 #include "network/wake/datagram.h"
 #include "network/wake/notify.h"
 
 #define ADDRESSES_MAX	     8
 #define ASK_MS		     500   /* between two requests for a list */
+#define KEYS_MS		     1000  /* between two looks for a new key, at least */
 #define SILENT_MS	     60000 /* then a warning; a node sends a list every 10 s */
 #define RECEIVE_BUFFER_BYTES (4 << 20)
 #define RECEIVE_MAX	     256 /* datagrams at a time, so that a flood does not stop the waking */
@@ -23,7 +24,8 @@ struct peer {
 
 struct peers {
 	struct hints *hints;
-	struct hmac_sha256_ctx key;
+	struct hmac_sha256_ctx key, other_key; /* the same, but during a rotation */
+	uint64_t keys_due_ms;
 	int fd;
 	bool all_speak;
 	nodeset alive;
@@ -51,10 +53,29 @@ static int open_port(struct err *err)
 	return TAKE_FD(fd);
 }
 
+static void set_keys(struct peers *p, const struct cluster_keys *keys)
+{
+	const struct pmf_key *other = keys->other.len ? &keys->other : &keys->own;
+
+	hmac_sha256_set_key(&p->key, keys->own.len, keys->own.bytes);
+	hmac_sha256_set_key(&p->other_key, other->len, other->bytes);
+}
+
+static void renew_keys(struct peers *p, uint64_t now_ms)
+{
+	struct cluster_keys keys;
+
+	if (now_ms < p->keys_due_ms)
+		return;
+	p->keys_due_ms = now_ms + KEYS_MS;
+	if (cluster_keys_read(&keys, NULL) == 0)
+		set_keys(p, &keys);
+}
+
 int peers_new(const struct waked_request *config, struct hints *hints, struct peers **ret, struct err *err)
 {
-	struct pmf_key key;
-	int fd = pmf_key_read(&key, err) ?: open_port(err);
+	struct cluster_keys keys;
+	int fd = cluster_keys_read(&keys, err) ?: open_port(err);
 	struct peers *p;
 
 	if (fd < 0)
@@ -64,7 +85,7 @@ int peers_new(const struct waked_request *config, struct hints *hints, struct pe
 	p->fd = fd;
 	p->out.node = (uint32_t)config->self;
 	p->out.incarnation = (uint64_t)config->incarnation;
-	hmac_sha256_set_key(&p->key, key.len, key.bytes);
+	set_keys(p, &keys);
 	*ret = p;
 	return 0;
 }
@@ -132,8 +153,9 @@ bool peers_receive(struct peers *p, uint64_t now_ms)
 	struct datagram d;
 	ssize_t size;
 
+	renew_keys(p, now_ms);
 	for (int i = 0; i < RECEIVE_MAX && (size = recv(p->fd, bytes, sizeof bytes, 0)) >= 0; i++)
-		if (datagram_read(bytes, (size_t)size, &p->key, &d) && nodeset_has(p->alive, d.node)) {
+		if ((datagram_read(bytes, (size_t)size, &p->key, &d) || datagram_read(bytes, (size_t)size, &p->other_key, &d)) && nodeset_has(p->alive, d.node)) {
 			take(p, &d, now_ms);
 			asks |= nodeset_has(d.wants_list, p->out.node);
 		}
@@ -186,6 +208,7 @@ static void warn_of_silence(struct peers *p, uint64_t now_ms)
 
 uint64_t peers_flush(struct peers *p, uint64_t now_ms)
 {
+	renew_keys(p, now_ms);
 	if (p->out.count || p->out.begins_list)
 		send_to(p, p->alive);
 	if (p->out.wants_list && now_ms >= p->ask_ms) {

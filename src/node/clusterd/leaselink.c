@@ -2,19 +2,17 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/cluster_keys.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/log.h"
-#include "base/paths.h"
 #include "node/clusterd/network/announcer.h"
 #include "node/failfastd/failfast.h"
 
-#define AUTHKEY_FILE "/etc/corosync/authkey"
 #define KEY_LABEL    "parhelion lease 1"        /* for a separate key, so that a packet of corosync is never valid as a beat */
 #define WATCH_MS     500u                       /* this process tells failfastd that it is alive, and checks the lease, at least this often */
 #define HANG_MS      5000u                      /* failfastd panics this node if clusterd has not reported for this time */
@@ -303,26 +301,27 @@ static void on_readable(uv_poll_t *handle, int status, int events)
 
 /* ---- life ---- */
 
-/* Derives the key from corosync's authkey.  If that file is missing, this is a cluster of one node, which sends no packets. */
-static int read_key(uint8_t key[LEASE_KEY_BYTES], struct err *err)
+static void derive_key(const struct pmf_key *cluster_key, uint8_t ret[LEASE_KEY_BYTES])
 {
-	const char *path = path_state(AUTHKEY_FILE);
-	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
 	struct hmac_sha256_ctx mac;
-	uint8_t secret[4096];
-	ssize_t n = fd >= 0 ? read(fd, secret, sizeof secret) : 0;
 
-	if ((fd < 0 && errno != ENOENT) || n < 0)
-		return err_set(err, -errno, "cannot read %s: %s", path, strerror(errno));
-	hmac_sha256_set_key(&mac, (size_t)n, secret);
+	hmac_sha256_set_key(&mac, cluster_key->len, cluster_key->bytes);
 	hmac_sha256_update(&mac, strlen(KEY_LABEL), (const uint8_t *)KEY_LABEL);
-	hmac_sha256_digest(&mac, LEASE_KEY_BYTES, key);
-	explicit_bzero(secret, sizeof secret);
-	return 0;
+	hmac_sha256_digest(&mac, LEASE_KEY_BYTES, ret);
 }
 
-int leaselink_new(uv_loop_t *loop, int fd, leaselink_report_fn report, leaselink_over_fn over, leaselink_long_fn long_packets, void *ctx,
-		  struct leaselink **ret, struct err *err)
+void leaselink_tell_keys(struct leaselink *l, const struct cluster_keys *keys, uint64_t number)
+{
+	struct failfast_keys message = { .number = number };
+
+	derive_key(&keys->own, message.own);
+	derive_key(keys->other.len ? &keys->other : &keys->own, message.other);
+	told(l, failfast_tell_keys(l->fd, &message));
+	explicit_bzero(&message, sizeof message);
+}
+
+int leaselink_new(uv_loop_t *loop, int fd, const struct pmf_key *cluster_key, leaselink_report_fn report, leaselink_over_fn over,
+		  leaselink_long_fn long_packets, void *ctx, struct leaselink **ret, struct err *err)
 {
 	struct leaselink *l = xcalloc(1, sizeof *l);
 	uint8_t key[LEASE_KEY_BYTES];
@@ -335,9 +334,7 @@ int leaselink_new(uv_loop_t *loop, int fd, leaselink_report_fn report, leaselink
 	*ret = l;
 	if (fd < 0)
 		return 0;
-	r = read_key(key, err);
-	if (r < 0)
-		return r;
+	derive_key(cluster_key, key);
 	r = failfast_show(fd, &l->shown, err);
 	if (r < 0)
 		return r;

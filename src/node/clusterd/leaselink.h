@@ -4,8 +4,10 @@
 
 #include "node/clusterd/engine/engine.h"
 
+struct cluster_keys;
 struct failfast_shown;
 struct leaselink;
+struct pmf_key;
 typedef void (*leaselink_report_fn)(void *ctx, const struct lease_report *report);
 typedef void (*leaselink_over_fn)(void *ctx, const char *reason);
 /* lost: packets of 1500 bytes from that node no longer arrive on this link (0 is the first); false: they arrive again. */
@@ -13,8 +15,9 @@ typedef void (*leaselink_long_fn)(void *ctx, size_t link, uint32_t node, bool lo
 
 /* fd: of failfast_register(); -1: there is no failfastd (tests), and the lease never expires.  over: the caller must panic this node now,
  * because failfastd is dead, or hangs and has not panicked it. */
-int  leaselink_new(uv_loop_t *loop, int fd, leaselink_report_fn report, leaselink_over_fn over, leaselink_long_fn long_packets, void *ctx,
-		   struct leaselink **ret, struct err *err);
+int  leaselink_new(uv_loop_t *loop, int fd, const struct pmf_key *cluster_key, leaselink_report_fn report, leaselink_over_fn over,
+		   leaselink_long_fn long_packets, void *ctx, struct leaselink **ret, struct err *err);
+void leaselink_tell_keys(struct leaselink *link, const struct cluster_keys *keys, uint64_t number);     /* see struct failfast_keys */
 /* table: the infrastructure table, for the addresses of the nodes. */
 void leaselink_take(struct leaselink *link, const struct cmm *cmm, const json_t *table, uint64_t generation,
 		    const struct engine_update *update);

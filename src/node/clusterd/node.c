@@ -2,6 +2,9 @@
  * events.  All blocking work is elsewhere: disk and journal on worker threads, methods in pmfd, panic in
  * failfastd. */
 #include "node/clusterd/node.h"
+
+#include <errno.h>
+
 #include "base/clock.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
@@ -13,6 +16,7 @@
 #include "node/clusterd/jobs/boot_mounts.h"
 #include "node/clusterd/network/waker.h"
 #include "node/clusterd/rejoin.h"
+#include "node/clusterd/ring/key_watch.h"
 
 struct engine_time node_now(void)
 {
@@ -389,9 +393,13 @@ static void on_stored(const struct store_request *request, const char *error, vo
 
 void node_connect_parts(struct node *node)
 {
+	struct cluster_keys keys = { 0 };
 	struct err err = { 0 };
+	int r = node->failfast_fd < 0 ? 0 : cluster_keys_read(&keys, &err);
 
-	if (leaselink_new(node->loop, node->failfast_fd, on_lease_report, on_lease_over, on_long_packets,
+	/* Without a key this is a cluster of one node, which sends no packets. */
+	if ((r < 0 && r != -ENOENT) ||
+	    leaselink_new(node->loop, node->failfast_fd, &keys.own, on_lease_report, on_lease_over, on_long_packets,
 			  node, &node->lease, &err) < 0) {
 		log_err("%s", err.text);
 		node_exit(node, 1);
@@ -407,6 +415,8 @@ void node_connect_parts(struct node *node)
 	node->scaler = scaler_new(node->loop, node->self, on_scaled, on_probed, node);
 	if (!node->local)
 		node->nodelist = nodelist_new(node->loop, on_infrastructure(node));
+	if (keys.own.len)
+		node->keys = key_watch_new(node, &keys);
 	node->timer.data = node;
 	uv_timer_init(node->loop, &node->timer);
 }

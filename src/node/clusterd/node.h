@@ -43,6 +43,7 @@ struct node {
 	struct check_schedule checks;
 	struct leaselink *lease;
 	struct meshlink *mesh;
+	struct key_watch *keys;         /* NULL: there is no key, or no failfastd */
 	struct store_queue *store;
 	struct journal *journal;
 	struct watch *watch;

@@ -50,7 +50,14 @@ struct failfast_node {                  /* addresses of a node */
 	} link[FAILFAST_LINKS_MAX];
 };
 
+struct failfast_keys {                  /* during a rotation; see base/cluster_keys.h */
+	uint64_t number;                /* not 0; comes back in struct failfast_keying */
+	uint8_t  own[LEASE_KEY_BYTES];
+	uint8_t  other[LEASE_KEY_BYTES];        /* is accepted, too; may be the same */
+};
+
 int failfast_tell_key(int fd, const uint8_t key[LEASE_KEY_BYTES]);     /* must be the first of these calls */
+int failfast_tell_keys(int fd, const struct failfast_keys *keys);
 int failfast_tell_node(int fd, const struct failfast_node *node);      /* call it for each node, this one included, and after each change of a node */
 int failfast_tell_setting(int fd, const struct lease_setting *setting);
 int failfast_tell_members(int fd, const struct lease_members *members);
@@ -73,6 +80,13 @@ struct failfast_hearing {
 	_Atomic uint16_t watchdog_s[NODE_ID_MAX + 1];   /* the time-out of the watchdog of each known node; 0: it has none */
 };
 
+/* Which keys the other nodes sign with. */
+struct failfast_keying {
+	_Atomic uint64_t number;                        /* of the keys in force; the sets are emptied when it changes */
+	_Atomic nodeset  signs_own, signs_other;        /* a beat with that key has come */
+	_Atomic uint64_t foreign_ns[NODE_ID_MAX + 1];   /* the last beat from the address of each node had neither key; 0: it had one */
+};
+
 /* State of the lease that failfastd publishes in shared memory, read-only; times of CLOCK_MONOTONIC_RAW in ns. */
 struct failfast_shown {
 	_Atomic uint64_t until_ns;                      /* the end of the lease; 0: there is none */
@@ -88,5 +102,6 @@ struct failfast_shown {
 	_Atomic uint64_t openings;                      /* how often the gate was closed and has opened again */
 	char             why_unparkable[LEASE_REASON_MAX];      /* "": the gate and the freezer work */
 	uint32_t         watchdog_lead_ms;              /* see struct cmm_lease */
+	struct failfast_keying keying;
 };
 int failfast_show(int fd, const struct failfast_shown **ret, struct err *err);

@@ -126,6 +126,7 @@ static int lease_tell(int fd, enum ff_type type, const void *data, size_t bytes)
 }
 
 int failfast_tell_key(int fd, const uint8_t key[LEASE_KEY_BYTES])       { return lease_tell(fd, FF_KEY, key, LEASE_KEY_BYTES); }
+int failfast_tell_keys(int fd, const struct failfast_keys *keys)        { return lease_tell(fd, FF_KEYS, keys, sizeof *keys); }
 int failfast_tell_node(int fd, const struct failfast_node *node)        { return lease_tell(fd, FF_NODE, node, sizeof *node); }
 int failfast_tell_setting(int fd, const struct lease_setting *setting)  { return lease_tell(fd, FF_SETTING, setting, sizeof *setting); }
 int failfast_tell_members(int fd, const struct lease_members *members)  { return lease_tell(fd, FF_MEMBERS, members, sizeof *members); }

@@ -161,7 +161,7 @@ static void receive_beats(struct daemon *d, size_t link)
 {
 	struct lease_beat beat;
 
-	while (wire_receive(&d->wire, link, lease_now_ns(), &beat)) {
+	while (wire_receive(&d->wire, link, lease_now_ns(), &d->shown->keying, &beat)) {
 		if (!nodeset_has(d->lease.setting.nodes, beat.from))
 			atomic_store(&d->shown->stranger_ns[beat.from], lease_now_ns());
 		if (lease_receive(&d->lease, lease_now_ns(), &beat)) {
@@ -231,7 +231,10 @@ static void lease_message(struct daemon *d, int client, const struct ff_lease_me
 	switch (m->type) {
 	case FF_KEY:
 		d->holder = client;
-		lease_key_set(&d->wire.key, m->key);
+		wire_set_keys(&d->wire, m->key, m->key, 0, &d->shown->keying);
+		break;
+	case FF_KEYS:
+		wire_set_keys(&d->wire, m->keys.own, m->keys.other, m->keys.number, &d->shown->keying);
 		break;
 	case FF_NODE:
 		r = wire_set_node(&d->wire, &m->node, m->node.id == d->lease.setting.self);

@@ -19,6 +19,7 @@ enum ff_type {
 	FF_LOAD,
 	FF_FREEZER,                     /* comes with a descriptor; this one and the next two are answered by an ACK */
 	FF_REJOIN_BEGIN, FF_REJOIN_END,
+	FF_KEYS,
 	FF_TYPE_COUNT
 };
 
@@ -36,6 +37,7 @@ struct ff_lease_message {
 	uint32_t type, zero;
 	union {
 		uint8_t              key[LEASE_KEY_BYTES];      /* KEY */
+		struct failfast_keys keys;                      /* KEYS */
 		struct failfast_node node;                      /* NODE */
 		struct lease_setting setting;                   /* SETTING */
 		struct lease_members members;                   /* MEMBERS */

@@ -81,6 +81,17 @@ int wire_set_node(struct wire *w, const struct failfast_node *node, bool is_self
 	return result;
 }
 
+void wire_set_keys(struct wire *w, const uint8_t own[LEASE_KEY_BYTES], const uint8_t other[LEASE_KEY_BYTES], uint64_t number,
+		   struct failfast_keying *shown)
+{
+	lease_key_set(&w->key, own);
+	lease_key_set(&w->other_key, other);
+	w->has_other_key = memcmp(own, other, LEASE_KEY_BYTES) != 0;
+	atomic_store(&shown->signs_own, 0);
+	atomic_store(&shown->signs_other, 0);
+	atomic_store(&shown->number, number);
+}
+
 static void send_on_all_links(const struct wire *w, uint32_t id, const uint8_t *data, size_t bytes)
 {
 	for (size_t i = 0; i < FAILFAST_LINKS_MAX; i++) {
@@ -185,16 +196,51 @@ nodeset wire_loses_long(const struct wire *w, size_t link, uint64_t now_ns)
 	return set;
 }
 
-bool wire_receive(struct wire *w, size_t link, uint64_t now_ns, struct lease_beat *ret)
+/* Anybody could send such a datagram, so this only serves to tell people. */
+static void note_foreign_key(const struct wire *w, size_t link, const union address *from, uint64_t now_ns, struct failfast_keying *shown)
+{
+	bool is_v4 = from->any.sa_family == AF_INET;
+	const void *bytes = is_v4 ? (const void *)&from->v4.sin_addr : &from->v6.sin6_addr;
+
+	for (uint32_t id = 1; id <= NODE_ID_MAX; id++)
+		if (w->node[id].link[link].family == from->any.sa_family &&
+		    memcmp(w->node[id].link[link].address, bytes, is_v4 ? sizeof from->v4.sin_addr : sizeof from->v6.sin6_addr) == 0)
+			atomic_store(&shown->foreign_ns[id], now_ns);
+}
+
+static bool is_hearing(struct wire *w, uint64_t now_ns, const uint8_t *data, size_t bytes)
+{
+	return hearing_receive(&w->hearing, &w->key, now_ns, data, bytes) ||
+	       (w->has_other_key && hearing_receive(&w->hearing, &w->other_key, now_ns, data, bytes));
+}
+
+static bool decode_beat(struct wire *w, const uint8_t *data, size_t bytes, struct failfast_keying *shown, struct lease_beat *ret)
+{
+	if (lease_decode(&w->key, data, bytes, ret))
+		atomic_fetch_or(&shown->signs_own, node_bit(ret->from));
+	else if (w->has_other_key && lease_decode(&w->other_key, data, bytes, ret))
+		atomic_fetch_or(&shown->signs_other, node_bit(ret->from));
+	else
+		return false;
+	atomic_store(&shown->foreign_ns[ret->from], 0);
+	return true;
+}
+
+bool wire_receive(struct wire *w, size_t link, uint64_t now_ns, struct failfast_keying *shown, struct lease_beat *ret)
 {
 	for (unsigned i = 0; i < GARBAGE_MAX && w->fd[link] >= 0; i++) {
 		uint8_t data[LEASE_LONG_BYTES + 1];
-		ssize_t n = recv(w->fd[link], data, sizeof data, MSG_DONTWAIT);
+		union address from = { 0 };
+		ssize_t n = recvfrom(w->fd[link], data, sizeof data, MSG_DONTWAIT, &from.any, &(socklen_t) { sizeof from });
 
 		if (n < 0)
 			return false;   /* nothing waits, or an ICMP error for a beat to a node that is down */
-		if (hearing_receive(&w->hearing, &w->key, now_ns, data, (size_t)n) || !lease_decode(&w->key, data, (size_t)n, ret))
+		if (is_hearing(w, now_ns, data, (size_t)n) || !lease_looks_like_beat(data, (size_t)n))
 			continue;
+		if (!decode_beat(w, data, (size_t)n, shown, ret)) {
+			note_foreign_key(w, link, &from, now_ns, shown);
+			continue;
+		}
 		note_heard(w, link, ret->from, n > LEASE_DATAGRAM_BYTES, now_ns);
 		w->last_beat[ret->from] = ret->number;
 		return true;

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <sys/random.h>
 
+#include "base/cluster_keys.h"
 #include "base/json.h"
 #include "base/logout_list.h"
 #include "base/paths.h"
@@ -22,7 +23,6 @@
 struct remote {
 	uv_tcp_t       listener;
 	struct pmf    *pmf;
-	struct pmf_key key;
 	size_t         visitors;
 	bool           one_waits;       /* one client waits to be accepted; libuv stops listening until then */
 };
@@ -37,7 +37,9 @@ struct visitor {
 	size_t              len;        /* received bytes of the question */
 	char               *text;       /* the answer */
 	uv_write_t          write;
-	uv_work_t           reading;    /* of a secret; counts as a handle */
+	uv_work_t           reading;    /* of the keys, then of a secret; counts as a handle */
+	struct cluster_keys keys;
+	const struct pmf_key *key;      /* the one of the question */
 	char                secret[SECRET_LINE_MAX + 2];
 };
 
@@ -50,6 +52,7 @@ static void visitor_release(struct visitor *v)
 	if (--v->handles > 0)
 		return;
 	explicit_bzero(v->secret, sizeof v->secret);
+	explicit_bzero(&v->keys, sizeof v->keys);
 	free(v->text);
 	free(v);
 	remote->visitors--;
@@ -84,7 +87,7 @@ static void send_text(struct visitor *v)
 {
 	uv_buf_t parts[2];
 
-	pmf_answer_prove(&v->question, &v->remote->key, v->text, strlen(v->text), v->proof);
+	pmf_answer_prove(&v->question, v->key, v->text, strlen(v->text), v->proof);
 	parts[0] = uv_buf_init((char *)v->proof, sizeof v->proof);
 	parts[1] = uv_buf_init(v->text, (unsigned)strlen(v->text));
 	v->write.data = v;
@@ -105,7 +108,7 @@ static void read_secret(uv_work_t *work)
 static void on_secret_read(uv_work_t *work, int status)
 {
 	struct visitor *v = work->data;
-	_cleanup_json_ json_t *o = secret_store_answer(&v->question, &v->remote->key, *v->secret ? v->secret : NULL);
+	_cleanup_json_ json_t *o = secret_store_answer(&v->question, v->key, *v->secret ? v->secret : NULL);
 
 	v->text = ju_dump(o);
 	if (!uv_is_closing((uv_handle_t *)&v->tcp))
@@ -120,7 +123,6 @@ static void answer_visitor(struct visitor *v)
 
 	if (streq(owner, SECRET_QUESTION)) {
 		v->handles++;
-		v->reading.data = v;
 		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_secret, on_secret_read);    /* fails only without a callback */
 		return;
 	}
@@ -130,6 +132,24 @@ static void answer_visitor(struct visitor *v)
 		o = ju_pack("{s:o}", "tags", pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1));
 	v->text = ju_dump(o);
 	send_text(v);
+}
+
+/* On a worker, as read_secret().  The key may have been rotated. */
+static void read_keys(uv_work_t *work)
+{
+	struct visitor *v = work->data;
+
+	(void)cluster_keys_read(&v->keys, NULL);        /* without a key no question is genuine */
+}
+
+static void on_keys_read(uv_work_t *work, int status)
+{
+	struct visitor *v = work->data;
+
+	v->key = !v->keys.own.len ? NULL : cluster_keys_signer(&v->keys, &v->question, v->challenge);
+	if (v->key && !uv_is_closing((uv_handle_t *)&v->tcp))
+		answer_visitor(v);
+	visitor_release(v);
 }
 
 static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
@@ -148,8 +168,11 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 	if (n >= 0 && v->len < sizeof v->question)
 		return;
 	(void)uv_read_stop(stream);             /* always succeeds */
-	if (v->len == sizeof v->question && pmf_question_is_genuine(&v->question, &v->remote->key, v->challenge))
-		answer_visitor(v);
+	if (v->len < sizeof v->question)
+		return;
+	v->handles++;
+	v->reading.data = v;
+	(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_keys, on_keys_read);        /* fails only without a callback */
 }
 
 static void visitor_accept(struct remote *remote)
@@ -225,15 +248,15 @@ static int listen_on(struct remote *remote, const char *address)
 
 int remote_new(struct pmf *pmf, const char *address, struct remote **ret, struct err *err)
 {
-	struct remote *remote = xcalloc(1, sizeof *remote);
-	int r;
+	struct cluster_keys keys;
+	struct remote *remote;
+	int r = cluster_keys_read(&keys, err);
 
-	remote->pmf = pmf;
-	r = pmf_key_read(&remote->key, err);
-	if (r < 0) {
-		free(remote);
+	explicit_bzero(&keys, sizeof keys);
+	if (r < 0)
 		return r;
-	}
+	remote = xcalloc(1, sizeof *remote);
+	remote->pmf = pmf;
 	r = listen_on(remote, address ? address : any_address());
 	if (r < 0)
 		return err_set(err, r, "\"pmfadm -h\" cannot reach this node: cannot listen on %s, TCP port %d: %s",

@@ -455,6 +455,10 @@ static void add_down_node(struct search *s, const struct node_status *node)
 	else if (streq(node->fencing, "PENDING") && !node->may_hold_data)
 		p.detail = join(s, p.detail, text(s, "Its fence agents have not worked yet. If you know that it is off: clnode confirm-off %s.",
 						  name));
+	if (strlist_has(&s->status->key.differs, name)) {
+		p.title = text(s, "%s has another key", name);
+		p.cure = text(s, "It runs, but cannot join. Give it the key of the cluster: clnode copy-key %s", name);
+	}
 	if (*node->excluded) {
 		p.title = text(s, "%s is excluded", name);
 		p.cure = sentence(s, node->excluded);
@@ -571,6 +575,13 @@ static void check_strangers(struct search *s)
 		add(s, DOWN, (struct draft) { text(s, "The removed node %d runs the cluster software", (int)s->status->strangers.v[i]),
 						"With other removed nodes it forms a second cluster, which uses the same addresses and disks.",
 						"Switch it off, or run /usr/cluster/lib/sc/node-service stop there." });
+}
+
+static void check_key(struct search *s)
+{
+	if (s->status->key.unfinished)
+		add(s, RISK, (struct draft) { text(s, "The rotation of the key is not finished on %s", s->status->self),
+						"The old key is still valid.", "Run cluster rotate-key on that node.", .node = s->status->self });
 }
 
 static void check_container(struct search *s, const struct container *container)
@@ -768,7 +779,11 @@ json_t *problems_of_outsider(const struct status_reply *status, const char *why)
 
 	if ((!status->ready || status->timer_advice.has.no_ring) && check_timers(&s))
 		return search_end(&s);
-	if (kind == REASON_PARKED) {
+	if (status->key.differs.n) {
+		p.title = text(&s, "This node has another key than %s", listing(&s, &status->key.differs));
+		p.detail = "Nodes with different keys cannot form a cluster. The key may have been rotated while this node was away.";
+		p.cure = text(&s, "On a member, run: clnode copy-key %s", self);
+	} else if (kind == REASON_PARKED) {
 		p.title = "This node is parked";
 		p.detail = "No majority confirms it, so its services stand still. Other nodes may have taken them over.";
 		p.cure = "Look at another node. Check the interconnect; this node then goes on or joins again by itself.";
@@ -816,6 +831,7 @@ json_t *problems_find(const struct status_reply *status, const json_t *explain)
 	FOR_ALL(v, status->containers)
 		check_container(&s, v);
 	check_strangers(&s);
+	check_key(&s);
 	check_quorum(&s);
 	check_links(&s);
 	(void)check_timers(&s);

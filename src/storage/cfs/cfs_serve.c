@@ -31,7 +31,7 @@ struct peer {                   /* a node */
 
 static struct {                 /* one file system in a process */
 	uv_loop_t *loop;
-	struct pmf_key key;
+	struct cluster_keys keys;
 	struct link_hello self;
 	uv_tcp_t listener;
 	uv_timer_t tick;
@@ -145,7 +145,7 @@ static struct link_end *on_hello(void *owner, const struct link_hello *other)
 
 	(void)owner;
 	if (is_for_me && other->node == UPKEEP_NODE && !s.is_device)
-		return upkeep_hello(&s.key, &s.self, other);
+		return upkeep_hello(&s.keys, &s.self, other);
 	if (!p || !is_for_me) {
 		log_warn("%s: refused node %u, which asks for %s in epoch %u", s.self.name, other->node, other->name, other->epoch);
 		return NULL;
@@ -158,7 +158,7 @@ static struct link_end *on_hello(void *owner, const struct link_hello *other)
 	if (p->link)
 		link_close(p->link, "the node has made a new connection");
 	p->life = other->life;
-	p->end.key = &s.key;
+	p->end.keys = &s.keys;
 	p->end.self = s.self;
 	return &p->end;
 }
@@ -215,7 +215,7 @@ static void on_connection(uv_stream_t *listener, int status)
 	if (status < 0)
 		return;
 	s.strangers++;
-	link = link_accept(listener, &s.key, &link_events, NULL);
+	link = link_accept(listener, &s.keys, &link_events, NULL);
 	if (s.strangers > STRANGERS_MAX)
 		link_close(link, "too many connections");
 }
@@ -283,7 +283,7 @@ static void serve(const struct cfs_server_order *request)
 	s.members = read_members(&request->members);
 	if (!*s.self.name || !*setting.directory || !s.members)
 		die(-EIO, "\"serve\" needs name, directory and members");
-	if (pmf_key_read(&s.key, &err) < 0 || disk_open(&setting, &s.disk, &err) < 0)
+	if (cluster_keys_read(&s.keys, &err) < 0 || disk_open(&setting, &s.disk, &err) < 0)
 		die(err.code, err.text);
 	s.is_device = streq(setting.fstype, GLOBAL_DEVICE_TYPE);
 	s.self.epoch = disk_epoch(s.disk);

@@ -22,7 +22,7 @@
 
 static struct {
 	uv_loop_t *loop;
-	struct pmf_key key;
+	struct cluster_keys keys;
 	uint64_t life;                  /* of the last mount; always odd */
 	struct mount *mount[MOUNTS_MAX];
 	size_t mounts;
@@ -93,7 +93,7 @@ static void add_mount(const struct cfsd_filesystem *fs, int64_t node)
 	}
 	text_printf(self.name, sizeof self.name, "%s", name);
 	options.is_device = streq(fs->fstype, GLOBAL_DEVICE_TYPE);
-	d.mount[d.mounts++] = mount_new(d.loop, &d.key, &self, path, options, &events);
+	d.mount[d.mounts++] = mount_new(d.loop, &d.keys, &self, path, options, &events);
 }
 
 static void set_server(struct mount *mount, const struct cfsd_filesystem *fs)
@@ -131,7 +131,7 @@ static void configure(const json_t *json)
 {
 	const struct cfsd_request *config = cfsd_request_read(json);
 
-	hub_configure(d.loop, &d.key, config);
+	hub_configure(d.loop, &d.keys, config);
 	if (config->has.mount_points)
 		points_configure(&config->mount_points);
 	retire_others(config);
@@ -198,7 +198,7 @@ int main(int argc, char **argv)
 	(void)sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 });
 	(void)signal(SIGPIPE, SIG_IGN);
 	cfs_bytes_reuse_memory();
-	if (pmf_key_read(&d.key, &err) < 0 || getrandom(&d.life, sizeof d.life, 0) != sizeof d.life) {
+	if (cluster_keys_read(&d.keys, &err) < 0 || getrandom(&d.life, sizeof d.life, 0) != sizeof d.life) {
 		log_err("%s", *err.text ? err.text : "no random numbers");
 		return 1;
 	}

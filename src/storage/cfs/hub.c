@@ -47,7 +47,7 @@ static struct {
 	uv_pipe_t listener;
 	uv_timer_t ping;
 	struct caller *callers;
-	const struct pmf_key *key;
+	struct cluster_keys *keys;
 	const struct cfsd_request *config;
 } hub;
 
@@ -114,7 +114,7 @@ static void on_errand_done(void *owner, int error, const char *text)
 
 static void begin_errand(struct caller *c, const struct cfsd_filesystem *fs)
 {
-	c->errand = errand_start(c->pipe.loop, hub.key, fs, wait_names[c->wait], on_errand_done, c);
+	c->errand = errand_start(c->pipe.loop, hub.keys, fs, wait_names[c->wait], on_errand_done, c);
 	if (!c->errand)
 		answer(c, "error", "it has no server yet: try again when its group is online", NULL);
 }
@@ -285,13 +285,13 @@ static void open_socket(uv_loop_t *loop)
 
 static bool is_same_list(struct intlist a, struct intlist b) { return a.n == b.n && (!a.n || memcmp(a.v, b.v, a.n * sizeof *a.v) == 0); }
 
-void hub_configure(uv_loop_t *loop, const struct pmf_key *key, const struct cfsd_request *config)
+void hub_configure(uv_loop_t *loop, struct cluster_keys *keys, const struct cfsd_request *config)
 {
 	bool changed = !hub.config || !is_same_list(hub.config->members, config->members);
 
 	if (!hub.config)
 		open_socket(loop);
-	hub.key = key;
+	hub.keys = keys;
 	hub.config = config;
 	for (struct caller *c = hub.callers; c && changed; c = c->next)
 		if (c->name && c->wait == SERVES)

@@ -11,8 +11,8 @@
 #pragma once
 #include <uv.h>
 
-#include "base/pmf_wire.h"
+#include "base/cluster_keys.h"
 #include "base/shapes/daemons.h"
 
 /* The order "configure" of clusterd: self, members and filesystems.  The first one opens the socket.  Borrowed until the next one. */
-void hub_configure(uv_loop_t *loop, const struct pmf_key *key, const struct cfsd_request *config);
+void hub_configure(uv_loop_t *loop, struct cluster_keys *keys, const struct cfsd_request *config);

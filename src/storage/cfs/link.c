@@ -37,7 +37,8 @@ struct link {
 	int        handles;
 	const struct link_events *events;
 	void      *owner;
-	const struct pmf_key *key;
+	struct cluster_keys *keys;
+	struct pmf_key key;             /* of the proofs on this connection */
 	struct link_end *end;           /* the server: from the hello on */
 	bool       is_server;
 	enum state state;
@@ -71,7 +72,7 @@ static void prove(const struct link *l, const struct link_hello *h, const unsign
 	const char *purpose = by_server ? "parhelion cfs server" : "parhelion cfs node";
 	struct hmac_sha256_ctx hmac;
 
-	hmac_sha256_set_key(&hmac, l->key->len, l->key->bytes);
+	hmac_sha256_set_key(&hmac, l->key.len, l->key.bytes);
 	hmac_sha256_update(&hmac, strlen(purpose) + 1, (const uint8_t *)purpose);
 	hmac_sha256_update(&hmac, PMF_PROOF_BYTES, challenge);
 	hmac_sha256_update(&hmac, sizeof *h - sizeof h->proof, h->nonce);
@@ -84,6 +85,23 @@ static bool is_genuine(const struct link *l, const struct link_hello *h)
 
 	prove(l, h, l->challenge, !l->is_server, proof);
 	return memeql_sec(proof, h->proof, sizeof proof) && memchr(h->name, 0, sizeof h->name);
+}
+
+/* The key may have been rotated since the last connection.  If it cannot be read, the last one stays. */
+static void take_own_key(struct link *l)
+{
+	(void)cluster_keys_read(l->keys, NULL);
+	l->key = l->keys->own;
+}
+
+/* A server answers with the key that the node has used. */
+static bool finds_key(struct link *l, const struct link_hello *h)
+{
+	take_own_key(l);
+	if (is_genuine(l, h))
+		return true;
+	l->key = l->keys->other;
+	return l->key.len && is_genuine(l, h);
 }
 
 /* ---- the end of a link ---- */
@@ -228,6 +246,7 @@ static void send_hello(struct link *l)
 	if (l->is_server) {
 		prove(l, h, l->other.nonce, true, h->proof);
 	} else {
+		take_own_key(l);
 		if (getrandom(h->nonce, sizeof h->nonce, 0) != sizeof h->nonce) {
 			free(s);
 			link_close(l, "no random numbers");
@@ -305,7 +324,7 @@ static void refuse_version(struct link *l)
 
 static void handle_hello(struct link *l)
 {
-	if (!is_genuine(l, &l->other)) {
+	if (!(l->is_server ? finds_key(l, &l->other) : is_genuine(l, &l->other))) {
 		link_close(l, "the other side does not have the key of this cluster");
 		return;
 	}
@@ -432,7 +451,7 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 	}
 }
 
-static struct link *link_new(uv_loop_t *loop, const struct pmf_key *key, const struct link_events *events, void *owner)
+static struct link *link_new(uv_loop_t *loop, struct cluster_keys *keys, const struct link_events *events, void *owner)
 {
 	struct link *l = xcalloc(1, sizeof *l);
 	int r = uv_tcp_init(loop, &l->tcp);
@@ -442,7 +461,7 @@ static struct link *link_new(uv_loop_t *loop, const struct pmf_key *key, const s
 	assert(r == 0);
 	l->tcp.data = l->timer.data = l->connect.data = l;
 	l->handles = 2;
-	l->key = key;
+	l->keys = keys;
 	l->events = events;
 	l->owner = owner;
 	(void)uv_timer_start(&l->timer, on_silence, HELLO_MS, 0);
@@ -456,9 +475,9 @@ static void start_reading(struct link *l)
 		link_close(l, "cannot read");
 }
 
-struct link *link_accept(uv_stream_t *listener, const struct pmf_key *key, const struct link_events *events, void *owner)
+struct link *link_accept(uv_stream_t *listener, struct cluster_keys *keys, const struct link_events *events, void *owner)
 {
-	struct link *l = link_new(listener->loop, key, events, owner);
+	struct link *l = link_new(listener->loop, keys, events, owner);
 	uv_buf_t challenge = uv_buf_init((char *)l->challenge, sizeof l->challenge);
 
 	l->is_server = true;
@@ -486,7 +505,7 @@ static void on_connected(uv_connect_t *connect, int status)
 
 struct link *link_connect(uv_loop_t *loop, const struct sockaddr *address, struct link_end *end, const struct link_events *events, void *owner)
 {
-	struct link *l = link_new(loop, end->key, events, owner);
+	struct link *l = link_new(loop, end->keys, events, owner);
 
 	l->end = end;
 	expect(l, l->challenge, sizeof l->challenge);

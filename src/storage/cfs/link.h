@@ -13,7 +13,7 @@
 #pragma once
 #include <uv.h>
 
-#include "base/pmf_wire.h"
+#include "base/cluster_keys.h"
 #include "storage/cfs/stream.h"
 
 #define LINK_BYTES_MAX  (1024u * 1024 + 4096)   /* data in one message */
@@ -32,7 +32,7 @@ struct link_hello {
 
 /* What a connection needs to know; the owner keeps it over several connections. */
 struct link_end {
-	const struct pmf_key *key;
+	struct cluster_keys *keys;
 	struct link_hello self;                 /* name, node, epoch, life */
 	struct stream stream;
 };
@@ -52,7 +52,7 @@ struct link_events {
 };
 
 /* The server's side of an accepted connection. */
-struct link *link_accept(uv_stream_t *listener, const struct pmf_key *key, const struct link_events *events, void *owner);
+struct link *link_accept(uv_stream_t *listener, struct cluster_keys *keys, const struct link_events *events, void *owner);
 /* The node's side. */
 struct link *link_connect(uv_loop_t *loop, const struct sockaddr *address, struct link_end *end, const struct link_events *events, void *owner);
 /* The node's side, after `ready`.  Does nothing while the lane with this number exists, or if the server knows no lanes. */

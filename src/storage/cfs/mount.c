@@ -292,7 +292,7 @@ int mount_again(struct mount *m, const char *path)
 	return 0;
 }
 
-struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct link_hello *self, const char *path,
+struct mount *mount_new(uv_loop_t *loop, struct cluster_keys *keys, const struct link_hello *self, const char *path,
 	struct cfs_options options, const struct mount_events *events)
 {
 	struct mount *m = xcalloc(1, sizeof *m);
@@ -302,7 +302,7 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 	m->events = events;
 	m->found_root = on_root;
 	m->options = options;
-	m->end.key = key;
+	m->end.keys = keys;
 	m->end.self = *self;
 	/* Microseconds: higher than the ids of an earlier cfsd. */
 	m->inflight = inflight_new(clock_ns(CLOCK_REALTIME) / 1000, KEEP_BYTES, EARLY_BYTES);

@@ -14,7 +14,7 @@ struct mount_events {
 };
 
 /* Waits for a server, then mounts the file system on `path`. */
-struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct link_hello *self, const char *path,
+struct mount *mount_new(uv_loop_t *loop, struct cluster_keys *keys, const struct link_hello *self, const char *path,
 	struct cfs_options options, const struct mount_events *events);
 /* After it was unmounted.  -EBUSY: it is mounted. */
 int mount_again(struct mount *mount, const char *path);

@@ -90,7 +90,7 @@ void upkeep_message(const struct link_hello *other, const struct cfs_message *me
 	}
 }
 
-struct link_end *upkeep_hello(const struct pmf_key *key, const struct link_hello *self,
+struct link_end *upkeep_hello(struct cluster_keys *keys, const struct link_hello *self,
 			      const struct link_hello *other)
 {
 	struct visitor *v;
@@ -100,7 +100,7 @@ struct link_end *upkeep_hello(const struct pmf_key *key, const struct link_hello
 	v = xcalloc(1, sizeof *v);
 	*v = (struct visitor){ .next = u.visitors,
 			       .life = other->life,
-			       .end = { .key = key, .self = *self } };
+			       .end = { .keys = keys, .self = *self } };
 	u.visitors = v;
 	return &v->end;
 }

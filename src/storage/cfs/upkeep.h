@@ -14,7 +14,7 @@ void upkeep_start(uv_loop_t *loop, const struct disk_setting *setting);
 bool upkeep_is_busy(void);
 
 /* For the events of such a connection.  A job goes on when its connection ends. */
-struct link_end *upkeep_hello(const struct pmf_key *key, const struct link_hello *self,
+struct link_end *upkeep_hello(struct cluster_keys *keys, const struct link_hello *self,
 			      const struct link_hello *other);
 void upkeep_ready(struct link *link, const struct link_hello *other);
 void upkeep_message(const struct link_hello *other, const struct cfs_message *message);

@@ -11,6 +11,7 @@
 #include <sys/mtio.h>
 #include <sys/random.h>
 
+#include "base/cluster_keys.h"
 #include "base/buf.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -139,19 +140,22 @@ static bool greet(struct session *s)
 	unsigned char challenge[PMF_PROOF_BYTES], proof[PMF_PROOF_BYTES];
 	struct pmf_question question;
 	struct err err = { 0 };
-	struct pmf_key key;
+	struct cluster_keys keys;
+	const struct pmf_key *key;
 	const char *name;
 
-	if (pmf_key_read(&key, &err) < 0 || getrandom(challenge, sizeof challenge, 0) != sizeof challenge ||
+	if (cluster_keys_read(&keys, &err) < 0 || getrandom(challenge, sizeof challenge, 0) != sizeof challenge ||
 	    !tape_wire_send(s->connection, challenge, sizeof challenge) ||
-	    !tape_wire_receive(s->connection, &question, sizeof question) ||
-	    !pmf_question_is_genuine(&question, &key, challenge))
+	    !tape_wire_receive(s->connection, &question, sizeof question))
+		return false;
+	key = cluster_keys_signer(&keys, &question, challenge);
+	if (!key)
 		return false;
 	name = text_after(question.tag, TAPE_TAG);
 	if (!name || !*name || name[strspn(name, "0123456789n")])
 		return false;
 	text_printf(s->path, sizeof s->path, PATH_DID "/rmt/%s", name);
-	pmf_answer_prove(&question, &key, TAPE_VERSION, strlen(TAPE_VERSION), proof);
+	pmf_answer_prove(&question, key, TAPE_VERSION, strlen(TAPE_VERSION), proof);
 	return tape_wire_send(s->connection, proof, sizeof proof);
 }
 

@@ -70,9 +70,34 @@ static void test_damaged_text(void **state)
 	assert_int_equal(corosync_conf_read("totem {\n\ttoken: 1000\n}\n", &table, NULL), -EINVAL);
 }
 
+static char *conf_with(const char *key, const char *value)
+{
+	_cleanup_json_ json_t *table = make_table("640");
+	char *text = NULL;
+
+	ju_set_str(table, key, value);
+	assert_int_equal(corosync_conf(table, KEYFILE, &text, NULL), 0);
+	return text;
+}
+
+static void test_a_node_with_a_new_address_leaves_first(void **state)
+{
+	_cleanup_free_ char *before = conf_with("cluster.name", "demo"), *renamed = conf_with("cluster.nodes.64.name", "other");
+	_cleanup_free_ char *moved = conf_with("cluster.nodes.64.adapters.1.properties.ip_address", "10.0.1.6");
+	_cleanup_free_ char *first = corosync_conf_step(before, moved), *second = corosync_conf_step(first, moved);
+	_cleanup_free_ char *direct = corosync_conf_step(before, renamed);
+
+	(void)state;
+	assert_null(strstr(first, "node64"));
+	assert_non_null(strstr(first, "\t\tnodeid: 1\n\t}\n}\n"));
+	assert_string_equal(second, moved);
+	assert_string_equal(direct, renamed);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_there_and_back), cmocka_unit_test(test_damaged_text) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_there_and_back), cmocka_unit_test(test_damaged_text),
+					    cmocka_unit_test(test_a_node_with_a_new_address_leaves_first) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

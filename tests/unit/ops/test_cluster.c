@@ -578,6 +578,7 @@ static void load(const char *table, const char *text)
 #define GF(value) "{\"op\":\"cluster_set\",\"props\":{\"global_fencing\":\"" value "\"}}"
 #define LA(node, name, address, link) \
 	"{\"op\":\"link_add\",\"node\":\"" node "\",\"name\":\"" name "\",\"address\":\"" address "\",\"link\":" link ",\"enabled\":true}"
+#define NA(node, links) "{\"op\":\"node_address\",\"node\":\"" node "\",\"links\":[" links "]}"
 #define LR(node, name) "{\"op\":\"link_remove\",\"node\":\"" node "\",\"name\":\"" name "\"}"
 #define LS(link, on)   "{\"op\":\"link_set\",\"link\":" link ",\"enabled\":" on "}"
 #define QA(name, nodes) "{\"op\": \"quorum_add\", \"name\": \"" name "\", \"nodes\": [" nodes "]}"
@@ -595,6 +596,13 @@ static const struct { unsigned nodes; const char *before, *up, *request, *steps,
 	{ 3, "", "", "{\"op\":\"node_add\",\"name\":\"x\",\"links\":[\"10.0.1.4\",\"fd00:0::3\"]}", "", "is already used by node n3" },
 	{ 3, "", "", "{\"op\":\"node_add\",\"name\":\"x\",\"links\":[\"10.0.1.4\",\"priv\"]}", "", "is not an IP address" },
 	{ 3, "", "12", "{\"op\":\"node_add\",\"name\":\"x\",\"links\":[\"10.0.1.4\",\"::2\"]}", "", "node n3 is not a member now" },
+	{ 3, "", "12", NA("n3", "\"10.0.1.9\",\"fd00::3\""), "111", NULL },
+	{ 3, "", "12", NA("n3", "\"10.0.1.3\",\"fd00::3\""), "", NULL },
+	{ 3, "", "", NA("n3", "\"10.0.1.9\",\"fd00::3\""), "", "node n3 is up" },
+	{ 5, "", "123", NA("n5", "\"10.0.1.9\",\"fd00::5\""), "", "node n4 is not a member now" },
+	{ 3, "", "12", NA("n3", "\"10.0.1.9\""), "", "has 2 addresses on the interconnect, not 1" },
+	{ 3, "", "12", NA("n3", "\"10.0.1.2\",\"fd00::3\""), "", "already used by node n2" },
+	{ 3, "", "12", NA("n3", "\"fd00::9\",\"fd00::3\""), "", "must be IPv4, or all IPv6" },
 	/* One member of two has no quorum, so the request is refused.  In install mode the new node has no vote, so it is allowed. */
 	{ 1, "", "", "{\"op\":\"node_add\",\"name\":\"x\",\"links\":[\"10.0.1.4\",\"::2\"]}", "", "would lose its quorum" },
 	{ 1, "{\"op\":\"installmode\",\"enabled\":true}", "",

@@ -7,6 +7,8 @@
 
 /* ---- the user for replication ---- */
 
+static char verified[sizeof((struct instance *)NULL)->secret]; /* the password of pg.verifier */
+
 int pg_set_up_user(struct instance *in, struct err *err)
 {
 	_cleanup_rows_ PGresult *row = NULL;
@@ -17,6 +19,7 @@ int pg_set_up_user(struct instance *in, struct err *err)
 	if (!verifier)
 		return r ?: err_set(err, -EIO, "cannot encrypt the password for replication");
 	text_printf(pg.verifier, sizeof pg.verifier, "%s", verifier);
+	text_printf(verified, sizeof verified, "%s", in->secret);
 	sql = xasprintf("%s role " REPLICATION_USER " login replication connection limit -1"
 			" valid until 'infinity' password '%s';"
 			"grant execute on function " PG_COPY_FUNCTIONS " to " REPLICATION_USER ";"
@@ -38,10 +41,13 @@ static int check_user(struct instance *in, struct findings *ret, struct err *err
 	_cleanup_rows_ PGresult *row = NULL;
 	struct err why = { 0 };
 	int r = pg_ask(in, sql, &row, err);
+	bool is_rotated = !streq(verified, in->secret);
 
-	if (r < 0 || (PQntuples(row) && streq(PQgetvalue(row, 0, 0), pg.verifier)))
+	if (r < 0 || (PQntuples(row) && streq(PQgetvalue(row, 0, 0), pg.verifier) && !is_rotated))
 		return r;
-	if (pg.set_up)
+	if (pg.set_up && is_rotated)
+		log_notice("the cluster has a new key, so the user " REPLICATION_USER " gets a new password");
+	else if (pg.set_up)
 		log_warn("somebody has changed the user " REPLICATION_USER "; it is set up again");
 	else if (!*pg.verifier)
 		return err_set(err, -EINTR, "the first set-up is still to come");

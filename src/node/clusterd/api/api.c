@@ -3,6 +3,7 @@
 #include "node/clusterd/api/output_filter.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "node/clusterd/engine/status.h"
+#include "node/clusterd/ring/key_watch.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -166,6 +167,8 @@ json_t *api_status_head(struct node *node)
 	delay_watch_status(node->delays, status);
 	if (leaselink_strangers(node->lease))
 		ju_set_new(status, "strangers", nodeset_to_json(leaselink_strangers(node->lease)));
+	if (node->keys)
+		key_watch_status(node->keys, status);
 	if (waiting)
 		ju_set_str(status, "waiting_for", waiting);
 	if (leaselink_why_unparkable(node->lease))

@@ -28,7 +28,8 @@ struct nodelist {
 	char      *name;                /* cluster name that corosync was started with */
 	char      *wanted, *done;       /* texts of corosync.conf */
 	char      *text;                /* used by the worker */
-	bool       busy;
+	bool       busy, held;
+	bool       must_reload, reloads;        /* although the text is the same; the worker does that */
 	unsigned   tries;
 	char       error[160];          /* of the worker; "": none */
 	bool       retry;
@@ -86,6 +87,7 @@ static void worked(uv_work_t *w, int status)
 	(void)status;
 	l->busy = false;
 	if (l->retry && ++l->tries < TRIES) {
+		l->must_reload |= l->reloads;
 		uv_timer_start(&l->again, on_again, AGAIN_MS, 0);
 		return;
 	}
@@ -101,10 +103,12 @@ static void worked(uv_work_t *w, int status)
 
 static void start_writing(struct nodelist *l)
 {
-	if (l->busy || streq(l->wanted, l->done))
+	if (l->busy || l->held || (streq(l->wanted, l->done) && !l->must_reload))
 		return;
+	l->reloads = l->must_reload;
+	l->must_reload = false;
 	free(l->text);
-	l->text = xstrdup(l->wanted);
+	l->text = corosync_conf_step(l->done, l->wanted);
 	l->busy = true;
 	(void)uv_queue_work(l->loop, &l->work, write_lists, worked);   /* fails only without a callback */
 }
@@ -147,3 +151,20 @@ void nodelist_update(struct nodelist *l, const json_t *table)
 	l->wanted = text;
 	start_writing(l);
 }
+
+void nodelist_reload(struct nodelist *l)
+{
+	l->must_reload = *l->wanted != '\0';
+	start_writing(l);
+}
+
+void nodelist_hold(struct nodelist *l, bool held)
+{
+	bool was_held = l->held;
+
+	l->held = held;
+	if (was_held)
+		start_writing(l);
+}
+
+bool nodelist_is_busy(const struct nodelist *l) { return l->busy || l->must_reload; }

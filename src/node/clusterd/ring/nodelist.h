@@ -14,3 +14,7 @@ int nodelist_read_table(json_t **ret_table, struct err *err);
 struct nodelist *nodelist_new(uv_loop_t *loop, const json_t *table);
 /* Call it when the new table is on this node's disk.  Does nothing if the change does not concern corosync. */
 void nodelist_update(struct nodelist *list, const json_t *table);
+/* For a rotation of the key.  A reload makes corosync read its key file.  While the list is held, this node asks for none. */
+void nodelist_reload(struct nodelist *list);
+void nodelist_hold(struct nodelist *list, bool held);
+bool nodelist_is_busy(const struct nodelist *list);

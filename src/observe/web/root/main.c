@@ -24,7 +24,7 @@ struct webd {
 	struct err    problem;          /* why the files are not in force; code 0: they are */
 	uv_timer_t    refresh;
 	unsigned      deferred_ms;
-	uv_fs_event_t tables;
+	uv_fs_event_t tables, keys;
 	uv_signal_t   hangup;
 };
 
@@ -102,6 +102,12 @@ static void on_table(uv_fs_event_t *watch, const char *name, int events, int sta
 		on_refresh_due(watch->data);
 }
 
+static void on_key(uv_fs_event_t *watch, const char *name, int events, int status)
+{
+	if (name && streq(name, "authkey"))
+		on_refresh_due(watch->data);
+}
+
 static void on_hangup(uv_signal_t *handle, int signal) { on_refresh(handle->data); }
 
 /* ---- the socket: docs/api/org.parhelion.Manager.varlink ---- */
@@ -140,7 +146,7 @@ static void method_set(struct vl_call *call, json_t *params, void *ctx)
 static int serve(uv_loop_t *loop, struct err *err)
 {
 	static const struct vl_method methods[] = { { INTERFACE ".Show", VL_READ, method_show }, { INTERFACE ".Set", VL_ADMIN, method_set } };
-	struct webd webd = { .refresh.data = &webd, .tables.data = &webd.refresh, .hangup.data = &webd.refresh };
+	struct webd webd = { .refresh.data = &webd, .tables.data = &webd.refresh, .keys.data = &webd.refresh, .hangup.data = &webd.refresh };
 	const struct vl_server_config config = {
 		.path = PATH_WEBD_SOCK, .mode = 0666, .product = "Parhelion webd", .interface = INTERFACE,
 		.description = manager_varlink, .methods = methods, .method_count = ARRAY_SIZE(methods), .ctx = &webd,
@@ -157,6 +163,10 @@ static int serve(uv_loop_t *loop, struct err *err)
 	r = uv_fs_event_start(&webd.tables, on_table, PATH_CCR, 0);
 	if (r < 0)
 		return err_set(err, r, "cannot watch " PATH_CCR ": %s; webd must run as root on a node of a cluster", uv_strerror(r));
+	uv_fs_event_init(loop, &webd.keys);
+	r = uv_fs_event_start(&webd.keys, on_key, "/etc/corosync", 0);
+	if (r < 0)
+		return err_set(err, r, "cannot watch /etc/corosync: %s", uv_strerror(r));
 	r = vl_server_new(loop, &config, &varlink, err);
 	if (r < 0)
 		return r;

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <uv.h>
 
+#include "base/cluster_keys.h"
 #include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/paths.h"
@@ -14,6 +15,7 @@
 #include "observe/web/root/token.h"
 #include "observe/web/web.h"
 
+#define DERIVED_TOKEN WEB_TOKEN ".derived"    /* the last token that came from the key of the cluster */
 #define DEFAULT_PORT 3000       /* that of SunPlex Manager */
 
 static int read_text(const char *path, char **ret, struct err *err)
@@ -225,10 +227,19 @@ static int update_file(const char *path, const char *text, mode_t mode, struct e
 	return file_write(path, text, strlen(text), mode, true, err);
 }
 
+/* The token follows the key, unless the administrator has written another one. */
+static int save_token(const struct site *site, struct err *err)
+{
+	_cleanup_free_ char *token = xasprintf("%s\n", token_derive(&site->key, "metrics", "").text), *present = NULL, *derived = NULL;
+	bool follows = access(WEB_TOKEN, F_OK) < 0 ||
+		       (read_text(WEB_TOKEN, &present, NULL) == 0 && read_text(DERIVED_TOKEN, &derived, NULL) == 0 && streq(present, derived));
+
+	return (follows ? update_file(WEB_TOKEN, token, 0600, err) : 0) ?: update_file(DERIVED_TOKEN, token, 0600, err);
+}
+
 int site_save_secrets(const struct site *site, struct err *err)
 {
-	_cleanup_free_ char *token = xasprintf("%s\n", token_derive(&site->key, "metrics", "").text);
-	int r = access(WEB_TOKEN, F_OK) == 0 ? 0 : update_file(WEB_TOKEN, token, 0600, err);
+	int r = save_token(site, err);
 
 	if (r < 0 || !site->authority)
 		return r;
@@ -244,7 +255,8 @@ int site_save_settings(const struct site *site, struct err *err)
 
 bool site_equal(const struct site *a, const struct site *b)
 {
-	return json_equal(a->settings->json, b->settings->json) && json_equal(a->names->json, b->names->json) && streq(a->pem, b->pem);
+	return json_equal(a->settings->json, b->settings->json) && json_equal(a->names->json, b->names->json) && streq(a->pem, b->pem) &&
+	       key_equal(&a->key, &b->key);
 }
 
 void site_done(struct site *site)

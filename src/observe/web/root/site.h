@@ -15,7 +15,7 @@ struct site {
 /* Reads the files, and issues a certificate if one is needed.  Writes nothing.  changes (may be empty): settings that replace the stored ones.
  * Call site_done() in any case. */
 int  site_load(const struct manager_settings *changes, struct site *ret, struct err *err);
-/* Writes the certificates if they have changed, and the token for metrics if it is missing. */
+/* Writes the certificates if they have changed, and the token for metrics if it is missing or comes from an older key. */
 int  site_save_secrets(const struct site *site, struct err *err);
 int  site_save_settings(const struct site *site, struct err *err);
 /* Returns a listening socket, or a negative errno. */
