@@ -185,4 +185,4 @@ def test_a_database_gets_a_new_password(cluster, kind, writer_kind, password):
     assert not db.lost(writer)
     cluster.run(f"clrg offline {db.name}-rg && cluster rotate-key && clrg online {db.name}-rg")
     db.settle()
-    cluster.run(f"cluster database remove -y {db.name}")
+    cluster.run(f"cluster database remove {db.name}")

@@ -1,4 +1,5 @@
 """What an administrator does once in years: more nodes, other addresses, the removal of the software."""
+import json
 import re
 
 import pytest
@@ -8,6 +9,7 @@ from ssh_lab import set_up_ssh, wait_until, write
 from test_install import Machines
 
 from clusterlab_lib import Lab
+from mariadb_lab import MariaDatabase
 
 pytestmark = pytest.mark.long
 SERVICE = "/usr/cluster/lib/sc/node-service"
@@ -118,3 +120,44 @@ def test_all_nodes_get_other_addresses(machines):
             machines.run(f"clnode set-address -e 10.77.0.{other} node{other}", node=node)
         machines.run(f"{SERVICE} start", node=node)
     machines.wait_members(nodes)
+
+
+DROP = "nft 'add table inet t; add chain inet t c {{ type filter hook input priority 0; policy {}; }}; {}'"
+
+
+def test_the_private_network_avoids_the_networks_of_the_machines(machines):
+    for n in (1, 2, 3):
+        machines.run(f"ip address add 172.16.5.{n}/24 dev eth0", node=f"node{n}")
+    machines.run("ip route add 10.254.7.0/24 dev eth0", node="node2")
+    assert "private host names are in 10.253.0.0/16" in create(machines, "node1,node2")
+    wait_until(lambda: not machines.cmd("node1", "ping", "-c1", "-W1", "10.253.193.2").returncode, "node2")
+    machines.run("cluster check -C networks")
+
+    assert "overlaps 172.16.5.0/24" in machines.run("cluster restore-netprops").stderr
+    machines.run(DROP.format("drop", "add rule inet t c tcp dport 22 accept"), node="node3")
+    said = machines.run("clnode add --dry-run node3", 37).stderr
+    assert "172.16.0.0/16, overlaps 172.16.5.0/24" in said
+    assert "saddr" not in re.search("Let the other nodes in with: (.*)", said)[1]
+    said = machines.run("cluster check -C networks", 1, node="node2").stdout
+    machines.run(re.search("then run (.*)", said)[1])
+    machines.run("cluster check -C networks", node="node2")
+
+
+@pytest.mark.parametrize("rule, words", [("drop", "gets no answer"), ("reject", "is rejected")])
+def test_check_finds_a_firewall_that_blocks_replication(machines, rule, words):
+    create(machines, "node1,node2,node3")
+    db = MariaDatabase(machines)
+    db.create()
+    primary = db.settle()
+    aborted = "show global status like 'Aborted_connects'"
+    before = db.sql(primary, aborted)
+    machines.run("cluster check -C peers")
+    assert db.sql(primary, aborted) == before
+    block = f"add rule inet t c ip saddr 172.16.0.0/16 tcp dport 3306 tcp flags syn {rule}"
+    machines.run(DROP.format("accept", block), node="node3")
+    found = json.loads(machines.run("cluster check -C peers --json", 1).stdout)
+    assert [f["node"] for f in found] == ["node1", "node2"]
+    assert all("to node3" in f["detail"] and words in f["detail"] for f in found)
+    assert "not fit" not in machines.run("cluster status --short").stdout
+    machines.run("nft flush ruleset", node="node3")
+    machines.run("cluster check -C peers")

@@ -2,8 +2,7 @@
 #pragma once
 #include "devicegroup/devicegroup.h"
 #include "devicegroup/drbd_connect.h"
-
-#define PORT_OF_MINOR_0 7700
+#include "network/net/private.h"
 
 struct pair {
 	char *disk, *peer;              /* the disk of this node, as the administrator has named it; the other node */

@@ -13,6 +13,7 @@
 #include "cmd/cluster/cluster.h"
 #include "cmd/cmd.h"
 #include "cmd/common/props.h"
+#include "cmd/install/probe.h"
 
 #define GRACE_DEFAULT_S 60
 #define GRACE_MAX_S     86400
@@ -54,6 +55,15 @@ static int take_installmode(const struct cmdline *line, json_t *props, json_t **
 	return EXIT_OK;
 }
 
+/* private_net may be NULL. */
+static void warn_of_overlap(const struct cmdline *line, const char *private_net)
+{
+	_cleanup_free_ char *clash = private_net ? probe_private_clash(private_net, NULL) : NULL;
+
+	if (clash)
+		command_note(line, "Warning: %s/16 overlaps %s, a network of this node; choose a free one", private_net, clash);
+}
+
 int cluster_set(const struct cmdline *line)
 {
 	json_t *props = json_object(), *mode = NULL;
@@ -65,6 +75,8 @@ int cluster_set(const struct cmdline *line)
 		r = request_run(line, json_incref(mode), "set installmode");
 	if (r == EXIT_OK && json_object_size(props))
 		r = request_run(line, ju_pack("{ss, sO}", "op", "cluster_set", "props", props), "set properties of the cluster");
+	if (r == EXIT_OK)
+		warn_of_overlap(line, ju_str(props, "private_netaddr", NULL));
 	json_decref(mode);
 	json_decref(props);
 	return r;
@@ -88,14 +100,20 @@ int cluster_set_netprops(const struct cmdline *line)
 		}
 	if (r == EXIT_OK)
 		r = request_run(line, ju_pack("{ss, sO}", "op", "cluster_set", "props", props), "change the private network");
+	if (r == EXIT_OK)
+		warn_of_overlap(line, ju_str(props, "private_netaddr", NULL));
 	json_decref(props);
 	return r;
 }
 
 int cluster_restore_netprops(const struct cmdline *line)
 {
-	return request_run(line, ju_pack("{ss, s{ss}}", "op", "cluster_set", "props", "private_netaddr", infra_cluster(NULL, CLUSTER_PRIVATE_NET)),
-			   "restore the private network");
+	const char *usual = infra_cluster(NULL, CLUSTER_PRIVATE_NET);
+	int r = request_run(line, ju_pack("{ss, s{ss}}", "op", "cluster_set", "props", "private_netaddr", usual), "restore the private network");
+
+	if (r == EXIT_OK)
+		warn_of_overlap(line, usual);
+	return r;
 }
 
 int cluster_rename(const struct cmdline *line)

@@ -272,6 +272,7 @@ static int make_share(const struct rollout *rollout, const struct order *order, 
 	_cleanup_json_ json_t *nodes = json_array();
 	_cleanup_json_ json_t *description =
 		ju_pack("{ss, sO}", "name", order->name ? order->name : CLUSTER_NAME_DEFAULT, "nodes", nodes);
+	_cleanup_(strlist_done) struct strlist used = { 0 };
 	struct err err = { 0 };
 
 	FOR_EACH_TARGET(t, rollout)
@@ -283,6 +284,10 @@ static int make_share(const struct rollout *rollout, const struct order *order, 
 	json_decref(TAKE_PTR(share->table));
 	if (infrastructure_from_description(description, &share->table, &err) < 0)
 		return rollout_fail(rollout, "%s", err.text);
+	FOR_EACH_TARGET(t, rollout)
+		FOR_ALL(network, t->facts->networks)
+			strlist_add(&used, network);
+	infrastructure_avoid_networks(share->table, &used);
 	if (getrandom(share->key, AUTHKEY_BYTES, 0) != AUTHKEY_BYTES)
 		return rollout_fail(rollout, "cannot get random numbers for a key: %s", strerror(errno));
 	share->generation = 1;

@@ -97,7 +97,8 @@ char *firewall_command(enum firewall kind, const struct firewall_needs *needs)
 	allow_ports(&b, kind, "udp", TUNNEL_PORT, TUNNEL_PORT);
 	allow_ports(&b, kind, "tcp", PORT_PMFD, PORT_PMFD);
 	allow_ports(&b, kind, "tcp", PORT_CFS_FIRST, PORT_TAPES);
-	buf_printf(&b, " && %s%s/16%s", words[kind].source[0], needs->private_net, words[kind].source[1]);
+	if (needs->private_net)
+		buf_printf(&b, " && %s%s/16%s", words[kind].source[0], needs->private_net, words[kind].source[1]);
 	for (size_t i = 0; i < needs->adapters->n; i++)
 		buf_printf(&b, " && %s%s%s", words[kind].adapter[0], needs->adapters->v[i], words[kind].adapter[1]);
 	buf_puts(&b, words[kind].end);

@@ -9,7 +9,7 @@ enum firewall { FIREWALL_NONE, FIREWALL_NFTABLES, FIREWALL_IPTABLES, FIREWALL_FI
 
 struct firewall_needs {
 	unsigned links;
-	const char *private_net;                /* of the private host names, such as "172.16.0.0" */
+	const char *private_net;                /* of the private host names, such as "172.16.0.0"; NULL: it gets no rule */
 	const struct strlist *adapters;         /* only the interconnect uses them; scalable services need all their ports */
 };
 

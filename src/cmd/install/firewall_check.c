@@ -7,6 +7,7 @@
 #include "base/infrastructure.h"
 #include "cmd/install/firewall.h"
 #include "cmd/install/machine.h"
+#include "cmd/install/probe.h"
 
 /* firewalld and ufw come first, because their rules show up in the other two. */
 static const struct {
@@ -71,8 +72,10 @@ static void find_private_adapters(const struct share *share, struct strlist *ret
 static char *advice(enum firewall kind, const struct share *share)
 {
 	_cleanup_(strlist_done) struct strlist adapters = { 0 };
-	struct firewall_needs needs = { .private_net = infra_cluster(share->table, CLUSTER_PRIVATE_NET),
-					.adapters = &adapters };
+	const char *private_net = infra_cluster(share->table, CLUSTER_PRIVATE_NET);
+	_cleanup_free_ char *clash = probe_private_clash(private_net, share->table);
+	/* A rule for a network that others use would open all ports to them. */
+	struct firewall_needs needs = { .private_net = clash ? NULL : private_net, .adapters = &adapters };
 	_cleanup_free_ char *command = NULL;
 
 	for (unsigned k = 0; k < LINKS_MAX; k++)

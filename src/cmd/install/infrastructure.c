@@ -16,6 +16,7 @@
 #include "base/buf.h"
 #include "base/infrastructure.h"
 #include "base/shapes/install.h"
+#include "cmd/install/networks.h"
 #include "core/cmm/cmm.h"
 #include "core/cmm/corosync_conf.h"
 
@@ -232,6 +233,23 @@ static int put_cluster(struct making *m, const struct cluster_description *descr
 	return 0;
 }
 
+void infrastructure_avoid_networks(json_t *table, const struct strlist *used)
+{
+	_cleanup_free_ char *free_one = private_network_choose(used);
+
+	if (free_one && private_network_clash(infra_cluster(table, CLUSTER_PRIVATE_NET), used))
+		infra_set_cluster(table, CLUSTER_PRIVATE_NET, free_one);
+}
+
+/* Each node makes the table by itself, so only the description may decide. */
+static void avoid_links(json_t *table)
+{
+	_cleanup_(strlist_done) struct strlist links = { 0 };
+
+	networks_of_links(table, &links);
+	infrastructure_avoid_networks(table, &links);
+}
+
 int infrastructure_from_description(const json_t *json, json_t **ret, struct err *err)
 {
 	_cleanup_shape_ const struct cluster_description *description = cluster_description_read(json);
@@ -248,6 +266,7 @@ int infrastructure_from_description(const json_t *json, json_t **ret, struct err
 		if (r == 0)
 			r = put_node(&m, node, err);
 	strlist_done(&m.used);
+	avoid_links(m.table);
 	if (r < 0)
 		json_decref(m.table);
 	else

@@ -18,6 +18,7 @@
 #include "base/paths.h"
 #include "base/program.h"
 #include "cmd/install/firewall_check.h"
+#include "cmd/install/probe.h"
 #include "core/cmm/corosync_conf.h"
 
 #define COROSYNC       "/usr/sbin/corosync"
@@ -199,6 +200,21 @@ static int check_clock(const struct share *s, struct strlist *notes, struct err 
 	return 0;
 }
 
+static int check_private_network(const struct share *s, struct strlist *notes, struct err *err)
+{
+	const char *private_net = infra_cluster(s->table, CLUSTER_PRIVATE_NET), *usual = infra_cluster(NULL, CLUSTER_PRIVATE_NET);
+	_cleanup_free_ char *clash = probe_private_clash(private_net, s->table);
+
+	(void)err;
+	if (clash)
+		strlist_take(notes, xasprintf("Warning: the network of the private host names, %s/16, overlaps %s. When the cluster runs, choose a free "
+					      "one with cluster set -p private_netaddr=NETWORK, and let only that one through the firewalls",
+					      private_net, clash));
+	else if (!streq(private_net, usual))
+		strlist_take(notes, xasprintf("The private host names are in %s/16. Firewall rules need that network instead of %s/16", private_net, usual));
+	return 0;
+}
+
 static int check_firewall(const struct share *s, struct strlist *notes, struct err *err)
 {
 	(void)err;
@@ -209,7 +225,7 @@ static int check_firewall(const struct share *s, struct strlist *notes, struct e
 int machine_check(const struct share *share, struct strlist *notes, struct err *err)
 {
 	static int (*const checks[])(const struct share *s, struct strlist *notes, struct err *err) = {
-		check_root, check_programs, check_other_cluster, check_addresses, check_host_name, check_clock, check_firewall,
+		check_root, check_programs, check_other_cluster, check_addresses, check_host_name, check_clock, check_private_network, check_firewall,
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(checks); i++) {

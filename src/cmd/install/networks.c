@@ -3,6 +3,8 @@
 #include <arpa/inet.h>
 #include <errno.h>
 
+#include "base/infrastructure.h"
+
 #define PROPOSED_MAX 2
 
 static bool parse(const char *text, uint32_t *ret_base, uint32_t *ret_mask)
@@ -152,4 +154,44 @@ int networks_propose(const struct networked *machines, struct strlist *ret, stru
 		add_routed(machines, own->adapter, ret);
 	add_routed(machines, NULL, ret);
 	return ret->n ? 0 : fail_with_list(machines, err);
+}
+
+/* ---- the network of the private host names ---- */
+
+const char *private_network_clash(const char *private_net, const struct strlist *used)
+{
+	_cleanup_free_ char *text = xasprintf("%s/16", private_net);
+	uint32_t own, own_mask, base, mask;
+
+	if (!parse(text, &own, &own_mask))
+		return NULL;
+	FOR_ALL(network, *used)
+		if (parse(network, &base, &mask) && !((base ^ own) & mask & own_mask))
+			return network;
+	return NULL;
+}
+
+/* From the top, because people number their networks from the bottom.  Docker takes those after the default. */
+char *private_network_choose(const struct strlist *used)
+{
+	static const struct {
+		int first, highest, lowest;
+	} ranges[] = { { 172, 16, 16 }, { 10, 254, 0 }, { 172, 30, 17 }, { 192, 168, 168 } };
+
+	for (size_t i = 0; i < ARRAY_SIZE(ranges); i++)
+		for (int second = ranges[i].highest; second >= ranges[i].lowest; second--) {
+			_cleanup_free_ char *network = xasprintf("%d.%d.0.0", ranges[i].first, second);
+
+			if (!private_network_clash(network, used))
+				return TAKE_PTR(network);
+		}
+	return NULL;
+}
+
+void networks_of_links(const json_t *table, struct strlist *ret)
+{
+	for (unsigned id = infra_next_node(table, 0); id; id = infra_next_node(table, id))
+		for (size_t k = 0; k < LINKS_MAX; k++)
+			if (strchr(infra_link(table, id, k, LINK_ADDRESS), '.'))
+				strlist_take(ret, xasprintf("%s/32", infra_link(table, id, k, LINK_ADDRESS)));
 }

@@ -10,6 +10,7 @@
 
 #include "base/buf.h"
 #include "base/file.h"
+#include "base/scan.h"
 #include "cmd/install/networks.h"
 
 #define QUIET_MS       500
@@ -70,21 +71,67 @@ static json_t *describe(const struct ifaddrs *a, const struct strlist *public)
 		       strlist_has(public, address) || strlist_has(public, adapter));
 }
 
-int probe_addresses(const char *name, json_t **ret, struct err *err)
+static int add_addresses(const struct strlist *public, json_t *to, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist public = { 0 };
 	struct ifaddrs *list;
 
 	if (getifaddrs(&list) < 0)
 		return err_set(err, -errno, "cannot read the addresses of this machine: %s", strerror(errno));
-	find_public(name, &public);
-	*ret = json_array();
 	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
 		if (a->ifa_addr && a->ifa_addr->sa_family == AF_INET &&
 		    (a->ifa_flags & (IFF_UP | IFF_LOOPBACK)) == IFF_UP)
-			ju_push(*ret, describe(a, &public));
+			ju_push(to, describe(a, public));
 	freeifaddrs(list);
 	return 0;
+}
+
+int probe_addresses(const char *name, json_t **ret, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist public = { 0 };
+
+	find_public(name, &public);
+	*ret = json_array();
+	return add_addresses(&public, *ret, err);
+}
+
+static void add_routes(struct strlist *ret)
+{
+	enum { DESTINATION = 1, MASK = 7, SHORTEST = 8 }; /* a VPN replaces the default route by two halves */
+
+	FOR_LINES(line, "/proc/net/route") {
+		_cleanup_(strlist_done) struct strlist fields = { 0 };
+		char text[INET_ADDRSTRLEN];
+		struct in_addr to;
+		int bits;
+
+		strlist_split(&fields, line, "\t");
+		bits = fields.n > MASK ? __builtin_popcountl(strtoul(fields.v[MASK], NULL, 16)) : 0;
+		if (bits < SHORTEST || bits >= 32)
+			continue;
+		to.s_addr = (in_addr_t)strtoul(fields.v[DESTINATION], NULL, 16);
+		strlist_take(ret, xasprintf("%s/%d", inet_ntop(AF_INET, &to, text, sizeof text), bits));
+	}
+}
+
+void probe_networks(struct strlist *ret)
+{
+	_cleanup_json_ json_t *addresses = json_array();
+
+	(void)add_addresses(&(struct strlist){ 0 }, addresses, NULL); /* the routes have most of them, too */
+	FOR_EACH_READ(machine_address, own, addresses)
+		strlist_add(ret, own->network);
+	add_routes(ret);
+}
+
+char *probe_private_clash(const char *private_net, const json_t *table)
+{
+	_cleanup_(strlist_done) struct strlist used = { 0 };
+	const char *clash;
+
+	probe_networks(&used);
+	networks_of_links(table, &used);
+	clash = private_network_clash(private_net, &used);
+	return clash ? xstrdup(clash) : NULL;
 }
 
 /* ---- datagrams ---- */

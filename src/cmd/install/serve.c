@@ -103,6 +103,7 @@ static int inspect(struct server *s, const struct serve_request *request, json_t
 {
 	_cleanup_json_ json_t *addresses = NULL, *table = NULL, *initial = NULL, *units = json_array();
 	_cleanup_shape_ const struct status_reply *status = read_status();
+	_cleanup_(strlist_done) struct strlist networks = { 0 };
 	int r = take_lock(s, err);
 
 	if (r == 0)
@@ -113,8 +114,9 @@ static int inspect(struct server *s, const struct serve_request *request, json_t
 		r = find_units(s, &request->units, units, err);
 	if (r < 0)
 		return r;
+	probe_networks(&networks);
 	ju_set_new(reply, "facts",
-		   ju_pack("{sO, sO*, sO*, sO, sb, sb}", "addresses", addresses, "table", table, "initial",
+		   ju_pack("{sO, so, sO*, sO*, sO, sb, sb}", "addresses", addresses, "networks", strings_json(&networks), "table", table, "initial",
 			   initial, "units", units, "running", status->json != NULL, "has_run",
 			   access(path_state(PATH_EPOCH), F_OK) == 0));
 	return 0;

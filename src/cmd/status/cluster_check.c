@@ -7,6 +7,8 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/forecast/site_loss.h"
+#include "cmd/install/networks.h"
+#include "cmd/install/probe.h"
 #include "observe/events/checks.h"
 
 struct choice {
@@ -101,13 +103,34 @@ static int check_groups(const struct cmdline *line, const struct choice *c, cons
 	return EXIT_OK;
 }
 
+static void check_private_network(const struct view *view, json_t *found)
+{
+	const char *private_net = infra_cluster(view->table, CLUSTER_PRIVATE_NET), *clash;
+	_cleanup_free_ char *title = NULL, *cure = NULL, *free_one = NULL;
+	_cleanup_(strlist_done) struct strlist used = { 0 };
+
+	probe_networks(&used);
+	networks_of_links(view->table, &used);
+	clash = private_network_clash(private_net, &used);
+	if (!view->table || !clash)
+		return;
+	free_one = private_network_choose(&used);
+	title = xasprintf("The network of the private host names, %s/16, overlaps %s", private_net, clash);
+	cure = xasprintf("Change the firewall rules to a free network, then run cluster set -p private_netaddr=%s", free_one ?: "NETWORK");
+	ju_push(found, finding_json(&(struct finding){ .check = "networks", .node = view->status->self, .title = title,
+		.detail = "A firewall that trusts the private network opens all ports to those machines, and the cluster may hide some of their addresses.",
+		.cure = cure }));
+}
+
 /* Returns their number. */
 static size_t print_findings(const struct cmdline *line, const struct choice *c,
-			     const struct status_reply *status, const json_t *losses)
+			     const struct view *view, const json_t *losses)
 {
+	const struct status_reply *status = view->status;
 	_cleanup_json_ json_t *all = checks_find(status), *chosen = json_array();
 
 	site_findings(status, losses, all);
+	check_private_network(view, all);
 	FOR_EACH_READ(finding, f, all) {
 		_cleanup_free_ char *detail = plain_text(f->detail);
 
@@ -137,13 +160,13 @@ int cluster_check(const struct cmdline *line)
 	checked = check_groups(line, &c, before.status);
 	if (checked != EXIT_OK && exit_is_hopeless(checked))
 		return checked;
-	r = view_read(line, false, &after);
+	r = view_read(line, wants(&c, "networks"), &after);
 	if (r != EXIT_OK)
 		return r;
 	note_absent_nodes(line, &c, after.status);
 	if (wants(&c, "sites") && (r = site_losses(line, after.status, &losses)) != EXIT_OK)
 		checked = r;
-	if (print_findings(line, &c, after.status, losses))
+	if (print_findings(line, &c, &after, losses))
 		return EXIT_NUMBER + 1;
 	if (checked == EXIT_OK && !cmdline_has(line, OPT_JSON))
 		puts("No findings.");

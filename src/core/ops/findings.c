@@ -116,7 +116,7 @@ static void judge(json_t *found, const struct rgm_rs *rs, uint32_t node, const s
 	uint32_t model;
 
 	if (!own->has.value) {
-		add(found, rs, node, own->check, true, "%s", own->subject);
+		add(found, rs, node, own->check, !own->harmless, "%s", own->subject);
 		return;
 	}
 	FOR_EACH_NODE(id, nodes)

@@ -16,6 +16,7 @@
 #include "network/net/ip.h"
 
 #define PRIVATE_PEERS_MAX 64
+#define PORT_OF_MINOR_0   7700                          /* DRBD pairs use the private addresses, with this TCP port plus their minor */
 #define PRIVATE_HOSTS "/run/cluster/private-hosts"      /* names and addresses as in /etc/hosts, for libnss_cluster */
 
 /* All addresses in host byte order.  Filled with 0 first, so that two of them can be compared as memory. */

@@ -7,7 +7,10 @@
 #include "api/lib/ask.h"
 #include "base/paths.h"
 #include "base/program.h"
+#include "base/scan.h"
 #include "base/shapes/daemons.h"
+#include "network/net/private.h"
+#include "node/nodecheck/knock.h"
 #include "node/nodecheck/listener.h"
 #include "node/nodecheck/ruleset.h"
 
@@ -173,6 +176,47 @@ static void check_ports(const struct get_resource_reply *rs)
 		check_port(rs, entry, ruleset);
 }
 
+/* 0: the resource does not replicate. */
+static int replication_port(const struct get_resource_reply *rs, const struct get_type_reply *type)
+{
+	if (text_after(rs->type, "DCS.devicegroup") && streq(property(rs, "Kind"), "drbd") && strchr(property(rs, "Devices"), ':'))
+		return PORT_OF_MINOR_0 + (int)strtol(property(rs, "Minor"), NULL, 10);
+	if (ju_str_nocase(type->methods, "Position") && *property(rs, "Network"))
+		return (int)strtol(property(rs, "Port_list"), NULL, 10);
+	return 0;
+}
+
+/* Caller frees.  Without private addresses a database takes the name of the node, too. */
+static char *replication_host(const struct get_resource_reply *rs, const struct node_config *node)
+{
+	if (!strieq(property(rs, "Network"), "PUBLIC"))
+		FOR_LINES(line, PRIVATE_HOSTS) {
+			const char *name = strchr(line, ' ');
+
+			if (name && streq(name + 1, node->private_name))
+				return xstrndup(line, (size_t)(name - line));
+		}
+	return xstrdup(node->name);
+}
+
+/* The fault is most likely on the other node, so this one stays fit. */
+static void check_peers(const struct get_resource_reply *rs, const struct get_type_reply *type)
+{
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
+	int port = replication_port(rs, type);
+
+	if (!port || ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, NULL) != SCHA_ERR_NOERR)
+		return;
+	FOR_ALL(node, cluster->nodes) {
+		_cleanup_free_ char *host = replication_host(rs, node);
+		bool is_peer = FIND(rs->nodes, node, node->name) && !streq(node->name, rs->self);
+		const char *fault = is_peer && streq(node->state, "UP") ? knock(host, port) : NULL;
+
+		if (fault)
+			tell("peers", NULL, true, "a connection to %s (%s, TCP port %d) %s", node->name, host, port, fault);
+	}
+}
+
 int main(int argc, char **argv)
 {
 	_cleanup_shape_ const struct get_resource_reply *rs = NULL;
@@ -194,5 +238,6 @@ int main(int argc, char **argv)
 	check_methods(type);
 	check_properties(rs);
 	check_ports(rs);
+	check_peers(rs, type);
 	return 0;
 }
