@@ -32,6 +32,9 @@ this program runs. On SIGTERM its groups move away in order. If the program or i
 The same as *remove*.
 @more confirm-off@
 Use it when a node cannot be fenced, and you have made sure that it is off. Its groups then start elsewhere, and its agents are not tried any more.
+@more copy-key@
+For a node that *cluster rotate-key --force* has left out. Run it on a member; it logs in to the node as *add* does. If the cluster software runs there, the node
+joins by itself. When no node is a member, run it with *--force* on one that has the newest key. It never changes the key of a member.
 @more create-loadlimit@
 It limits the sum of the Load\_factors of the resource groups on the node (*rg\_properties*(5)). A group cannot start on the node if the sum would
 exceed the hard limit. A group avoids the node if the sum would exceed the soft limit. The default is a soft limit of 0 and no hard limit. The soft limit cannot be
@@ -66,6 +69,10 @@ Run the command on each node. Then change the host name, and start the cluster. 
 weights and dependencies, but no other properties of resources. After a failure, repeat it. A node with a disk of a DRBD pair is refused.
 
 A fence agent without a *plug* gets the new name, so run *fence-test* afterwards.
+@more set-address@
+The node must be stopped, and all others must be members. Run the command on a member, and then on the node itself, which starts from its own copy of the
+configuration. The command does not change the adapter. Where the cluster software does not run, it changes only the copy of that machine; so while the whole
+cluster is down, run it on each node. On a member it needs *scversions -c* after an upgrade.
 @more set@
 *site* names the nodes that may fail together, such as a rack or an availability zone; an empty value removes it. A group fails over inside its site
 first, instances spread over the sites, and *cluster check* says what the loss of each site would cost.

@@ -57,6 +57,7 @@ The interconnect is up to two private IPv4 networks in which all machines have a
 address of a host name, or the ssh connection. Without a private network the command takes a public one; one network gets a warning. If the machines share no
 network at all, the interconnect is routed: the command takes up to two private adapters that have the same name on all machines, or else the public one.
 *--networks* chooses instead. For a routed network, give a wide one, such as 10.0.0.0/8, or join its subnets: 10.1.0.0/24+10.2.0.0/24. For IPv6 use *-i*.
+The private host names get a network that no machine is on or has a route to; the command names it if it is not 172.16.0.0/16.
 
 The command checks the release and the state of all machines, and sends datagrams over each link to UDP port 5404. If their round trip is too long for the default
 takeover\_time, it chooses a longer one and says so. Only then it writes the key and the
@@ -117,6 +118,12 @@ are unmanaged, and it prints the commands that bring them online. *--dry-run* do
 The archive has the state, the configuration, the history, the journal and the logs of this node. It includes another node if *ssh* logs in there
 without a password, as root or as a user with *sudo*(8) without a password. Under sudo, the user who ran it logs in; if that fails, root does. The command reports which nodes are missing. Passwords and keys are left out, but check the archive before you send it to
 others.
+@more rotate-key@
+Run it on a member. It logs in to the other members as *create* does. They first accept the new key beside the old one, then sign with it, and after five
+seconds refuse the old one. The passwords for the replication of databases, the secrets of DRBD pairs, and the authority and the token of the manager change with it.
+
+If the command is interrupted, the cluster goes on, and the same command finishes that rotation. *cluster status* shows a rotation that has stood still for 30
+seconds. A node that *--force* has left out needs *clnode copy-key*. After an upgrade the command needs *scversions -c*.
 @more check@
 It asks whether each managed group would start on each of its nodes: it runs Validate there, and compares the nodes. *list-checks* lists the checks. It also
 runs by itself after a node has joined, and once a day. A node that is not fit comes last in the placement of that group. *clresourcegroup switch* refuses it, and
@@ -124,6 +131,7 @@ runs by itself after a node has joined, and once a day. A node that is not fit c
 
 It also reports each node that has no watchdog, or one whose timeout is too long for heartbeat\_timeout. With fencing\_policy=required no node needs one.
 If nodes have sites, it simulates the loss of each, and reports what would not go on.
+It reports a node that cannot reach the port for replication on another one, and a network of this node that overlaps the private one.
 It reports if this node cannot park, and exits with 1 if there is a finding. See *failfastd*(1m).
 @more check-removal@
 Run it on the machine that will lose the device. DEVICE is a network adapter (_eth0_), a disk (_/dev/sdb_), a PCI card (_0000:03:00.0_), a processor (_cpu1_) or a

@@ -42,7 +42,7 @@ _/etc/cluster/web/node.pem_
 	Key and certificate of this node. webd renews them 30 days before they expire.
 
 _/etc/cluster/web/metrics-token_
-	The bearer token for /metrics. To revoke it, write another text of at least 16 characters into the file.
+	The bearer token for /metrics. To revoke it, write another text of at least 16 characters into the file. *cluster rotate-key* replaces it, unless you have done that.
 
 _/etc/pam.d/parhelion_
 	The rules for logins. Without this file PAM uses those of the service *other*.

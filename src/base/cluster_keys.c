@@ -63,12 +63,14 @@ int cluster_keys_read(struct cluster_keys *keys, struct err *err)
 	return r;
 }
 
-const struct pmf_key *cluster_keys_signer(const struct cluster_keys *keys, const struct pmf_question *question,
+const struct pmf_key *cluster_keys_signer(const struct cluster_keys *keys,
+					  const struct pmf_question *question,
 					  const unsigned char challenge[PMF_PROOF_BYTES])
 {
 	if (pmf_question_is_genuine(question, &keys->own, challenge))
 		return &keys->own;
-	return keys->other.len && pmf_question_is_genuine(question, &keys->other, challenge) ? &keys->other : NULL;
+	return keys->other.len && pmf_question_is_genuine(question, &keys->other, challenge) ? &keys->other
+											     : NULL;
 }
 
 /* ---- changing ---- */
@@ -98,7 +100,7 @@ static int remove_key(int directory, const char *file, struct err *err)
 int cluster_keys_stage(const struct pmf_key *next, struct err *err)
 {
 	_cleanup_close_ int directory = lock_directory(err);
-	struct pmf_key own;
+	struct pmf_key own = { 0 };
 	int r = MIN(directory, 0) ?: read_if_there(PMF_KEY_FILE, &own, err);
 
 	if (r < 0)
@@ -109,7 +111,7 @@ int cluster_keys_stage(const struct pmf_key *next, struct err *err)
 int cluster_keys_switch(struct err *err)
 {
 	_cleanup_close_ int directory = lock_directory(err);
-	struct pmf_key own, next;
+	struct pmf_key own = { 0 }, next = { 0 };
 	int r = MIN(directory, 0) ?: read_if_there(PMF_KEY_FILE, &own, err) ?: read_if_there(NEXT_KEY, &next, err);
 
 	if (r < 0 || !next.len)

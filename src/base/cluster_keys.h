@@ -4,8 +4,8 @@
  *     staged    authkey, authkey.next        it also accepts the next key
  *     switched  authkey, authkey.old         it signs with the new key, and still accepts the old one
  *
- * Each step changes one name, so a crash leaves one of these states.  src/node/clusterd/ring/README.md has the
- * rules for the cluster.  These functions wait for the disk. */
+ * Each step changes one name, so a crash leaves one of these states.  src/node/clusterd/ring/README.md has
+ * the rules for the cluster.  These functions wait for the disk. */
 #pragma once
 #include "base/pmf_wire.h"
 
@@ -27,7 +27,8 @@ struct key_id key_id_of(const struct pmf_key *key);
 /* Errors as of pmf_key_read(); *keys then stays as it was.  Allocates no memory after its first call. */
 int cluster_keys_read(struct cluster_keys *keys, struct err *err);
 /* The key with which the question was signed; NULL: neither. */
-const struct pmf_key *cluster_keys_signer(const struct cluster_keys *keys, const struct pmf_question *question,
+const struct pmf_key *cluster_keys_signer(const struct cluster_keys *keys,
+					  const struct pmf_question *question,
 					  const unsigned char challenge[PMF_PROOF_BYTES]);
 
 /* The steps of a rotation.  Each one succeeds if it is done already. */

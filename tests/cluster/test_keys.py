@@ -11,7 +11,7 @@ from test_install import REFUSED, Machines
 from cluster_lab import Client
 from clusterlab_lib import Lab
 from database_lab import Database, Writer, until
-from mariadb_lab import MariaDatabase, MariaWriter
+from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(300)]
 KEY = "/etc/corosync/authkey"
@@ -75,7 +75,8 @@ def test_a_rotation_stops_nothing(cluster):
     cluster.run(f"cp {KEY} /root/old-key")
     assert "refuse the old one" in cluster.run("cluster rotate-key", node="node2").stdout
     after, end = cluster.status(), client.stop()
-    assert settled_key(cluster) != old and (after["epoch"], after["moves"]) == (before["epoch"], before["moves"])
+    assert settled_key(cluster) != old
+    assert (after["epoch"], after["moves"]) == (before["epoch"], before["moves"])
     assert end["ok"] and not end["failed"]
 
     cluster.run("pmfadm -L -h node2")
@@ -166,6 +167,8 @@ def test_a_database_gets_a_new_password(cluster, kind, writer_kind, password):
     db = kind(cluster, name=kind.__name__.lower())
     db.create()
     primary = db.settle()
+    if kind is MariaDatabase:
+        db.sql(primary, SCHEMA)
     old, writer = db.sql(primary, password), writer_kind(cluster.lab, "app1")
     try:
         began = writer.commit_after(time.monotonic()).ended

@@ -412,6 +412,9 @@ WRONG = [
     ("clnode remove -F nobody", CL_ENOENT, "there is no object of this name"),
     ("clnode clear -F nobody", CL_ENOENT, "there is no object of this name"),
     ("cluster force-quorum -y", CL_ESTATE, "the cluster has its quorum"),
+    ("cluster rotate-key -F", CL_ESTATE, "first run scversions -c"),
+    ("clnode copy-key -F nobody", CL_ENOENT, "a node is not in the configuration"),
+    ("clnode set-address -e 10.0.0.9 alpha beta", CL_EINVAL, "is not expected here"),
     ("clnode", CL_EINVAL, "usage: clnode SUBCOMMAND"),
     ("clnode frob", CL_EINVAL, 'There is no subcommand "frob"'),
     ("clnode export -v -o /proc/x", CL_EIO, "Failed to write /proc/x"),
@@ -823,7 +826,7 @@ COMMON = {"--help", "--deadline", "--json", "-v", "--verbose", "--message"}
 
 @pytest.mark.parametrize("line, want", [
     ("clnode ", {"add", "check-stop", "clear", "confirm-off", "create-loadlimit", "delete-loadlimit", "evacuate", "export", "fence-test", "list", "remove",
-                 "rename", "set", "set-loadlimit",
+                 "copy-key", "rename", "set", "set-address", "set-loadlimit",
                  "show", "show-rev", "standby", "status", "unquarantine", "unstandby", "add-container", "remove-container"}),
     ("clnode sh", {"show", "show-rev"}), ("cluster shut", {"shutdown"}), ("cluster frob", set()),
     ("clnode evacuate ", {"alpha", "beta"}), ("clq disable d", {"d4"}), ("cldev remove d", {"d6"}), ("cldevice show lun", {"lun1"}),

@@ -3,7 +3,8 @@
 
     [SUITE=trixie] live.py BUILD OLD [STORY...]
 
-The packages are in BUILD/deb, those of the last release in OLD.  STORY: install, parking, service or upgrade; default: all.
+The packages are in BUILD/deb, those of the last release in OLD.
+STORY: install, parking, service, upgrade or years; default: all.
 It needs root, and runs in namespaces of its own.
 """
 
@@ -22,10 +23,12 @@ import story_install  # noqa: E402
 import story_parking  # noqa: E402
 import story_service  # noqa: E402
 import story_upgrade  # noqa: E402
+import story_years  # noqa: E402
 from machines import Failure, Site, fresh_system, run  # noqa: E402
 from manual import wait_members  # noqa: E402
 
-STORIES = {"install": story_install, "parking": story_parking, "service": story_service, "upgrade": story_upgrade}
+STORIES = {"install": story_install, "parking": story_parking, "service": story_service,
+           "upgrade": story_upgrade, "years": story_years}
 
 
 def check_health(site):

@@ -38,12 +38,13 @@ def create(site):
             return
         machine.write("/etc/nginx/web.conf", NGINX)
         machine.sh(f"apt install {PACKAGES}; {ANNA}; cp /etc/nsswitch.conf /root/; {SECRET}")
+        machine.sh("systemctl stop postgresql; echo disabled | tee /etc/postgresql/*/main/start.conf")
         join_lan(machine)
 
     each(site.machines.values(), prepare)
     site["node3"].attempt("poweroff")
     said = anna(site["node1"], "cluster create --nodes node1,node2 --networks 10.88.0.0/24 "
-                               "--disable nginx,postgresql demo")
+                               "--disable nginx demo")
     expect("private host names are in 10.254.0.0/16", said)
     printed = re.search(r"clquorum add -t quorum_server .*", said)[0]
     site["node1"].sh("cluster set -p takeover_time=2000")
@@ -63,7 +64,7 @@ def add_node(site):
         raise Failure("root can log in")
     one.sh("usermod -aG cluster-admin anna")
     anna(one, "clnode add --dry-run node3")
-    expect("may now run on node3: web-rg", anna(one, "sudo clnode add --disable nginx,postgresql node3"))
+    expect("may now run on node3: web-rg", anna(one, "sudo clnode add --disable nginx node3"))
     for way, file in ("sudo", "a.tgz"), ("", "b.tgz"):
         anna(one, f"{way} cluster report {file}")
         for node in site.nodes():
@@ -76,7 +77,7 @@ def firewall(site):
     one.sh("cluster database create --address app2 db; cluster check -C peers")
     three.sh("nft 'add table inet t; add chain inet t c { type filter hook input priority 0; }; "
              "add rule inet t c tcp dport 5432 ct state new drop'")
-    expect("node1 cannot replicate db-rg\nto node3", one.sh("! cluster check -C peers"))
+    expect("node1 cannot replicate db-instances-rg\nto node3", one.sh("! cluster check -C peers"))
     three.sh("nft flush ruleset; cluster check -C peers")
 
 

@@ -72,12 +72,13 @@ static int send_link(const char *resource, const struct drbd_link *link, bool is
 	int family = find_family();
 	_cleanup_(message_freep) struct nl_msg *request = nlmsg_alloc_simple(family, 0);
 	_cleanup_free_ struct nlmsghdr *answer = NULL;
-	struct header header = { .generic = { .cmd = is_new ? COMMAND_CONNECT : COMMAND_SET_NET, .version = INTERFACE_VERSION }, .minor = UINT32_MAX };
+	struct header header = { .generic = { .cmd = is_new ? COMMAND_CONNECT : COMMAND_SET_NET, .version = INTERFACE_VERSION },
+				 .minor = UINT32_MAX };
 
 	if (!family)
 		return err_set(err, -EIO, "the kernel of this node does not have DRBD 8.4; with another version, set up the resource by hand");
-	if (request && !nlmsg_append(request, &header, sizeof header, NLMSG_ALIGNTO) && put_context(request, is_new ? resource : NULL, link) &&
-	    put_options(request, link))
+	if (request && !nlmsg_append(request, &header, sizeof header, NLMSG_ALIGNTO) &&
+	    put_context(request, is_new ? resource : NULL, link) && put_options(request, link))
 		answer = exchange(request, sizeof header);
 	if (!answer)
 		return err_set(err, -EIO, "the kernel does not accept the request to connect DRBD resource %s", resource);

@@ -1,5 +1,6 @@
-/* drbd_rekey: gives each pair of this node the secret that follows from the present key of the cluster.  clusterd runs it
- * after a rotation.  With the old secret in its kernel, this node would refuse the other one after a boot. */
+/* drbd_rekey: gives each pair of this node the secret that follows from the present key of the cluster.
+ * clusterd runs it after a rotation.  With the old secret in its kernel, this node would refuse the other one
+ * after a boot. */
 #include <stdio.h>
 
 #include "api/lib/ask.h"
@@ -18,7 +19,8 @@ static int rekey(const struct resource_config *rs, struct err *err)
 	struct devices d = { .name = rs->group };
 	int r;
 
-	if (!streq(property(rs, "Kind"), "drbd") || !strchr(property(rs, "Devices"), ':') || access(file, F_OK) < 0)
+	if (!streq(property(rs, "Kind"), "drbd") || !strchr(property(rs, "Devices"), ':') ||
+	    access(file, F_OK) < 0)
 		return 0;
 	strlist_split(&disks, property(rs, "Devices"), ",");
 	d.disks = disks;

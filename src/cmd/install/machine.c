@@ -207,11 +207,12 @@ static int check_private_network(const struct share *s, struct strlist *notes, s
 
 	(void)err;
 	if (clash)
-		strlist_take(notes, xasprintf("Warning: the network of the private host names, %s/16, overlaps %s. When the cluster runs, choose a free "
-					      "one with cluster set -p private_netaddr=NETWORK, and let only that one through the firewalls",
-					      private_net, clash));
+		strlist_take(notes, xasprintf("Warning: the network of the private host names, %s/16, overlaps %s. "
+					      "When the cluster runs, choose a free one with cluster set -p private_netaddr=NETWORK, "
+					      "and let only that one through the firewalls", private_net, clash));
 	else if (!streq(private_net, usual))
-		strlist_take(notes, xasprintf("The private host names are in %s/16. Firewall rules need that network instead of %s/16", private_net, usual));
+		strlist_take(notes, xasprintf("The private host names are in %s/16. Firewall rules need that network instead of %s/16",
+					      private_net, usual));
 	return 0;
 }
 

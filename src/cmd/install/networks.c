@@ -171,7 +171,8 @@ const char *private_network_clash(const char *private_net, const struct strlist 
 	return NULL;
 }
 
-/* From the top, because people number their networks from the bottom.  Docker takes those after the default. */
+/* From the top, because people number their networks from the bottom.  Docker takes those after the default.
+ */
 char *private_network_choose(const struct strlist *used)
 {
 	static const struct {

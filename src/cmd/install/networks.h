@@ -25,9 +25,11 @@ bool network_is_public(const struct networked *machines, const char *network);
  * else their public subnets. */
 int networks_propose(const struct networked *machines, struct strlist *ret, struct err *err);
 
-/* The private host names have a /16, named by its first address.  The first of `used` that overlaps it; NULL: it is free. */
+/* The private host names have a /16, named by its first address.  The first of `used` that overlaps it; NULL:
+ * it is free. */
 const char *private_network_clash(const char *private_net, const struct strlist *used);
-/* The default, or else the first free one of the ranges for private use; caller frees.  NULL: none is free. */
+/* The default, or else the first free one of the ranges for private use; caller frees.  NULL: none is free.
+ */
 char *private_network_choose(const struct strlist *used);
 /* Appends the IPv4 addresses that the nodes have on the interconnect, each as a network. */
 void networks_of_links(const json_t *table, struct strlist *ret);

@@ -7,9 +7,11 @@
 /* *ret: an array of struct machine_address; caller decrefs.  name: the name of this node. */
 int probe_addresses(const char *name, json_t **ret, struct err *err);
 
-/* Appends the IPv4 networks that this machine is on, or has a route to.  Not default routes, and not routes to one host. */
+/* Appends the IPv4 networks that this machine is on, or has a route to.  Not default routes, and not routes
+ * to one host. */
 void probe_networks(struct strlist *ret);
-/* One of those, or an address of the interconnect, that overlaps this network of the private host names; caller frees.  NULL: it is free. */
+/* One of those, or an address of the interconnect, that overlaps this network of the private host names;
+ * caller frees.  NULL: it is free. */
 char *probe_private_clash(const char *private_net, const json_t *table);
 
 struct probe {

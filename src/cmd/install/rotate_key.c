@@ -1,6 +1,6 @@
 /* cluster rotate-key and clnode copy-key: bring a key to the nodes, over ssh.  So whoever has the old key and
- * listens on the interconnect does not learn the new one.  The daemons do the rest, also if this command dies;
- * see src/node/clusterd/ring/README.md. */
+ * listens on the interconnect does not learn the new one.  The daemons do the rest, also if this command
+ * dies; see src/node/clusterd/ring/README.md. */
 #include <errno.h>
 #include <poll.h>
 #include <sys/random.h>
@@ -31,10 +31,11 @@ static int connect_nodes(struct rotation *r)
 
 	FOR_EACH_TARGET(t, &r->rollout)
 		if (code == EXIT_OK && !streq(infra_cluster(t->facts->table, CLUSTER_ID), cluster))
-			code = rollout_fail(&r->rollout,
-					    "the machine %s is not a node of this cluster: check its name, or replace "
-					    "the node with clnode remove and clnode add",
-					    t->name);
+			code = rollout_fail(
+				&r->rollout,
+				"the machine %s is not a node of this cluster: check its name, or replace "
+				"the node with clnode remove and clnode add",
+				t->name);
 	return code;
 }
 
@@ -102,7 +103,8 @@ static int wait_for(struct rotation *r, condition_fn *is_done, const char *compl
 		if (!late)
 			return code;
 		if (!client_time_left(r->rollout.line)) {
-			(void)rollout_fail(&r->rollout, "%s %s after %d s (--deadline): see the log of its clusterd",
+			(void)rollout_fail(&r->rollout,
+					   "%s %s after %d s (--deadline): see the log of its clusterd",
 					   late->name, complaint, r->rollout.line->deadline_s);
 			return EXIT_DEADLINE;
 		}
@@ -155,9 +157,10 @@ static int choose_nodes(struct rotation *r)
 				      "the upgrade is not committed: first run scversions -c");
 	FOR_ALL(node, status->nodes) {
 		if (!node->member && !cmdline_has(line, 'F'))
-			return rollout_fail(&r->rollout,
-					    "node %s is not a member now: start it first, or leave it out with --force",
-					    node->name);
+			return rollout_fail(
+				&r->rollout,
+				"node %s is not a member now: start it first, or leave it out with --force",
+				node->name);
 		if (node->member && !streq(node->name, status->self))
 			rollout_add(&r->rollout, node->name, false);
 	}
@@ -187,12 +190,15 @@ int cluster_rotate_key(const struct cmdline *line)
 		command_note(line, "The cluster goes on. The same command finishes the rotation");
 		return code;
 	}
-	rollout_say(&r.rollout, "%sAll members have the new key %s, and refuse the old one.\n"
-		    "The manager has a new authority and a new token for metrics, unless you gave it your own; see cluster manager.\n",
+	rollout_say(&r.rollout,
+		    "%sAll members have the new key %s, and refuse the old one.\n"
+		    "The manager has a new authority and a new token for metrics, unless you gave it your "
+		    "own; see cluster manager.\n",
 		    r.resumes ? "An earlier rotation is now finished. " : "", r.id.text);
 	FOR_ALL(node, r.view.status->nodes)
 		if (!node->member)
-			rollout_say(&r.rollout, "%s cannot join until you run: clnode copy-key %s\n", node->name, node->name);
+			rollout_say(&r.rollout, "%s cannot join until you run: clnode copy-key %s\n",
+				    node->name, node->name);
 	return EXIT_OK;
 }
 
@@ -204,15 +210,17 @@ static int add_operands(struct rotation *r)
 	const struct status_reply *status = r->view.status;
 
 	if (!cmdline_has(line, 'F') && !status->ready)
-		return command_failed(line, EXIT_STATE, r->rollout.what,
-				      "this node is not a member, so its key may be the old one: run the command on a "
-				      "member, or if there is none, with --force");
+		return command_failed(
+			line, EXIT_STATE, r->rollout.what,
+			"this node is not a member, so its key may be the old one: run the command on a "
+			"member, or if there is none, with --force");
 	FOR_ALL(name, line->operands) {
 		const struct node_status *node = node_find(&status->nodes, name);
 
 		if (!node)
-			return command_failed(line, EXIT_NO_OBJECT, r->rollout.what,
-					      "a node is not in the configuration; clnode list lists the nodes");
+			return command_failed(
+				line, EXIT_NO_OBJECT, r->rollout.what,
+				"a node is not in the configuration; clnode list lists the nodes");
 		if (node->member || streq(node->name, status->self))
 			command_note(line, "%s has the key already", node->name);
 		else
@@ -229,7 +237,8 @@ static int check_outsiders(struct rotation *r)
 	FOR_EACH_TARGET(t, &r->rollout)
 		if (code == EXIT_OK && t->reply->ready && !streq(ju_str(t->reply->key, "id", ""), r->id.text))
 			code = rollout_fail(&r->rollout,
-					    "%s is a member of a running cluster with another key: run the command there, "
+					    "%s is a member of a running cluster with another key: run the "
+					    "command there, "
 					    "or stop its cluster software",
 					    t->name);
 	return code;
@@ -238,8 +247,10 @@ static int check_outsiders(struct rotation *r)
 int clnode_copy_key(const struct cmdline *line)
 {
 	_cleanup_(rotation_done) struct rotation r = { 0 };
-	int code = begin(&r, line, "copy the key") ?: add_operands(&r) ?: connect_nodes(&r) ?: choose_key(&r, false) ?: check_outsiders(&r) ?: stage_key(&r) ?: switch_key(&r);
+	int code = begin(&r, line, "copy the key") ?: add_operands(&r) ?: connect_nodes(&r);
 
+	code = code ?: choose_key(&r, false) ?: check_outsiders(&r);
+	code = code ?: stage_key(&r) ?: switch_key(&r);
 	FOR_EACH_TARGET(t, &r.rollout)
 		if (code == EXIT_OK && !t->sponsor)
 			rollout_say(&r.rollout, "%s has the key %s. It joins %s.\n", t->name, r.id.text,

@@ -44,10 +44,10 @@ static int take_lock(struct server *s, struct err *err)
 	if (s->lock < 0)
 		return err_set(err, -errno, "cannot open %s: %s", LOCK_FILE, strerror(errno));
 	if (flock(s->lock, LOCK_EX | LOCK_NB) < 0)
-		return err_set(
-			err, -EBUSY,
-			"another cluster create, rotate-key or clnode add works on this machine, or two of the names "
-			"lead to it: wait for that command, or correct the names");
+		return err_set(err, -EBUSY,
+			       "another cluster create, rotate-key or clnode add works on this machine, or "
+			       "two of the names "
+			       "lead to it: wait for that command, or correct the names");
 	return 0;
 }
 
@@ -116,8 +116,9 @@ static int inspect(struct server *s, const struct serve_request *request, json_t
 		return r;
 	probe_networks(&networks);
 	ju_set_new(reply, "facts",
-		   ju_pack("{sO, so, sO*, sO*, sO, sb, sb}", "addresses", addresses, "networks", strings_json(&networks), "table", table, "initial",
-			   initial, "units", units, "running", status->json != NULL, "has_run",
+		   ju_pack("{sO, so, sO*, sO*, sO, sb, sb}", "addresses", addresses, "networks",
+			   strings_json(&networks), "table", table, "initial", initial, "units", units,
+			   "running", status->json != NULL, "has_run",
 			   access(path_state(PATH_EPOCH), F_OK) == 0));
 	return 0;
 }
@@ -150,7 +151,8 @@ static int add_key(json_t *reply, const char *member, const struct pmf_key *key,
 	_cleanup_free_ char *hex = key_to_hex(key->bytes);
 
 	if (key->len != AUTHKEY_BYTES)
-		return err_set(err, -EINVAL, AUTHKEY_FILE " has %zu bytes, a key has %d", key->len, AUTHKEY_BYTES);
+		return err_set(err, -EINVAL, AUTHKEY_FILE " has %zu bytes, a key has %d", key->len,
+			       AUTHKEY_BYTES);
 	ju_set_str(reply, member, hex);
 	return 0;
 }
@@ -282,7 +284,8 @@ static int carry_out(struct server *s, const struct serve_request *request, json
 		{ "inspect", inspect },	 { "check", check },	    { "listen", open_links },
 		{ "send", send_tokens }, { "hear", hear_tokens },   { "install", install },
 		{ "keep", keep },	 { "undo", undo },	    { "disable", disable },
-		{ "start", start },	 { "status", tell_status }, { "key", tell_key }, { "stage", stage_key }, { "switch", switch_key },
+		{ "start", start },	 { "status", tell_status }, { "key", tell_key },
+		{ "stage", stage_key },	 { "switch", switch_key },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ops); i++)

@@ -496,7 +496,8 @@ static const struct option_info address_options[] = {
 	{ 'e', "endpoint", "LINK[,..]", "the new addresses, one for each link: ADDRESS or ADAPTER=ADDRESS" },
 };
 static const struct form address_forms[] = {
-	{ "e", "", NULL, PRIVILEGE_CHANGE, "change the addresses of a stopped node on the interconnect", clnode_set_address, .operands = { "node", 1, 1 } },
+	{ "e", "", NULL, PRIVILEGE_CHANGE, "change the addresses of a stopped node on the interconnect", clnode_set_address,
+	  .operands = { "node", 1, 1 } },
 };
 static const struct option_info copy_key_options[] = { { 'F', "force", NULL, "although this node is not a member" } };
 static const struct form copy_key_forms[] = {

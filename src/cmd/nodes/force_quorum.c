@@ -50,7 +50,8 @@ static int check_state(const struct cmdline *line, const struct view *view,
 			"the cluster has its quorum; remove a node that is gone with clnode remove -F");
 	if (view->status->key.differs.n)
 		return command_failed(line, EXIT_STATE, WHAT,
-				      "other nodes run, but with another key; give all nodes the same one with clnode copy-key");
+				      "other nodes run, but with another key; give all nodes the same one "
+				      "with clnode copy-key");
 	if (!absent->n || quorum->present >= quorum->needed)
 		return command_failed(line, EXIT_STATE, WHAT,
 				      "no votes are missing; cluster status says what this node waits for");

@@ -1,5 +1,5 @@
-/* clnode set-address: on a member it changes the configuration of the cluster; on a stopped node, the copy of that node, from
- * which its corosync starts. */
+/* clnode set-address: on a member it changes the configuration of the cluster; on a stopped node, the copy of
+ * that node, from which its corosync starts. */
 #include "cmd/nodes/node_address.h"
 
 #include <stdio.h>
@@ -22,14 +22,17 @@ static int change_cluster(const struct cmdline *line, const char *what, const ch
 	if (code != EXIT_OK)
 		return code;
 	if (!status->ready)
-		return command_failed(line, EXIT_STATE, what,
-				      "the cluster software runs here, but this node is no member; first run " PREFIX_SC
-				      "/node-service stop");
-	code = request_run(line, ju_pack("{ss, ss, sO}", "op", "node_address", "node", node, "links", links), "%s", what);
+		return command_failed(
+			line, EXIT_STATE, what,
+			"the cluster software runs here, but this node is no member; first run " PREFIX_SC
+			"/node-service stop");
+	code = request_run(line, ju_pack("{ss, ss, sO}", "op", "node_address", "node", node, "links", links),
+			   "%s", what);
 	if (code == EXIT_OK)
-		(void)printf("The members have the new address. Give it to the adapter of %s, and run there:\n"
-			     "    clnode set-address -e %s %s\n    " PREFIX_SC "/node-service start\n",
-			     node, given, node);
+		(void)printf(
+			"The members have the new address. Give it to the adapter of %s, and run there:\n"
+			"    clnode set-address -e %s %s\n    " PREFIX_SC "/node-service start\n",
+			node, given, node);
 	return code;
 }
 
@@ -44,15 +47,18 @@ static int change_copy(const struct cmdline *line, const char *what, const char 
 	if (code != EXIT_OK)
 		return code;
 	if (!id)
-		return command_failed(line, EXIT_NO_OBJECT, what, "the tables of this machine have no such node");
+		return command_failed(line, EXIT_NO_OBJECT, what,
+				      "the tables of this machine have no such node");
 	goal = json_deep_copy(table);
 	if (nodetable_set_addresses(goal, id, links, &err) < 0)
 		return command_failed(line, EXIT_INVALID, what, err.text);
 	if (!json_equal(goal, table))
 		code = ccradm_write_here(line, INFRASTRUCTURE, goal);
 	if (code == EXIT_OK)
-		(void)printf("This machine has the new address of %s in its tables. The other nodes need the same command: "
-			     "one member, or each node if the cluster is down.\n", node);
+		(void)printf("This machine has the new address of %s in its tables. The other nodes need the "
+			     "same command: "
+			     "one member, or each node if the cluster is down.\n",
+			     node);
 	return code;
 }
 
@@ -64,5 +70,6 @@ int clnode_set_address(const struct cmdline *line)
 
 	if (!links)
 		return EXIT_USAGE;
-	return ccradm_clusterd_runs() ? change_cluster(line, what, node, links) : change_copy(line, what, node, links);
+	return ccradm_clusterd_runs() ? change_cluster(line, what, node, links)
+				      : change_copy(line, what, node, links);
 }

@@ -116,15 +116,21 @@ static void check_private_network(const struct view *view, json_t *found)
 		return;
 	free_one = private_network_choose(&used);
 	title = xasprintf("The network of the private host names, %s/16, overlaps %s", private_net, clash);
-	cure = xasprintf("Change the firewall rules to a free network, then run cluster set -p private_netaddr=%s", free_one ?: "NETWORK");
-	ju_push(found, finding_json(&(struct finding){ .check = "networks", .node = view->status->self, .title = title,
-		.detail = "A firewall that trusts the private network opens all ports to those machines, and the cluster may hide some of their addresses.",
-		.cure = cure }));
+	cure = xasprintf(
+		"Change the firewall rules to a free network, then run cluster set -p private_netaddr=%s",
+		free_one ?: "NETWORK");
+	ju_push(found, finding_json(&(struct finding){
+			       .check = "networks",
+			       .node = view->status->self,
+			       .title = title,
+			       .detail = "A firewall that trusts the private network opens all ports to "
+					 "those machines, and the cluster may hide some of their addresses.",
+			       .cure = cure }));
 }
 
 /* Returns their number. */
-static size_t print_findings(const struct cmdline *line, const struct choice *c,
-			     const struct view *view, const json_t *losses)
+static size_t print_findings(const struct cmdline *line, const struct choice *c, const struct view *view,
+			     const json_t *losses)
 {
 	const struct status_reply *status = view->status;
 	_cleanup_json_ json_t *all = checks_find(status), *chosen = json_array();

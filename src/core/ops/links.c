@@ -52,7 +52,8 @@ void aim_node_address(struct change *r, context *c, json_t *goal)
 		return;
 	away &= ~node_bit(node);
 	if (nodeset_has(cmm_view(c->cmm) | cmm_membership(c->cmm)->members, node))
-		change_refuse(r, SCHA_ERR_STATE, "node %s is up; first run /usr/cluster/lib/sc/node-service stop there", infra_node(c->table, node, NODE_NAME));
+		change_refuse(r, SCHA_ERR_STATE, "node %s is up; first run /usr/cluster/lib/sc/node-service stop there",
+			      infra_node(c->table, node, NODE_NAME));
 	else if (away)
 		change_refuse(r, SCHA_ERR_STATE, "node %s is not a member now, and would not learn the address; start it first, or remove it",
 			      infra_node(c->table, nodeset_next(away, 0), NODE_NAME));

@@ -156,29 +156,34 @@ static int put_link(json_t *table, uint32_t id, size_t link, const json_t *given
 	return nodetable_put_link(table, id, link, ju_str(given, "adapter", dflt), address, err);
 }
 
+static int set_address(json_t *table, uint32_t node, size_t link, const json_t *given, struct err *err)
+{
+	_cleanup_free_ char *adapter = xstrdup(ju_str(given, "adapter", infra_link(table, node, link, LINK_ADAPTER)));
+	_cleanup_free_ char *state = xstrdup(infra_link(table, node, link, LINK_STATE));
+	const char *address = json_string_value(given) ?: ju_str(given, "address", "");
+	int r;
+
+	if (streq(address, infra_link(table, node, link, LINK_ADDRESS)) && streq(adapter, infra_link(table, node, link, LINK_ADAPTER)))
+		return 0;
+	infra_set_link(table, node, link, LINK_ADDRESS, "");            /* it may keep the address on another adapter */
+	r = nodetable_put_link(table, node, link, adapter, address, err);
+	infra_set_link(table, node, link, LINK_STATE, state);
+	return r;
+}
+
 int nodetable_set_addresses(json_t *table, uint32_t node, const json_t *links, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist adapters = { 0 };
-	size_t numbers[LINKS_MAX];
+	size_t numbers[LINKS_MAX], n = 0;
 	int r = 0;
 
 	for (size_t k = 0; k < LINKS_MAX; k++)
-		if (*infra_link(table, node, k, LINK_ADDRESS)) {
-			numbers[adapters.n] = k;
-			strlist_add(&adapters, infra_link(table, node, k, LINK_ADAPTER));
-			infra_set_link(table, node, k, LINK_ADDRESS, "");       /* it may keep an address */
-		}
-	if (json_array_size(links) != adapters.n)
+		if (*infra_link(table, node, k, LINK_ADDRESS))
+			numbers[n++] = k;
+	if (json_array_size(links) != n)
 		return err_set(err, -EINVAL, "node %s has %zu address%s on the interconnect, not %zu: give one for each link",
-			       node_name(table, node), adapters.n, adapters.n == 1 ? "" : "es", json_array_size(links));
-	for (size_t i = 0; r == 0 && i < adapters.n; i++) {
-		const json_t *given = json_array_get(links, i);
-		_cleanup_free_ char *state = xstrdup(infra_link(table, node, numbers[i], LINK_STATE));
-
-		r = nodetable_put_link(table, node, numbers[i], ju_str(given, "adapter", adapters.v[i]),
-				       json_string_value(given) ?: ju_str(given, "address", ""), err);
-		infra_set_link(table, node, numbers[i], LINK_STATE, state);
-	}
+			       node_name(table, node), n, n == 1 ? "" : "es", json_array_size(links));
+	for (size_t i = 0; r == 0 && i < n; i++)
+		r = set_address(table, node, numbers[i], json_array_get(links, i), err);
 	return r;
 }
 

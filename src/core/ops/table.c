@@ -149,7 +149,8 @@ static const struct op_kind kinds[] = {
 	  .aim = aim_node_set },
 	{ { "container_add", "name", "adds a container, such as \"node1:web\", that can be in node lists", CONFIG }, .aim = aim_container_add },
 	{ { "container_remove", "name", "removes a container that is in no node list", CONFIG }, .aim = aim_container_remove },
-	{ { "node_address", "node links", "changes the addresses of a node on the interconnect; it must be down, and all others members; needs level 3", CONFIG },
+	{ { "node_address", "node links", "changes the addresses of a node on the interconnect; it must be down, and all others members; "
+	    "needs level 3", CONFIG },
 	  .aim = aim_node_address, .level = 3 },
 	{ { "link_add", "node name address link enabled", "adds an adapter of a node to a private network of the interconnect", CONFIG },
 	  .aim = aim_link_add },

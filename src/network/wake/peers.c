@@ -155,7 +155,9 @@ bool peers_receive(struct peers *p, uint64_t now_ms)
 
 	renew_keys(p, now_ms);
 	for (int i = 0; i < RECEIVE_MAX && (size = recv(p->fd, bytes, sizeof bytes, 0)) >= 0; i++)
-		if ((datagram_read(bytes, (size_t)size, &p->key, &d) || datagram_read(bytes, (size_t)size, &p->other_key, &d)) && nodeset_has(p->alive, d.node)) {
+		if ((datagram_read(bytes, (size_t)size, &p->key, &d) ||
+		     datagram_read(bytes, (size_t)size, &p->other_key, &d)) &&
+		    nodeset_has(p->alive, d.node)) {
 			take(p, &d, now_ms);
 			asks |= nodeset_has(d.wants_list, p->out.node);
 		}

@@ -399,8 +399,8 @@ void node_connect_parts(struct node *node)
 
 	/* Without a key this is a cluster of one node, which sends no packets. */
 	if ((r < 0 && r != -ENOENT) ||
-	    leaselink_new(node->loop, node->failfast_fd, &keys.own, on_lease_report, on_lease_over, on_long_packets,
-			  node, &node->lease, &err) < 0) {
+	    leaselink_new(node->loop, node->failfast_fd, &keys.own, on_lease_report, on_lease_over,
+			  on_long_packets, node, &node->lease, &err) < 0) {
 		log_err("%s", err.text);
 		node_exit(node, 1);
 	}

@@ -11,15 +11,16 @@
 
 #define ANSWER_MS 2500 /* the kernel repeats the SYN after 1 s */
 
-/* Without a quick ACK, the RST of close() comes before the end of the handshake.  MariaDB would count broken connections, and block this node. */
+/* Without a quick ACK, the RST of close() comes before the end of the handshake.  MariaDB would count broken
+ * connections, and block this node. */
 static int open_socket(int family)
 {
 	int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
 	(void)setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &(int){ 1 }, sizeof(int));
 	(void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &(struct linger){ 1, 0 }, sizeof(struct linger));
-	(void)setsockopt(fd, family == AF_INET ? IPPROTO_IP : IPPROTO_IPV6, family == AF_INET ? IP_RECVERR : IPV6_RECVERR,
-			 &(int){ 1 }, sizeof(int));
+	(void)setsockopt(fd, family == AF_INET ? IPPROTO_IP : IPPROTO_IPV6,
+			 family == AF_INET ? IP_RECVERR : IPV6_RECVERR, &(int){ 1 }, sizeof(int));
 	return fd;
 }
 

@@ -177,11 +177,12 @@ static void check_ports(const struct get_resource_reply *rs)
 }
 
 /* 0: the resource does not replicate. */
-static int replication_port(const struct get_resource_reply *rs, const struct get_type_reply *type)
+static int replication_port(const struct get_resource_reply *rs)
 {
-	if (text_after(rs->type, "DCS.devicegroup") && streq(property(rs, "Kind"), "drbd") && strchr(property(rs, "Devices"), ':'))
+	if (text_after(rs->type, "DCS.devicegroup") && streq(property(rs, "Kind"), "drbd") &&
+	    strchr(property(rs, "Devices"), ':'))
 		return PORT_OF_MINOR_0 + (int)strtol(property(rs, "Minor"), NULL, 10);
-	if (ju_str_nocase(type->methods, "Position") && *property(rs, "Network"))
+	if (text_after(rs->type, "PARHELION.") && strstr(rs->type, "_replica"))
 		return (int)strtol(property(rs, "Port_list"), NULL, 10);
 	return 0;
 }
@@ -200,10 +201,10 @@ static char *replication_host(const struct get_resource_reply *rs, const struct 
 }
 
 /* The fault is most likely on the other node, so this one stays fit. */
-static void check_peers(const struct get_resource_reply *rs, const struct get_type_reply *type)
+static void check_peers(const struct get_resource_reply *rs)
 {
 	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
-	int port = replication_port(rs, type);
+	int port = replication_port(rs);
 
 	if (!port || ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, NULL) != SCHA_ERR_NOERR)
 		return;
@@ -213,7 +214,8 @@ static void check_peers(const struct get_resource_reply *rs, const struct get_ty
 		const char *fault = is_peer && streq(node->state, "UP") ? knock(host, port) : NULL;
 
 		if (fault)
-			tell("peers", NULL, true, "a connection to %s (%s, TCP port %d) %s", node->name, host, port, fault);
+			tell("peers", NULL, true, "a connection to %s (%s, TCP port %d) %s", node->name, host,
+			     port, fault);
 	}
 }
 
@@ -238,6 +240,6 @@ int main(int argc, char **argv)
 	check_methods(type);
 	check_properties(rs);
 	check_ports(rs);
-	check_peers(rs, type);
+	check_peers(rs);
 	return 0;
 }

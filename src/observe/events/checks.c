@@ -23,8 +23,11 @@ const struct check_row check_rows[] = {
 	  "Stop and disable that server, or let it listen on an address of its own.", true },
 	{ "firewall", "do the rules of nftables treat each port of Port_list alike?",
 	  "Open the port on all nodes of the group.", true },
-	{ "peers", "does each node of a database or a DRBD pair reach the port for replication on the others?",
-	  "Let the firewall of that node accept the other nodes; cluster show-netprops shows their private network.", true },
+	{ "peers",
+	  "does each node of a database or a DRBD pair reach the port for replication on the others?",
+	  "Let the firewall of that node accept the other nodes; cluster show-netprops shows their private "
+	  "network.",
+	  true },
 	{ "networks", "is the network of the private host names free on this node?" },
 	{ "adapters", "do all public adapters work?", "Check its cable and its switch port." },
 	{ "disks", "does each node reach its shared disks?",
@@ -129,8 +132,9 @@ static void add_of_group(json_t *found, const struct group_status *group)
 	FOR_ALL(f, group->findings) {
 		_cleanup_free_ char *title =
 			f->unfit ? xasprintf("%s is not fit for %s", f->node, group->name)
-			: streq(f->check, "peers") ? xasprintf("%s cannot replicate %s", f->node, group->name)
-				 : xasprintf("%s differs from the other nodes of %s", f->node, group->name);
+			: streq(f->check, "peers")
+				? xasprintf("%s cannot replicate %s", f->node, group->name)
+				: xasprintf("%s differs from the other nodes of %s", f->node, group->name);
 		_cleanup_free_ char *detail = xasprintf("Resource %s: %s%s", f->resource, f->text,
 							text_ends_with(f->text, ".") ? "" : ".");
 

@@ -11,8 +11,8 @@
 #include <sys/mtio.h>
 #include <sys/random.h>
 
-#include "base/cluster_keys.h"
 #include "base/buf.h"
+#include "base/cluster_keys.h"
 #include "base/log.h"
 #include "base/paths.h"
 
@@ -144,7 +144,8 @@ static bool greet(struct session *s)
 	const struct pmf_key *key;
 	const char *name;
 
-	if (cluster_keys_read(&keys, &err) < 0 || getrandom(challenge, sizeof challenge, 0) != sizeof challenge ||
+	if (cluster_keys_read(&keys, &err) < 0 ||
+	    getrandom(challenge, sizeof challenge, 0) != sizeof challenge ||
 	    !tape_wire_send(s->connection, challenge, sizeof challenge) ||
 	    !tape_wire_receive(s->connection, &question, sizeof question))
 		return false;

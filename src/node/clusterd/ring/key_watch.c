@@ -9,7 +9,7 @@
 #include "node/clusterd/node.h"
 #include "node/failfastd/failfast.h"
 
-#define SETTLED_MS    1000  /* between two looks */
+#define SETTLED_MS    1000 /* between two looks */
 #define ROTATING_MS   100
 #define OLD_KEY_MS    5000  /* it is accepted for so long after corosync has the new one */
 #define UNFINISHED_MS 30000 /* then the status says that a rotation is stuck */
@@ -105,7 +105,8 @@ static void update_ring(struct key_watch *w, bool others_have_switched)
 /* A key that somebody has put there by hand waits for the next start: the other nodes would not know it. */
 static bool follows_from(const struct cluster_keys *now, const struct cluster_keys *before)
 {
-	return key_equal(&now->own, &before->own) || (before->is_staged && key_equal(&now->own, &before->other)) ||
+	return key_equal(&now->own, &before->own) ||
+	       (before->is_staged && key_equal(&now->own, &before->other)) ||
 	       (!now->is_staged && key_equal(&now->other, &before->own));
 }
 
@@ -113,11 +114,13 @@ static void take_keys(struct key_watch *w)
 {
 	if (!w->err.code && !follows_from(&w->read, &w->keys))
 		(void)err_set(&w->err, -EINVAL,
-			      PMF_KEY_FILE " was replaced by hand: put the old file back, and use cluster rotate-key");
+			      PMF_KEY_FILE
+			      " was replaced by hand: put the old file back, and use cluster rotate-key");
 	if (w->err.code && !streq(w->err.text, w->told.text))
 		log_err("%s", w->err.text);
 	w->told = w->err;
-	if (w->err.code || (key_equal(&w->read.own, &w->keys.own) && key_equal(&w->read.other, &w->keys.other)))
+	if (w->err.code ||
+	    (key_equal(&w->read.own, &w->keys.own) && key_equal(&w->read.other, &w->keys.other)))
 		return;
 	if (!key_equal(&w->read.own, &w->keys.own)) {
 		log_notice("this node now has the key %s", key_id_of(&w->read.own).text);
@@ -163,7 +166,8 @@ static void on_worked(uv_work_t *work, int status)
 	if (w->node->off)
 		return;
 	take_keys(w);
-	others_have_switched = w->keys.is_staged && failfastd_has_keys(w) && atomic_load(&w->shown->signs_other);
+	others_have_switched =
+		w->keys.is_staged && failfastd_has_keys(w) && atomic_load(&w->shown->signs_other);
 	update_ring(w, others_have_switched);
 	rekey_drbd(w);
 	look_for_foreign_keys(w);
@@ -212,6 +216,7 @@ void key_watch_status(const struct key_watch *w, json_t *status)
 			   .id = own.text,
 			   .next_id = has_other && w->keys.is_staged ? other.text : NULL,
 			   .old_id = is_switched(w) ? other.text : NULL,
-			   .unfinished = w->keys.other.len && uv_now(w->node->loop) > w->changed_ms + UNFINISHED_MS,
+			   .unfinished =
+				   w->keys.other.len && uv_now(w->node->loop) > w->changed_ms + UNFINISHED_MS,
 			   .differs = differs }));
 }
