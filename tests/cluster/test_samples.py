@@ -10,7 +10,7 @@ from conftest import BUILD
 
 from clusterlab_lib import Lab
 from cluster_lab import SHORT_HEARTBEAT_MS, Cluster
-from database_lab import HOST_BIN
+from database_lab import HOST_BIN, HOST_VERSION
 
 BIN = HOST_BIN
 NEEDED = {"named": "bind9", "dig": "bind9-dnsutils", f"{BIN}/postgres": "postgresql", "cc": "build-essential", "make": "build-essential",
@@ -57,6 +57,7 @@ def cluster(lab_name):
         for node in cluster.nodes():
             cluster.lab.exec(node, "sh", "-ec", f"mkdir {WHERE}; for a in bind postgresql; do cp -r {SAMPLES}/$a /var/tmp; "
                              "make -s -C /var/tmp/$a install; done")
+            cluster.lab.sh(node, f"cd /usr/lib/postgresql; [ -e 15 ] || ln -s {HOST_VERSION} 15")       # the sample is written for Debian 12
             cluster.lab.sh(node, f"echo {IMAGE} {WHERE} ext4 noauto 0 0 >>/etc/fstab")
         shared = cluster.lab.disks / "shared"
         (shared / "dns").mkdir()
