@@ -153,7 +153,7 @@ def test_check_finds_a_firewall_that_blocks_replication(machines, rule, words):
     before = db.sql(primary, aborted)
     machines.run("cluster check -C peers")
     assert db.sql(primary, aborted) == before
-    block = f"add rule inet t c ip saddr 172.16.0.0/16 tcp flags syn {rule}"
+    block = f"add rule inet t c ip saddr 172.16.0.0/16 tcp flags == syn {rule}"
     machines.run(DROP.format("accept", block), node="node3")
     found = json.loads(machines.run("cluster check -C peers --json", 1).stdout)
     assert [f["node"] for f in found] == ["node1", "node2"]
