@@ -93,7 +93,8 @@ static const char *set_parameter(struct primitive *p, const xmlNode *pair)
 	const struct rt_param *param = rt_param_find(p->rt, property);
 
 	if (!param && meta_is_for_placement(name)) {
-		cib_note(&p->t->cib, pair, "has no effect in Pacemaker either: it is not among the meta attributes, and the agent has no such parameter");
+		cib_note(&p->t->cib, pair,
+			 "has no effect in Pacemaker either: it is not among the meta attributes, and the agent has no such parameter");
 		return NULL;
 	}
 	if (!param)
@@ -149,7 +150,8 @@ static void read_on_fail(struct primitive *p, xmlNode *op, const char *action, c
 
 	if (on_fail && streq(action, "monitor") && !p->promotable && (streq(on_fail, "ignore") || streq(on_fail, "block"))) {
 		p->log_only = set_property(p, "Failover_mode", "LOG_ONLY");
-		cib_note(&p->t->cib, op ? op : pair, "on-fail=%s becomes Failover_mode LOG_ONLY; so a failed start or stop, too, waits for you", on_fail);
+		cib_note(&p->t->cib, op ? op : pair,
+			 "on-fail=%s becomes Failover_mode LOG_ONLY; so a failed start or stop, too, waits for you", on_fail);
 		return;
 	}
 	for (size_t i = 0; on_fail && i < ARRAY_SIZE(modes); i++)
@@ -160,7 +162,8 @@ static void read_on_fail(struct primitive *p, xmlNode *op, const char *action, c
 		cib_note(&p->t->cib, op ? op : pair, "on-fail=fence for %s: the group moves at the first failure%s", action,
 			 p->t->fencing ? "; the node panics only if the stop fails, too" : "");
 	else if (on_fail)
-		cib_lose(&p->t->cib, op ? op : pair, "on-fail=%s for %s has no counterpart; remove it, and choose a Failover_mode of r_properties(5)", on_fail, action);
+		cib_lose(&p->t->cib, op ? op : pair,
+			 "on-fail=%s for %s has no counterpart; remove it, and choose a Failover_mode of r_properties(5)", on_fail, action);
 }
 
 /* op NULL: the file has no such operation, so only the defaults count.  property: for the timeout; may be NULL.  Returns the timeout, or 0. */
@@ -261,8 +264,9 @@ static void read_operations(struct primitive *p)
 			} else if (active && streq(action, "monitor") && interval_s > 0 && !p->monitored) {
 				read_monitor(p, op);
 			} else if (active && interval_s) {
-				cib_lose(&p->t->cib, op, "%s", interval_s < 0 ? "its interval is not a time such as 30s or PT1M; correct it"
-									      : "a resource has only one recurring operation, its first monitor; remove the others");
+				cib_lose(&p->t->cib, op, "%s",
+					 interval_s < 0 ? "its interval is not a time such as 30s or PT1M; correct it"
+							: "a resource has only one recurring operation, its first monitor; remove the others");
 			} else {
 				cib_note(&p->t->cib, op, "not used; only start, stop and one monitor of the running resource have settings");
 				cib_take_all(op);
