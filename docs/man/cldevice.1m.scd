@@ -107,7 +107,7 @@ Do not swap to them.
 A volume of a device group is shared by its path, and without partitions. _/dev/vg1/data_ gets the name _vg1-data_ in _/dev/global/dsk_, _/dev/md/mirror_ gets
 _md-mirror_, and _/dev/drbd/by-res/r0/0_ gets _drbd-r0-0_. After an upgrade from release 0.1.0, run *scversions -c* first.
 
-The usual path of a shared LVM volume works on the other members, too: there it is a link to the global device. On the primary it is the volume itself, so a
+The usual path of a shared LVM volume or md array works on the other members, too: there it is a link to the global device. On the primary it is the volume itself, so a
 program that uses it there needs O_DIRECT, and prevents a switch. *mount* accepts that path on every node; mount an ordinary file system on one node at a time.
 
 A CD-ROM drive must have a disc, and is shared read-only. It has no device group, and programs wait while its node is down. Run *unshare* before you change

@@ -1,4 +1,4 @@
-"""A logical volume and a CD-ROM drive as global devices."""
+"""A logical volume, an array and a CD-ROM drive as global devices."""
 
 import pytest
 
@@ -25,6 +25,22 @@ def test_a_logical_volume(cluster: Cluster) -> None:
     assert "vg1" in two.sh("timeout 60 vgs --foreign")
     one.sh("cldevice unshare vg1-raw; lvremove -y vg1/raw")
     cluster.wait_for("test ! -e /dev/vg1", [two])
+
+
+@pytest.mark.usefixtures("mirror")
+def test_an_array(cluster: Cluster) -> None:
+    """mdadm does not replace a link."""
+    one, two = cluster.nodes
+    array = "/dev/md/mirror"
+    one.sh(f"cldevicegroup switch -n node1 mirror; cldevice share {array}")
+    for primary, other in (two, one), (one, two):
+        cluster.wait_for(f"test -f {array}", [primary])
+        primary.sh(f"printf {primary.name} | dd of={array} conv=sync")
+        primary.sh(f"cldevicegroup switch -n {primary.name} mirror; test -b {array}")
+        cluster.wait_for(f"test -f {array}", [other])
+        assert other.sh(f"head -c5 {array}") == primary.sh(f"head -c5 {array}") == primary.name
+    one.sh("cldevice unshare md-mirror")
+    cluster.wait_for(f"test ! -L {array}", [two])
 
 
 def test_a_cdrom(cluster: Cluster) -> None:

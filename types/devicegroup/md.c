@@ -3,11 +3,14 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/file.h>
 
+#include "base/disk_names.h"
 #include "base/file.h"
 #include "base/program.h"
 #include "devicegroup/devicegroup.h"
 #include "api/lib/ask.h"
+#include "storage/devd/volumes.h"
 #include "storage/mount/disk.h"
 
 #define MDADM_CONF "/etc/mdadm/mdadm.conf"
@@ -24,10 +27,31 @@ static int read_text(const char *path, char **ret)
 
 static char *array_path(const struct devices *d) { return xasprintf("/dev/md/%s", d->name); }
 
+/* While another node shares the array, its path leads to the global device. */
+static bool is_global_link(const char *array)
+{
+	char target[sizeof PATH_GLOBAL "/"] = "";
+
+	return readlink(array, target, sizeof target - 1) > 0 && streq(target, PATH_GLOBAL "/");
+}
+
+/* Removes that link.  devd makes no new one until the result is closed. */
+static int claim_path(const char *array)
+{
+	_cleanup_free_ char *name = disk_name_shared(array), *path = xasprintf(VOLUME_LOCK, name ?: "");
+	int lock = open(path, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+
+	(void)flock(lock, LOCK_EX);     /* without the lock, mdadm reports a new link */
+	if (is_global_link(array))
+		(void)unlink(array);
+	return lock;
+}
+
 /* The number of missing disks; negative: the array does not run here.  An array without copies has no file "degraded". */
 static int count_missing(const struct devices *d)
 {
-	_cleanup_free_ char *array = array_path(d), *real = realpath(array, NULL), *state = NULL, *missing = NULL;
+	_cleanup_free_ char *array = array_path(d), *real = is_global_link(array) ? NULL : realpath(array, NULL);
+	_cleanup_free_ char *state = NULL, *missing = NULL;
 	_cleanup_free_ char *state_file = xasprintf("/sys/block/%s/md/array_state", real ? basename(real) : "");
 	_cleanup_free_ char *missing_file = xasprintf("/sys/block/%s/md/degraded", real ? basename(real) : "");
 
@@ -132,8 +156,11 @@ static int check(const struct devices *d, struct err *err)
 static int give_up(const struct devices *d, struct err *err)
 {
 	_cleanup_free_ char *array = array_path(d);
-	int r = access(array, F_OK) < 0 ? 0 : program_do((const char *[]) { "mdadm", "--stop", "--quiet", array, NULL }, NULL, err);
+	int r;
 
+	if (is_global_link(array))
+		return 0;
+	r = access(array, F_OK) < 0 ? 0 : program_do((const char *[]) { "mdadm", "--stop", "--quiet", array, NULL }, NULL, err);
 	if (r < 0)
 		return err_prefix(err, r, "array %s is still in use", array);
 	(void)unlink(array);            /* udev may have done it; a link that stays would lead to the next array with this number */
@@ -145,12 +172,14 @@ static int give_up(const struct devices *d, struct err *err)
 static int take(const struct devices *d, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist words = { 0 };
+	_cleanup_free_ char *array = array_path(d);
+	_cleanup_close_ _unused_ int lock = claim_path(array);
 	int r;
 
 	if (count_missing(d) >= 0)
 		return 0;
 	strlist_split(&words, "mdadm --assemble --config=none", " ");
-	strlist_take(&words, array_path(d));
+	strlist_add(&words, array);
 	r = find_array(d, &words, err);
 	if (r < 0)
 		return r;

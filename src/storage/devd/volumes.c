@@ -1,7 +1,9 @@
 #include "storage/devd/volumes.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
+#include <sys/file.h>
 
 #include "base/disk_names.h"
 #include "base/log.h"
@@ -12,10 +14,13 @@ static char *directory_of(const char *path)
 	return xstrndup(path, (size_t)(strrchr(path, '/') - path));
 }
 
-static void make_link(const char *path, const char *target)
+static void make_link(const char *path, const char *name, const char *target)
 {
-	_cleanup_free_ char *directory = directory_of(path);
+	_cleanup_free_ char *directory = directory_of(path), *lock_path = xasprintf(VOLUME_LOCK, name);
+	_cleanup_close_ int lock = open(lock_path, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
 
+	if (lock >= 0 && flock(lock, LOCK_EX | LOCK_NB) < 0) /* this node is taking the volume */
+		return;
 	if (path_mkdirs(directory, 0755) < 0 || (symlink(target, path) < 0 && errno != EEXIST))
 		log_err("cannot make the link %s: %s; use %s", path, strerror(errno), target);
 }
@@ -42,7 +47,7 @@ void volumes_apply(const struct devd_request *config)
 		_cleanup_free_ char *target = xasprintf(PATH_GLOBAL "/dsk/%s", name ?: "");
 
 		if (name && strlist_has(&config->volumes, path))
-			make_link(path, target);
+			make_link(path, name, target);
 		else if (name && !strlist_has(&config->shared, name))
 			remove_link(path, target);
 	}

@@ -115,14 +115,14 @@ static json_t *shared_names(const json_t *filesystems)
 	return list;
 }
 
-/* Only those of LVM: the path of an array shows that it runs on this node, and DRBD has its path on each of its nodes. */
+/* Not those of DRBD, which has its path on each of its nodes. */
 static json_t *volumes_elsewhere(const json_t *filesystems, uint32_t self)
 {
 	json_t *list = json_array();
 
 	FOR_EACH_READ(filesystem_config, fs, filesystems)
 		if (streq(fs->fstype, GLOBAL_DEVICE_TYPE) && fs->node && fs->node != self && !disk_name_in(fs->device) &&
-		    !text_after(fs->device, "/dev/md/") && !text_after(fs->device, "/dev/drbd/"))
+		    !text_after(fs->device, "/dev/drbd/"))
 			ju_push(list, ju_string(fs->device));
 	return list;
 }
