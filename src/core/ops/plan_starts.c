@@ -34,6 +34,12 @@ bool parts_are_at_rest(struct rgm *rgm, struct op *const *parts, size_t count, s
 	return true;
 }
 
+/* An administrator has ended its start since the commit. */
+static bool was_switched_off(const struct rgm_rg *rg)
+{
+	return rg->all.admin_offline && !rg_prop_bool(rg, "Suspend_automatic_recovery");
+}
+
 bool parts_start_suspended(struct rgm *rgm, struct op *const *parts, size_t count, size_t *offline,
 			   struct core_update *u)
 {
@@ -45,7 +51,7 @@ bool parts_start_suspended(struct rgm *rgm, struct op *const *parts, size_t coun
 		const struct rgm_rg *rg =
 			part->kind->after_commit == after_bring ? rg_find(rgm, part->rg) : NULL;
 
-		if (rg && !rg_recovers(rg) && !rg_nodes_in(rg, RG_MASK_ONLINE))
+		if (rg && !rg_recovers(rg) && !rg_nodes_in(rg, RG_MASK_ONLINE) && !was_switched_off(rg))
 			left[n++] = part;
 	}
 	if (!n || n == *offline)
