@@ -255,7 +255,7 @@ types of *data\_services*(5) keep their output without times. A node that is dow
 Runs Reload\_command of *SUNW.gds*(5), or *systemctl reload*. Apache gets SIGUSR1; nginx, BIND, Samba, PostgreSQL and MariaDB get SIGHUP, and only their own log says whether they have
 accepted the configuration. Other types are refused. Without *--local* it is an error if the service runs on no node.
 @more service remove@
-Its groups are removed with all resources; a device group stays. For a replicated database, use *database remove*.
+Its groups are removed with all resources; a device group stays. A start that is under way is killed. For a replicated database, use *database remove*.
 @more show@
 Shows the cluster, its nodes, quorum devices, shared disks and resource types, and the resource groups with their resources.
 @more show-schema@

@@ -89,6 +89,7 @@ def test_user_directory_and_variables_as_people_save_them(cluster):
         ("--env-file /etc/bad.env", "/etc/bad.env: line 2: write NAME=VALUE"),
         ("--probe /no/such/check", "/no/such/check cannot be executed"),
         ("--probe http://me:pw@localhost/", "a password in the URL"),
+        ("--probe localhost:80/health", "begins with http://"),
         ("--data /srv/app", "/srv/app needs a disk"),
         ("--data srv", "the full path"),
         ("--data /srv/app --disk d77", "--disk takes a disk"),
@@ -119,6 +120,13 @@ def test_a_server_that_hangs_is_restarted(cluster):
     )
     hung = sh(cluster, "pkill -STOP -f '^python3 -m http'; pgrep -f '^python3 -m http'").strip()
     until(cluster, f"test ! -e /proc/{hung} && curl -sm1 http://app1:8000/", "Directory listing")
+
+
+def test_a_wrong_port_is_told_and_does_not_delay_the_removal(cluster):
+    assert attempt(cluster, "cluster service add app --run /opt/app/run --port 8003 --deadline 5")[0]
+    until(cluster, "cluster status --short", "waits until the program listens on port 8003")
+    sh(cluster, "cluster service remove app --deadline 30")
+    each(cluster, "! pgrep -f '[/]opt/app/run'")
 
 
 def test_reload(cluster):

@@ -58,6 +58,7 @@ int  probe_init(scds_handle_t h, struct probe *probe);
 void probe_done(struct probe *probe);
 bool probe_possible(const struct probe *probe);
 int  probe_run(scds_handle_t h, const struct probe *probe);     /* 0 (good) to 100 (failed), or 201 (fail over at once) */
+void probe_tell_waiting(scds_handle_t h, const struct probe *probe);    /* in the status */
 /* True: a port answers on one address but not on another.  The status and the log then say so. */
 bool probe_explain(scds_handle_t h, const struct probe *probe);
 

@@ -112,6 +112,21 @@ int probe_run(scds_handle_t h, const struct probe *probe)
 	return *probe->command ? run_command(h, probe) : run_connect(h, probe);
 }
 
+void probe_tell_waiting(scds_handle_t h, const struct probe *probe)
+{
+	int n = probe->addresses ? probe->addresses->num_netaddrs : 0;
+	char text[SCDS_ARRAY_SIZE] = "The start waits until the probe succeeds; run Probe_command by hand to see why it fails";
+
+	for (int i = n - 1; i >= 0; i--) {
+		const scds_netaddr_t *at = &probe->addresses->netaddrs[i];
+
+		if (is_tcp(at) && connect_one(h, at, 1) != 0)
+			(void)snprintf(text, sizeof text, "The start waits until the program listens on port %d of %s", at->port_proto.port,
+				       at->hostname);
+	}
+	(void)scha_resource_setstatus(scds_get_resource_name(h), scds_get_resource_group_name(h), SCHA_RSSTATUS_DEGRADED, text);
+}
+
 bool probe_explain(scds_handle_t h, const struct probe *probe)
 {
 	int n = probe->addresses ? probe->addresses->num_netaddrs : 0;

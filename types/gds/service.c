@@ -16,6 +16,7 @@
 #define LOOK_MAX    (1000 * MS)
 #define ALIVE_WAIT  (100 * MS)          /* without a probe, the start is successful if the processes live this long */
 #define EXPLAIN_PCT 50                  /* share of Start_timeout after which the status names an address that does not answer */
+#define TELL_AFTER  (10000 * MS)        /* then the status says what the start waits for */
 
 #define SMOOTH_PCT  80                  /* share of Stop_timeout for an orderly stop */
 #define HARD_PCT    15                  /* share of Stop_timeout for SIGKILL; the rest is for this program */
@@ -68,16 +69,20 @@ static bool answers(scds_handle_t h, const struct probe *probe)
 static int wait_up(scds_handle_t h, const struct probe *probe)
 {
 	hrtime_t began = gethrtime(), explain_at = began + 10 * MS * EXPLAIN_PCT * scds_get_rs_start_timeout(h);
-	bool explained = false;
+	bool explained = false, told = false;
 
 	for (;;) {
 		hrtime_t looked = gethrtime();
 		bool up = answers(h, probe);
 
-		if (up && explained)
+		if (up && (explained || told))
 			(void)scha_resource_setstatus(scds_get_resource_name(h), scds_get_resource_group_name(h), SCHA_RSSTATUS_OK, "");
 		if (up && scds_svc_check_trees(h) == SCHA_ERR_NOERR)
 			return 0;
+		if (!up && !told && !explained && looked > began + TELL_AFTER) {
+			probe_tell_waiting(h, probe);
+			told = true;
+		}
 		if (!up && !explained && looked > explain_at)
 			explained = probe_explain(h, probe);
 		if (!up)

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/json.h"
 #include "base/type_name.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
@@ -255,12 +256,25 @@ static int add(const struct cmdline *line, const struct objects *objects, struct
 	return code;
 }
 
+/* A service with a wrong port starts for minutes on each node.  Its removal would wait for that, and so would all later changes.  Both requests
+ * go at once, because a kill alone is followed by the next start.  If they fail, the removal says why. */
+static int end_start(const struct cmdline *line, const struct objects *objects, const char *group)
+{
+	_cleanup_(requests_done) struct requests both = { 0 };
+
+	if (cmdline_has(line, OPT_SHOW_ONLY) || !FIND(group_status(objects, group)->nodes, state, "PENDING_ONLINE"))
+		return EXIT_OK;
+	requests_add(&both, ju_pack("{ss,ss}", "op", "group_offline", "rg", group), "take %s offline", group);
+	requests_add(&both, ju_pack("{ss,ss,sb}", "op", "group_quiesce", "rg", group, "kill", true), "end the start of %s", group);
+	return requests_send(line, &both);
+}
+
 static int remove_groups(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
 	const struct group_config *health = group_config(objects, s->health_group);
 	bool is_ours = health->resources.n == 1 && type_fits(health->resources.v[0]->type, HEALTH_CHECK_TYPE);
 	const char *groups[] = { is_ours ? health->name : "", s->group, group_config(objects, s->address_group)->name, NULL };
-	int code = steps_delete_groups(line, objects, groups);
+	int code = end_start(line, objects, s->group) ?: steps_delete_groups(line, objects, groups);
 
 	if (!code && !cmdline_has(line, OPT_SHOW_ONLY))
 		service_data_tell_kept(line, objects, s->group);

@@ -34,6 +34,9 @@ int service_program_check(const struct cmdline *line, const struct objects *obje
 	if (probe && !cmdline_has(line, OPT_RUN) && !type_name_after(type, VENDOR_SYSTEMD))
 		return command_usage(
 			line, "the type %s has a probe of its own; --probe is for --run and for units", type);
+	if (probe && !is_url(probe) && memchr(probe, ':', strcspn(probe, " /")) && !strchr(probe, ' '))
+		return command_usage(
+			line, "--probe takes a command, or a URL that begins with http:// or https://");
 	if (probe && is_url(probe) && has_login(probe))
 		return command_usage(line, "a password in the URL would be visible to all users; "
 					   "give --probe a command that reads it from a file");

@@ -23,6 +23,7 @@
 #define RECONNECT_MS  100               /* pause while systemd executes itself again */
 #define PAUSE_MIN_MS  2                 /* between the probes of Start: a tenth of the time so far, within these limits */
 #define PAUSE_MAX_MS  1000
+#define TELL_AFTER_MS 10000             /* then the status says what Start waits for */
 
 struct task { struct scds *s; int64_t end_ms, kill_ms; };
 typedef int step_fn(struct unit *unit, const struct task *task, struct err *err);
@@ -115,13 +116,20 @@ static const char *job_mode(void)
 /* Most units are active before they listen. */
 static int wait_serving(struct unit *unit, const struct task *task, struct err *err)
 {
+	bool told = false;
+
 	for (int64_t began_ms = clock_ms();;) {
 		struct err why = { 0 };
 		int64_t pause_ms;
 		int state;
 
-		if (unit_probe_once(task->s, &why) == 0)
+		if (unit_probe_once(task->s, &why) == 0) {
+			if (told)
+				method_status(&task->s->m, SCHA_RSSTATUS_OK, "");
 			return 0;
+		}
+		if (!told && (told = clock_ms() > began_ms + TELL_AFTER_MS))
+			method_status(&task->s->m, SCHA_RSSTATUS_DEGRADED, why.text);
 		state = unit_state(unit, err);
 		if (state != UNIT_UP)
 			return state < 0 ? state : fail_with_state(unit, "the unit does not stay active", err);

@@ -189,6 +189,16 @@ static bool check_resources(struct search *s, const struct group_status *group)
 	return found;
 }
 
+/* What a resource that is still starting on the node complains of; NULL: nothing. */
+static const char *complaint_of_start(const struct group_status *group, const char *node)
+{
+	FOR_ALL(resource, group->resources)
+		FOR_ALL(on, resource->nodes)
+			if (streq(on->node, node) && streq(on->state, "STARTING") && streq(on->status, "DEGRADED"))
+				return on->message;
+	return NULL;
+}
+
 /* True: the group is on its way, or waits for something. */
 static bool check_motion(struct search *s, const struct group_status *group)
 {
@@ -202,9 +212,12 @@ static bool check_motion(struct search *s, const struct group_status *group)
 			blame_machine(s, s->waiting, each, group);
 			return true;
 		}
+	const char *complaint = starts ? complaint_of_start(group, starts->node) : NULL;
+
 	if (on)
 		add(s, MOTION, (struct draft) { text(s, "%s is %s on %s", name, starts ? "starting" : "stopping", on->node),
-						  sentence(s, group->why), NO_ACTION, .node = on->node, .group = name,
+						  sentence(s, group->why), complaint ? "If this lasts, look at the output of the service." : NO_ACTION,
+						  complaint, .node = on->node, .group = name,
 						  .of_many = starts ? "are starting" : "are stopping" });
 	else if (blocked)
 		add(s, RISK, (struct draft) { text(s, "%s runs only in part", name),
@@ -367,9 +380,10 @@ static void check_inspection(struct search *s, const struct group_status *group,
 
 		if (replaced)
 			add(s, RISK, (struct draft) { text(s, "%s runs a program that was replaced on %s", r, on->node),
-							text(s, "%s has changed since the start. The next restart or failover runs the new one.",
+							text(s, "%s has changed since the start. A restart there runs the new one.",
 							     replaced),
-							"Restart it at a time that suits you.", .node = on->node, .group = g,
+							"Update the other nodes, too. Then restart it at a time that suits you.",
+							.node = on->node, .group = g,
 							.command = text(s, "clresourcegroup restart -n %s %s", on->node, g),
 							.of_many = "run programs that were replaced" });
 		if (files && group->nodes.n > 1)
