@@ -216,7 +216,7 @@ static bool check_motion(struct search *s, const struct group_status *group)
 
 	if (on)
 		add(s, MOTION, (struct draft) { text(s, "%s is %s on %s", name, starts ? "starting" : "stopping", on->node),
-						  sentence(s, group->why), complaint ? "If this lasts, look at the output of the service." : NO_ACTION,
+						  sentence(s, group->why), complaint ? "If this lasts, look at its output." : NO_ACTION,
 						  complaint, .node = on->node, .group = name,
 						  .of_many = starts ? "are starting" : "are stopping" });
 	else if (blocked)
