@@ -4,27 +4,28 @@
 #include <stdio.h>
 
 #include "api/lib/ask.h"
+#include "base/json.h"
 #include "devicegroup/pair_config.h"
 
-static const char *property(const struct resource_config *rs, const char *name)
+static const char *property(const struct group_status *group, const char *name)
 {
-	return (FIND(rs->properties, name, name) ?: &no_property)->value;
+	return ju_str(group->properties, name, "");
 }
 
-static int rekey(const struct resource_config *rs, struct err *err)
+static int rekey(const struct group_status *group, struct err *err)
 {
-	_cleanup_free_ char *file = xasprintf("/etc/drbd.d/%s.res", rs->group), *started = NULL;
+	_cleanup_free_ char *file = xasprintf("/etc/drbd.d/%s.res", group->name), *started = NULL;
 	_cleanup_(strlist_done) struct strlist disks = { 0 };
 	_cleanup_(pair_done) struct pair pair = { 0 };
-	struct devices d = { .name = rs->group };
+	struct devices d = { .name = group->name };
 	int r;
 
-	if (!streq(property(rs, "Kind"), "drbd") || !strchr(property(rs, "Devices"), ':') ||
+	if (!streq(property(group, "Kind"), "drbd") || !strchr(property(group, "Devices"), ':') ||
 	    access(file, F_OK) < 0)
 		return 0;
-	strlist_split(&disks, property(rs, "Devices"), ",");
+	strlist_split(&disks, property(group, "Devices"), ",");
 	d.disks = disks;
-	(void)number_parse(property(rs, "Minor"), 0, INT32_MAX, &d.minor); /* its type is int */
+	(void)number_parse(property(group, "Minor"), 0, INT32_MAX, &d.minor); /* its type is int */
 	started = xasprintf("/sys/block/drbd%d", d.minor);
 	r = pair_read(&d, &pair, err) ?: pair_write(&d, &pair, err);
 	return r < 0 || access(started, F_OK) < 0 ? r : drbd_set_secret(d.name, &pair.link, err);
@@ -32,21 +33,20 @@ static int rekey(const struct resource_config *rs, struct err *err)
 
 int main(void)
 {
-	_cleanup_shape_ const struct config_reply *config = NULL;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 	struct err err = { 0 };
 	int code = 0;
 
 	if (access("/proc/drbd", F_OK) < 0)
 		return 0;
-	if (ASK_READ("Config", NULL, config_reply, &config, &err) != SCHA_ERR_NOERR) {
+	if (ASK_READ("Status", NULL, status_reply, &status, &err) != SCHA_ERR_NOERR) {
 		(void)fprintf(stderr, "cannot read the device groups: %s\n", err.text);
 		return 1;
 	}
-	FOR_ALL(group, config->groups)
-		FOR_ALL(rs, group->resources)
-			if (text_after(rs->type, "DCS.devicegroup") && rekey(rs, &err) < 0) {
-				(void)fprintf(stderr, "device group %s: %s\n", rs->group, err.text);
-				code = 1;
-			}
+	FOR_ALL(group, status->device_groups)
+		if (rekey(group, &err) < 0) {
+			(void)fprintf(stderr, "device group %s: %s\n", group->name, err.text);
+			code = 1;
+		}
 	return code;
 }
