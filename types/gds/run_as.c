@@ -97,7 +97,8 @@ int gds_check_program(scds_handle_t h, const char *name, const char *line)
 	return 1;
 }
 
-/* A node of an older release would ignore the properties.  It prints no such line, so the cluster refuses. */
+/* The cluster compares these lines between nodes.  An older release ignores the properties and prints none,
+ * so the change is refused. */
 void gds_print_same(scds_handle_t h)
 {
 	for (size_t i = 0; i < sizeof properties / sizeof properties[0]; i++) {

@@ -108,7 +108,7 @@ static int plan_disks(const struct cmdline *line, const struct objects *objects,
 	return EXIT_OK;
 }
 
-/* It may write at any time, also without a file that stays open. */
+/* A running unit may write during the copy, even if it has no file open now. */
 static int check_unit_stopped(const struct cmdline *line, const char *what)
 {
 	_cleanup_free_ char *type = type_name_canonical(cmdline_get(line, 't') ?: ""), *why = NULL;

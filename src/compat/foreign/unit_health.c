@@ -67,7 +67,8 @@ int unit_probe_once(struct scds *s, struct err *why)
 	return unit_has_probes(s) && *method_str(&s->m, "Port_list", "") ? connect_all(s, timeout_s, why) : 0;
 }
 
-/* A node of an older release would ignore the property.  It prints no such line, so the cluster refuses. */
+/* The cluster compares the line "same:" between nodes.  An older release ignores Probe_command and prints
+ * none, so the change is refused. */
 int unit_check_probe(const struct scds *s, struct err *err)
 {
 	const char *command = method_str(&s->m, "Probe_command", "");

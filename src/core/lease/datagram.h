@@ -28,6 +28,6 @@ struct lease_key { struct hmac_sha256_ctx mac; };
 
 void lease_key_set(struct lease_key *key, const uint8_t secret[LEASE_KEY_BYTES]);
 void lease_encode(struct lease_key *key, const struct lease_beat *beat, uint8_t ret[LEASE_DATAGRAM_BYTES]);
-bool lease_looks_like_beat(const uint8_t *data, size_t bytes);  /* with whatever key */
+bool lease_looks_like_beat(const uint8_t *data, size_t bytes);  /* by length and magic; the signature is not checked */
 /* False: not a beat of this cluster; ret is unchanged. */
 bool lease_decode(struct lease_key *key, const uint8_t *data, size_t bytes, struct lease_beat *ret);
