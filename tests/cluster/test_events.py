@@ -94,6 +94,20 @@ assert "org.parhelion.TooManyConnections" in [next(c) for c in calls]
 """)
 
 
+@pytest.mark.long
+def test_watch_groups_replies_to_changes_of_its_groups(cluster):
+    client(cluster, """
+import subprocess
+assert next(call("WatchGroups", more=False, groups=["web-rg"])).endswith("ExpectedMore")
+for bad in [], ["g"] * 9, "web-rg", [1], None:
+    assert next(call("WatchGroups", groups=bad)).endswith("InvalidParameter"), bad
+replies = call("WatchGroups", groups=["none-rg", "web-rg"])
+assert next(replies) == {}
+subprocess.run("clrg restart web-rg".split(), check=True)
+assert next(replies) == {}
+""")
+
+
 def test_unsafe_programs_are_refused(cluster):
     cluster.lab.sh("node1", f"cd {ALERTS}; install -m 775 /bin/true shared; install -o nobody /bin/true foreign; touch text; "
                             "install -D /bin/true /var/open/true; chmod 777 /var/open; ln -s /var/open/true link")

@@ -475,6 +475,13 @@ static void method_watch(struct vl_call *call, json_t *params, void *ctx)
 	watch_call(node->watch, call, params);
 }
 
+static void method_watch_groups(struct vl_call *call, json_t *params, void *ctx)
+{
+	struct node *node = ctx;
+
+	watch_call_for_groups(node->watch, call, params);
+}
+
 static void method_confirm_alert(struct vl_call *call, json_t *json, void *ctx)
 {
 	_cleanup_shape_ const struct confirm_alert_params *params = confirm_alert_params_read(json);
@@ -509,6 +516,7 @@ int api_start(struct node *node, struct err *err)
 		{ "org.parhelion.Cluster.History",     VL_READ,  method_history },
 		{ "org.parhelion.Cluster.Journal",     VL_READ,  method_journal },
 		{ "org.parhelion.Cluster.Watch",       VL_READ,  method_watch },
+		{ "org.parhelion.Cluster.WatchGroups", VL_READ,  method_watch_groups },
 		{ "org.parhelion.Cluster.ConfirmAlert", VL_ADMIN, method_confirm_alert },
 		{ "org.parhelion.Cluster.PublicNetworks", VL_READ, api_public_networks },
 		{ "org.parhelion.Cluster.ChangeNetworks", VL_ADMIN, api_change_networks },

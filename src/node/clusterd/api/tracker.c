@@ -307,6 +307,15 @@ void tracker_look(struct tracker *t, struct engine_time now, const json_t *journ
 		(void)tracker_work(t);
 }
 
+uint64_t tracker_fingerprint(const struct tracker *t, const struct strlist *groups)
+{
+	uint64_t hash = t->last_commit << 1 | t->member;
+
+	FOR_ALL(name, *groups)
+		hash = hash_text(hash, ",") ^ (uint64_t)ju_int(t->fingerprints, name, 0);
+	return hash;
+}
+
 /* ---- life ---- */
 
 struct tracker *tracker_new(const struct engine *engine, struct feed *feed, json_t *(*head)(void *ctx), void *ctx)

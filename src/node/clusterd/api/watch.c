@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "node/clusterd/api/api.h"
+#include "node/clusterd/api/group_watchers.h"
 #include "node/clusterd/node.h"
 #include "node/clusterd/api/output_filter.h"
 #include "node/clusterd/disk/quarantine_file.h"
@@ -24,6 +25,7 @@ struct watch {
 	struct feed *feed;
 	struct tracker *tracker;
 	struct watcher *watchers;
+	struct group_watchers group_watchers;
 	uv_timer_t work, head, explain;
 	uint64_t head_after_ms, explain_after_ms;       /* the earliest times for these timers */
 	uint64_t rgm_changes;
@@ -113,6 +115,7 @@ void watch_look(struct watch *w, const json_t *journal)
 	else if (!w->unagreed_since_ms)
 		w->unagreed_since_ms = node_now().mono_ms;
 	tracker_look(w->tracker, node_now(), journal);
+	group_watchers_look(&w->group_watchers);
 	run_within(&w->work, on_work, PAUSE_MS);
 	run_after(&w->head, on_head, w->head_after_ms);
 	if (changes != w->rgm_changes)
@@ -138,6 +141,7 @@ struct watch *watch_new(struct node *node)
 	w->node = node;
 	w->feed = feed_new(stream, FEED_BYTES);
 	w->tracker = tracker_new(node->engine, w->feed, read_head, node);
+	w->group_watchers.tracker = w->tracker;
 	w->work.data = w->head.data = w->explain.data = w;
 	uv_timer_init(node->loop, &w->work);
 	uv_timer_init(node->loop, &w->head);
@@ -177,6 +181,11 @@ static bool has_too_many(const struct watch *w, uid_t uid)
 	for (const struct watcher *watcher = w->watchers; watcher; watcher = watcher->next)
 		calls += vl_call_peer(watcher->call)->uid == uid;
 	return uid != 0 && calls >= WATCH_USER_CALLS;
+}
+
+void watch_call_for_groups(struct watch *w, struct vl_call *call, const json_t *params)
+{
+	group_watchers_call(&w->group_watchers, call, params);
 }
 
 void watch_call(struct watch *w, struct vl_call *call, const json_t *params)
