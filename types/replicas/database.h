@@ -93,6 +93,7 @@ struct instance {
 	pid_t server;	  /* 0: none runs */
 	int interrupt_fd; /* a wait for a database ends with -EINTR when this is readable; -1: it does not */
 	json_t *values;	  /* more values for the status; each change is published at once, so few change */
+	uint32_t rest;	  /* while it is the same and not 0, the server has shown no sign of work */
 	bool needs_restart;
 	bool to_promote; /* the server is started only to be promoted */
 };
@@ -122,6 +123,14 @@ struct comparison {
 	uint64_t fork;	   /* `minor` of the last common position */
 	char identity[64]; /* of the database of the primary */
 	struct offer offer;
+};
+
+/* Whatever changes the answers of an idle server to the keeper causes one of these. */
+struct signs {
+	struct strlist changed;	      /* a file in one of these directories changes */
+	struct strlist opened;	      /* one of these files is opened */
+	pid_t processes[NODE_ID_MAX]; /* one of these ends */
+	size_t process_count;
 };
 
 /* Child processes; exit status 0 means success.  KEEP saves the diverged part of the log. */
@@ -160,6 +169,8 @@ struct database {
 	/* After maintain(): lets replication slots follow the primary.  May be NULL. */
 	int (*keep_slots)(struct instance *in, const struct slot_scene *scene, struct findings *ret,
 			  struct err *err);
+	/* False: it may change without a sign now.  NULL: it always may, so the keeper never rests. */
+	bool (*list_signs)(struct instance *in, struct signs *ret);
 
 	/* These two run in the probe, a process of its own that may hang.  `server` is set; the state of the
 	 * keeper is not.  probe() logs in anew, as a client does, and changes nothing.  -EBUSY: the server is

@@ -1,6 +1,9 @@
 #include "replicas/health.h"
 
 #include <fcntl.h>
+#include <poll.h>
+#include <sys/inotify.h>
+#include <sys/stat.h>
 #include <sys/uio.h>
 
 #include "replicas/control.h"
@@ -70,6 +73,38 @@ struct probe_report probe_report_read(const char *role)
 
 	get(role, "probe.report", &report, sizeof report);
 	return report;
+}
+
+void news_tell(const char *role)
+{
+	_cleanup_close_ int fd = open_report(role, "news", O_RDONLY | O_CREAT);
+
+	(void)futimens(fd, NULL); /* without the file, nobody waits for it */
+}
+
+int news_open(const char *role)
+{
+	_cleanup_free_ char *dir = control_dir(role), *path = xasprintf("%s/news", dir);
+	_cleanup_close_ int fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+
+	(void)mknod(path, S_IFREG | 0600, 0);
+	return inotify_add_watch(fd, path, IN_ATTRIB) < 0 ? -1 : TAKE_FD(fd);
+}
+
+void news_take(int fd)
+{
+	char events[4096];
+
+	while (read(fd, events, sizeof events) > 0)
+		;
+}
+
+void news_await(int fd, int other_fd, int64_t ms)
+{
+	struct pollfd fds[] = { { .fd = fd, .events = POLLIN }, { .fd = other_fd, .events = POLLIN } };
+
+	if (poll(fds, ARRAY_SIZE(fds), (int)ms) > 0)
+		news_take(fd);
 }
 
 static bool shows(const struct ailment *ailment, int64_t now_ms)

@@ -14,6 +14,7 @@ struct keeper_report {
 	bool leads;			   /* with `primary`: it is only the standby leader */
 	int64_t since_ms;		   /* when `server` or `primary` changed */
 	bool has_members, members_are_fit; /* of its record */
+	uint32_t rest;			   /* as in struct instance */
 };
 
 struct ailment {
@@ -35,6 +36,12 @@ void keeper_report_write(const char *role, const struct keeper_report *report);
 struct keeper_report keeper_report_read(const char *role);
 void probe_report_write(const char *role, const struct probe_report *report);
 struct probe_report probe_report_read(const char *role);
+
+/* Keeper and probe sleep for long while all is well.  So each tells the other when its report has news. */
+void news_tell(const char *role);
+int news_open(const char *role); /* a descriptor for poll(2); -1: the caller must read the reports in turns */
+void news_take(int fd);
+void news_await(int fd, int other_fd, int64_t ms); /* takes them; returns also when the other is readable */
 
 /* The disk or server whose check has failed, or takes too long; NULL: neither. */
 const struct ailment *probe_ailment(const struct probe_report *probe, const struct keeper_report *keeper,

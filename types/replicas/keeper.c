@@ -21,7 +21,7 @@
 #define ELECTION_LOOK_MS  10
 #define YIELD_MS	  400 /* a node with writes of its own waits so long for the answers of the others */
 #define HURRY_MS	  1500
-#define CHORES_MS	  2000
+#define CHORES_MS	  1800	/* at rest also between two reports; the watchdog stirs after 2 s */
 #define GOOD_RUN_MS	  10000 /* a server that ends earlier has failed to start */
 #define LONGEST_PAUSE_MS  30000
 #define CLUSTER_ANSWER_MS 2000
@@ -77,6 +77,25 @@ int keeper_look(struct keeper *k, struct err *err)
 		k->online |= id && state_is_online(node->state) ? node_bit(id) : 0;
 	}
 	return 0;
+}
+
+static bool cluster_has_changed(struct keeper *k)
+{
+	bool changed = group_watch_changed(&k->cluster, k->in->m->rg, k->role->group);
+
+	k->look_is_due |= changed;
+	k->nodes_are_due |= changed;
+	if (changed)
+		rest_end(k);
+	return changed;
+}
+
+static int look_if_changed(struct keeper *k, struct err *err)
+{
+	int r = cluster_has_changed(k) || k->look_is_due ? keeper_look(k, err) : 0;
+
+	k->look_is_due = r < 0;
+	return r;
 }
 
 bool keeper_is_first(const struct keeper *k)
@@ -224,8 +243,8 @@ static void do_chores(struct keeper *k)
 	if ((k->now_ms < k->chores_ms && k->configured == k->in->m->resource->seq) || k->job.kind != JOB_NONE)
 		return;
 	k->chores_ms = k->now_ms + CHORES_MS;
-	if (k->primary.term && k->now_ms >= k->hurry_until_ms)
-		(void)instance_load_nodes(k->in, NULL); /* their sites may have changed */
+	if (k->primary.term && k->nodes_are_due && k->now_ms >= k->hurry_until_ms)
+		k->nodes_are_due = instance_load_nodes(k->in, NULL) < 0; /* their sites may have changed */
 	peer_load_password(k->in);
 	(void)instance_derive_secret(k->in, NULL); /* the key may have been rotated */
 	k->standing = memory_judge(k->in, &err);
@@ -262,13 +281,18 @@ static void step(struct keeper *k)
 
 	k->now_ms = monotonic_ms();
 	notice_end(k);
+	rest_notice_signs(k);
 	keeper_report(k, NULL, 0);
+	news_take(k->news_fd);
 	k->probe = probe_report_read(method_str(k->in->m, "Role", ""));
-	if (keeper_look(k, &err) < 0)
+	if (look_if_changed(k, &err) < 0) {
+		rest_end(k);
 		return;
+	}
 	if (!k->primary.term && !k->in->peer.leads && !k->replica.node && k->job.kind == JOB_NONE)
 		peer_take_direction(k->in);
 	if (upgrade_step(k)) {
+		rest_end(k);
 		status_publish(k);
 		assert_invariants(k);
 		return;
@@ -289,6 +313,7 @@ static void step(struct keeper *k)
 		replica_step(k);
 	keeper_report(k, NULL, 0);
 	status_publish(k);
+	rest_consider(k);
 	assert_invariants(k);
 }
 
@@ -303,6 +328,7 @@ static bool serve(struct keeper *k, struct control_request *request)
 
 	k->now_ms = monotonic_ms();
 	notice_end(k);
+	rest_end(k);
 	if (ends_role && k->in->peer.leads)
 		leader_resign(k);
 	if (ends_role && k->primary.term) {
@@ -343,22 +369,45 @@ static bool awaits_winner(const struct keeper *k)
 	       !*k->role->election.primary;
 }
 
+/* Returns the pause before the next step.  After an event a method may follow, which comes first. */
+static int64_t sleep_at_rest(struct keeper *k, int listener)
+{
+	_cleanup_close_ int ended = pidfd_open(k->in->server, 0);
+	struct pollfd fds[4 + ARRAY_SIZE(k->rest.fds)] = {
+		{ .fd = listener, .events = POLLIN },
+		{ .fd = ended, .events = POLLIN },
+		{ .fd = group_watch_fd(&k->cluster), .events = POLLIN },
+		{ .fd = k->news_fd, .events = POLLIN },
+	};
+
+	memcpy(fds + 4, k->rest.fds, k->rest.fd_count * sizeof *fds);
+	if (poll(fds, 4 + k->rest.fd_count, (int)MAX(k->chores_ms - monotonic_ms(), INT64_C(0))) == 0)
+		return 0;
+	rest_end(k);
+	keeper_report(k, NULL, 0);
+	return HURRY_LOOK_MS;
+}
+
 /* Answers methods until the next step is due.  A step after each method would slow down a switch.
  * Returns false if the keeper must exit. */
 static bool serve_until_step(struct keeper *k, int listener)
 {
-	int64_t now_ms = monotonic_ms(), latest_ms = now_ms + LOOK_MS;
-	int64_t due_ms = now_ms < k->hurry_until_ms ? now_ms + HURRY_LOOK_MS : latest_ms;
+	int64_t pause_ms = rest_may_sleep(k)			? sleep_at_rest(k, listener)
+			   : monotonic_ms() < k->hurry_until_ms ? HURRY_LOOK_MS
+								: LOOK_MS;
+	int64_t now_ms = monotonic_ms(), latest_ms = now_ms + LOOK_MS, due_ms = now_ms + pause_ms;
 
 	while ((now_ms = monotonic_ms()) < due_ms) {
 		pid_t child = k->in->server ?: k->job.pid;
 		_cleanup_close_ int ended = child ? pidfd_open(child, 0) : -1;
+		int cluster = awaits_winner(k) ? group_watch_fd(&k->cluster) : -1;
 		struct pollfd fds[] = { { .fd = listener, .events = POLLIN },
-					{ .fd = ended, .events = POLLIN } };
+					{ .fd = ended, .events = POLLIN },
+					{ .fd = cluster, .events = POLLIN } };
 		struct control_request request;
 
 		(void)poll(fds, ARRAY_SIZE(fds),
-			   awaits_winner(k) ? ELECTION_LOOK_MS : (int)(due_ms - now_ms));
+			   awaits_winner(k) && cluster < 0 ? ELECTION_LOOK_MS : (int)(due_ms - now_ms));
 		if (fds[0].revents && control_accept(listener, &request)) {
 			if (!serve(k, &request))
 				return false;
@@ -366,7 +415,8 @@ static bool serve_until_step(struct keeper *k, int listener)
 			start_server(k);
 		} else if (fds[1].revents) {
 			break;
-		} else if (awaits_winner(k) && look_at_role(k, NULL) == 0 && replica_follow_winner(k)) {
+		} else if (awaits_winner(k) && cluster_has_changed(k) && look_at_role(k, NULL) == 0 &&
+			   replica_follow_winner(k)) {
 			due_ms = monotonic_ms() + HURRY_LOOK_MS;
 		}
 	}
@@ -402,6 +452,7 @@ int keeper_run(struct instance *in, struct err *err)
 		return listener;
 	(void)signal(SIGPIPE, SIG_IGN);
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
+	k.news_fd = news_open(role);
 	memory_load(in);
 	restore_claim(&k);
 	keeper_hurry(&k);
@@ -411,6 +462,7 @@ int keeper_run(struct instance *in, struct err *err)
 		in->interrupt_fd = -1;
 	} while (serve_until_step(&k, listener));
 	shape_free(k.role);
+	group_watch_done(&k.cluster);
 	json_decref(k.told.values);
 	free(k.told.text);
 	return 0;

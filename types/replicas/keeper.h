@@ -1,5 +1,8 @@
 /* The keeper runs the database of one node, as the cluster says.  Private to this folder. */
 #pragma once
+#include <poll.h>
+
+#include "api/lib/group_watch.h"
 #include "replicas/database.h"
 #include "replicas/health.h"
 #include "replicas/lag_clock.h"
@@ -13,8 +16,12 @@ struct keeper {
 	struct instance *in;
 	const struct get_resource_reply *role; /* as of the last look at the cluster */
 	nodeset nodes, online;		       /* of the instances */
-	int standing;			       /* enum standing, or a negative errno */
-	struct err trouble;		       /* why the instance does not do its work; code 0: it does */
+	struct group_watch cluster;
+	bool look_is_due;   /* the cluster may have changed since the last look */
+	bool nodes_are_due; /* the same for the list of nodes */
+	int news_fd;
+	int standing;	    /* enum standing, or a negative errno */
+	struct err trouble; /* why the instance does not do its work; code 0: it does */
 	struct err bad_settings;
 	int64_t now_ms, chores_ms;
 	int64_t configured;	/* generation of the properties that the server has */
@@ -101,6 +108,15 @@ struct keeper {
 		int64_t at_ms, differs_ms;
 		bool passing; /* the status is UNKNOWN, because the primary changes */
 	} told;
+
+	struct {
+		struct pollfd fds[1 + NODE_ID_MAX]; /* for the signs: files, then processes */
+		size_t fd_count;
+		int64_t quiet_ms;  /* there has been no sign since; 0: they are not watched */
+		uint64_t position; /* of the log at the last step */
+		uint32_t count;
+		bool is_new; /* the server has not been asked in this rest yet */
+	} rest;
 };
 
 /* keeper.c */
@@ -138,6 +154,12 @@ bool leader_streams(const struct keeper *k);
 /* Asks for an election if this node holds the role in another way than the property Follows says. */
 void leader_watch_direction(struct keeper *k);
 
+/* keeper_rest.c */
+void rest_notice_signs(struct keeper *k); /* before a step */
+void rest_consider(struct keeper *k);	  /* after it */
+void rest_end(struct keeper *k);
+bool rest_may_sleep(const struct keeper *k); /* until the next chores, a sign, or news */
+
 /* keeper_upgrade.c */
 bool upgrade_step(struct keeper *k); /* true: the upgrade has the instance, so the usual step is left out */
 
@@ -164,6 +186,7 @@ void primary_demote(struct keeper *k, int64_t end_ms);
 void primary_step(struct keeper *k);
 bool primary_members_are_fit(const struct keeper *k); /* enough of them for an election have no obstacle */
 bool primary_is_protected(const struct keeper *k);    /* and get the log */
+bool primary_is_idle(const struct keeper *k); /* all replicas have the whole log, and the record fits */
 /* Whether each winner of an election will have the log up to there, as far as Durability promises that. */
 bool primary_record_covers(const struct keeper *k, uint64_t minor);
 /* Asks the cluster to move the role if it is online here without a primary. */

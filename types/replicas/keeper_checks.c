@@ -12,11 +12,13 @@ void keeper_report(struct keeper *k, const char *doing, int64_t due_ms)
 	struct keeper_report *report = &k->report;
 	bool primary = k->primary.term || k->primary.promoting || in->peer.leads;
 	pid_t server = !doing && (k->primary.term || k->served == in->server) ? in->server : 0;
+	bool is_new = server != report->server || primary != report->primary;
+	bool has_news = is_new || in->server != report->process;
 
 	report->at_ms = monotonic_ms();
 	report->due_ms = MAX(due_ms, report->at_ms);
 	text_printf(report->doing, sizeof report->doing, "%s", doing ?: "");
-	if (server != report->server || primary != report->primary)
+	if (is_new)
 		report->since_ms = report->at_ms;
 	report->process = in->server;
 	report->server = server;
@@ -24,7 +26,10 @@ void keeper_report(struct keeper *k, const char *doing, int64_t due_ms)
 	report->leads = in->peer.leads;
 	report->has_members = k->primary.waited.record.acks != 0;
 	report->members_are_fit = primary_members_are_fit(k);
+	report->rest = in->rest;
 	keeper_report_write(method_str(in->m, "Role", ""), report);
+	if (has_news)
+		news_tell(method_str(in->m, "Role", ""));
 }
 
 void keeper_maintain(struct keeper *k)

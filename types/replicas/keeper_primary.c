@@ -283,6 +283,23 @@ void primary_step(struct keeper *k)
 		(void)slots_admit(k, 0); /* consumers wait for the same set as commits */
 }
 
+bool primary_is_idle(const struct keeper *k)
+{
+	const struct waited_set *waited = &k->primary.waited;
+	const struct replicas *look = &k->primary.look;
+	nodeset replicas = others(k) & k->online;
+
+	if (look->streaming != replicas || !look->waits_as_told || waited->unsure)
+		return false;
+	FOR_EACH_NODE(id, replicas)
+		if (look->has[id] < look->flushed)
+			return false;
+	if (keeper_durability(k) == DURABILITY_ASYNC)
+		return waited->record.members == ((replicas & fit_replicas(k)) ?: replicas);
+	return ack_set_equal(waited->database, wanted_set(k)) &&
+	       ack_set_equal(waited->database, waited->record);
+}
+
 /* ---- the role comes and goes ---- */
 
 static struct ack_set first_set(const struct keeper *k)

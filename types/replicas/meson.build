@@ -19,7 +19,7 @@ install_data('postgresql/postgresql_pgbackrest', 'mariadb/mariadb_store', instal
 
 keeper = static_library('keeper', 'compare.c', 'log_tail.c', 'secrets.c', 'shared_data.c',
   'control.c', 'findings.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c', 'keeper_restore.c',
-  'keeper_upgrade.c', 'upgrade.c',
+  'keeper_rest.c', 'keeper_upgrade.c', 'upgrade.c',
   'health.c', 'keeper_checks.c', 'keeper_leader.c', 'peer.c', 'keeper_slots.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c', replicas_backup,
   'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep, events_dep])
 replicas_pure = files('lag_clock.c', 'waited_set.c')
@@ -30,7 +30,7 @@ replicas_wal = files('postgresql/wal.c')
 foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls],
-    ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica', 'rules', 'scram',
+    ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica', 'rest', 'rules', 'scram',
      'certificate', 'peer_compare', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql',
      'server', 'sql', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],

@@ -1,7 +1,7 @@
 /* The watchdog of the probe.  It speaks for a keeper that is silent, and ends an instance that stays sick. */
 #include <errno.h>
-#include <poll.h>
 #include <signal.h>
+#include <sys/pidfd.h>
 #include <sys/wait.h>
 
 #include "api/dsdl/pmf_client.h"
@@ -18,10 +18,10 @@
 #define TICK_MS		 250
 #define KEEPER_GRACE_MS	 30000 /* beyond Probe_timeout: its own waits for the server are that long */
 #define LEAST_TIMEOUT_MS 2000  /* of Probe_timeout */
-#define TICKS_TO_ASK	 4
+#define ASK_MS		 1000
 
-/* How long something has lasted.  It counts ticks, so the time does not count in which the node stood still.
- */
+/* How long something has lasted.  It adds up pauses, so the time does not count in which the node stood
+ * still. */
 struct stopwatch {
 	int64_t key, ms;
 };
@@ -33,12 +33,17 @@ struct watchdog {
 	struct probe_report probe;
 	struct stopwatch silence, overdue, disk, server, stopped;
 	pid_t asker;
+	int64_t paused_ms; /* before this look */
+	int64_t ask_after_ms;
 };
 
-/* key: the same while it lasts; 0: it is over. */
-static void tick(struct stopwatch *watch, int64_t key)
+/* key: the same while it lasts; 0: it is over.  began_ms may lie in the last pause. */
+static void tick(const struct watchdog *w, struct stopwatch *watch, int64_t key, int64_t began_ms)
 {
-	*watch = (struct stopwatch){ key, key && key == watch->key ? watch->ms + TICK_MS : 0 };
+	int64_t age_ms = MAX(monotonic_ms() - began_ms, INT64_C(0));
+
+	watch->ms = !key ? 0 : key == watch->key ? watch->ms + w->paused_ms : MIN(age_ms, w->paused_ms);
+	watch->key = key;
 }
 
 /* The keeper publishes again when it sees values that are not its own. */
@@ -121,36 +126,42 @@ static bool is_stopped_meanwhile(const struct keeper_report *keeper)
 	       process.state == 'T';
 }
 
-static void look(struct watchdog *w)
+/* Returns the pause before the next look.  Nothing is to be done before something has lasted 2 s. */
+static int64_t look(struct watchdog *w)
 {
-	int64_t longest_ms;
+	int64_t longest_ms, now_ms = monotonic_ms();
 
 	w->keeper = keeper_report_read(w->role);
 	w->probe = probe_report_read(w->role);
-	tick(&w->silence, w->keeper.at_ms + 1);
-	tick(&w->overdue, monotonic_ms() > w->keeper.due_ms ? w->keeper.due_ms + 1 : 0);
-	tick(&w->disk, w->probe.disk.since_ms);
-	tick(&w->server,
-	     w->keeper.server && w->probe.about_ms == w->keeper.since_ms ? w->probe.server.since_ms : 0);
-	tick(&w->stopped, is_stopped_meanwhile(&w->keeper) ? w->keeper.process : 0);
+	tick(w, &w->silence, w->keeper.at_ms + 1, w->keeper.at_ms);
+	tick(w, &w->overdue, now_ms > w->keeper.due_ms ? w->keeper.due_ms + 1 : 0, w->keeper.due_ms);
+	tick(w, &w->disk, w->probe.disk.since_ms, w->probe.disk.since_ms);
+	tick(w, &w->server,
+	     w->keeper.server && w->probe.about_ms == w->keeper.since_ms ? w->probe.server.since_ms : 0,
+	     w->probe.server.since_ms);
+	tick(w, &w->stopped, is_stopped_meanwhile(&w->keeper) ? w->keeper.process : 0, now_ms);
 	if (w->asker && waitpid(w->asker, NULL, WNOHANG) != 0)
 		w->asker = 0;
 	longest_ms = MAX(w->disk.ms, w->server.ms);
 	longest_ms = MAX(longest_ms, w->stopped.ms);
 	longest_ms = MAX(longest_ms, w->silence.ms);
-	if (longest_ms < LEAST_TIMEOUT_MS || longest_ms / TICK_MS % TICKS_TO_ASK ||
-	    method_load(w->in->m, NULL) < 0)
-		return;
+	if (longest_ms < LEAST_TIMEOUT_MS)
+		return w->keeper.server ? LEAST_TIMEOUT_MS - longest_ms : TICK_MS;
+	if (now_ms < w->ask_after_ms || method_load(w->in->m, NULL) < 0)
+		return TICK_MS;
+	w->ask_after_ms = now_ms + ASK_MS;
 	if (w->silence.ms >= HEALTH_FRESH_MS ||
 	    (w->silence.ms >= LEAST_TIMEOUT_MS && probe_ailment(&w->probe, &w->keeper, monotonic_ms())))
 		speak_for_keeper(w);
 	act(w);
+	return TICK_MS;
 }
 
 int watchdog_run(struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *role = xstrdup(method_str(in->m, "Role", ""));
 	struct watchdog w = { .in = in, .role = role };
+	_cleanup_close_ int news = -1, ended = -1;
 	pid_t self = getpid(), worker;
 
 	(void)signal(SIGPIPE, SIG_IGN);
@@ -161,9 +172,14 @@ int watchdog_run(struct instance *in, struct err *err)
 		probe_run(in, self);
 		_exit(0);
 	}
-	while (waitpid(worker, NULL, WNOHANG) == 0) {
-		(void)poll(NULL, 0, TICK_MS);
-		look(&w);
+	news = news_open(role);
+	ended = pidfd_open(worker, 0);
+	for (int64_t pause_ms = TICK_MS; waitpid(worker, NULL, WNOHANG) == 0;) {
+		int64_t began_ms = monotonic_ms();
+
+		news_await(news, ended, pause_ms);
+		w.paused_ms = MIN(monotonic_ms() - began_ms, pause_ms);
+		pause_ms = MIN(look(&w), (int64_t)(news < 0 ? TICK_MS : LEAST_TIMEOUT_MS));
 	}
 	return err_set(err, -ECHILD, "the worker of the probe has ended");
 }

@@ -6,6 +6,7 @@
 
 #include "api/dsdl/pmf_client.h"
 #include "api/lib/ask.h"
+#include "api/lib/group_watch.h"
 #include "base/clock.h"
 #include "replicas/backup/backup.h"
 #include "replicas/health.h"
@@ -16,7 +17,9 @@
 
 struct archiver {
 	struct instance *in;
-	json_t *duty; /* the request of the schedule; NULL: none is wanted */
+	struct group_watch cluster;
+	const struct get_resource_reply *role; /* NULL: the cluster must be asked */
+	json_t *duty;			       /* the request of the schedule; NULL: none is wanted */
 	int64_t start_ms;
 	pid_t schedule, restore;
 	json_t *next_restore;
@@ -61,16 +64,25 @@ static json_t *find_duty(struct instance *in, const struct get_resource_reply *r
 		       method_str(m, "Backup_ca_file", ""));
 }
 
+static int look_at_cluster(struct archiver *a)
+{
+	struct method *m = a->in->m;
+
+	if (a->role && !group_watch_changed(&a->cluster, m->rg, a->role->group))
+		return 0;
+	shape_free(TAKE_PTR(a->role));
+	if (method_load(m, NULL) < 0)
+		return -EIO;
+	(void)ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(m, "Role", "")),
+		       get_resource_reply, &a->role, NULL);
+	return 0;
+}
+
 static void supervise_schedule(struct archiver *a)
 {
-	_cleanup_shape_ const struct get_resource_reply *role = NULL;
-	_cleanup_json_ json_t *duty = NULL;
 	struct instance *in = a->in;
+	_cleanup_json_ json_t *duty = find_duty(in, a->role);
 
-	if (ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(in->m, "Role", "")),
-		     get_resource_reply, &role, NULL) != SCHA_ERR_NOERR)
-		return;
-	duty = find_duty(in, role);
 	if ((duty || a->duty) && !json_equal(duty, a->duty)) {
 		json_decref(a->duty);
 		a->duty = TAKE_PTR(duty);
@@ -105,9 +117,10 @@ int archiver_run(struct instance *in, struct err *err)
 	(void)signal(SIGPIPE, SIG_IGN);
 	a.restore = task_start(in, NULL, restore_remove_remains, NULL);
 	for (;; (void)poll(NULL, 0, LOOK_MS)) {
-		if (method_load(in->m, NULL) < 0)
+		if (look_at_cluster(&a) < 0)
 			continue;
-		supervise_schedule(&a);
+		if (a.role)
+			supervise_schedule(&a);
 		supervise_restore(&a);
 	}
 }

@@ -26,6 +26,7 @@ int main(int argc, char **argv)
 		.configure = pg_configure,
 		.maintain = pg_maintain,
 		.keep_slots = pg_keep_slots,
+		.list_signs = pg_list_signs,
 		.probe = pg_probe,
 		.list_dirs = pg_list_dirs,
 		.disconnect = pg_disconnect,

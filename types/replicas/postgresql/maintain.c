@@ -40,7 +40,7 @@ static int check_user(struct instance *in, struct findings *ret, struct err *err
 		"  from unnest(string_to_array(rtrim('" PG_COPY_FUNCTIONS "', ')'), '), ')) as name)";
 	_cleanup_rows_ PGresult *row = NULL;
 	struct err why = { 0 };
-	int r = pg_ask(in, sql, &row, err);
+	int r = pg_recall(in, sql, &row, err);
 	bool is_rotated = !streq(verified, in->secret);
 
 	if (r < 0 || (PQntuples(row) && streq(PQgetvalue(row, 0, 0), pg.verifier) && !is_rotated))
@@ -74,7 +74,7 @@ static int check_commits(struct instance *in, struct findings *ret, struct err *
 		" where starts_with(line, 'synchronous_commit=') and lower(split_part(line, '=', "
 		"2)) " PG_NOT_DURABLE;
 	_cleanup_rows_ PGresult *rows = NULL;
-	int r = pg_ask(in, sql, &rows, err);
+	int r = pg_recall(in, sql, &rows, err);
 
 	for (int i = 0; r == 0 && i < PQntuples(rows); i++) {
 		const char *who = PQgetvalue(rows, i, 0);

@@ -191,7 +191,7 @@ int peer_maintain(struct instance *in, bool primary, struct findings *ret, struc
 	}
 	if (!primary)
 		return 0;
-	r = pg_ask(in, look, &row, err);
+	r = pg_recall(in, look, &row, err);
 	if (r < 0)
 		return r;
 	stored = PQntuples(row) ? PQgetvalue(row, 0, 0) : NULL;

@@ -15,6 +15,7 @@
 
 /* What the keeper knows of the replication slots of its server (slots.h). */
 struct pg_slots {
+	bool exist;
 	bool gated;	       /* it has slots for the other nodes, and as a primary makes consumers wait */
 	nodeset gate, covered; /* they wait for these nodes; those have all log that a consumer has got */
 	uint64_t mark;	       /* the end of the log after this gate came into force; 0: not read yet */
@@ -85,6 +86,12 @@ char *pg_pid_file_line(const struct instance *in, int number); /* "": none; call
 
 extern const struct table_reader pg_tables; /* compare.c */
 extern const struct upgrader pg_upgrader;   /* upgrade.c */
+
+/* ---- rest.c ---- */
+
+/* As pg_ask(), but only once in a rest.  sql is a constant, and its result changes only with a sign. */
+int pg_recall(struct instance *in, const char *sql, PGresult **ret, struct err *err);
+bool pg_list_signs(struct instance *in, struct signs *ret);
 
 /* ---- config.c: the files in run_dir ---- */
 

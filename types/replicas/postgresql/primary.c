@@ -285,7 +285,7 @@ static int look_as_primary(struct instance *in, struct replicas *ret, struct err
 				  " on state = 'streaming' and usename = '" REPLICATION_USER "'";
 	_cleanup_free_ char *names = pg_standby_names(in, pg.waited);
 	_cleanup_rows_ PGresult *rows = NULL;
-	int r = pg_ask(in, sql, &rows, err);
+	int r = pg_recall(in, sql, &rows, err);
 
 	/* The server may not have read our last change yet.  A new session has what the server has. */
 	if (r == 0 && !streq(PQgetvalue(rows, 0, 2), names)) {

@@ -231,7 +231,7 @@ int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
 		" from pg_last_wal_replay_lsn() as replayed left join pg_stat_wal_receiver on true";
 	_cleanup_rows_ PGresult *row = NULL;
 	uint64_t sent;
-	int r = pg_ask(in, sql, &row, err);
+	int r = pg_recall(in, sql, &row, err);
 
 	if (r < 0)
 		return r;

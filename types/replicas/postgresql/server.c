@@ -263,7 +263,7 @@ int pg_configure(struct instance *in, struct err *err)
 		(void)kill(in->server, SIGHUP);
 		pg_close(&pg.own);
 	}
-	r = pg_ask(in, sql, &row, NULL);
+	r = pg_recall(in, sql, &row, NULL);
 	if (r < 0)
 		return r == -EINTR ? err_set(err, r, "interrupted") : 0;
 	in->needs_restart = pg.raised || *PQgetvalue(row, 0, 0) == 't' || program_is_replaced(in);

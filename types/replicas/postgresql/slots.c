@@ -17,6 +17,7 @@ int pg_keep_slots(struct instance *in, const struct slot_scene *scene, struct fi
 	r = slots_read_own(in, &own, err);
 	if (r < 0)
 		return r;
+	pg.slots.exist = own.n;
 	in->streams.busy = scene->may_follow && (own.n || scene->upstream_has_slots);
 	ret->restart_keeps = true;
 	if (scene->primary)

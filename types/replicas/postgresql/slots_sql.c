@@ -77,7 +77,7 @@ static void parse_slots(PGresult *rows, struct slots *ret)
 int slots_read_own(struct instance *in, struct slots *ret, struct err *err)
 {
 	PGresult *rows = NULL;
-	int r = pg_ask(in, slots_sql, &rows, err);
+	int r = pg_recall(in, slots_sql, &rows, err);
 
 	if (r == 0)
 		parse_slots(rows, ret);
