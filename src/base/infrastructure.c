@@ -28,6 +28,7 @@ static const struct field cluster_fields[INFRA_CLUSTER_COUNT] = {
 	[CLUSTER_HEARTBEAT_HIGHEST_MS] = { "properties.heartbeat_timeout_highest", "" },
 	[CLUSTER_RESTRICT_OUTPUT]     = { "properties.restrict_output", "disabled" },
 	[CLUSTER_NEW_NODES]           = { "properties.auth_joinlist_hostslist", "" },
+	[CLUSTER_CALM_RING]           = { "properties.calm_ring", "enabled" },
 	[CLUSTER_FORCED_EPOCH]        = { "properties.forced_epoch", "" },
 };
 static const struct field node_fields[INFRA_NODE_COUNT] = {

@@ -78,8 +78,7 @@ def test_the_same_members_in_another_ring(cluster):
     before, epoch = len(views()) - 1, cluster.status()["epoch"]
     deadline = time.monotonic() + 60
     while not same_again() and time.monotonic() < deadline:
-        # Longer than the token timeout, shorter than token and consensus timeouts together.
-        cluster.lab.sh("node1", f"nft '{NO_RING}'; sleep 0.15; nft delete table inet ring")
+        cluster.lab.sh("node1", "corosync-cmapctl -s runtime.force_gather str yes")
         time.sleep(0.5)
     assert same_again()
     cluster.wait_for(lambda s: s["epoch"] > epoch, why="the epoch of that ring")

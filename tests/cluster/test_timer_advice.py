@@ -148,7 +148,15 @@ def corosync_cpu_s(cluster, node):
 
 
 @pytest.mark.long
+def test_a_calm_ring_works_where_the_short_token_breaks(cluster):
+    with Delay(cluster.lab, 50):
+        do(cluster, "clrg create first")
+        do(cluster, "clrg create second", node="node3")
+
+
+@pytest.mark.long
 def test_corosync_does_not_spin_while_rings_keep_breaking(cluster):
+    do(cluster, "cluster set -p calm_ring=disabled")
     with Delay(cluster.lab, 50):
         wait_no_ring(cluster, 50)
         before = {node: corosync_cpu_s(cluster, node) for node in cluster.nodes()}

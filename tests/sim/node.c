@@ -401,6 +401,7 @@ void boot(uint32_t id)
 	if (w.failure[0])
 		return;
 	say_net(id);
+	hints_begin(id);
 	component_changed();
 }
 

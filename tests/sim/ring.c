@@ -128,6 +128,7 @@ static void show_view(uint32_t id, nodeset view, uint64_t ring)
 		n->slow_disk_until = w.now + 800;
 	engine_view(n->engine, clock_of(n), view, ring, &u);
 	take(id, &u);
+	hints_wake(id);
 }
 
 /* Delivers one entry.  With -v, prints the state of the node when the president has states compared. */
@@ -296,10 +297,32 @@ static struct cmm_timers longest_timers(void)
 
 uint64_t detection_ms(void) { return longest_timers().token_ms + longest_timers().consensus_ms; }
 
+/* The corosync of this node begins a gather, and the nodes that hear it follow.  If all members answer, it does not wait for the consensus. */
+void force_gather(uint32_t id)
+{
+	struct ring *r = w.node[id].ring;
+	uint64_t consensus_ms = longest_timers().consensus_ms;
+	bool all_answer = r && !r->dead;
+
+	if (!awake(id))
+		return;
+	if (all_answer)
+		break_ring(r, r->members);
+	note_gather(w.clique[id]);
+	schedule(w.now + (all_answer ? rnd_range(1, 30) : rnd_range(consensus_ms, consensus_ms + 60)), EV_REFORM, 0, 0, NULL);
+}
+
+/* No node of a calm ring begins a gather before a hint, or the end of the long token. */
+static void await_hint(nodeset nodes)
+{
+	FOR_EACH_NODE(id, nodes)
+		schedule(w.now + cmm_calm_token_ms(cmm_timers(engine_cmm(w.node[id].engine))), EV_LONG_TOKEN, id, w.now, NULL);
+}
+
 /* detection: time until the remaining nodes have a new ring. */
 static void changed(uint64_t detection)
 {
-	bool broken = false;
+	nodeset broken = 0, all = 0;
 
 	note_health();
 	find_cliques();
@@ -307,13 +330,19 @@ static void changed(uint64_t detection)
 		struct ring *r = w.node[id].ring;
 
 		if (awake(id) && r && !r->dead && (r->members & ~w.clique[id])) {
-			broken = true;
+			broken |= r->members & w.clique[id];
 			break_ring(r, w.clique[id]);
 		}
+		all |= awake(id) ? node_bit(id) : 0;
 	}
-	/* A lost node is detected after the token and consensus timeouts.  A new node may be detected at once. */
-	schedule(w.now + (broken || chance(50) ? rnd_range(detection - 30, detection + 60) : rnd_range(20, detection)),
-		 EV_REFORM, 0, 0, NULL);
+	if (broken && ring_is_calm() && !w.apart) {
+		await_hint(all);
+	} else {
+		/* A lost node is detected after the token and consensus timeouts.  A new node may be detected at once. */
+		note_gather(all);
+		schedule(w.now + (broken || chance(50) ? rnd_range(detection - 30, detection + 60) : rnd_range(20, detection)),
+			 EV_REFORM, 0, 0, NULL);
+	}
 	/* Send many requests while the president changes. */
 	for (unsigned i = 0; i < 4 && !w.calm && chance(60); i++)
 		schedule(w.now + rnd_upto(detection * 3 / 2), EV_ADMIN, 0, 1, NULL);
@@ -354,6 +383,7 @@ static void form_ring(nodeset set)
 
 		if (n->ring)
 			n->ring->dead = true;   /* closed: new messages go to the next ring */
+		n->hints.count++;
 		set_ring(&n->next, r);
 		n->along = come_along(id, set);
 		schedule(w.now + (chance(70) ? 0 : rnd_range(1, 60)), EV_SWITCH, id, ++n->switches, NULL);

@@ -34,7 +34,7 @@ static bool sleeps_through(const struct ev *e)
 	struct sim_node *n = &w.node[e->node];
 
 	if (!e->node || e->type == EV_THAW || e->type == EV_RESUME || e->type == EV_BOOT || e->type == EV_TOKEN_LOST ||
-	    e->type == EV_UNSTALL || e->type == EV_DEVICE || e->type == EV_DATAGRAM)
+	    e->type == EV_UNSTALL || e->type == EV_DEVICE || e->type == EV_DATAGRAM || e->type == EV_LONG_TOKEN)
 		return false;
 	if (n->frozen || is_of_failfastd(e))
 		return n->frozen;
@@ -47,6 +47,10 @@ static void drop(struct ev *e)
 	/* The report of failfastd stays in the socket of clusterd. */
 	if (e->type == EV_REPORT && !is_stale(e))
 		schedule(w.now + 5, EV_REPORT, e->node, 0, NULL);
+	if ((e->type == EV_HINT || e->type == EV_LOOK) && !is_stale(e)) {
+		w.node[e->node].hints.blind_at = w.now;
+		schedule(w.now + 20, e->type, e->node, e->arg, NULL);
+	}
 	/* Fence agents and containers are separate processes: clusterd sees their ends later, when it runs again. */
 	if ((e->type == EV_FENCED || e->type == EV_CONTAINER) && !is_stale(e))
 		schedule(w.now + 5, e->type, e->node, 0, json_incref(e->json));
@@ -98,6 +102,9 @@ static void handle(struct ev *e)
 		if (n->frozen)
 			token_lost();
 		break;
+	case EV_HINT:       hints_timer(e->node, e->arg); break;
+	case EV_LOOK:       hints_look(e->node); break;
+	case EV_LONG_TOKEN: long_token_ends(e->node, e->arg); break;
 	case EV_BOOT:       boot(e->node); break;
 	case EV_THAW:       thaw(e->node); break;
 	case EV_RESUME:     resume(e->node); break;
@@ -167,7 +174,7 @@ static void world_done(void)
 #define SEED_SECONDS_MAX 60u    /* of processor time; no seed needs this much */
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
-	     CHANGES, PLANS_UNDONE,
+	     CHANGES, PLANS_UNDONE, HINTS, LONG_TOKENS,
 	     TOTALS };
 
 static void choose_timers(void)
@@ -280,6 +287,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	totals[ACKS] += w.acks;
 	totals[CHANGES] += w.changes;
 	totals[PLANS_UNDONE] += w.plans_undone;
+	totals[HINTS] += w.hints;
+	totals[LONG_TOKENS] += w.long_tokens;
 	totals[SIMULATED_MS] += w.now;
 	totals[TAKES] += w.takes;
 	totals[FENCED] += w.fenced;
@@ -401,6 +410,7 @@ int main(int argc, char **argv)
 	printf("databases: %" PRIu64 " commits, %" PRIu64 " promotions, %" PRIu64 " changes of the record, %" PRIu64 " accepted losses\n",
 	       totals[COMMITS], totals[PROMOTIONS], totals[RECORDS], totals[LOSSES]);
 	printf("changes of several tables: %" PRIu64 " made, %" PRIu64 " plans undone\n", totals[CHANGES], totals[PLANS_UNDONE]);
+	printf("calm rings: %" PRIu64 " hints, %" PRIu64 " waits for the long token\n", totals[HINTS], totals[LONG_TOKENS]);
 	printf("kernels: %" PRIu64 " undeclared disks and addresses taken, %" PRIu64 " rejoins with data\n", totals[THINGS], totals[UNDOS]);
 	printf("sim: %" PRIu64 " seeds, %.0f seeds/s, %.0f simulated hours, %" PRIu64 " deliveries, %" PRIu64 " node deaths, %" PRIu64
 	       " parkings, %" PRIu64 " rejoins, %" PRIu64

@@ -5,6 +5,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "core/cmm/hint.h"
 #include "node/clusterd/engine/engine.h"
 #include "node/failfastd/core.h"
 
@@ -15,7 +16,7 @@ enum { HANG_MS = 5000 };        /* failfastd ends a node whose clusterd has hung
 
 enum ev_type { EV_DELIVER, EV_REFORM, EV_SWITCH, EV_STORED, EV_DEVICE, EV_FENCED, EV_TIMER, EV_RAN, EV_FAILFAST, EV_FAULT, EV_TOKEN_LOST,
 	       EV_BOOT, EV_THAW, EV_RESUME, EV_ADMIN, EV_LEAVE, EV_HEAL, EV_FLAP, EV_DEVICE_BACK, EV_WIRE, EV_DATAGRAM, EV_REPORT, EV_WATCH,
-	       EV_UNSTALL, EV_CONTAINER, EV_DATABASE };
+	       EV_UNSTALL, EV_CONTAINER, EV_DATABASE, EV_HINT, EV_LOOK, EV_LONG_TOKEN };
 struct ev {
 	uint64_t at, seq;
 	enum ev_type type;
@@ -43,7 +44,17 @@ struct ring {
 	bool     dead;          /* a member is gone: no message is ordered until the next ring */
 };
 
+struct sim_hints {
+	struct hint rules;
+	struct hint_order order;        /* that the worker carries out */
+	uint64_t timer;                 /* number of the valid EV_HINT */
+	uint64_t heard_ms[NODES_MAX + 1];       /* node clock */
+	uint64_t blind_at;              /* the last time that clusterd or failfastd did not run */
+	uint64_t count, gather_at;      /* corosync: rings begun and completed; when it has begun the last one */
+};
+
 struct sim_node {
+	struct sim_hints hints;
 	uint64_t unfenced;              /* the last incarnation that its agent has unfenced */
 	uint64_t next_fencing;  /* an agent has failed when no group waited for this node: the next try is not before this time */
 	bool     up, frozen;
@@ -186,6 +197,7 @@ struct world {
 	json_t  *epochs;                /* epoch number -> members, as seen by the first node where it came into force */
 	int64_t  newest_epoch;          /* the highest number in epochs */
 	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone;
+	uint64_t hints, long_tokens;    /* rings that were broken up by a hint; by the long token */
 	uint64_t commits, promotions, records, losses;  /* of the database */
 	bool     verbose;
 	uint64_t seed;
@@ -216,6 +228,16 @@ void switch_ring(uint32_t id, uint64_t which);
 void deliver_next(uint32_t id);
 void ring_forget(struct sim_node *n);
 void connect_all(void);
+void force_gather(uint32_t id);
+
+/* hints.c: a calm ring */
+bool ring_is_calm(void);
+void hints_begin(uint32_t id);                          /* at the start of clusterd */
+void hints_wake(uint32_t id);
+void hints_timer(uint32_t id, uint64_t timer);
+void hints_look(uint32_t id);
+void note_gather(nodeset nodes);
+void long_token_ends(uint32_t id, uint64_t broke_at);
 
 /* watcher.c: a client of Watch */
 bool is_watched(uint32_t id);

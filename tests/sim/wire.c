@@ -159,6 +159,7 @@ void wire_timer(uint32_t id, uint64_t due)
 
 static void receive(struct sim_node *n, const struct lease_beat *beat)
 {
+	n->hints.heard_ms[beat->from] = node_clock(n, w.now);
 	if (lease_receive(&n->lease, now_ns(n), beat))
 		send_beat(n, beat->from);
 }

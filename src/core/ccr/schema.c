@@ -36,6 +36,7 @@ static const struct schema_row rows[] = {
 	{ INFRA, "cluster.properties.fencing_action",  SCHEMA_WORD, 0, 0, "off,reboot", "what fence agents do to a node" },
 	{ INFRA, "cluster.properties.fencing_startup_delay", SCHEMA_NUMBER, 0, 86400, NULL, "in s; time to boot after a cold start" },
 	{ INFRA, "cluster.properties.restrict_output", SCHEMA_WORD, 0, 0, STATE, "users without a role see no output of applications" },
+	{ INFRA, "cluster.properties.calm_ring",       SCHEMA_WORD, 0, 0, STATE, "corosync has a long token, and is told of lost nodes" },
 	{ INFRA, "cluster.properties.<property>",      SCHEMA_TEXT, 0, 0, NULL, "other properties of the cluster" },
 	{ INFRA, NODE "name",                          SCHEMA_NAME, 0, 0, NULL, "the name of the node" },
 	{ INFRA, NODE "state",                         SCHEMA_WORD, 0, 0, STATE, "state of the node" },

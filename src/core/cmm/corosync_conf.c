@@ -12,13 +12,20 @@
 #define CONF_WORD_MAX 255       /* characters of a name or an address that are read back */
 #define CONF_WORD     "255"
 
-/* token_retransmits_before_loss_const: with the default of 4 the token rotates faster, and an idle node needs twice as much CPU (measured:
- * 8.0 % of a core, not 4.2 %).  With 1 a ring re-forms sooner when a token is lost, but that does no harm.
+bool corosync_conf_is_calm(const json_t *table)
+{
+	return infra_cluster_number(table, CLUSTER_LEVEL) >= 3 && streq(infra_cluster(table, CLUSTER_CALM_RING), "enabled");
+}
+
+/* token_retransmits_before_loss_const: an idle token makes so many rounds within its timeout, and a lost one is sent again as often.  With
+ * a short token, 4 rounds would double the cost of an idle node.
  * knet_ping_precision: the round trip that knet reports is the mean of so many pings.  With the default it lags by minutes.
  * knet_mtu: small frames also pass a path whose MTU has become smaller.  knet detects such a change only after a minute, and all larger
  * messages would wait for that. */
 static void add_totem(struct buf *b, const json_t *table, const char *keyfile, const struct cmm_timers *t)
 {
+	bool is_calm = corosync_conf_is_calm(table);
+
 	buf_printf(b, "totem {\n"
 		      "\tversion: 2\n"
 		      "\tcluster_name: %s\n"
@@ -30,10 +37,10 @@ static void add_totem(struct buf *b, const json_t *table, const char *keyfile, c
 		      "\ttoken_coefficient: 0\n"
 		      "\tconsensus: %u\n"
 		      "\tjoin: %u\n"
-		      "\ttoken_retransmits_before_loss_const: 1\n"
+		      "\ttoken_retransmits_before_loss_const: %u\n"
 		      "\tknet_mtu: %u\n"
 		      "\tlink_mode: active\n", infra_cluster(table, CLUSTER_NAME), keyfile,
-		   t->token_ms, t->consensus_ms, t->join_ms, COROSYNC_MTU);
+		   is_calm ? cmm_calm_token_ms(t) : t->token_ms, t->consensus_ms, t->join_ms, is_calm ? 4u : 1u, COROSYNC_MTU);
 	for (size_t k = 0; k < LINKS_MAX; k++)
 		if (infra_link_complete(table, k))
 			buf_printf(b, "\tinterface {\n"
@@ -205,14 +212,16 @@ static void read_line(struct reader *r, const char *line)
 }
 
 /* The takeover_time from which these timers were derived, with a quorum device or without.  0: none. */
-static uint32_t takeover_of(const struct reader *r)
+static uint32_t takeover_of(const struct reader *r, bool *ret_is_calm)
 {
 	for (uint32_t ms = TAKEOVER_TIME_MIN_MS; ms <= TAKEOVER_TIME_MAX_MS; ms++)
 		for (int device = 0; device <= 1; device++) {
 			struct cmm_timers t;
 
-			if (cmm_timers_derive(ms, device, &t, NULL) == 0 && t.token_ms == r->token_ms && t.consensus_ms == r->consensus_ms &&
-			    t.join_ms == r->join_ms)
+			if (cmm_timers_derive(ms, device, &t, NULL) < 0 || t.consensus_ms != r->consensus_ms || t.join_ms != r->join_ms)
+				continue;
+			*ret_is_calm = cmm_calm_token_ms(&t) == r->token_ms;
+			if (*ret_is_calm || t.token_ms == r->token_ms)
 				return t.takeover_ms;
 		}
 	return 0;
@@ -223,12 +232,13 @@ int corosync_conf_read(const char *text, json_t **ret_table, struct err *err)
 	struct reader r = { .table = json_object() };
 	struct strlist lines = { 0 };
 	uint32_t takeover_ms;
+	bool is_calm = false;
 
 	strlist_split(&lines, text, "\n");
 	for (size_t i = 0; i < lines.n; i++)
 		read_line(&r, lines.v[i]);
 	strlist_done(&lines);
-	takeover_ms = takeover_of(&r);
+	takeover_ms = takeover_of(&r, &is_calm);
 	if (!takeover_ms || !r.is_named) {
 		json_decref(r.table);
 		return err_set(err, -EINVAL, "this corosync.conf was not made from an infrastructure table");
@@ -236,6 +246,8 @@ int corosync_conf_read(const char *text, json_t **ret_table, struct err *err)
 	_cleanup_free_ char *takeover = xasprintf("%u", takeover_ms);
 
 	infra_set_cluster(r.table, CLUSTER_TAKEOVER_MS, takeover);
+	if (is_calm)
+		infra_set_cluster(r.table, CLUSTER_LEVEL, "3");
 	*ret_table = r.table;
 	return 0;
 }

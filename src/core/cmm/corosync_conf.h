@@ -1,8 +1,12 @@
 /* Makes corosync.conf from the infrastructure table: the nodes of the ring, their links, the timers.  Pure. */
 #pragma once
 #include <jansson.h>
+#include <stdbool.h>
 
 #include "base/err.h"
+
+/* Has the ring a long token, and hints (hint.h)?  Nodes before level 3 give none. */
+bool corosync_conf_is_calm(const json_t *table);
 
 /* -EINVAL: a value is missing in the table.  *ret: caller frees. */
 int corosync_conf(const json_t *table, const char *keyfile, char **ret, struct err *err);

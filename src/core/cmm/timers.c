@@ -53,6 +53,9 @@ int cmm_timers_derive(uint32_t takeover_ms, bool with_device, struct cmm_timers 
 	return 0;
 }
 
+/* A longer one would save little more, and a token that is lost on the wire is sent again only after a part of it. */
+uint32_t cmm_calm_token_ms(const struct cmm_timers *t) { return t->token_ms + 1000; }
+
 /* Corosync's token passes every node, so a larger cluster needs a longer token timeout. */
 uint32_t cmm_default_takeover_ms(size_t nodes) { return nodes <= 5 ? TAKEOVER_TIME_DEFAULT_MS : TAKEOVER_TIME_WARY_MS; }
 

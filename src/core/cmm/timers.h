@@ -44,6 +44,8 @@ struct cmm_timers {
  *   3 x beat + token + consensus + 60 ms + head start + device < lease          with a device
  *   lease + margin <= takeover,  token + consensus + 60 ms <= takeover. */
 int cmm_timers_derive(uint32_t takeover_ms, bool with_device, struct cmm_timers *ret, struct err *err);
+/* The token of a calm ring (hint.h).  token_ms is then the silence of the beats after which corosync gets a hint. */
+uint32_t cmm_calm_token_ms(const struct cmm_timers *timers);
 /* The default takeover_time of a cluster that parks and has no quorum device. */
 uint32_t cmm_default_takeover_ms(size_t nodes);
 uint32_t cmm_default_heartbeat_ms(uint32_t takeover_ms);

@@ -479,6 +479,12 @@ static void check_restrict_output(struct change *r, const char *value)
 		change_refuse(r, SCHA_ERR_INVAL, "restrict_output is enabled or disabled, not \"%s\"", value);
 }
 
+static void check_calm_ring(struct change *r, const char *value)
+{
+	if (!streq(value, "enabled") && !streq(value, "disabled"))
+		change_refuse(r, SCHA_ERR_INVAL, "calm_ring is enabled or disabled, not \"%s\"", value);
+}
+
 static void check_global_fencing(struct change *r, const char *value)
 {
 	static const char *const values[] = { "pathcount", "prefer3", "nofencing", "nofencing-noscrub" };
@@ -544,6 +550,7 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		{ "min_probe_timeout",  CLUSTER_MIN_PROBE_TIMEOUT,  check_min_probe_timeout },
 		{ "private_netaddr",    CLUSTER_PRIVATE_NET,        check_private_net },
 		{ "restrict_output",    CLUSTER_RESTRICT_OUTPUT,    check_restrict_output },
+		{ "calm_ring",          CLUSTER_CALM_RING,          check_calm_ring },
 	};
 	const char *name, *heartbeat = ju_str(r->op->args.props, "heartbeat_timeout", NULL);
 	struct err err = { 0 };
@@ -568,6 +575,8 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		check_takeover_level(r, goal);
 	if (streq(ju_str(r->op->args.props, "restrict_output", ""), "enabled") && ops_need_level_2("restrict_output", goal, &err) < 0)
 		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);       /* a node of release 0.1.0 would show the output */
+	if (streq(ju_str(r->op->args.props, "calm_ring", ""), "enabled") && ops_need_level_3("a calm ring", goal, &err) < 0)
+		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	if (heartbeat && !r->error[0] && heartbeat_check(goal, heartbeat, &err) < 0)
 		change_refuse(r, err.code == -EPROTO ? SCHA_ERR_STATE : SCHA_ERR_INVAL, "%s", err.text);
 	if (!heartbeat)

@@ -11,6 +11,8 @@ int bus_send(struct bus *bus, const void *data, size_t len)
 
 bool bus_hangs(const struct bus *bus) { return bus && bus->ops->hangs && bus->ops->hangs(bus); }
 
+nodeset bus_ring_nodes(const struct bus *bus) { return bus ? bus->ring_nodes : 0; }
+
 void bus_free(struct bus *bus, bool leave)
 {
 	if (bus)

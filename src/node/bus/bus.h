@@ -4,6 +4,7 @@
 #include <uv.h>
 
 #include "base/err.h"
+#include "base/nodeset.h"
 
 #define BUS_MESSAGE_MAX (64u << 20)     /* a larger message is refused */
 #define BUS_QUEUE_MAX   (256u << 20)    /* bytes that may wait for the ring; with more, the node is too slow, and down() is called */
@@ -32,6 +33,8 @@ int bus_local_new(uv_loop_t *loop, uint32_t self, const struct bus_callbacks *ca
 int bus_send(struct bus *bus, const void *data, size_t len);
 /* Corosync has not answered for seconds, so leaving would block.  bus may be NULL. */
 bool bus_hangs(const struct bus *bus);
+/* The nodes whose corosync is in the ring; the view has only those with a clusterd.  bus may be NULL. */
+nodeset bus_ring_nodes(const struct bus *bus);
 /* leave: tell the other members first that this node leaves.  bus may be NULL. */
 void bus_free(struct bus *bus, bool leave);
 
@@ -41,6 +44,6 @@ struct bus_ops {
 	void (*free)(struct bus *bus, bool leave);
 	bool (*hangs)(const struct bus *bus);   /* may be NULL */
 };
-struct bus { const struct bus_ops *ops; };
+struct bus { const struct bus_ops *ops; nodeset ring_nodes; /* 0: not known yet */ };
 /* Blocks until corosync has accepted or refused a connection. */
 void bus_cpg_await_corosync(void);

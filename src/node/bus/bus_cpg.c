@@ -43,7 +43,6 @@ struct cpg {
 	uint32_t members[CPG_MEMBERS_MAX];
 	size_t   member_count;
 	uint64_t ring;
-	nodeset  ring_nodes;                            /* 0: not known yet */
 	bool     changed;                               /* report a new view before the next message */
 	bool     ring_follows;                          /* nodes are down, and on_ring() has not been called since */
 	size_t outstanding;                             /* frames of this node that have not come back */
@@ -227,7 +226,7 @@ static void tell_view(struct cpg *c)
 		return;
 	c->changed = false;
 	for (size_t i = 0; i < c->member_count; i++)
-		if (!c->ring_nodes || nodeset_has(c->ring_nodes, c->members[i]))
+		if (!c->bus.ring_nodes || nodeset_has(c->bus.ring_nodes, c->members[i]))
 			view[n++] = c->members[i];
 	c->callbacks.view(c->ctx, view, n, c->ring);
 }
@@ -280,9 +279,9 @@ static void on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t membe
 
 	if (!c)
 		return;
-	c->ring_nodes = 0;
+	c->bus.ring_nodes = 0;
 	for (size_t i = 0; i < member_count; i++)
-		c->ring_nodes |= members[i] >= 1 && members[i] <= NODE_ID_MAX ? node_bit(members[i]) : 0;
+		c->bus.ring_nodes |= members[i] >= 1 && members[i] <= NODE_ID_MAX ? node_bit(members[i]) : 0;
 	c->ring = ring.seq << 8 | (ring.nodeid & 0xff);
 	c->ring_follows = false;
 	c->changed = true;

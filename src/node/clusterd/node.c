@@ -292,7 +292,7 @@ void node_take(struct node *node, struct engine_update *u)
 			refresh_answered(answer);
 		else if (answer->client == CHECK_CLIENT)
 			check_schedule_answered(&node->checks, uv_now(node->loop), answer->code == 0);
-		else
+		else if (answer->client != HINT_CLIENT)
 			api_answer(node, answer);
 	}
 	if (update.left) {
@@ -405,6 +405,7 @@ void node_connect_parts(struct node *node)
 		node_exit(node, 1);
 	}
 	node->mesh = meshlink_new(node);
+	node->hinter = hinter_new(node);
 	node->store = store_queue_new(node->loop, on_stored, node);
 	node->journal = journal_new(node->loop);
 	node->devices = devices_new(node->loop, node->self, on_device, node);

@@ -12,6 +12,7 @@
 #include "node/clusterd/jobs/fence_watch.h"
 #include "node/clusterd/disk/journal.h"
 #include "node/clusterd/leaselink.h"
+#include "node/clusterd/ring/hinter.h"
 #include "node/clusterd/ring/meshlink.h"
 #include "node/clusterd/network/netstate.h"
 #include "node/clusterd/ring/nodelist.h"
@@ -43,6 +44,7 @@ struct node {
 	struct check_schedule checks;
 	struct leaselink *lease;
 	struct meshlink *mesh;
+	struct hinter *hinter;
 	struct key_watch *keys;         /* NULL: there is no key, or no failfastd */
 	struct store_queue *store;
 	struct journal *journal;
@@ -128,6 +130,7 @@ void methods_go_on(void *ctx);          /* ctx: the node.  Starts those that sca
 
 extern const char source_commit[];      /* commit.c.in */
 
+#define HINT_CLIENT (-4)                /* client token of the requests of hinter.h; nobody waits for the answer */
 #define CHECK_CLIENT (-3)               /* client token of the requests of check_schedule.h */
 #define REFRESH_CLIENT (-2)             /* client token of the requests of shipped_types.h */
 #define STOP_CLIENT (-1)                /* client token of clusterd's own request to evacuate this node before it stops */

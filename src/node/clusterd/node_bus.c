@@ -91,6 +91,7 @@ static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
 	if (node->links_stale && node->net) {
 		node->links_stale = false;
 		netstate_links(node->net);
+		hinter_ring_works(node->hinter);
 	}
 }
 

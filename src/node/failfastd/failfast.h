@@ -103,5 +103,6 @@ struct failfast_shown {
 	char             why_unparkable[LEASE_REASON_MAX];      /* "": the gate and the freezer work */
 	uint32_t         watchdog_lead_ms;              /* see struct cmm_lease */
 	struct failfast_keying keying;
+	_Atomic uint64_t beat_ns[NODE_ID_MAX + 1];      /* the last beat of each node, member or not; 0: none */
 };
 int failfast_show(int fd, const struct failfast_shown **ret, struct err *err);

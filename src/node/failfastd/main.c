@@ -162,6 +162,7 @@ static void receive_beats(struct daemon *d, size_t link)
 	struct lease_beat beat;
 
 	while (wire_receive(&d->wire, link, lease_now_ns(), &d->shown->keying, &beat)) {
+		atomic_store(&d->shown->beat_ns[beat.from], lease_now_ns());
 		if (!nodeset_has(d->lease.setting.nodes, beat.from))
 			atomic_store(&d->shown->stranger_ns[beat.from], lease_now_ns());
 		if (lease_receive(&d->lease, lease_now_ns(), &beat)) {

@@ -10,6 +10,7 @@
 #include <errno.h>
 
 #include "base/buf.h"
+#include "base/infrastructure.h"
 #include "base/json.h"
 #include "core/cmm/corosync_conf.h"
 
@@ -42,6 +43,27 @@ static void test_there_and_back(void **state)
 		assert_string_equal(text, again);
 		json_decref(table);
 		json_decref(back);
+	}
+}
+
+static void test_only_level_3_has_a_calm_ring(void **state)
+{
+	static const char *const rows[][3] = {
+		{ "2", "enabled", "\ttoken: 70\n" }, { "3", "", "\ttoken: 1070\n" }, { "3", "disabled", "\ttoken: 70\n" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		_cleanup_json_ json_t *table = make_table("220"), *back = NULL;
+		_cleanup_free_ char *text = NULL, *again = NULL;
+
+		infra_set_cluster(table, CLUSTER_LEVEL, rows[i][0]);
+		infra_set_cluster(table, CLUSTER_CALM_RING, rows[i][1]);
+		assert_int_equal(corosync_conf(table, KEYFILE, &text, NULL), 0);
+		assert_non_null(strstr(text, rows[i][2]));
+		assert_int_equal(corosync_conf_read(text, &back, NULL), 0);
+		assert_int_equal(corosync_conf(back, KEYFILE, &again, NULL), 0);
+		assert_string_equal(text, again);
 	}
 }
 
@@ -97,7 +119,8 @@ static void test_a_node_with_a_new_address_leaves_first(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(test_there_and_back), cmocka_unit_test(test_damaged_text),
-					    cmocka_unit_test(test_a_node_with_a_new_address_leaves_first) };
+					    cmocka_unit_test(test_a_node_with_a_new_address_leaves_first),
+					    cmocka_unit_test(test_only_level_3_has_a_calm_ring) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

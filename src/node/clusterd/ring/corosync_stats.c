@@ -18,6 +18,7 @@ struct corosync_stats {
 	uv_timer_t timer;
 	unsigned requests_seen; /* by the timer, the last time */
 	atomic_uint requests;
+	cmap_map_t map;
 	cmap_handle_t cmap; /* 0: not connected */
 	pthread_mutex_t fd_lock;
 	int fd; /* of cmap, or -1 */
@@ -38,13 +39,21 @@ static bool is_connected(struct corosync_stats *s)
 
 	if (s->cmap)
 		return true;
-	if (cmap_initialize_map(&s->cmap, CMAP_MAP_STATS) != CS_OK) {
+	if (cmap_initialize_map(&s->cmap, s->map) != CS_OK) {
 		s->cmap = 0;
 		return false;
 	}
 	(void)cmap_fd_get(s->cmap, &fd);
 	share_fd(s, fd);
 	return true;
+}
+
+static int disconnect(struct corosync_stats *s)
+{
+	share_fd(s, -1);
+	(void)cmap_finalize(s->cmap);
+	s->cmap = 0;
+	return -EAGAIN;
 }
 
 /* *ret is 0 if the key does not exist, or if its value does not have `size` bytes. */
@@ -58,12 +67,8 @@ static int get(struct corosync_stats *s, const char *key, void *ret, size_t size
 		return -EAGAIN;
 	s->requests++;
 	r = cmap_get(s->cmap, key, &value, &found, NULL);
-	if (r != CS_OK && r != CS_ERR_NOT_EXIST) {
-		share_fd(s, -1);
-		(void)cmap_finalize(s->cmap);
-		s->cmap = 0;
-		return -EAGAIN;
-	}
+	if (r != CS_OK && r != CS_ERR_NOT_EXIST)
+		return disconnect(s);
 	if (r != CS_OK || found != size)
 		value = 0;
 	memcpy(ret, &value, size);
@@ -106,6 +111,25 @@ int corosync_stats_rings(struct corosync_stats *s, uint64_t *ret_begun, uint64_t
 	return r;
 }
 
+/* A corosync that knows the key keeps it at "no". */
+int corosync_keys_lack_hint(struct corosync_stats *s, bool *ret)
+{
+	char value[sizeof "no"];
+	int r = get(s, COROSYNC_HINT_KEY, value, sizeof value);
+
+	if (r == 0)
+		*ret = memcmp(value, "no", sizeof value) != 0;
+	return r;
+}
+
+int corosync_keys_hint(struct corosync_stats *s)
+{
+	if (!is_connected(s))
+		return -EAGAIN;
+	s->requests++;
+	return cmap_set_string(s->cmap, COROSYNC_HINT_KEY, "yes") == CS_OK ? 0 : disconnect(s);
+}
+
 /* ---- on the loop ---- */
 
 static void hang_up_if_unread(uv_timer_t *timer)
@@ -137,6 +161,15 @@ struct corosync_stats *corosync_stats_new(uv_loop_t *loop)
 	struct corosync_stats *s = xcalloc(1, sizeof *s);
 
 	*s = (struct corosync_stats){ .timer.data = s, .fd_lock = PTHREAD_MUTEX_INITIALIZER, .fd = -1 };
+	s->map = CMAP_MAP_STATS;
 	(void)uv_timer_init(loop, &s->timer);
+	return s;
+}
+
+struct corosync_stats *corosync_keys_new(uv_loop_t *loop)
+{
+	struct corosync_stats *s = corosync_stats_new(loop);
+
+	s->map = CMAP_MAP_ICMAP;
 	return s;
 }

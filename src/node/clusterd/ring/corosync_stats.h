@@ -1,4 +1,4 @@
-/* Reads the statistics of corosync on a worker thread.
+/* Reads the statistics of corosync, and gives it hints, on a worker thread.
  *
  * While corosync synchronizes a new ring, it leaves the requests on older connections unread, and polls them
  * in a busy loop.  That can take the processor from the ring, which then breaks again, without end.  So the
@@ -10,6 +10,7 @@
 
 struct corosync_stats;
 struct corosync_stats *corosync_stats_new(uv_loop_t *loop);
+struct corosync_stats *corosync_keys_new(uv_loop_t *loop); /* for the functions corosync_keys_*() */
 
 /* The loop calls begin before it starts the worker, and end when the worker has returned. */
 void corosync_stats_begin(struct corosync_stats *s);
@@ -20,3 +21,8 @@ void corosync_stats_end(struct corosync_stats *s);
 int corosync_stats_link_up(struct corosync_stats *s, uint32_t node, unsigned link, bool *ret);
 int corosync_stats_round_trip_us(struct corosync_stats *s, uint32_t node, unsigned link, uint32_t *ret);
 int corosync_stats_rings(struct corosync_stats *s, uint64_t *ret_begun, uint64_t *ret_completed);
+
+/* Setting this key does what the timer of the token does when it runs out. */
+#define COROSYNC_HINT_KEY "runtime.force_gather"
+int corosync_keys_lack_hint(struct corosync_stats *s, bool *ret);
+int corosync_keys_hint(struct corosync_stats *s);
