@@ -129,7 +129,7 @@ void lease_act(struct lease *lease, bool acts);
 void lease_set_load(struct lease *lease, enum lease_load load);
 
 bool lease_beat_due(const struct lease *lease, uint64_t now_ns);
-/* Begins the next beat and notes the time.  Then send lease_beat_to() to each node of the setting, on every link. */
+/* Begins the next beat and notes the time.  Then send lease_beat_to() to each node of the setting. */
 void lease_begin_beat(struct lease *lease, uint64_t now_ns);
 struct lease_beat lease_beat_to(const struct lease *lease, uint32_t to);
 /* True: the sender waits for an answer; send it lease_beat_to() now. */

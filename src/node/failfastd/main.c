@@ -149,12 +149,10 @@ static uint64_t lease_now_ns(void) { return clock_ns(CLOCK_MONOTONIC_RAW); }
 static void send_beats(struct daemon *d)
 {
 	lease_begin_beat(&d->lease, lease_now_ns());
-	FOR_EACH_NODE(id, d->lease.setting.nodes) {
-		struct lease_beat beat = lease_beat_to(&d->lease, id);
-
-		wire_send(&d->wire, &beat);
-	}
+	wire_send_beats(&d->wire, &d->lease);
 	wire_send_hearing(&d->wire, &d->lease, lease_now_ns(), d->dog.timeout_s, &d->shown->hearing);
+	for (size_t i = 0; i < FAILFAST_LINKS_MAX; i++)
+		atomic_store(&d->shown->loses_long[i], wire_loses_long(&d->wire, i, d->lease.sent_ns));
 }
 
 static void receive_beats(struct daemon *d, size_t link)
@@ -165,10 +163,8 @@ static void receive_beats(struct daemon *d, size_t link)
 		atomic_store(&d->shown->beat_ns[beat.from], lease_now_ns());
 		if (!nodeset_has(d->lease.setting.nodes, beat.from))
 			atomic_store(&d->shown->stranger_ns[beat.from], lease_now_ns());
-		if (lease_receive(&d->lease, lease_now_ns(), &beat)) {
-			beat = lease_beat_to(&d->lease, beat.from);
-			wire_send(&d->wire, &beat);
-		}
+		if (lease_receive(&d->lease, lease_now_ns(), &beat))
+			wire_answer(&d->wire, &d->lease, beat.from);
 	}
 }
 
@@ -182,8 +178,6 @@ static void show_lease(struct daemon *d)
 	atomic_store(&d->shown->sent_ns, lease_sent_ns(&d->lease));
 	FOR_EACH_NODE(id, d->lease.setting.nodes)
 		atomic_store(&d->shown->heard_ns[id], lease_heard_ns(&d->lease, id));
-	for (size_t i = 0; i < FAILFAST_LINKS_MAX; i++)
-		atomic_store(&d->shown->loses_long[i], wire_loses_long(&d->wire, i, lease_now_ns()));
 }
 
 /* If clusterd does not read its reports, it hangs; its own deadline detects that. */
@@ -467,8 +461,6 @@ static void handle_signal(struct daemon *d)
 
 static void turn(struct daemon *d)
 {
-	uint64_t expirations;
-
 	if (poll(d->fds, FD_COUNT, -1) < 0 && errno != EINTR)
 		node_panic("Failfast: Aborting because poll(2) of failfastd failed.");
 	for (size_t i = 0; i < FAILFAST_LINKS_MAX; i++)
@@ -481,10 +473,8 @@ static void turn(struct daemon *d)
 		accept_client(d);
 	if (d->fds[FD_SIGNAL].revents)
 		handle_signal(d);
-	if (d->fds[FD_TIMER].revents)
-		(void)!read(d->fds[FD_TIMER].fd, &expirations, sizeof expirations);     /* only to clear it */
 	check_lease(d);
-	check_deadlines(d);
+	check_deadlines(d);             /* sets the timer again, which also clears it */
 }
 
 /* Protects failfastd from swapping, other processes and the out-of-memory killer.  It also works without, so a failure is only a warning. */

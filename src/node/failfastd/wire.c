@@ -92,24 +92,49 @@ void wire_set_keys(struct wire *w, const uint8_t own[LEASE_KEY_BYTES], const uin
 	atomic_store(&shown->number, number);
 }
 
-static void send_on_all_links(const struct wire *w, uint32_t id, const uint8_t *data, size_t bytes)
+static unsigned all_links(const struct wire *w, uint32_t id)
+{
+	unsigned links = 0;
+
+	static_assert(FAILFAST_LINKS_MAX <= TURNS_LINKS_MAX, "every link has a place");
+	for (size_t i = 0; i < FAILFAST_LINKS_MAX; i++)
+		links |= w->fd[i] >= 0 && w->node[id].link[i].family ? 1u << i : 0;
+	return links;
+}
+
+static void send_on(const struct wire *w, unsigned links, uint32_t id, const uint8_t *data, size_t bytes)
 {
 	for (size_t i = 0; i < FAILFAST_LINKS_MAX; i++) {
 		union address to;
-		socklen_t len = w->fd[i] >= 0 ? address_of(&w->node[id], i, &to) : 0;
+		socklen_t len = links >> i & 1 ? address_of(&w->node[id], i, &to) : 0;
 
 		if (len)
 			(void)sendto(w->fd[i], data, bytes, MSG_DONTWAIT | MSG_NOSIGNAL, &to.any, len);
 	}
 }
 
-void wire_send(struct wire *w, const struct lease_beat *beat)
+/* A long datagram tests the MTU of each link. */
+static void send_beat(struct wire *w, const struct lease *lease, uint32_t to, unsigned links)
 {
+	struct lease_beat beat = lease_beat_to(lease, to);
 	uint8_t data[LEASE_LONG_BYTES] = { 0 };
 
-	lease_encode(&w->key, beat, data);
-	send_on_all_links(w, beat->to, data, beat->number % LONG_EVERY ? LEASE_DATAGRAM_BYTES : LEASE_LONG_BYTES);
+	lease_encode(&w->key, &beat, data);
+	if (beat.number % LONG_EVERY)
+		send_on(w, links, to, data, LEASE_DATAGRAM_BYTES);
+	else
+		send_on(w, all_links(w, to), to, data, LEASE_LONG_BYTES);
 }
+
+void wire_send_beats(struct wire *w, const struct lease *lease)
+{
+	FOR_EACH_NODE(id, lease->setting.nodes) {
+		w->links[id] = turns_links(&w->turns, lease, id, all_links(w, id));
+		send_beat(w, lease, id, w->links[id]);
+	}
+}
+
+void wire_answer(struct wire *w, const struct lease *lease, uint32_t to) { send_beat(w, lease, to, all_links(w, to)); }
 
 /* The nodes of the setting from which one of the last beats has arrived. */
 static nodeset heard_within(const struct wire *w, const struct lease_setting *setting, uint64_t now_ns, unsigned beats)
@@ -173,7 +198,7 @@ void wire_send_hearing(struct wire *w, const struct lease *lease, uint64_t now_n
 	w->hearing_due_ns = now_ns + (hearing_period_ms(setting->beat_ms) - setting->beat_ms / 2) * NS_PER_MS;
 	bytes = hearing_encode(&w->hearing, &w->key, now_ns, known, data);
 	FOR_EACH_NODE(id, setting->nodes)
-		send_on_all_links(w, id, data, bytes);
+		send_on(w, w->links[id], id, data, bytes);
 }
 
 static void note_heard(struct wire *w, size_t link, uint32_t from, bool is_long, uint64_t now_ns)
@@ -242,6 +267,7 @@ bool wire_receive(struct wire *w, size_t link, uint64_t now_ns, struct failfast_
 			continue;
 		}
 		note_heard(w, link, ret->from, n > LEASE_DATAGRAM_BYTES, now_ns);
+		turns_heard(&w->turns, now_ns, link, ret);
 		w->last_beat[ret->from] = ret->number;
 		return true;
 	}

@@ -1,6 +1,7 @@
 /* Sends and receives the beats of the lease: a UDP socket for each link of the interconnect.  Nothing here blocks or allocates. */
 #pragma once
 #include "node/failfastd/failfast.h"
+#include "core/lease/turns.h"
 #include "core/mesh/hearing.h"
 
 struct wire {
@@ -10,6 +11,8 @@ struct wire {
 	bool                 has_other_key;
 	struct { uint64_t any_ns, long_ns; } heard[FAILFAST_LINKS_MAX][NODE_ID_MAX + 1];       /* time of the last and of the last long datagram */
 	uint64_t             last_beat[NODE_ID_MAX + 1];        /* its number, of each node */
+	struct turns         turns;
+	unsigned             links[NODE_ID_MAX + 1];    /* that have carried the last beat to each node */
 	struct hearing       hearing;
 	uint64_t             hearing_due_ns;
 };
@@ -21,8 +24,10 @@ int  wire_set_node(struct wire *wire, const struct failfast_node *node, bool is_
 /* Signs with `own`, and accepts both. */
 void wire_set_keys(struct wire *wire, const uint8_t own[LEASE_KEY_BYTES], const uint8_t other[LEASE_KEY_BYTES], uint64_t number,
 		   struct failfast_keying *shown);
-/* Sends a beat on every link.  A lost one is not repeated: the next beat replaces it. */
-void wire_send(struct wire *wire, const struct lease_beat *beat);
+/* Sends the new beat to all nodes.  A lost one is not repeated: the next beat replaces it. */
+void wire_send_beats(struct wire *wire, const struct lease *lease);
+/* Sends the last beat again, on every link. */
+void wire_answer(struct wire *wire, const struct lease *lease, uint32_t to);
 /* Call it after each round of beats.  Publishes the reports of src/core/mesh, and sends them to all nodes when they are due. */
 void wire_send_hearing(struct wire *wire, const struct lease *lease, uint64_t now_ns, unsigned watchdog_s, struct failfast_hearing *shown);
 /* The next beat that waits on a link; false: there is none.  Reports are kept.  Datagrams that are not of this cluster are skipped. */

@@ -1,2 +1,4 @@
 test('lease', executable('test_lease', 'test_lease.c', include_directories: inc, dependencies: [lease_dep, cmocka]),
   suite: ['unit', 'lease'])
+test('lease-turns', executable('test_turns', 'test_turns.c', include_directories: inc, dependencies: [lease_dep, cmocka]),
+  suite: ['unit', 'lease'])
