@@ -12,6 +12,7 @@ enum { STEPS_MAX = 4096, WRITES_MAX = 4096 };
 struct meta {
 	uint64_t name[NAMES];
 	bool     exists[FILES_MAX], orphan[FILES_MAX];
+	struct attributes attributes[FILES_MAX];
 	struct cfs_bytes *answers[NODES_MAX + 1];
 	struct cfs_intent intent;
 };
@@ -33,6 +34,7 @@ static struct {
 	size_t n_writes;
 	uint32_t epoch;
 	uint64_t barrier[FILES_MAX];    /* the number of the last truncate or chmod */
+	uint32_t setter[FILES_MAX];     /* the node whose early attributes are not synced; 0: none */
 	struct answers *answers;        /* as the server process has them */
 } d;
 
@@ -71,6 +73,7 @@ void disk_new(void)
 	memset(d.now, 0, sizeof d.now);
 	memset(d.disk, 0, sizeof d.disk);
 	memset(d.barrier, 0, sizeof d.barrier);
+	memset(d.setter, 0, sizeof d.setter);
 	d.n_writes = d.durable = 0;
 }
 
@@ -95,6 +98,9 @@ static void sync_file(uint64_t file)
 		else
 			d.write[kept++] = d.write[i];
 	d.n_writes = kept;
+	for (uint64_t i = 0; i < FILES_MAX; i++)
+		if (!file || i == file)
+			d.setter[i] = 0;
 	d.durable = d.n_steps - 1;      /* this also writes the journal */
 }
 
@@ -116,6 +122,16 @@ static void store_answer(uint32_t node, const struct cfs_message *request, const
 	store_answers(node);
 }
 
+static struct cfs_bytes *attributes_of(uint64_t file) { return cfs_bytes_new(&meta()->attributes[file], sizeof(struct attributes)); }
+
+static void set_attributes(const struct cfs_message *m)
+{
+	uint64_t mode;
+
+	memcpy(&mode, m->bytes->data, 8);
+	journal()->attributes[m->file[0]] = (struct attributes){ .mode = (uint16_t)mode };
+}
+
 static struct cfs_message data_write(uint32_t node, const struct cfs_message *m)
 {
 	uint64_t file = m->file[0];
@@ -126,6 +142,14 @@ static struct cfs_message data_write(uint32_t node, const struct cfs_message *m)
 		return (struct cfs_message){ .error = -ESTALE };
 	if (m->number < d.barrier[file])
 		sim_fail("a write to file %lu is repeated after a later truncate or chmod", file);
+	if (d.setter[file] && d.setter[file] != node)
+		sim_fail("node %u changes file %lu, and node %u may still repeat its attributes", node, file, d.setter[file]);
+	if (m->kind == CFS_SET) {
+		set_attributes(m);
+		d.setter[file] = node;
+		answer.detail = attributes_of(file);
+		return answer;
+	}
 	/* A repeated truncate has set the barrier before.  Or a server has answered it after CFS_CHECK_SIZE: then it changes nothing. */
 	if (m->kind == CFS_TRUNCATE && m->number >> CFS_NUMBER_BITS == d.epoch)
 		d.barrier[file] = m->number;
@@ -136,6 +160,8 @@ static struct cfs_message data_write(uint32_t node, const struct cfs_message *m)
 	if (m->kind != CFS_TRUNCATE)
 		memcpy(&w.value, m->bytes->data, 8);
 	w.step = d.n_steps - 1;
+	if (!meta()->attributes[file].is_touched)
+		journal()->attributes[file].is_touched = true;
 	if (w.cell >= LOG_MAX || d.n_writes == WRITES_MAX)
 		sim_fail("the model of the disk is too small for cell %zu", w.cell);
 	d.write[d.n_writes++] = w;
@@ -158,7 +184,7 @@ static int plan(const struct change_request *c, struct cfs_intent *intent)
 
 static struct cfs_message change(uint32_t node, const struct cfs_message *m)
 {
-	struct cfs_message answer = { .file = { DIRECTORY } };
+	struct cfs_message answer = { 0 };
 	struct cfs_intent intent = { .node = node, .id = m->id, .oldest = m->oldest, .number = m->number };
 	struct change_request c;
 	struct meta *step;
@@ -166,6 +192,7 @@ static struct cfs_message change(uint32_t node, const struct cfs_message *m)
 	if (m->file[0] != DIRECTORY) {          /* chmod */
 		d.barrier[m->file[0]] = m->number;
 		journal()->intent = intent;
+		set_attributes(m);
 		store_answer(node, m, &answer);
 		return answer;
 	}
@@ -176,6 +203,7 @@ static struct cfs_message change(uint32_t node, const struct cfs_message *m)
 	if (c.change != CREATE) {
 		uint64_t touched[] = { meta()->name[c.name], c.change == RENAME ? meta()->name[c.to] : 0 };
 
+		answer.file[0] = DIRECTORY;
 		for (size_t i = 0, n = 1; i < ARRAY_SIZE(touched); i++)
 			if (touched[i]) {
 				answer.file[n++] = touched[i];
@@ -188,7 +216,10 @@ static struct cfs_message change(uint32_t node, const struct cfs_message *m)
 	step = journal();
 	if (c.change == CREATE) {
 		step->exists[c.file] = true;
-		step->name[c.name] = c.file;
+		step->name[c.name] = answer.file[0] = c.file;
+		answer.delegate = m->delegate && chance(95);
+		answer.detail = cfs_bytes_new(NULL, sizeof(struct attributes) + sizeof step->name);     /* of the file and of the directory */
+		memcpy(answer.detail->data + sizeof(struct attributes), step->name, sizeof step->name);
 	} else if (c.change == UNLINK) {
 		answer.orphan = step->name[c.name];
 		step->name[c.name] = 0;
@@ -214,6 +245,15 @@ static struct cfs_message data_read(const struct cfs_message *m)
 	return (struct cfs_message){ .length = data->n * 8, .bytes = cfs_bytes_new(&data->v[from], (to - from) * 8) };
 }
 
+static struct cfs_message look(const struct cfs_message *m)
+{
+	uint64_t file = m->offset >= LOOK_UP ? meta()->name[m->offset - LOOK_UP] : 0;
+
+	if (m->offset == LOOK_AT_NAMES)
+		return (struct cfs_message){ .bytes = cfs_bytes_new(meta()->name, sizeof meta()->name) };
+	return (struct cfs_message){ .file = { file }, .bytes = attributes_of(file ?: m->file[0]) };
+}
+
 /* Has this write happened already? */
 static int check(const struct cfs_message *m)
 {
@@ -234,7 +274,7 @@ struct cfs_message disk_execute(uint32_t node, const struct cfs_message *m)
 		answer = data_read(m);
 		break;
 	case CFS_LOOK:
-		answer.bytes = cfs_bytes_new(meta()->name, sizeof meta()->name);
+		answer = look(m);
 		break;
 	case CFS_OPEN:
 		answer.error = meta()->exists[m->file[0]] ? 0 : -ESTALE;
@@ -242,6 +282,7 @@ struct cfs_message disk_execute(uint32_t node, const struct cfs_message *m)
 	case CFS_WRITE:
 	case CFS_TRUNCATE:
 	case CFS_APPEND:
+	case CFS_SET:
 		answer = data_write(node, m);
 		break;
 	case CFS_CHECK:
@@ -286,6 +327,7 @@ void disk_crash(void)
 	sim_trace("power cut: %zu of %zu changes in the journal are lost, %u %% of %zu writes survive", d.n_steps - 1 - last,
 	          d.n_steps - 1 - d.durable, survive, d.n_writes);
 	d.n_writes = 0;
+	memset(d.setter, 0, sizeof d.setter);
 	forget_steps(last + 1, d.n_steps);
 	forget_steps(0, last);
 	d.durable = 0;
@@ -328,6 +370,9 @@ void disk_check_drained(void)
 {
 	if (d.n_writes)
 		sim_fail("the server has finished, but %zu writes are not on the disk", d.n_writes);
+	for (uint64_t file = 0; file < FILES_MAX; file++)
+		if (d.setter[file])
+			sim_fail("the server has finished, but the attributes of file %lu are not on the disk", file);
 }
 
 void disk_check_end(void)
@@ -345,4 +390,7 @@ size_t disk_log(uint64_t ret_log[LOG_MAX])
 	return d.now[FILE_LOG].n;
 }
 
+bool disk_exists(uint64_t file) { return meta()->exists[file]; }
+bool disk_is_orphan(uint64_t file) { return meta()->orphan[file]; }
+struct attributes disk_attributes(uint64_t file) { return meta()->attributes[file]; }
 void disk_names(uint64_t ret_names[NAMES]) { memcpy(ret_names, meta()->name, sizeof meta()->name); }

@@ -8,7 +8,9 @@
  * - without an answer, because their node has died;
  * - writes whose node has died before the server, and that nobody has synced.  But if a living node has seen one, only an order with it fits;
  * - reads of such a node, because they may have seen such writes;
- * - the last early writes of a node that has died, and its stores that were not written back. */
+ * - the last early writes of a node that has died, and its stores that were not written back.
+ *
+ * An early chmod counts as a write.  It also sets the modification time, so no write may be carried out again after it. */
 #include "sim.h"
 
 enum { EVENTS_MAX = 2048, PART_MAX = 256, SEEN_MIN = 1 << 10, SEEN_MAX = 1 << 22 };
@@ -26,8 +28,9 @@ struct event *history_add(const struct event *event)
 	return &events[n_events++];
 }
 
-static bool is_write(const struct event *e) { return e->what == WRITE_CELL || e->what == TRUNCATE_ALL || e->what == APPEND_LOG; }
-static bool is_read(const struct event *e) { return e->what == READ_CELL || e->what == READ_LOG; }
+static bool changes_data(const struct event *e) { return e->what == WRITE_CELL || e->what == TRUNCATE_ALL || e->what == APPEND_LOG; }
+static bool is_write(const struct event *e) { return changes_data(e) || (e->what == CHMOD_FILE && e->early); }
+static bool is_read(const struct event *e) { return e->what == READ_CELL || e->what == READ_LOG || e->what == STAT_FILE; }
 
 static bool is_synced(const struct event *write)
 {
@@ -97,7 +100,9 @@ void history_node_died(uint32_t node, uint32_t life)
 
 /* ---- the objects ---- */
 
-struct object { uint64_t v[LOG_MAX]; uint32_t n; };
+struct object { uint64_t v[LOG_MAX]; uint32_t n; struct attributes attributes; };
+
+static bool is_touched_unseen;                  /* a store, or a write that may be lost, can have set the time of the file at any moment */
 
 static uint64_t final_log[LOG_MAX + 1];         /* at the end of the run; so the order of the appends is known */
 
@@ -106,7 +111,15 @@ static bool step(struct object *o, const struct event *e)
 {
 	const struct change_request *c = &e->change;
 
+	o->attributes.is_touched |= changes_data(e);
 	switch (e->what) {
+	case CHMOD_FILE:
+		o->attributes = (struct attributes){ .mode = (uint16_t)e->value };
+		return true;
+	case STAT_FILE:
+		if (e->is_touched != o->attributes.is_touched && !is_touched_unseen && (e->is_touched || e->is_exact))
+			return false;
+		return o->attributes.mode == e->value;
 	case READ_CELL:
 		return o->v[e->cell] == e->value;
 	case WRITE_CELL:
@@ -140,7 +153,6 @@ static bool step(struct object *o, const struct event *e)
 		return true;
 	case SYNC_FILE:
 	case FLUSH_FILE:
-	case CHMOD_FILE:
 		break;
 	}
 	return false;
@@ -163,7 +175,7 @@ static bool has(const struct mask *m, size_t i) { return m->w[i / 64] >> (i % 64
 /* True: this state is new. */
 static bool remember(const struct mask *done, const struct object *o)
 {
-	uint64_t h = HASH_START;
+	uint64_t h = (HASH_START ^ (o->attributes.mode * 2u + o->attributes.is_touched)) * 0x9e3779b97f4a7c15ULL;
 
 	for (size_t i = 0; i < ARRAY_SIZE(done->w); i++)
 		h = (h ^ done->w[i]) * 0x9e3779b97f4a7c15ULL, h ^= h >> 29;
@@ -219,7 +231,7 @@ static bool is_seen(const struct event *write)
 
 		if (r->file != write->file || r->ignored || !r->end)
 			continue;
-		if (r->what == READ_CELL && r->value == write->value)
+		if ((r->what == READ_CELL || r->what == STAT_FILE) && r->value == write->value)
 			return true;
 		for (size_t k = 0; r->what == READ_LOG && k < r->n_seen; k++)
 			if (r->seen[k] == write->value)
@@ -231,6 +243,7 @@ static bool is_seen(const struct event *write)
 static const char *const what_names[] = {
 	[READ_CELL] = "read", [WRITE_CELL] = "write", [TRUNCATE_ALL] = "truncate", [READ_LOG] = "read log", [APPEND_LOG] = "append",
 	[LOOK_NAMES] = "look", [CHANGE_NAMES] = "change", [SYNC_FILE] = "sync", [FLUSH_FILE] = "flush", [CHMOD_FILE] = "chmod",
+	[STAT_FILE] = "stat",
 };
 
 static void print_part(void)
@@ -244,8 +257,8 @@ static void print_part(void)
 		if (e->what == CHANGE_NAMES)
 			printf(" %s %c %c", (const char *[]){ "create", "unlink", "rename" }[e->change.change], 'a' + e->change.name,
 			       'a' + e->change.to);
-		if (!is_read(e) || e->what == READ_CELL)
-			printf(" %lu", e->value);
+		if (e->what != READ_LOG)
+			printf(" %lu%s", e->value, e->is_touched ? ", written since" : "");
 		for (size_t k = 0; k < e->n_seen; k++)
 			printf(" %lu", e->seen[k]);
 		printf("%s%s\n", e->error ? " (error)" : "", e->optional ? " (may be lost)" : "");
@@ -257,11 +270,13 @@ static void check_file(uint64_t file)
 	int found = -1;
 
 	part.n = 0;
+	is_touched_unseen = false;
 	for (size_t i = 0; i < n_events; i++) {
 		const struct event *e = &events[i];
 		bool must = e->end && !e->optional;
 
-		if (e->file != file || e->ignored || e->what == SYNC_FILE || e->what == FLUSH_FILE || e->what == CHMOD_FILE ||
+		is_touched_unseen |= e->file == file && changes_data(e) && (!must || e->stored);
+		if (e->file != file || e->ignored || e->what == SYNC_FILE || e->what == FLUSH_FILE ||
 		    (!must && (is_read(e) || e->what == LOOK_NAMES)) ||
 		    (!must && (e->what == WRITE_CELL || e->what == APPEND_LOG) && !is_seen(e)) || (e->what == CHANGE_NAMES && !must && e->error))
 			continue;
@@ -286,8 +301,21 @@ static void check_file(uint64_t file)
 	sim_fail("no order of the operations on file %lu explains what the programs have seen", file);
 }
 
+/* What a program would see after the end of the run. */
+static void stat_at_end(uint64_t file)
+{
+	struct attributes now = disk_attributes(file);
+	struct event *e = history_add(&(struct event){ .what = STAT_FILE, .file = file, .value = now.mode, .is_touched = now.is_touched });
+
+	e->begin = sim_stamp();
+	e->end = sim_stamp();
+}
+
 void history_check(void)
 {
+	for (uint64_t file = FILE_A; file < FILES_MAX; file++)
+		if (disk_exists(file) && file != DIRECTORY && file != FILE_LOG)
+			stat_at_end(file);
 	memset(final_log, 0, sizeof final_log);
 	(void)disk_log(final_log);
 	for (uint64_t file = FILE_A; file < FILES_MAX; file++)

@@ -12,6 +12,7 @@ struct process {
 	struct cfs_message request;
 	bool     is_fault;              /* a page fault: the read is not part of the history */
 	bool     is_void;               /* and the kernel removes that page at once */
+	uint64_t looks_up;              /* since when */
 	bool     maps;                  /* the open file */
 	uint64_t open;                  /* file; 0: none */
 	struct cfs_lock lock;           /* held */
@@ -29,7 +30,8 @@ struct node {
 	struct inflight *inflight;
 	struct process process[PROCESSES];
 	struct page cell[FILES_MAX][CELLS];
-	bool     names_valid, log_valid;
+	bool     names_valid, log_valid, attributes_valid[FILES_MAX];
+	struct attributes attributes[FILES_MAX];
 	uint64_t names[NAMES], log[LOG_MAX];
 	size_t   n_log;
 	unsigned changing;              /* changes of names that the kernel makes in its copy; meanwhile it asks */
@@ -44,7 +46,7 @@ static bool write_behind;               /* false: the mount option syncdir */
 void nodes_new(enum focus new_focus)
 {
 	focus = new_focus;
-	write_behind = focus == FOCUS_WRITER || chance(50);
+	write_behind = focus == FOCUS_WRITER || focus == FOCUS_NEW_FILES || chance(50);
 	for (uint32_t node = 1; node <= NODES_MAX; node++) {
 		inflight_free(nodes[node].inflight);
 		nodes[node] = (struct node){ 0 };
@@ -59,7 +61,7 @@ void node_boot(uint32_t node)
 	struct node *n = &nodes[node];
 
 	*n = (struct node){ .up = true, .life = n->life + 1 };
-	n->inflight = inflight_new((uint64_t)n->life << 20, focus == FOCUS_WRITER ? 4 * KEEP_LIMIT : KEEP_LIMIT, WINDOW);
+	n->inflight = inflight_new((uint64_t)n->life << 20, focus == FOCUS_WRITER || focus == FOCUS_NEW_FILES ? 4 * KEEP_LIMIT : KEEP_LIMIT, WINDOW);
 	for (uint32_t p = 0; p < PROCESSES; p++)
 		sim_run_later(node, p, below(300));
 }
@@ -238,6 +240,9 @@ static bool read_from_cache(const struct node *n, struct event *e, const struct 
 	} else if (e->what == READ_LOG && n->log_valid) {
 		memcpy(e->seen, n->log, sizeof e->seen);
 		e->n_seen = n->n_log;
+	} else if (e->what == STAT_FILE && n->attributes_valid[e->file]) {
+		e->value = n->attributes[e->file].mode;
+		e->is_touched = n->attributes[e->file].is_touched;
 	} else if (e->what == LOOK_NAMES && n->names_valid && !n->changing) {
 		memcpy(e->seen, n->names, sizeof n->names);
 		e->n_seen = NAMES;
@@ -248,11 +253,13 @@ static bool read_from_cache(const struct node *n, struct event *e, const struct 
 	return true;
 }
 
-static void choose_change(const struct node *n, struct event *e, struct cfs_message *m)
+static void choose_change(const struct node *n, const struct process *p, struct event *e, struct cfs_message *m)
 {
 	struct change_request *c = &e->change;
 
 	*c = (struct change_request){ .change = (uint8_t)below(3), .name = (uint8_t)below(NAMES), .to = (uint8_t)below(NAMES) };
+	if (focus == FOCUS_NEW_FILES && chance(60))
+		c->change = CREATE;
 	if (c->change == CREATE && next_file == FILES_MAX)
 		c->change = UNLINK;
 	if (c->change == CREATE)
@@ -260,10 +267,26 @@ static void choose_change(const struct node *n, struct event *e, struct cfs_mess
 	m->kind = CFS_CHANGE;
 	m->file[0] = DIRECTORY;
 	m->keep = chance(50);
+	m->role = c->change == CREATE && m->keep && chance(50) ? CFS_ADDS_NAME : CFS_NO_ROLE;
+	m->delegate = c->change == CREATE && write_behind && !p->open && chance(90);
 	/* The files that the node thinks it touches; it may be wrong. */
 	if (n->names_valid && n->names[c->name])
 		m->file[1] = n->names[c->name];
 	m->bytes = cfs_bytes_new(c, sizeof *c);
+}
+
+static void choose_attributes(struct event *e, struct cfs_message *m)
+{
+	if (chance(50)) {
+		e->what = STAT_FILE;
+		*m = (struct cfs_message){ .kind = CFS_LOOK, .file = { e->file }, .offset = LOOK_AT_ATTRIBUTES, .keep = true,
+					   .role = CFS_GETS_ATTRIBUTES };
+		return;
+	}
+	e->what = CHMOD_FILE;
+	e->value = next_value++;
+	*m = (struct cfs_message){ .kind = CFS_CHANGE, .file = { e->file }, .bytes = cfs_bytes_new(&e->value, 8),
+				   .role = write_behind && chance(90) ? CFS_SETS_ATTRIBUTES : CFS_NO_ROLE };
 }
 
 static void choose_data(const struct process *p, struct event *e, struct cfs_message *m)
@@ -275,8 +298,14 @@ static void choose_data(const struct process *p, struct event *e, struct cfs_mes
 		e->file = p->open ? p->open : FILE_A + e->node % 2;
 	if (focus == FOCUS_MAPPING && chance(70))
 		e->file = FILE_A;
-	if (focus == FOCUS_WRITER && chance(70))
+	if (focus == FOCUS_NEW_FILES && p->open)
+		e->file = p->open;
+	if ((focus == FOCUS_WRITER || focus == FOCUS_NEW_FILES) && chance(70))
 		dice = 50 + below(50);
+	if (chance(focus == FOCUS_NEW_FILES ? 50 : 4)) {
+		choose_attributes(e, m);
+		return;
+	}
 	e->cell = focus == FOCUS_CELL ? 0 : below(CELLS);
 	m->file[0] = e->file;
 	m->offset = e->cell * 8;
@@ -293,8 +322,8 @@ static void choose_data(const struct process *p, struct event *e, struct cfs_mes
 		m->delegate = write_behind && chance(90);
 		m->bytes = cfs_bytes_new(&e->value, 8);
 	} else if (dice < 90) {
-		e->what = chance(70) ? FLUSH_FILE : CHMOD_FILE;
-		m->kind = e->what == FLUSH_FILE ? CFS_FLUSH : CFS_CHANGE;
+		e->what = FLUSH_FILE;
+		m->kind = CFS_FLUSH;
 	} else if (dice < 94) {
 		e->what = TRUNCATE_ALL;
 		m->kind = CFS_TRUNCATE;
@@ -332,20 +361,20 @@ static void operate(uint32_t node, uint32_t process)
 	struct cfs_message m = { 0 };
 	uint32_t dice = below(100);
 
-	if (focus != FOCUS_NOTHING && chance(80))
+	if (focus == FOCUS_NEW_FILES || (focus != FOCUS_NOTHING && chance(80)))
 		dice = (uint32_t[]){ [FOCUS_CELL] = 0, [FOCUS_LOG] = 50, [FOCUS_NAMES] = 75, [FOCUS_WRITER] = node <= 2 ? 0 : 75,
-				     [FOCUS_MAPPING] = 0 }[focus];
+				     [FOCUS_MAPPING] = 0, [FOCUS_NEW_FILES] = p->open ? 0 : 75 }[focus];
 	if (dice < 50) {
 		choose_data(p, &e, &m);
 	} else if (dice < 75) {
 		choose_log(n, &e, &m);
 	} else {
 		e.file = m.file[0] = DIRECTORY;
-		e.what = chance(50) ? LOOK_NAMES : CHANGE_NAMES;
+		e.what = chance(focus == FOCUS_NEW_FILES ? 15 : 50) ? LOOK_NAMES : CHANGE_NAMES;
 		m.kind = CFS_LOOK;
 		m.keep = true;
 		if (e.what == CHANGE_NAMES)
-			choose_change(n, &e, &m);
+			choose_change(n, p, &e, &m);
 	}
 	if (!prepare(node, &e, &m)) {
 		cfs_bytes_unref(m.bytes);
@@ -415,6 +444,7 @@ void node_unmount(uint32_t node)
 	for (uint64_t file = 0; file < FILES_MAX; file++)
 		remove_pages(n, file);
 	n->names_valid = false;
+	memset(n->attributes_valid, 0, sizeof n->attributes_valid);
 	inflight_abort(n->inflight, &out);
 	sim_carry_out(node, &out);
 	for (struct process *p = n->process; p < n->process + PROCESSES; p++) {
@@ -445,7 +475,7 @@ void node_run(uint32_t node, uint32_t process)
 
 	if (p->busy)
 		return;
-	if (sim_is_calm() ? p->lock.type : chance(15)) {
+	if (sim_is_calm() ? p->lock.type : chance(focus == FOCUS_NEW_FILES ? 2 : 15)) {
 		choose_lock(node, process, &m);
 		send(node, process, &m);
 		return;
@@ -464,6 +494,11 @@ void node_run(uint32_t node, uint32_t process)
 	}
 	if (p->maps && chance(50)) {
 		store(node, process);
+		return;
+	}
+	if (chance(focus != FOCUS_NEW_FILES ? 2 : node > 1 && !p->open ? 60 : 5)) {        /* so node 1 makes most new files */
+		p->looks_up = sim_stamp();
+		send(node, process, &(struct cfs_message){ .kind = CFS_LOOK, .file = { DIRECTORY }, .offset = LOOK_UP + below(NAMES) });
 		return;
 	}
 	if (!p->open && focus == FOCUS_MAPPING && chance(20)) {
@@ -518,14 +553,36 @@ static void change_names(struct node *n, const struct change_request *c)
 		n->names[c->to] = file;
 }
 
+static struct attributes see_attributes(struct event *e, const struct cfs_message *answer)
+{
+	struct attributes seen;
+
+	memcpy(&seen, answer->bytes->data, sizeof seen);
+	e->value = seen.mode;
+	e->is_touched = seen.is_touched;
+	return seen;
+}
+
+/* The kernel checks permissions against the attributes that come with a name. */
+static void looked_up(uint32_t node, const struct process *p, const struct cfs_message *answer)
+{
+	struct event e = { .what = STAT_FILE, .node = node, .life = nodes[node].life, .file = answer->file[0], .begin = p->looks_up };
+
+	if (!e.file || answer->is_unsure)
+		return;
+	(void)see_attributes(&e, answer);
+	e.end = sim_stamp();
+	(void)history_add(&e);
+}
+
 static void finish_event(struct node *n, const struct process *p, const struct cfs_message *answer)
 {
 	struct event *e = p->event;
 	bool keep = p->request.keep;
 
-	if (answer->early && !p->request.delegate)
-		sim_fail("a write that must wait for the server is answered early");
-	e->early = answer->early;
+	if (answer->early && !p->request.delegate && !p->request.role)
+		sim_fail("a request that must wait for the server is answered early");
+	e->early = answer->early && e->what != STAT_FILE;
 	e->error = answer->error;
 	e->end = sim_stamp();
 	if (answer->error && e->what != CHANGE_NAMES)
@@ -541,9 +598,20 @@ static void finish_event(struct node *n, const struct process *p, const struct c
 		for (size_t i = 0; i < CELLS; i++)
 			history_written_back(e->node, e->file, i, e->end);
 		break;
+	case STAT_FILE:
+		if (answer->early && disk_is_orphan(e->file))
+			sim_fail("node %u shows file %lu as it was before it lost its name", e->node, e->file);
+		n->attributes[e->file] = see_attributes(e, answer);
+		n->attributes_valid[e->file] = !answer->early;
+		e->is_exact = answer->early;
+		break;
 	case CHANGE_NAMES:
 		if (keep && !answer->error)
 			change_names(n, &e->change);
+		if (p->request.role == CFS_ADDS_NAME && answer->keep && answer->detail) {       /* it has brought a copy of the directory */
+			memcpy(n->names, answer->detail->data + sizeof(struct attributes), sizeof n->names);
+			n->names_valid = true;
+		}
 		break;
 	case READ_LOG:
 		e->n_seen = answer->bytes->length / 8;
@@ -557,6 +625,8 @@ static void finish_event(struct node *n, const struct process *p, const struct c
 	case LOOK_NAMES:
 		e->n_seen = NAMES;
 		memcpy(e->seen, answer->bytes->data, sizeof n->names);
+		if (sim_keeps_names(e->node))           /* as in copies_lend_name() */
+			break;
 		memcpy(n->names, e->seen, sizeof n->names);
 		n->names_valid = true;
 		break;
@@ -581,12 +651,19 @@ void node_answer(uint32_t node, uint64_t tag, const struct cfs_message *answer)
 	if (answer->error == -ENOTCONN) {
 		p->event = NULL;        /* it may still happen */
 	} else if (p->event) {
+		uint64_t created = p->event->value;
+
 		finish_event(n, p, answer);
 		p->event = NULL;
+		if (p->request.kind == CFS_CHANGE && p->request.delegate && !answer->error) {
+			send(node, (uint32_t)tag - 1, &(struct cfs_message){ .kind = CFS_OPEN, .file = { created }, .delegate = chance(20) });
+			return;
+		}
 	} else if (p->is_fault) {
 		fill_page(n, p, answer);
 	} else if (p->request.kind == CFS_LOOK) {
 		assert(!answer->error);
+		looked_up(node, p, answer);
 	} else if (p->request.kind == CFS_OPEN) {
 		p->open = answer->error ? 0 : p->request.file[0];
 		p->maps = p->open && p->request.delegate;
@@ -621,6 +698,8 @@ void node_drop(uint32_t node, const struct cfs_message *drop)
 		for (size_t i = 0; i < CELLS; i++)
 			if (takes_pages(drop, file) && (!drop->length || drop->offset == i * 8))
 				n->cell[file][i].valid = false;
+	for (size_t i = 0; i < CFS_FILES_MAX; i++)
+		n->attributes_valid[drop->file[i]] = false;
 	if (cfs_touches(drop, FILE_LOG))
 		n->log_valid = false;
 	if (cfs_touches(drop, DIRECTORY) && !drop->keep)

@@ -97,6 +97,14 @@ void sim_trace(const char *fmt, ...)
 uint64_t sim_stamp(void) { return ++w.stamp; }
 bool sim_is_calm(void) { return w.calm; }
 
+bool sim_keeps_names(uint32_t node)
+{
+	for (const struct sim_event *e = w.heap; e < w.heap + w.n; e++)
+		if ((e->type == EV_DROP || e->type == EV_DROPPED) && e->node == node && e->life == node_life(node) && e->message.keep)
+			return true;
+	return false;
+}
+
 /* ---- events ---- */
 
 static bool is_before(const struct sim_event *a, const struct sim_event *b) { return a->at != b->at ? a->at < b->at : a->order < b->order; }
@@ -111,7 +119,7 @@ static void schedule(uint64_t delay, struct sim_event e)
 	}
 	e.at = w.now + delay;
 	e.order = ++w.order;
-	cfs_bytes_ref(e.message.bytes);
+	cfs_message_ref(&e.message);
 	for (; i && is_before(&e, &w.heap[(i - 1) / 2]); i = (i - 1) / 2)
 		w.heap[i] = w.heap[(i - 1) / 2];
 	w.heap[i] = e;
@@ -422,7 +430,7 @@ static void disk(const struct sim_event *e)
 	if (ordered)
 		w.disk_told = MAX(w.disk_told + 1, w.now + below(60));
 	schedule(ordered ? w.disk_told - w.now : below(100), result);
-	cfs_bytes_unref(result.message.bytes);
+	cfs_message_unref(&result.message);
 }
 
 static void node_event(const struct sim_event *e)
@@ -446,7 +454,8 @@ static void node_event(const struct sim_event *e)
 			break;
 		}
 		node_drop(e->node, &e->message);
-		schedule(below(60), (struct sim_event){ .type = EV_DROPPED, .node = e->node, .life = e->life, .tag = e->tag });
+		schedule(below(60), (struct sim_event){ .type = EV_DROPPED, .node = e->node, .life = e->life, .tag = e->tag,
+						        .message = e->message });
 		break;
 	case EV_NUDGE:
 		if (inflight_nudge(node_inflight(e->node), &out))
@@ -583,7 +592,7 @@ static void run_seed(uint64_t seed)
 			sim_fail("the cluster does not come to rest");
 		}
 		handle(&e);
-		cfs_bytes_unref(e.message.bytes);
+		cfs_message_unref(&e.message);
 		check_drained();
 	}
 	history_check();

@@ -31,6 +31,11 @@ uint64_t sim_stamp(void);
 enum change { CREATE, UNLINK, RENAME };
 struct change_request { uint8_t change, name, to, file; };      /* file: the inode number for CREATE */
 
+/* is_touched: the file was written after its attributes were set, and so has a new modification time. */
+struct attributes { uint16_t mode; bool is_touched; };
+/* `offset` of a CFS_LOOK */
+enum { LOOK_AT_NAMES, LOOK_AT_ATTRIBUTES, LOOK_UP /* + the name */ };
+
 void disk_new(void);
 /* Carries out one item of the server. */
 struct cfs_message disk_execute(uint32_t node, const struct cfs_message *request);
@@ -43,11 +48,15 @@ void disk_check_end(void);
 /* The contents as programs see them. */
 void disk_cells(uint64_t file, uint64_t ret_cells[CELLS]);
 size_t disk_log(uint64_t ret_log[LOG_MAX]);
+bool disk_exists(uint64_t file);
+bool disk_is_orphan(uint64_t file);
+struct attributes disk_attributes(uint64_t file);
 void disk_names(uint64_t ret_names[NAMES]);
 
 /* ---- what the programs have seen (history.c) ---- */
 
-enum what { READ_CELL, WRITE_CELL, TRUNCATE_ALL, READ_LOG, APPEND_LOG, LOOK_NAMES, CHANGE_NAMES, SYNC_FILE, FLUSH_FILE, CHMOD_FILE };
+enum what { READ_CELL, WRITE_CELL, TRUNCATE_ALL, READ_LOG, APPEND_LOG, LOOK_NAMES, CHANGE_NAMES, SYNC_FILE, FLUSH_FILE, CHMOD_FILE,
+	    STAT_FILE };
 struct event {
 	enum what what;
 	uint32_t node, life;
@@ -58,7 +67,9 @@ struct event {
 	int      error;
 	uint64_t seen[LOG_MAX];
 	size_t   n_seen;
-	bool     early;                 /* a write that its node has answered itself */
+	bool     is_touched;            /* STAT_FILE; the mode is `value` */
+	bool     is_exact;              /* STAT_FILE of a new file: no server has died since its last write, so it must show that */
+	bool     early;                 /* a write or chmod that its node has answered itself */
 	bool     stored;                /* a write into a mapping */
 	bool     dirty;                 /* that is not written back yet */
 	uint64_t written;               /* when it was */
@@ -79,7 +90,7 @@ void history_check(void);
 /* ---- nodes: programs, the caches of the kernel, the core (node.c) ---- */
 
 /* What most operations are about. */
-enum focus { FOCUS_NOTHING, FOCUS_CELL, FOCUS_LOG, FOCUS_NAMES, FOCUS_WRITER, FOCUS_MAPPING, FOCUS_COUNT };
+enum focus { FOCUS_NOTHING, FOCUS_CELL, FOCUS_LOG, FOCUS_NAMES, FOCUS_WRITER, FOCUS_MAPPING, FOCUS_NEW_FILES, FOCUS_COUNT };
 void nodes_new(enum focus focus);
 void node_boot(uint32_t node);
 void node_crash(uint32_t node);
@@ -101,4 +112,5 @@ void node_check_end(uint32_t node);
 void sim_run_later(uint32_t node, uint32_t process, uint32_t delay);
 void sim_signal_later(uint32_t node, uint32_t process, uint32_t delay);
 void sim_carry_out(uint32_t node, struct cfs_output *out);      /* of a node; empties it */
+bool sim_keeps_names(uint32_t node);                            /* the kernel is in a drop that leaves it its names */
 bool sim_is_calm(void);                                         /* programs come to an end */

@@ -13,6 +13,7 @@ enum state { IDLE, SYNCING, SYNCED, TELLING };
 struct dirty {                  /* nodes that have written */
 	nodeset nodes;
 	bool    dead;           /* a node that is gone has, too */
+	bool    attributes;     /* one of the writes is a CFS_SET */
 };
 
 struct file {
@@ -79,6 +80,15 @@ void commits_add(struct commits *c, uint64_t id, uint32_t node, uint64_t number)
 		f->after.nodes |= node_bit(node);
 	else
 		f->after.dead = true;
+}
+
+void commits_add_attributes(struct commits *c, uint64_t id) { file_find(c, id)->after.attributes = true; }
+
+bool commits_has_attributes(const struct commits *c, uint64_t id)
+{
+	const struct file *f = file_find(c, id);
+
+	return f && (f->after.attributes || f->during.attributes);
 }
 
 static void bury(struct dirty *d, uint32_t node)

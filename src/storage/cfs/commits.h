@@ -18,6 +18,10 @@ struct commits *commits_free(struct commits *commits);
 
 /* A write of this node was carried out. */
 void commits_add(struct commits *commits, uint64_t file, uint32_t node, uint64_t number);
+/* The write that was just added is a CFS_SET. */
+void commits_add_attributes(struct commits *commits, uint64_t file);
+/* May a node still repeat a CFS_SET of this file? */
+bool commits_has_attributes(const struct commits *commits, uint64_t file);
 /* The node is gone, and the copies that it kept.  Its data is treated as that of another node by everybody. */
 void commits_remove_node(struct commits *commits, uint32_t node);
 

@@ -11,7 +11,9 @@
  *    it was carried out.  Writes that a new server has repeated keep their numbers, and its own numbers are higher.
  * 5. While early writes to a file have no answer of the server, this node has the delegation, and no other request for that file is on its way.
  * 6. A file that programs may store into has pages in the kernel only while this node has the delegation.  Only the return of that, and a write of
- *    this node, drop them: a claim keeps its page locked while it waits for other nodes. */
+ *    this node, drop them: a claim keeps its page locked while it waits for other nodes.
+ * 7. A file is *new* from the answer to its create, which brings the delegation, until this node returns that or sends a change that is not early.
+ *    Meanwhile the node opens it without the server, and its attributes are early.  They count as writes here. */
 #include "storage/cfs/inflight.h"
 
 #include <errno.h>
@@ -31,7 +33,7 @@ struct flight {
 	uint64_t tag;                   /* 0: the kernel does not wait for it */
 	struct cfs_message request;
 	bool     was_sent;              /* to this server or an earlier one */
-	bool     overtaken;             /* a read: it may bring old data */
+	bool     overtaken;             /* a read: it may bring old data.  A change: copies of its files were dropped after it was sent */
 	bool     cancelled;
 	bool     nudged;                /* a claim that the return of the delegation waits for */
 	bool     counted;               /* a write: in `bytes` */
@@ -49,6 +51,8 @@ struct file {
 	uint64_t committed;             /* all writes of all nodes up to this number are on the disk; only if it is above that of all files */
 	enum delegation delegation;
 	unsigned early;                 /* early writes without an answer */
+	bool     is_new;
+	struct cfs_bytes *attributes;   /* of a new file, from the answer to its create or its last change; NULL: not known */
 	bool     commit_follows;        /* the server commits the last kept write without being asked */
 };
 
@@ -119,6 +123,18 @@ static struct file *file_get(struct inflight *c, uint64_t id)
 	return f;
 }
 
+static void set_attributes(struct file *f, struct cfs_bytes *attributes)
+{
+	cfs_bytes_unref(f->attributes);
+	f->attributes = cfs_bytes_ref(attributes);
+}
+
+static void end_new(struct file *f)
+{
+	f->is_new = false;
+	set_attributes(f, NULL);
+}
+
 static void file_check(struct inflight *c, struct file *f)
 {
 	if (f->first || f->opened || f->cached || f->committed || f->delegation)
@@ -159,6 +175,7 @@ struct inflight *inflight_free(struct inflight *c)
 			f->first = w->next;
 			flight_free(c, w);
 		}
+		end_new(f);
 		f->opened = 0;
 		f->delegation = NO_DELEGATION;
 		f->committed = f->cached = false;
@@ -242,7 +259,7 @@ static void drop(struct inflight *c, uint64_t tag, const struct cfs_message *why
 	struct drop *d = xcalloc(1, sizeof *d);
 
 	d->tag = tag;
-	d->message = (struct cfs_message){ .kind = CFS_DROP, .keep = why->keep };
+	d->message = (struct cfs_message){ .kind = CFS_DROP, .keep = why->keep, .role = why->role };
 	memcpy(d->message.file, why->file, sizeof why->file);
 	d->takes_claimed = why->kind == CFS_RETURN || bypasses_pages(why);
 	if (bypasses_pages(why) && why->bytes) {
@@ -271,7 +288,7 @@ static bool shares_file(const struct cfs_message *drop, const struct cfs_message
 static void forget_copies(struct inflight *c, const struct cfs_message *dropped)
 {
 	for (struct flight *r = c->first; r; r = r->next)
-		if (cfs_makes_copy(&r->request) && shares_file(dropped, &r->request))
+		if ((cfs_makes_copy(&r->request) || (r->request.role == CFS_ADDS_NAME && r->was_sent)) && shares_file(dropped, &r->request))
 			r->overtaken = true;
 	for (size_t i = 0; i < CFS_FILES_MAX && dropped->file[i]; i++) {
 		struct file *f = file_find(c, dropped->file[i]);
@@ -323,10 +340,24 @@ static bool is_exclusive(const struct inflight *c, const struct flight *r)
 	return true;
 }
 
+bool inflight_is_new(const struct inflight *c, uint64_t file)
+{
+	const struct file *f = file_find(c, file);
+
+	return f && f->is_new;
+}
+
+static bool may_be_early(const struct inflight *c, const struct flight *r)
+{
+	if (r->request.role == CFS_SETS_ATTRIBUTES)
+		return inflight_is_new(c, r->request.file[0]) && c->bytes + size_of(r) <= c->limit;
+	return r->request.kind == CFS_WRITE && r->request.delegate;
+}
+
 static bool may_answer_early(const struct inflight *c, const struct flight *r)
 {
-	return r->request.kind == CFS_WRITE && r->request.delegate && r->tag && c->early < EARLY_MAX && c->early_bytes < c->window &&
-	       is_exclusive(c, r) && !file_find(c, r->request.file[0])->mapped;
+	return may_be_early(c, r) && r->tag && c->early < EARLY_MAX && c->early_bytes < c->window && is_exclusive(c, r) &&
+	       !file_find(c, r->request.file[0])->mapped;
 }
 
 static void answer_early(struct inflight *c, struct flight *w, struct cfs_output *out)
@@ -341,8 +372,9 @@ static void answer_early(struct inflight *c, struct flight *w, struct cfs_output
 /* Now, or after the last early write, or when the kernel has written back and dropped its pages.  May free `f`. */
 static void return_delegation(struct inflight *c, struct file *f, struct cfs_output *out)
 {
-	struct cfs_message notice = { .kind = CFS_RETURN, .file = { f->map.key } };
+	struct cfs_message notice = { .kind = CFS_RETURN, .file = { f->map.key }, .is_open = f->opened };
 
+	end_new(f);
 	if (f->mapped && f->delegation == DELEGATED)
 		drop(c, drop_tag(c, FOR_RETURN, c->next_id++), &notice, out);
 	if (f->early || f->mapped) {
@@ -374,6 +406,8 @@ static void end_early_write(struct inflight *c, const struct flight *w, const st
 	c->early_bytes -= size_of(w);
 	if (answer->error)
 		cfs_output_add(out, CFS_TO_KERNEL, 0, 0, &(struct cfs_message){ .kind = CFS_FAILED, .file = { f->map.key }, .error = answer->error });
+	if (f->is_new && !f->early && w->request.kind == CFS_SET)
+		set_attributes(f, answer->detail);
 	if (f->delegation == RETURNING || !answer->delegate)
 		return_delegation(c, f, out);
 }
@@ -397,6 +431,65 @@ static bool ack_can_wait(const struct inflight *c, uint64_t file)
 	const struct file *f = file_find(c, file);
 
 	return f && f->delegation == DELEGATED && !f->first && !c->first;
+}
+
+/* ---- new files ---- */
+
+/* Is this node still busy with an earlier file that had this number? */
+static bool is_in_use(const struct inflight *c, uint64_t file)
+{
+	for (const struct flight *r = c->first; r; r = r->next)
+		if (cfs_touches(&r->request, file))
+			return true;
+	return is_dropping(c, file);
+}
+
+static void take_new_file(struct inflight *c, const struct flight *create, const struct cfs_message *answer, struct cfs_output *out)
+{
+	struct file *f = file_get(c, answer->file[0]);
+
+	f->delegation = DELEGATED;
+	f->is_new = true;
+	set_attributes(f, answer->detail);
+	if (!create->tag || answer->is_unsure || is_in_use(c, f->map.key))
+		return_delegation(c, f, out);
+}
+
+/* Ends an open or a stat of a new file.  The server hears of the open with CFS_RETURN; until then the delegation keeps the file. */
+static bool answer_here(struct inflight *c, struct flight *r, struct cfs_output *out)
+{
+	const struct file *f = file_find(c, r->request.file[0]);
+
+	if (!f || !f->is_new || !r->tag || (r->request.kind != CFS_OPEN && (r->request.role != CFS_GETS_ATTRIBUTES || !f->attributes)))
+		return false;
+	end(c, r, &(struct cfs_message){ .kind = CFS_ANSWER, .early = true, .bytes = f->attributes }, out);
+	return true;
+}
+
+/* The last close of a new file.  The server has not heard of the open, and needs the delegation only when it recalls it.  False: tell it all. */
+static bool close_here(struct inflight *c, struct file *f, struct cfs_output *out)
+{
+	if (!f->is_new || f->early || f->mapped)
+		return false;
+	end_new(f);
+	f->delegation = NO_DELEGATION;
+	f->writable = false;
+	to_server(&(struct cfs_message){ .kind = CFS_RETURN, .file = { f->map.key }, .can_wait = true }, out);
+	file_check(c, f);
+	return true;
+}
+
+/* Before a change is sent, or when the server announces one. */
+static void change_new_files(struct inflight *c, const struct cfs_message *m)
+{
+	for (size_t i = 0; i < CFS_FILES_MAX && m->file[i]; i++) {
+		struct file *f = file_find(c, m->file[i]);
+
+		if (f && m->early)
+			set_attributes(f, NULL);
+		else if (f)
+			end_new(f);
+	}
 }
 
 /* ---- shared mappings ---- */
@@ -427,8 +520,10 @@ static void recall(struct inflight *c, uint64_t file, struct cfs_output *out)
 		t = t->next;
 	if (t)
 		t->recalled = true;
-	else if (f)
+	else if (f && f->delegation)
 		return_delegation(c, f, out);
+	else            /* confirms nothing, but takes the CFS_RETURN of close_here() along */
+		to_server(&(struct cfs_message){ .kind = CFS_ACK }, out);
 }
 
 static void end_turns(struct inflight *c, struct cfs_output *out)
@@ -522,10 +617,17 @@ static void send(struct inflight *c, struct flight *r, struct cfs_output *out)
 {
 	bool early = may_answer_early(c, r);
 
+	if (early && r->request.kind == CFS_CHANGE) {
+		r->request.kind = CFS_SET;
+		r->request.delegate = true;
+		(void)may_keep(c, r);           /* may_be_early() has seen room */
+	}
 	r->request.early |= early;
+	if (cfs_is_write(r->request.kind) || r->request.kind == CFS_CHANGE)
+		change_new_files(c, &r->request);
 	r->state = SENT;
+	r->overtaken = r->request.kind == CFS_CHANGE && r->was_sent;    /* its answer may be that of an earlier server */
 	r->was_sent = true;
-	r->overtaken = false;
 	r->request.oldest = oldest_recorded(c);
 	for (size_t i = 0; r->request.keep && i < CFS_FILES_MAX && r->request.file[i]; i++)
 		file_get(c, r->request.file[i])->cached = true;
@@ -562,6 +664,8 @@ static void pump(struct inflight *c, struct cfs_output *out)
 			continue;
 		if ((answers_needed(m->kind) && !may_record(c, m->id)) || (m->kind == CFS_SYNC && sync_here(c, r, out)))
 			continue;
+		if (answer_here(c, r, out))
+			continue;
 		if (m->kind == CFS_FLUSH) {
 			end(c, r, &(struct cfs_message){ .kind = CFS_ANSWER }, out);
 		} else if (cfs_is_write(m->kind) && !may_keep(c, r)) {
@@ -584,7 +688,7 @@ void inflight_request(struct inflight *c, uint64_t tag, const struct cfs_message
 	if (request->kind == CFS_CLOSE || request->kind == CFS_FORGET) {
 		struct file *f = file_find(c, request->file[0]);
 
-		if (request->kind == CFS_CLOSE && --f->opened)
+		if (request->kind == CFS_CLOSE && (--f->opened || close_here(c, f, out)))
 			return;
 		if (f && request->kind == CFS_FORGET)
 			f->cached = f->paged = false;
@@ -711,8 +815,9 @@ static void answer(struct inflight *c, struct flight *r, const struct cfs_messag
 	struct locks_waiter none;
 	bool is_claim = cfs_is_claim(&r->request);
 	uint64_t file = r->request.file[0];
+	struct cfs_message result = *m;
 
-	if (r->overtaken || (is_claim && !m->delegate) || (r->request.kind == CFS_APPEND && m->error == -EAGAIN)) {
+	if ((r->overtaken && r->request.kind != CFS_CHANGE) || (is_claim && !m->delegate) || (r->request.kind == CFS_APPEND && m->error == -EAGAIN)) {
 		if (r->request.kind == CFS_APPEND)
 			r->request.offset = m->offset;          /* the file ends elsewhere */
 		again(c, r, out);
@@ -727,6 +832,8 @@ static void answer(struct inflight *c, struct flight *r, const struct cfs_messag
 		r->request.offset = m->offset;
 	if (r->request.early)
 		end_early_write(c, r, m, out);
+	else if (m->delegate && r->request.kind == CFS_CHANGE)
+		take_new_file(c, r, m, out);
 	else if (m->delegate && !is_claim)
 		take_delegation(c, r, out);
 	if (r->request.kind == CFS_LOCK && !m->error) {
@@ -739,7 +846,9 @@ static void answer(struct inflight *c, struct flight *r, const struct cfs_messag
 	}
 	if (r->request.kind == CFS_OPEN && (m->error || !r->tag))
 		inflight_request(c, 0, &(struct cfs_message){ .kind = CFS_CLOSE, .file = { r->request.file[0] } }, out);
-	end(c, r, m, out);
+	if (r->request.role == CFS_ADDS_NAME)
+		result.keep = r->request.keep && !r->overtaken && !is_dropping(c, file);
+	end(c, r, &result, out);
 	if (is_claim)
 		take_claimed(c, file, out);
 	pump(c, out);
@@ -817,6 +926,7 @@ void inflight_server(struct inflight *c, uint32_t epoch, struct cfs_output *out)
 			r->state = QUEUED;
 	for (struct file *f = file_next(c, NULL), *next; f; f = next) {
 		next = file_next(c, f);
+		end_new(f);
 		if (!f->mapped)
 			f->delegation = f->early ? RETURNING : NO_DELEGATION;
 		file_check(c, f);
@@ -839,6 +949,7 @@ void inflight_receive(struct inflight *c, const struct cfs_message *m, struct cf
 			answer(c, r, m, out);
 		break;
 	case CFS_DROP:
+		change_new_files(c, m);
 		drop(c, drop_tag(c, FOR_SERVER, m->id), m, out);
 		break;
 	case CFS_COMMITTED:

@@ -23,8 +23,11 @@ void inflight_server(struct inflight *inflight, uint32_t epoch, struct cfs_outpu
 void inflight_receive(struct inflight *inflight, const struct cfs_message *message, struct cfs_output *out);
 
 /* A request or CFS_CLOSE, CFS_FORGET.  tag: any number except 0, not used by another request without an answer.  The kernel must not keep a copy
- * of what it writes.  A write with `delegate` may be answered before the server has it; then its answer has `early`. */
+ * of what it writes.  A write with `delegate`, or a change with CFS_SETS_ATTRIBUTES, may be answered before the server has it; then its answer has
+ * `early`.  If the answer to a create has `delegate`, CFS_OPEN of the new file must follow at once. */
 void inflight_request(struct inflight *inflight, uint64_t tag, const struct cfs_message *request, struct cfs_output *out);
+/* Has this node created the file, and has nothing but its early writes and early attributes changed it since? */
+bool inflight_is_new(const struct inflight *inflight, uint64_t file);
 /* The process that waits for a lock got a signal.  Other requests go on. */
 void inflight_cancel(struct inflight *inflight, uint64_t tag, struct cfs_output *out);
 /* The file system was unmounted, perhaps by force.  Answers all requests with -ENOTCONN, and gives up all locks.  Changes are still carried out. */

@@ -14,7 +14,7 @@ const char *const cfs_kind_names[CFS_KIND_COUNT] = {
 	[CFS_LOG] = "log",             [CFS_PURGE] = "purge",        [CFS_CHECK] = "check",
 	[CFS_CHECK_SIZE] = "check_size",
 	[CFS_FLUSH] = "flush",         [CFS_RETURN] = "return",      [CFS_RECLAIM] = "reclaim",
-	[CFS_RECALL] = "recall",       [CFS_FAILED] = "failed",
+	[CFS_RECALL] = "recall",       [CFS_FAILED] = "failed",      [CFS_SET] = "set",
 };
 
 void cfs_bytes_reuse_memory(void)

@@ -44,7 +44,18 @@ enum cfs_kind {
 	CFS_PURGE,              /* remove the data of an unlinked file */
 	CFS_CHECK,              /* is `bytes` at `offset` already?  Else -EAGAIN */
 	CFS_CHECK_SIZE,         /* does the file end at `offset`?  Else -EAGAIN */
+
+	/* From level 3 on. */
+	CFS_SET,                /* an early change of mode, owner or times.  Its node keeps it like a write; see "New files" in README.md */
 	CFS_KIND_COUNT
+};
+
+/* What the core of a node must know about a request, because it does not read `detail`. */
+enum cfs_role {
+	CFS_NO_ROLE,
+	CFS_GETS_ATTRIBUTES,    /* CFS_LOOK.  An answer with `early` comes from the node itself, and is no copy: nobody will drop it */
+	CFS_SETS_ATTRIBUTES,    /* CFS_CHANGE that may become a CFS_SET */
+	CFS_ADDS_NAME,          /* CFS_CHANGE with `keep`, and the CFS_DROP before it.  An answer with `keep`: no other change has followed */
 };
 
 extern const char *const cfs_kind_names[CFS_KIND_COUNT];
@@ -63,18 +74,21 @@ struct cfs_message {
 	int32_t  error;                 /* of an answer: negative errno */
 	uint64_t id;                    /* of the request, rising in the life of a node; or of the callback */
 	uint64_t oldest;                /* the oldest request of this node without an answer */
-	uint64_t file[CFS_FILES_MAX];   /* inode numbers; unused ones are 0 */
+	uint64_t file[CFS_FILES_MAX];   /* inode numbers; unused ones are 0.  In an answer: the file that was looked up or created */
 	uint64_t number;                /* the place of a change in the order of all changes */
 	uint64_t offset, length;
 	bool     keep;                  /* CFS_READ, CFS_LOOK: the node will keep a copy.  CFS_CHANGE, and the CFS_DROP before it: the kernel keeps
 					   the names in these files, because it changes them itself.  With `orphan`: see server_tick() */
 	bool     sync_follows;          /* a write: CFS_SYNC will probably follow, so the server starts the commit at once */
 	bool     delegate;              /* CFS_WRITE: it may be answered early.  CFS_OPEN: programs may store into the pages of the file.  CFS_READ:
-					   a claim, for such a page.  CFS_LOOK: such pages go to the server first.  An answer: the node gets or
-					   keeps the delegation */
+					   a claim, for such a page.  CFS_LOOK: such pages go to the server first.  CFS_CHANGE: the node will open
+					   the file that it creates.  An answer: the node gets or keeps the delegation */
+	bool     is_open;               /* CFS_RETURN: the node has the file open, and may not have said so */
+	bool     is_unsure;             /* the answer to a lookup or a create: the attributes in it may be old, or not on the disk */
+	enum cfs_role role;             /* not sent */
 	bool     is_page;               /* CFS_WRITE from the kernel: it writes a changed page back */
 	uint8_t  spared;                /* CFS_DROP to the kernel: bit i means that the pages of file[i] stay */
-	bool     early;                 /* CFS_WRITE: the program has its answer already; see "Write-behind" in README.md */
+	bool     early;                 /* CFS_WRITE, CFS_SET: the program has its answer already; see "Write-behind" in README.md */
 	bool     can_wait;              /* it may travel together with the next message; that saves the other side a wakeup */
 	uint64_t orphan;                /* answer to a change: this file has no name any more; 0: none */
 	struct cfs_lock lock;
@@ -111,8 +125,8 @@ void cfs_message_unref(const struct cfs_message *message);
 void cfs_output_add(struct cfs_output *out, enum cfs_target to, uint32_t node, uint64_t tag, const struct cfs_message *message);
 void cfs_output_done(struct cfs_output *out);   /* drops all items; out can be used again */
 
-/* Does the request change data, so that its node keeps a copy until it is on the disk? */
-static inline bool cfs_is_write(enum cfs_kind kind) { return kind == CFS_WRITE || kind == CFS_TRUNCATE || kind == CFS_APPEND; }
+/* Is the request answered before it is on the disk, so that its node keeps a copy until then? */
+static inline bool cfs_is_write(enum cfs_kind kind) { return kind == CFS_WRITE || kind == CFS_TRUNCATE || kind == CFS_APPEND || kind == CFS_SET; }
 static inline bool cfs_is_claim(const struct cfs_message *m) { return m->kind == CFS_READ && m->delegate; }
 static inline bool cfs_makes_copy(const struct cfs_message *m) { return m->keep && (m->kind == CFS_READ || m->kind == CFS_LOOK); }
 /* Does it touch this file? */

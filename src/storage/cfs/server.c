@@ -6,10 +6,11 @@
  *
  * 1. Changes get their numbers in the order in which they go to the disk, and the disk carries them out in that order.
  * 2. While a change of a file is RUNNING, no node has a copy of the file, and none gets one.  Only its own node may keep names.
- * 3. A node sees data of other nodes only when it is on the disk (commits.h), and names and attributes of any node, too.
+ * 3. A node sees data and early attributes of other nodes only when they are on the disk (commits.h), and all other changes of any node, too.
  * 4. An append starts only when the data of all other nodes in that file is on the disk.  Otherwise that data could be lost together with its node,
  *    and the append would stand behind a hole.  A truncate or a change of attributes waits for the data of its own node, too.  Otherwise a new server
  *    would repeat the older writes: they would need space that is used by now, set the time of the file, and clear its setuid bit.
+ *    Early attributes need not wait, because they are repeated after those writes.  For that reason, a write of another node waits for them.
  * 5. What was answered by an earlier server is never done again: its answer is in `answers`.
  * 6. A node that drops its copies may have to finish a read first, because the kernel has locked the page.  So a read of such a node never waits
  *    for another node, except for the return of a delegation.
@@ -38,6 +39,7 @@ struct op {
 	uint64_t tag;
 	struct cfs_message request, answer;
 	struct cfs_message kept;        /* its files: those in which the node keeps its names */
+	uint64_t began;                 /* a look: the last change that was carried out before it */
 	uint64_t drops;                 /* DROPPING: until this call is confirmed */
 	uint64_t after;                 /* DONE: a read may have seen the changes up to this one, so their answers go first */
 	uint64_t log;                   /* then until the journal contains this change */
@@ -60,6 +62,7 @@ struct server {
 	nodeset members, told;
 	uint64_t number, executed;      /* the last number given; the last change that was carried out */
 	uint64_t logged, logging;       /* changes in the journal on the disk, also after the running CFS_LOG; 0: none runs */
+	uint64_t last_set;              /* the number of the last CFS_SET */
 	uint64_t tag;
 	bool     must_drain;            /* as soon as all delegations are back */
 	uint64_t drain;                 /* ticket of the last commit */
@@ -239,6 +242,7 @@ static void changed_logged(struct server *s)
 static bool is_change(enum cfs_kind kind) { return cfs_is_write(kind) || kind == CFS_CHANGE; }
 
 static bool writes(const struct op *op) { return cfs_is_write(op->request.kind); }
+static bool sets(const struct op *op) { return op->request.kind == CFS_SET; }
 static bool changes(const struct op *op) { return is_change(op->request.kind); }
 static bool claims(const struct op *op) { return cfs_is_claim(&op->request) && op->state == DROPPING; }
 static bool keeps_names(const struct op *op) { return op->kept.file[0]; }
@@ -285,21 +289,28 @@ static bool is_changing(const struct server *s, const struct op *op, bool (*coun
 	return false;
 }
 
+static bool is_behind_own(const struct server *s, const struct op *op, bool (*counts)(const struct op *))
+{
+	for (const struct op *before = s->first; before != op; before = before->next)
+		if (before->state != DONE && before->node == op->node && counts(before) && shares_file(&before->request, &op->request))
+			return true;
+	return false;
+}
+
+/* No drop would follow a change in which the node keeps its names. */
+static bool looks_too_soon(const struct server *s, const struct op *op)
+{
+	return op->request.kind == CFS_LOOK && op->request.keep && is_behind_own(s, op, keeps_names);
+}
+
 /* Requests for a file start in their order, so that none waits for ever.  But a holder passes those that may wait for its delegation. */
 static bool is_behind(const struct server *s, const struct op *op)
 {
 	bool passes = is_of_holder(s, op);
 
 	for (const struct op *before = s->first; before != op; before = before->next)
-		if (before->state == HELD && shares_file(&before->request, &op->request) && (!passes || is_of_holder(s, before)))
-			return true;
-	return false;
-}
-
-static bool is_behind_own(const struct server *s, const struct op *op, bool (*counts)(const struct op *))
-{
-	for (const struct op *before = s->first; before != op; before = before->next)
-		if (before->state != DONE && before->node == op->node && counts(before) && shares_file(&before->request, &op->request))
+		if (before->state == HELD && shares_file(&before->request, &op->request) &&
+		    (!passes || (is_of_holder(s, before) && !looks_too_soon(s, before))))
 			return true;
 	return false;
 }
@@ -320,10 +331,9 @@ static bool recall(struct server *s, const struct op *op, struct cfs_output *out
 	return any;
 }
 
-/* After a write: gives its node the delegation, if no other node uses the file. */
-static bool delegate(struct server *s, const struct op *op)
+/* After a write or a create: gives its node the delegation, if no other node uses the file, or an earlier file with its number. */
+static bool delegate(struct server *s, const struct op *op, uint64_t file)
 {
-	uint64_t file = op->request.file[0];
 	const struct open_file *f = open_file_find(s, file);
 
 	if (!op->node || s->must_drain || (f && (f->holder || f->nodes & ~node_bit(op->node))))
@@ -331,7 +341,7 @@ static bool delegate(struct server *s, const struct op *op)
 	for (const struct op *other = s->first; other; other = other->next)
 		if (other->node != op->node && cfs_touches(&other->request, file))
 			return false;
-	if (commits_need(s->commits, file, op->node, false))
+	if (callers_with_copy(s->callers, file) & ~node_bit(op->node) || commits_need(s->commits, file, op->node, false))
 		return false;
 	open_file(s, file)->holder = op->node;
 	return true;
@@ -346,6 +356,11 @@ static bool has_unsynced_data(struct server *s, struct op *op, uint32_t except)
 		return true;
 	op->commit = commits_need(s->commits, file, op->node, !except);
 	return op->commit;
+}
+
+static bool has_unsynced_attributes(const struct server *s, const struct op *op)
+{
+	return commits_has_attributes(s->commits, op->request.file[0]) || is_changing(s, op, sets, op->node);
 }
 
 /* Is another node getting a copy of the file? */
@@ -372,7 +387,7 @@ static bool must_wait(struct server *s, struct op *op)
 
 	if (cfs_is_claim(m))
 		return claim_must_wait(s, op);
-	if (m->kind == CFS_LOOK && m->keep && is_behind_own(s, op, keeps_names))         /* no drop would follow the change */
+	if (looks_too_soon(s, op))
 		return true;
 	if (m->kind == CFS_READ || m->kind == CFS_LOOK)
 		return m->keep && !callers_is_dropping(s->callers, m->file[0], op->node) && (is_behind(s, op) || is_changing(s, op, excludes, 0));
@@ -382,7 +397,22 @@ static bool must_wait(struct server *s, struct op *op)
 		return true;
 	if (keeps_names(op) && is_changing(s, op, changes, 0))       /* those would not ask for the names that it keeps */
 		return true;
-	return m->kind != CFS_WRITE && has_unsynced_data(s, op, m->kind == CFS_APPEND ? op->node : 0);
+	if (m->kind == CFS_WRITE)
+		return has_unsynced_attributes(s, op) && has_unsynced_data(s, op, op->node);
+	return has_unsynced_data(s, op, m->kind == CFS_APPEND ? op->node : 0);
+}
+
+/* A node that renames or removes a new file may not know which file that is, and still has its attributes. */
+static void end_new(struct server *s, uint64_t file, bool is_known)
+{
+	const struct open_file *f = open_file_find(s, file);
+
+	if (!f || !f->holder)
+		return;
+	if (!is_known)
+		callers_cache(s->callers, file, f->holder);
+	for (struct op *create = s->first; create; create = create->next)       /* the drop would come before its answer */
+		create->answer.is_unsure |= create->answer.delegate && create->answer.file[0] == file;
 }
 
 static void drop_copies(struct server *s, struct op *op, struct cfs_output *out)
@@ -394,6 +424,8 @@ static void drop_copies(struct server *s, struct op *op, struct cfs_output *out)
 
 		if (keeps)
 			callers_forget(s->callers, file, op->node);
+		if (i > 0)
+			end_new(s, file, keeps);
 		op->drops = callers_drop(s->callers, file, out);
 		if (keeps)
 			callers_cache(s->callers, file, op->node);
@@ -420,6 +452,7 @@ static void start(struct server *s, struct op *op, struct cfs_output *out)
 	/* A node that is dropping its copies will not keep this one either; see inflight.c. */
 	if (m->keep && !cfs_is_claim(m) && !callers_is_dropping(s->callers, m->file[0], op->node))
 		callers_cache(s->callers, m->file[0], op->node);
+	op->began = s->executed;
 	op->state = RUNNING;
 	cfs_output_add(out, CFS_TO_DISK, op->node, op->tag, m);
 }
@@ -436,6 +469,8 @@ static void run_change(struct server *s, struct op *op, struct cfs_output *out)
 {
 	op->state = RUNNING;
 	op->request.number = ++s->number;
+	if (sets(op))
+		s->last_set = s->number;
 	cfs_output_add(out, CFS_TO_DISK, op->node, op->tag, &op->request);
 }
 
@@ -444,6 +479,13 @@ static void run_claim(struct server *s, struct op *op, struct cfs_output *out)
 	open_file(s, op->request.file[0])->holder = op->node;
 	op->state = RUNNING;
 	cfs_output_add(out, CFS_TO_DISK, op->node, op->tag, &op->request);
+}
+
+static void add_unsynced(struct server *s, uint32_t node, const struct cfs_message *write)
+{
+	commits_add(s->commits, write->file[0], node, write->number);
+	if (write->kind == CFS_SET)
+		commits_add_attributes(s->commits, write->file[0]);
 }
 
 /* A change was carried out, or not. */
@@ -462,13 +504,15 @@ static void change_done(struct server *s, struct op *op, struct cfs_output *out)
 		return;
 	}
 	if (cfs_is_write(m->kind)) {
-		commits_add(s->commits, m->file[0], op->node, m->number);
+		add_unsynced(s, op->node, m);
 		if (m->sync_follows)
 			(void)commits_need(s->commits, m->file[0], op->node, true);     /* the answer does not wait for it */
 		if (answer->delegate && !m->early)
-			op->answer.delegate = delegate(s, op);
+			op->answer.delegate = delegate(s, op, m->file[0]);
 		return;
 	}
+	if (answer->delegate)
+		op->answer.delegate = delegate(s, op, answer->file[0]);
 	op->log = m->number;
 	for (size_t i = 0; i < CFS_FILES_MAX && m->file[i]; i++)
 		changed_add(s, m->file[i], m->number);
@@ -501,7 +545,7 @@ static void write_repeated(struct server *s, const struct op *op, struct cfs_out
 
 	s->repeating--;
 	if (!failed.error)
-		commits_add(s->commits, op->request.file[0], op->node, op->request.number);
+		add_unsynced(s, op->node, &op->request);
 	else if (op->node && failed.error != -ESTALE)           /* -ESTALE: the file was removed since */
 		cfs_output_add(out, CFS_TO_NODE, op->node, 0, &failed);
 }
@@ -526,21 +570,44 @@ static bool is_ready(struct server *s, struct op *op)
 	return op->log <= s->logged && commits_done(s->commits, s->callers, m->file[0], op->commit, op->node);
 }
 
+/* A lookup is a request for the directory.  So it has waited neither for the delegation of the file that it has found, nor for the disk. */
+static bool is_unsure(const struct server *s, const struct op *op)
+{
+	uint64_t file = op->request.kind == CFS_LOOK ? op->answer.file[0] : 0;
+	const struct open_file *f = open_file_find(s, file);
+
+	if (!file)
+		return false;
+	for (const struct op *other = s->first; other; other = other->next)
+		if (other->state == RUNNING && other->request.kind == CFS_CHANGE && cfs_touches(&other->request, file))
+			return true;
+	return (f && f->holder) || commits_has_attributes(s->commits, file) || s->last_set > op->began || changed_last(s, file);
+}
+
+/* The file whose delegation a claim or a create has got, perhaps some time ago; 0: none. */
+static uint64_t granted(const struct server *s, const struct op *op)
+{
+	if (op->request.kind == CFS_CHANGE)
+		return op->node && op->answer.delegate ? op->answer.file[0] : 0;
+	return cfs_is_claim(&op->request) && is_of_holder(s, op) ? op->request.file[0] : 0;
+}
+
 static void answer(struct server *s, struct op *op, struct cfs_output *out)
 {
-	bool grants = cfs_is_claim(&op->request) && is_of_holder(s, op);
+	const struct open_file *f = open_file_find(s, granted(s, op));
 	struct cfs_message m = op->answer;
 
 	m.kind = CFS_ANSWER;
 	m.id = op->request.id;
 	m.number = op->request.number;
 	m.can_wait = op->request.early && op->request.sync_follows && m.delegate;       /* CFS_COMMITTED follows */
-	m.delegate |= grants;
+	m.delegate |= f != NULL;
+	m.is_unsure |= is_unsure(s, op);
 	if (op->node && !op->repeated)
 		cfs_output_add(out, CFS_TO_NODE, op->node, 0, &m);
 	/* An earlier recall may have come before the node knew of its delegation. */
-	if (grants && open_file_find(s, op->request.file[0])->recalled)
-		cfs_output_add(out, CFS_TO_NODE, op->node, 0, &(struct cfs_message){ .kind = CFS_RECALL, .file = { op->request.file[0] } });
+	if (f && f->recalled)
+		cfs_output_add(out, CFS_TO_NODE, op->node, 0, &(struct cfs_message){ .kind = CFS_RECALL, .file = { f->map.key } });
 }
 
 static void open_server(struct server *s, struct cfs_output *out)
@@ -572,7 +639,7 @@ static void settle_work(struct server *s, struct cfs_output *out)
 
 			if (settle_is_committed(s->settle, &write)) {
 				/* The node still keeps it, and must learn that before anybody sees the file, also itself. */
-				commits_add(s->commits, write.file[0], node, write.number);
+				add_unsynced(s, node, &write);
 				commits_add(s->commits, write.file[0], 0, write.number);
 				continue;
 			}
@@ -718,6 +785,7 @@ static void hear(struct server *s, uint32_t node, const struct cfs_message *m, s
 	case CFS_WRITE:
 	case CFS_TRUNCATE:
 	case CFS_APPEND:
+	case CFS_SET:
 		if (s->settle)
 			settle_add(s->settle, node, m);
 		break;
@@ -764,6 +832,13 @@ static void request(struct server *s, uint32_t node, const struct cfs_message *m
 	}
 }
 
+static void take_back(struct server *s, uint32_t node, const struct cfs_message *m, struct cfs_output *out)
+{
+	if (m->is_open)
+		open_file(s, m->file[0])->nodes |= node_bit(node);
+	end_delegation(s, node, m->file[0], out);
+}
+
 void server_receive(struct server *s, uint32_t node, const struct cfs_message *m, struct cfs_output *out)
 {
 	assert(nodeset_has(s->members, node));
@@ -774,7 +849,7 @@ void server_receive(struct server *s, uint32_t node, const struct cfs_message *m
 	else if (m->kind == CFS_CLOSE)
 		close_file(s, node, m->file[0], out);
 	else if (m->kind == CFS_RETURN)
-		end_delegation(s, node, m->file[0], out);
+		take_back(s, node, m, out);
 	else if (m->kind == CFS_FORGET)
 		callers_forget(s->callers, m->file[0], node);
 	else if (s->state == SERVER_OPEN)

@@ -10,7 +10,8 @@
  * Each result goes to server_disk() with the tag of its item, the results of the second group in order.  An error of CFS_SYNC or CFS_LOG is not a
  * result: then nobody knows what is on the disk, and the server must end, so that another one starts from the disk.
  *
- * The result of a successful write with `delegate` has that flag, too, if further writes will probably succeed. */
+ * The result of a successful write or create with `delegate` has that flag, too, if further writes will probably succeed.  The results of a create
+ * and of a lookup name the file. */
 #pragma once
 #include "storage/cfs/answers.h"
 

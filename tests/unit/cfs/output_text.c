@@ -2,6 +2,7 @@
 
 #include "base/buf.h"
 
+struct cfs_message last_message;
 uint64_t last_tag, last_id;
 
 const char *output_text(struct cfs_output *out)
@@ -25,6 +26,8 @@ const char *output_text(struct cfs_output *out)
 		if (item->to == CFS_TO_DISK || item->to == CFS_TO_KERNEL)
 			last_tag = item->tag;
 		last_id = m->id;
+		last_message = *m;
+		last_message.bytes = last_message.detail = NULL;
 	}
 	cfs_output_done(out);
 	return text.s;

@@ -196,6 +196,59 @@ static void test_delegation_after_an_unmount(void **state)
 	assert_string_equal(receive(MESSAGE(ANSWER, .id = 101, .number = 1, .delegate = true)), "server return 6");
 }
 
+static const struct cfs_message create = { .kind = CFS_CHANGE, .file = { 4 }, .delegate = true };
+static const struct cfs_message chmod_6 = { .kind = CFS_CHANGE, .file = { 6 }, .role = CFS_SETS_ATTRIBUTES };
+static const struct cfs_message stat_6 = { .kind = CFS_LOOK, .file = { 6 }, .keep = true, .role = CFS_GETS_ATTRIBUTES };
+
+static const char *answer_with_attributes(uint64_t id, uint64_t number)
+{
+	struct cfs_bytes *attributes = cfs_bytes_new(NULL, 8);
+	const char *text = receive(MESSAGE(ANSWER, .id = id, .number = number, .file = { 6 }, .delegate = true, .detail = attributes));
+
+	cfs_bytes_unref(attributes);
+	return text;
+}
+
+static void create_and_open(void)
+{
+	assert_string_equal(request(2, create), "server change 4");
+	assert_string_equal(answer_with_attributes(101, 1), "kernel answer 6");
+	assert_string_equal(request(2, MESSAGE(OPEN, .file = { 6 })), "kernel answer");
+}
+
+static void test_new_file(void **state)
+{
+	create_and_open();
+	assert_string_equal(request(2, stat_6), "kernel answer");
+	assert_string_equal(request(2, chmod_6), "kernel answer; server set 6");
+	assert_string_equal(request(2, stat_6), "");
+	assert_string_equal(answer_with_attributes(104, 2), "kernel answer");
+	assert_string_equal(request(2, MESSAGE(SYNC, .file = { 6 })), "server sync 6");
+	assert_string_equal(new_server(2), "server read 5; server open 6; server set 6; server committed; server told");
+}
+
+static void test_attributes_are_early_only_for_a_new_file(void **state)
+{
+	get_delegation();
+	assert_string_equal(request(2, chmod_6), "server change 6");
+}
+
+static void test_a_change_that_waits_ends_early_attributes(void **state)
+{
+	create_and_open();
+	assert_string_equal(request(2, MESSAGE(TRUNCATE, .file = { 6 })), "server truncate 6");
+	assert_string_equal(receive(MESSAGE(ANSWER, .id = 103, .number = 2)), "kernel answer");
+	assert_string_equal(request(2, chmod_6), "server change 6");
+}
+
+static void test_a_new_file_with_the_number_of_an_old_one(void **state)
+{
+	assert_string_equal(request(3, MESSAGE(OPEN, .file = { 6 })), "server open 6");
+	assert_string_equal(request(2, create), "server change 4");
+	assert_string_equal(answer_with_attributes(102, 1), "server return 6; kernel answer 6");
+	assert_string_equal(request(2, MESSAGE(OPEN, .file = { 6 })), "server open 6");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -211,6 +264,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_window, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_delegation_after_an_unmount, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_failed_early_write, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_new_file, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_attributes_are_early_only_for_a_new_file, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_a_change_that_waits_ends_early_attributes, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_a_new_file_with_the_number_of_an_old_one, setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -247,6 +247,60 @@ static void test_repeated_write_fails(void **state)
 	assert_string_equal(disk(last_tag, MESSAGE(WRITE, .error = -EIO)), "node1 failed -5; node1 ready");
 }
 
+static bool is_lookup_of_5_unsure(uint64_t tag)
+{
+	assert_string_equal(disk(tag, MESSAGE(LOOK, FILE_5)), "node2 answer 5");
+	return last_message.is_unsure;
+}
+
+static uint64_t begin_lookup(void)
+{
+	assert_string_equal(receive(2, MESSAGE(LOOK, .file = { 4 })), "disk look 4");
+	return last_tag;
+}
+
+static void test_a_lookup_beside_early_attributes(void **state)
+{
+	uint64_t slow;
+
+	(void)receive(1, MESSAGE(CHANGE, .file = { 4 }, .delegate = true));
+	assert_string_equal(disk(last_tag, MESSAGE(CHANGE, FILE_5, .delegate = true)), "disk log");
+	assert_string_equal(disk(0, MESSAGE(LOG)), "node1 answer 5");
+	assert_true(last_message.delegate);
+	assert_true(is_lookup_of_5_unsure(begin_lookup()));             /* they may be on their way */
+	slow = begin_lookup();
+	assert_string_equal(receive(1, MESSAGE(SET, FILE_5, .early = true)), "disk set 5");
+	assert_string_equal(disk(last_tag, MESSAGE(SET)), "node1 answer");
+	assert_string_equal(receive(1, MESSAGE(RETURN, FILE_5)), "");
+	assert_true(is_lookup_of_5_unsure(begin_lookup()));             /* they may be lost */
+	assert_string_equal(receive(1, MESSAGE(SYNC, FILE_5)), "disk sync 5");
+	assert_string_equal(disk(5, MESSAGE(SYNC)), "node1 committed 5; node1 answer");
+	(void)receive(1, MESSAGE(ACK, .id = 1));
+	assert_true(is_lookup_of_5_unsure(slow));                       /* it may have read the old ones */
+	assert_false(is_lookup_of_5_unsure(begin_lookup()));
+}
+
+static void test_no_delegation_beside_a_copy_of_an_old_file(void **state)
+{
+	(void)receive(2, MESSAGE(LOOK, FILE_5, .keep = true));
+	(void)disk(last_tag, MESSAGE(LOOK, .error = -ESTALE));
+	(void)receive(1, MESSAGE(CHANGE, .file = { 4 }, .delegate = true));
+	(void)disk(last_tag, MESSAGE(CHANGE, FILE_5, .delegate = true));
+	assert_string_equal(disk(0, MESSAGE(LOG)), "node1 answer 5");
+	assert_false(last_message.delegate);
+}
+
+/* The look waits for the rename, that for the unlink, that for the delegation, and that for the page. */
+static void test_a_page_passes_a_look_that_waits(void **state)
+{
+	(void)receive(1, MESSAGE(READ, FILE_5, .keep = true, .delegate = true));
+	assert_string_equal(disk(last_tag, MESSAGE(READ)), "node1 answer");
+	assert_string_equal(receive(2, MESSAGE(CHANGE, .file = { 4, 5 })), "node1 recall 5");
+	assert_string_equal(receive(1, MESSAGE(CHANGE, .file = { 4, 5 }, .keep = true)), "");
+	assert_string_equal(receive(1, MESSAGE(LOOK, FILE_5, .keep = true)), "");
+	assert_string_equal(receive(1, MESSAGE(WRITE, FILE_5)), "disk write 5");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -266,6 +320,9 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_repeated_write_fails, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_delegation_needs_a_commit, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_reclaimed_delegation, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_a_page_passes_a_look_that_waits, setup_open, teardown),
+		cmocka_unit_test_setup_teardown(test_a_lookup_beside_early_attributes, setup_open, teardown),
+		cmocka_unit_test_setup_teardown(test_no_delegation_beside_a_copy_of_an_old_file, setup_open, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
