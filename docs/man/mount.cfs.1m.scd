@@ -54,11 +54,14 @@ no such line on that node.
 	With ext4, xfs and btrfs: the members do not cache what programs read. Includes _syncdir_.
 
 *-o syncdir*, *nosyncdir*
-	With ext4, xfs and btrfs. _syncdir_: each *write*(2) waits until the primary has the data, and reports its own errors.
+	With ext4, xfs and btrfs. _syncdir_: each *write*(2) waits until the primary has the data, and reports its own errors. Each change of mode, owner or times waits for the disk.
 
 	The default is _nosyncdir_, which is faster: while no other node has the file open or looks at it, *write*(2) returns as soon as the data is on its way.
 	All nodes still read the newest data, and it survives the death of the primary. But an error may not be reported until the next *write*(2), *fsync*(2)
 	or *close*(2). And if the writing node dies, the data on its way is lost: about 4 MiB at most. *close*(2) waits until the primary has it.
+
+	The same holds for the mode, owner and times of a file from its creation to its last close, unless it has a setuid or setgid bit. They reach the disk
+	with the data: after about a second, at *fsync*(2), and before another node sees them. Until an upgrade from 0.2.0 or earlier is committed, they always wait.
 
 	Writes always wait with O_APPEND, O_DIRECT, O_SYNC and *-o sync*. They also wait once a write has found less than 64 MiB free.
 

@@ -378,6 +378,58 @@ class Model:
         self.compare()
 
 
+class NewFiles(Model):
+    """Makes files as tar does, so that their attributes are early; but as any user, and in any order."""
+
+    def change_new_file(self, slot, name):
+        r, creator = self.random, self.node
+        file = r.choice([slot, slot, name])
+        if self.user and self.has_idle_setgid_bit(slot):
+            return
+        if r.random() < 0.1:
+            self.node, file = r.choice(NODES), name
+        self.do(*r.choice([
+            ('write', file, r.choice([0, self.offset()]), self.data()),
+            ('chmod', file, r.choice([0o644, self.mode()])),
+            ('chown', file, r.choice([-1, *cfs_actor.USERS]), r.choice([-1, 1001, 2000])),
+            ('utime', file, r.choice([None, r.randrange(cfs_actor.OLD)])),
+            r.choice([('stat', file), ('xattrs', file), ('access', name), ('fsync', file)]),
+            r.choice([('stat', file), ('truncate', file, self.offset()), ('link', name, self.new_name()),
+                      ('set_xattr', file, ACCESS_ACL, self.acl()), ('append', name, self.data())])]))
+        if self.node != creator:
+            self.do('stat', name)               # Limits: the kernel checks some rights by what it saw last
+            self.node = creator
+            self.do('stat', slot)
+
+    def step(self):
+        r, name = self.random, self.new_name()
+        if r.random() < 0.2:
+            self.node = r.choice(NODES)
+        self.user = r.choice([0, *cfs_actor.USERS])
+        if self.do('open', 0, name, os.O_RDWR | os.O_CREAT | os.O_EXCL, r.choice([0o600, self.mode()])):
+            self.slots[self.node][0] = self.twin_of(0).st_ino
+            for _ in range(r.randrange(12)):
+                self.user = r.choice([self.user, self.user, 0, *cfs_actor.USERS])
+                self.change_new_file(0, name)
+            self.do('close', 0)
+            del self.slots[self.node][0]
+        self.user = 0
+        self.do('unlink', self.file_name())
+        self.do(*r.choice([
+            ('mkdir', self.new_name('d'), r.choice([0o777, 0o2777])),
+            ('rmdir', self.name(os.path.isdir)),
+            ('set_xattr', self.directory(), DEFAULT_ACL, self.acl()),
+            ('remove_xattr', self.directory(), DEFAULT_ACL),
+            ('list_long', self.directory())]))
+
+    def play(self, steps):
+        for i in range(steps):
+            self.step()
+            if i % 50 == 49:
+                self.fail_over(self.random.choice(['crash', 'crash', 'switch']))
+                self.compare()
+
+
 @contextlib.contextmanager
 def plain_ext4(folder):
     image, point = folder / 'plain.img', folder / 'plain'
@@ -391,13 +443,13 @@ def plain_ext4(folder):
         subprocess.run(['umount', '-l', point], check=True)
 
 
-def run(build, folder, seed, steps):
+def run(build, folder, seed, steps, kind=Model):
     """Returns how often each operation had which outcome."""
     with contextlib.ExitStack() as stack:
         fs = FileSystem(build, folder=folder, **DISK)
         stack.callback(fs.stop)
         fs.start()
-        model = Model(fs, stack.enter_context(plain_ext4(fs.folder)), seed)
+        model = kind(fs, stack.enter_context(plain_ext4(fs.folder)), seed)
         stack.callback(model.end)
         try:
             model.play(steps)

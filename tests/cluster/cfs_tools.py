@@ -64,6 +64,8 @@ class Proxy:
 
     def __init__(self, port):
         self.to, self.pairs = port, []
+        self.flows = threading.Event()          # cleared: data waits
+        self.flows.set()
         self.listener = socket.create_server(('127.0.0.1', 0))
         self.port = self.listener.getsockname()[1]
         threading.Thread(target=self.accept, daemon=True).start()
@@ -79,10 +81,10 @@ class Proxy:
             for x, y in ((a, b), (b, a)):
                 threading.Thread(target=self.carry, args=(x, y), daemon=True).start()
 
-    @staticmethod
-    def carry(source, target):
+    def carry(self, source, target):
         try:
             while data := source.recv(4096):
+                self.flows.wait()
                 target.sendall(data)
         except OSError:
             pass
@@ -112,7 +114,7 @@ def make_root(root):
 
 class FileSystem:
     def __init__(self, build, nodes=(1, 2), fstype='ext4', megabytes=400, block=4096, folder='/dev/shm', name='fs', daemons=None, options='',
-                 mkfs=()):
+                 mkfs=(), level=3):
         """daemons: the cfsd of another FileSystem, which then have both."""
         self.name, self.daemons, self.build, self.fstype, self.members, self.epoch = name, daemons, Path(build), fstype, list(nodes), 0
         self.folder = Path(tempfile.mkdtemp(prefix='cfs.', dir=folder))
@@ -126,7 +128,7 @@ class FileSystem:
                        capture_output=True)
         self.device = subprocess.run(['losetup', '--find', '--show', image], check=True, capture_output=True, text=True).stdout.strip()
         self.server = None
-        self.options = options
+        self.options, self.level = options, level
         self.proxied = False                    # connections of later servers go through self.proxy
         self.node = {}
         for node in nodes:
@@ -138,7 +140,7 @@ class FileSystem:
     def add_node(self, node):
         self.path(node).mkdir(exist_ok=True)
         self.node[node] = self.daemons[node] if self.daemons else Daemon(self.build / 'src/storage/cfs/cfsd', self.root, self.log)
-        self.node[node].say(op='mount', name=self.name, self=node, path=str(self.path(node)), options=self.options)
+        self.node[node].say(op='mount', name=self.name, self=node, path=str(self.path(node)), options=self.options, level=self.level)
 
     def tell_server(self, node):
         self.node[node].say(op='server', name=self.name, epoch=self.epoch, addresses=['127.0.0.1'], port=self.port)

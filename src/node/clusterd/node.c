@@ -277,7 +277,8 @@ void node_take(struct node *node, struct engine_update *u)
 	scaler_look(node->scaler, engine_rgm(node->engine));
 	waker_look(node);
 	devices_park(node->devices, update.parked);
-	devices_filesystems(node->devices, engine_ccr(node->engine), engine_rgm(node->engine));
+	devices_filesystems(node->devices, engine_ccr(node->engine), engine_rgm(node->engine),
+			    cmm_level(engine_cmm(node->engine)));
 	json_array_foreach(update.run, i, v)
 		methods_run(node, v);
 	FOR_EACH_READ(method_kill, order, update.kill)

@@ -5,6 +5,7 @@
 struct opening { /* an open file of the kernel; its address is the `fh` */
 	struct opening *next;
 	bool has_written;
+	bool has_created; /* so its close reports errors of early attributes, too */
 	uint64_t *owners; /* that have asked for fcntl locks through it, and have not closed the file since */
 	size_t owner_count;
 	int write_error, sync_error; /* of an early write: for the next write; for the next fsync, and each
@@ -18,7 +19,9 @@ struct inode {
 	bool has_pages, has_attributes;	   /* the kernel may keep them */
 	uint64_t lookups;		   /* that the kernel has not forgotten */
 	struct opening *openings;
-	bool is_unnamed; /* made by O_TMPFILE */
+	bool may_be_empty; /* a directory that this node has made, until the first lookup in it */
+	unsigned adding;   /* creates in this directory without an answer */
+	bool is_unnamed;   /* made by O_TMPFILE */
 	bool knows_birth;
 	struct file_time birth;	  /* 0: the file system has none */
 	bool has_locks;		  /* fcntl locks were asked for */
@@ -39,10 +42,11 @@ struct call {			   /* a request of the kernel; its address is the tag */
 	double loan_s;		   /* how long the kernel may keep the name */
 	bool lends_attributes;	   /* with that name */
 	bool fills_pages;	   /* a read */
-	fuse_ino_t node;	   /* of a getattr; the second directory of a rename */
+	fuse_ino_t node;	   /* of a getattr; the directory of a create, the second of a rename */
 	uint64_t statx;		   /* the id of the request, if it is one */
 	bool is_waiting;	   /* a getattr, until the kernel has made a change of the directory */
-	struct cfs_message create; /* of open() with O_CREAT, to begin again */
+	struct cfs_message create; /* to begin again */
+	struct cfs_bytes *set;	   /* the request of a setattr */
 	enum cfs_kind asked;	   /* the request that is on its way, */
 	uint64_t asked_file;	   /* and its first file */
 	bool existed;		   /* the file that was to be created */

@@ -154,6 +154,7 @@ static void configure(const json_t *json)
 	}
 	for (size_t i = 0; i < d.mounts; i++) {
 		mount_set_upgrading(d.mount[i], config->upgrading);
+		mount_set_level(d.mount[i], (uint32_t)config->level);
 		mount_park(d.mount[i], config->parked);
 	}
 }
@@ -172,6 +173,8 @@ static void on_request(const json_t *json)
 		control_say(ju_pack("{s:s}", "event", "pong"));
 	} else if (streq(op, "mount")) {
 		add_mount(fs, request->self);
+		if (find(name))
+			mount_set_level(find(name), (uint32_t)request->level);
 	} else if (!mount) {
 		say("failed", name, "there is no file system of this name");
 	} else if (streq(op, "server")) {

@@ -66,12 +66,22 @@ void do_read(fuse_req_t req, fuse_ino_t node, size_t size, off_t offset, struct 
 	ask(call, &m);
 }
 
+/* The kernel takes the size from each answer to a change of attributes, also from an early one. */
+static void note_size(const struct call *call, const struct cfs_message *answer)
+{
+	struct inode *i = answer->early ? inode_find(call->mount, call->asked_file) : NULL;
+
+	if (i)
+		i->attributes.size = MAX(i->attributes.size, (uint64_t)call->position + call->size);
+}
+
 static void written(struct call *call, const struct cfs_message *m)
 {
 	if (m->error) {
 		reply_error(call, m);
 		return;
 	}
+	note_size(call, m);
 	(void)fuse_reply_write(call->req, call->size);
 	finish(call);
 }
@@ -96,6 +106,7 @@ static void sync_written(struct call *call, const struct cfs_message *m)
 		reply_error(call, m);
 		return;
 	}
+	note_size(call, m);
 	call->done = synced;
 	ask(call, &(struct cfs_message){ .kind = CFS_SYNC, .file = { call->handle.file } });
 }
@@ -127,15 +138,16 @@ static void write_direct(fuse_req_t req, fuse_ino_t node, const char *data, size
 		return;
 	}
 	m = message_for(req, node, fi->flags & O_APPEND ? CFS_APPEND : CFS_WRITE, NULL, NULL, NULL, 0);
-	/* Not with the first write: most small files get only one. */
-	m.delegate =
-		o->has_written && !call->mount->options.write_through && !(fi->flags & (O_APPEND | O_DIRECT));
+	/* Not with the first write, unless the file is new: most small files get only one. */
+	m.delegate = (o->has_written || (!offset && inflight_is_new(call->mount->inflight, m.file[0]))) &&
+		     !call->mount->options.write_through && !(fi->flags & (O_APPEND | O_DIRECT));
 	o->has_written = true;
 	/* A program that writes a log syncs after the same number of writes each time.  The disk can then
 	 * work while the fsync is on its way. */
 	m.sync_follows = ++i->writes == i->writes_per_sync || fi->flags & O_DSYNC;
 	call->handle = i->handle;
 	call->file = *fi;
+	call->position = offset;
 	m.offset = (uint64_t)offset;
 	m.bytes = cfs_bytes_new(data, size);
 	call->size = size;

@@ -62,6 +62,8 @@ static struct cfs_message execute(struct disk *d, uint32_t node, const struct cf
 	r = file_request_check(m->detail, &name, &text);
 	if (!r || ((m->kind == CFS_WRITE || m->kind == CFS_APPEND || m->kind == CFS_CHECK) && !m->bytes))
 		return failed(-EINVAL);
+	if (m->kind == CFS_SET)
+		return disk_set_early(d, r);
 	if (cfs_is_write(m->kind))
 		return disk_write_data(d, node, m, r, is_idle);
 	fd = disk_open_handle(d, &r->handle, m->kind == CFS_READ || m->kind == CFS_CHECK || r->action == FILE_LIST || r->action == FILE_SEEK ?

@@ -101,7 +101,7 @@ static int add_name(const struct disk *d, const struct change *c)
 	return 0;
 }
 
-static int set_attributes(const struct file_request *r, int fd)
+int disk_set_attributes(const struct file_request *r, int fd)
 {
 	struct timespec times[2] = { { .tv_sec = r->accessed.seconds,
 				       .tv_nsec = r->accessed.now ? UTIME_NOW : r->accessed.nanoseconds },
@@ -181,7 +181,7 @@ static int carry_out(struct disk *d, const struct change *c, const struct cfs_me
 	case FILE_RENAME:
 		return rename_entry(d, c, ret_orphan);
 	case FILE_SET:
-		return set_attributes(r, c->directory);
+		return disk_set_attributes(r, c->directory);
 	case FILE_ALLOCATE:
 		return allocate(d, r, m);
 	case FILE_SETXATTR:
@@ -216,6 +216,25 @@ static bool touched(const struct change *c, const struct cfs_message *m, uint64_
 		all &= !files[i] || cfs_touches(m, files[i]);
 	}
 	return all;
+}
+
+/* Saves the node its requests for the attributes of the file and of the directory. */
+static void describe_created(struct disk *d, const struct cfs_message *m, const struct change *c,
+			     struct cfs_message *answer)
+{
+	_cleanup_close_ int fd = openat(c->directory, c->name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	struct file_handle_wire handle;
+	struct file_created created;
+
+	if (fd < 0 || disk_get_handle(fd, "", &handle) < 0)
+		return;
+	answer->bytes = cfs_bytes_new(&handle, sizeof handle);
+	if (disk_get_attributes(fd, &created.file) < 0 ||
+	    disk_get_attributes(c->directory, &created.directory) < 0)
+		return;
+	answer->detail = cfs_bytes_new(&created, sizeof created);
+	answer->file[0] = handle.file;
+	answer->delegate = m->delegate && S_ISREG(created.file.mode) && disk_has_room(d);
 }
 
 static struct cfs_message make_change(struct disk *d, uint32_t node, const struct cfs_message *m,
@@ -264,9 +283,11 @@ static struct cfs_message make_change(struct disk *d, uint32_t node, const struc
 	answer.keep =
 		answer.orphan &&
 		(is_unnamed || may_linger(d, r->action == FILE_RENAME ? &c->replaced_stat : &c->file_stat));
-	if (is_unnamed ? disk_get_entry(d, d->open, disk_orphan_name(answer.orphan).s, &entry) == 0
-		       : (r->action == FILE_CREATE || r->action == FILE_LINK) &&
-				 disk_get_entry(d, c->directory, c->name, &entry) == 0) {
+	if (r->action == FILE_CREATE && r->flags & FILE_WANTS_DIRECTORY) {
+		describe_created(d, m, c, &answer);
+	} else if (is_unnamed ? disk_get_entry(d, d->open, disk_orphan_name(answer.orphan).s, &entry) == 0
+			      : (r->action == FILE_CREATE || r->action == FILE_LINK) &&
+					disk_get_entry(d, c->directory, c->name, &entry) == 0) {
 		answer.bytes = cfs_bytes_new(&entry.handle, sizeof entry.handle);
 		answer.detail = cfs_bytes_new(&entry.attributes, sizeof entry.attributes);
 	}

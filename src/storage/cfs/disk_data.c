@@ -163,7 +163,7 @@ static void start_writeback(struct current *c, const struct cfs_message *m)
 	c->start = c->end;
 }
 
-static bool has_room(const struct disk *d)
+bool disk_has_room(const struct disk *d)
 {
 	struct statvfs fs;
 
@@ -173,7 +173,7 @@ static bool has_room(const struct disk *d)
 /* On a disk that is nearly full: a write must not fail after it has changed a part of its range. */
 static int make_room(const struct disk *d, int fd, const struct cfs_message *m)
 {
-	if (!m->bytes || m->early || has_room(d) ||
+	if (!m->bytes || m->early || disk_has_room(d) ||
 	    fallocate(fd, FALLOC_FL_KEEP_SIZE, (off_t)m->offset, m->bytes->length) == 0)
 		return 0;
 	return errno == ENOSPC ? -ENOSPC : 0;
@@ -232,8 +232,24 @@ struct cfs_message disk_write_data(struct disk *d, uint32_t node, const struct c
 	remember_write(d, handle);
 	if (answer.error == 0 && m->bytes)
 		start_writeback(&d->current, m);
-	answer.delegate = answer.error == 0 && m->delegate && has_room(d);
+	answer.delegate = answer.error == 0 && m->delegate && disk_has_room(d);
 	return answer;
+}
+
+/* CFS_SET.  It can be repeated, so no answer is stored. */
+struct cfs_message disk_set_early(struct disk *d, const struct file_request *r)
+{
+	struct file_attributes attributes;
+	int fd = open_current(d, &r->handle), e;
+
+	if (fd < 0)
+		return failed(fd);
+	e = disk_set_attributes(r, fd) ?: disk_get_attributes(fd, &attributes);
+	remember_write(d, &r->handle);
+	if (e < 0)
+		return failed(e);
+	return (struct cfs_message){ .delegate = true,
+				     .detail = cfs_bytes_new(&attributes, sizeof attributes) };
 }
 
 /* CFS_CHECK and CFS_CHECK_SIZE. */

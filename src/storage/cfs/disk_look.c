@@ -69,6 +69,14 @@ static int get_attributes(int fd, struct file_attributes *ret)
 	return 0;
 }
 
+int disk_get_attributes(int fd, struct file_attributes *ret)
+{
+	int r = get_attributes(fd, ret);
+
+	ret->lacks = find_lacks(fd);
+	return r;
+}
+
 /* A subvolume of btrfs has inode numbers of its own, so its files could not be told from others. */
 static bool is_subvolume(const struct disk *d, int directory, const char *name)
 {
@@ -150,6 +158,38 @@ static struct cfs_message list(const struct disk *d, const struct file_request *
 	return answer;
 }
 
+/* False also if that is not known. */
+static bool is_empty(int directory)
+{
+	_cleanup_close_ int fd = openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	_Alignas(struct dirent64) char entries[2 * sizeof(struct dirent64)];
+	int flags = 0;
+	ssize_t n;
+
+	if (fd < 0 || (ioctl(fd, FS_IOC_GETFLAGS, &flags) == 0 && flags & FS_CASEFOLD_FL))
+		return false;
+	while ((n = getdents64(fd, entries, sizeof entries)) > 0)
+		for (ssize_t at = 0; at < n; at += ((const struct dirent64 *)(entries + at))->d_reclen)
+			if (disk_is_name(((const struct dirent64 *)(entries + at))->d_name))
+				return false;
+	return n == 0;
+}
+
+static struct cfs_message look_up(const struct disk *d, const struct file_request *r, const char *name,
+				  int fd)
+{
+	struct file_entry entry;
+	int e = disk_is_own(d, r, name) || !disk_is_name(name) ? -ENOENT
+							       : disk_get_entry(d, fd, name, &entry);
+
+	if (e == -ENOENT && r->flags & FILE_ASKS_IF_EMPTY && is_empty(fd))
+		return (struct cfs_message){ .error = e, .length = FILE_IS_EMPTY };
+	if (e < 0)
+		return failed(e);
+	return (struct cfs_message){ .file = { S_ISREG(entry.attributes.mode) ? entry.handle.file : 0 },
+				     .bytes = cfs_bytes_new(&entry, sizeof entry) };
+}
+
 static struct cfs_message trim(const struct disk *d, const struct file_request *r)
 {
 	struct fstrim_range range;
@@ -178,15 +218,11 @@ struct cfs_message disk_look(struct disk *d, const struct file_request *r, const
 		return n < 0 ? failed((int)n)
 			     : (struct cfs_message){ .bytes = cfs_bytes_new(&entry, sizeof entry) };
 	case FILE_LOOKUP:
-		n = disk_is_own(d, r, name) || !disk_is_name(name) ? -ENOENT
-								   : disk_get_entry(d, fd, name, &entry);
-		return n < 0 ? failed((int)n)
-			     : (struct cfs_message){ .bytes = cfs_bytes_new(&entry, sizeof entry) };
+		return look_up(d, r, name, fd);
 	case FILE_GET:
-		n = get_attributes(fd, &attributes);
+		n = disk_get_attributes(fd, &attributes);
 		if (n == 0 && attributes.links == 1 && is_orphan(d, attributes.file))
 			attributes.links = 0;
-		attributes.lacks = find_lacks(fd);
 		return n < 0 ? failed((int)n)
 			     : (struct cfs_message){ .bytes = cfs_bytes_new(&attributes, sizeof attributes) };
 	case FILE_TRIM:

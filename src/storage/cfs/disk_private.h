@@ -72,16 +72,19 @@ int disk_store_answers(struct disk *d, uint32_t node);
 
 /* disk_data.c */
 int disk_check_alive(const struct disk *d);
+bool disk_has_room(const struct disk *d); /* for a delegation */
 struct cfs_message disk_sync_file(struct disk *d, uint64_t file, bool is_idle);
 struct cfs_message disk_write_journal(const struct disk *d);
 struct cfs_message disk_read_data(int fd, const struct cfs_message *m);
 int disk_store_answer(struct disk *d, uint32_t node, const struct cfs_message *m, struct cfs_message *answer);
 struct cfs_message disk_write_data(struct disk *d, uint32_t node, const struct cfs_message *m,
 				   const struct file_request *r, bool is_idle);
+struct cfs_message disk_set_early(struct disk *d, const struct file_request *r);
 struct cfs_message disk_check_data(const struct cfs_message *m, int fd);
 
 /* disk_look.c */
 bool disk_has_xattr(int fd, const char *name);
+int disk_get_attributes(int fd, struct file_attributes *ret); /* also what the file lacks */
 int disk_get_entry(const struct disk *d, int directory, const char *name, struct file_entry *ret);
 struct orphan_name disk_orphan_name(uint64_t file);
 bool disk_is_name(const char *name);
@@ -89,5 +92,6 @@ bool disk_is_own(const struct disk *d, const struct file_request *r, const char 
 struct cfs_message disk_look(struct disk *d, const struct file_request *r, const char *name, int fd);
 
 /* disk_change.c */
+int disk_set_attributes(const struct file_request *r, int fd);
 struct cfs_message disk_change(struct disk *d, uint32_t node, const struct cfs_message *m,
 			       const struct file_request *r, const char *name, const char *text, int fd);

@@ -50,6 +50,9 @@ enum file_action {
 enum file_set { FILE_SET_MODE = 1, FILE_SET_UID = 2, FILE_SET_GID = 4, FILE_SET_ACCESSED = 8, FILE_SET_MODIFIED = 16 };
 
 #define FILE_IS_UNNAMED 1u              /* in the flags of FILE_LINK: the file is of O_TMPFILE, and so may get a first name */
+#define FILE_WANTS_DIRECTORY 1u          /* in those of FILE_CREATE: the answer may have struct file_created */
+#define FILE_ASKS_IF_EMPTY 1u           /* in those of FILE_LOOKUP: -ENOENT may come with the `length` FILE_IS_EMPTY */
+#define FILE_IS_EMPTY 1u                /* the directory has no names, and tells upper from lower case */
 #define FILE_KEEP_BITS 0x10000u         /* in the flags of a write, a truncate and FILE_ALLOCATE: setuid and setgid stay */
 
 struct file_request {
@@ -68,6 +71,9 @@ struct file_request {
 /* FILE_ROOT, FILE_LOOKUP.  The other actions that return a file have the handle in `bytes`, which the server remembers, and the attributes in
  * `detail`. */
 struct file_entry { struct file_handle_wire handle; struct file_attributes attributes; };
+
+/* The `detail` of the answer to FILE_CREATE.  A server before release 0.3.0 sends only `file`, and a stored answer has neither. */
+struct file_created { struct file_attributes file, directory; };
 
 /* FILE_LIST: such entries one after the other. */
 struct file_listed { uint64_t file, next; uint32_t type, length; char name[]; };

@@ -25,7 +25,7 @@ struct link_frame {
 	uint64_t lock_owner, lock_start, lock_end;
 	int32_t  error;
 	uint32_t kind, lock_pid, bytes, detail;         /* NOTHING: none */
-	uint8_t  keep, lock_type, lock_flock, lock_wait, sync_follows, delegate, early, unused[5];
+	uint8_t  keep, lock_type, lock_flock, lock_wait, sync_follows, delegate, early, is_open, is_unsure, unused[3];
 };
 
 enum state { CHALLENGE, HELLO, READY, CLOSED };
@@ -174,7 +174,7 @@ static struct link_frame frame_of(const struct link *l, uint64_t number, const s
 		.lock_start = m->lock.start, .lock_end = m->lock.end, .error = m->error, .kind = m->kind, .lock_pid = m->lock.pid,
 		.bytes = m->bytes ? m->bytes->length : NOTHING, .detail = m->detail ? m->detail->length : NOTHING, .keep = m->keep,
 		.lock_type = m->lock.type, .lock_flock = m->lock.flock, .lock_wait = m->lock.wait, .sync_follows = m->sync_follows,
-		.delegate = m->delegate, .early = m->early };
+		.delegate = m->delegate, .early = m->early, .is_open = m->is_open, .is_unsure = m->is_unsure };
 
 	memcpy(frame.file, m->file, sizeof frame.file);
 	return frame;
@@ -382,7 +382,7 @@ static void handle_frame(struct link *l)
 	const struct link_frame *f = &l->frame;
 	struct cfs_message m = { .kind = f->kind, .error = f->error, .id = f->id, .oldest = f->oldest, .number = f->change, .offset = f->offset,
 		.length = f->length, .keep = f->keep, .orphan = f->orphan, .bytes = TAKE_PTR(l->bytes), .detail = TAKE_PTR(l->detail),
-		.sync_follows = f->sync_follows, .delegate = f->delegate, .early = f->early,
+		.sync_follows = f->sync_follows, .delegate = f->delegate, .early = f->early, .is_open = f->is_open, .is_unsure = f->is_unsure,
 		.lock = { .owner = f->lock_owner, .start = f->lock_start, .end = f->lock_end, .pid = f->lock_pid, .type = f->lock_type,
 		          .flock = f->lock_flock, .wait = f->lock_wait } };
 	int r = f->number ? stream_receive(&l->end->stream, f->number) : 0;

@@ -103,9 +103,9 @@ void do_flock(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi, int op
 static void flushed(struct call *call, const struct cfs_message *m)
 {
 	const struct opening *o = opening_of(&call->file);
+	bool has_failed = (o->has_written || o->has_created) && o->sync_error;
 
-	reply_error(call,
-		    o->has_written && o->sync_error ? &(struct cfs_message){ .error = o->sync_error } : m);
+	reply_error(call, has_failed ? &(struct cfs_message){ .error = o->sync_error } : m);
 }
 
 /* A process closes the file, and so gives up its fcntl locks.  Both kinds of request wait for the early

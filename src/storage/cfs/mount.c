@@ -319,6 +319,8 @@ struct mount *mount_new(uv_loop_t *loop, struct cluster_keys *keys, const struct
 
 void mount_set_upgrading(struct mount *m, bool is_upgrading) { m->is_upgrading = is_upgrading; }
 
+void mount_set_level(struct mount *m, uint32_t level) { m->level = level; }
+
 const char *mount_name(const struct mount *m) { return m->end.self.name; }
 
 int mount_end(struct mount *m)

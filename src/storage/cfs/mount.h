@@ -25,6 +25,8 @@ void mount_set_server(struct mount *mount, uint32_t epoch, const struct sockaddr
 void mount_park(struct mount *mount, bool parked);
 /* A server may be of release 0.1.0.  A mount that begins meanwhile does without what such a server does not know. */
 void mount_set_upgrading(struct mount *mount, bool is_upgrading);
+/* The level in force in the cluster.  From 3 on, every server that can follow knows early attributes. */
+void mount_set_level(struct mount *mount, uint32_t level);
 const char *mount_name(const struct mount *mount);
 /* -EBUSY: a program uses it. */
 int mount_end(struct mount *mount);

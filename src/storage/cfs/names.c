@@ -18,6 +18,7 @@ struct part {
 struct directory {
 	struct map_entry map;
 	struct map entries, parts;
+	bool is_complete;               /* a name without an entry does not exist */
 };
 
 struct names {
@@ -46,7 +47,7 @@ static void entry_free(struct names *n, struct directory *d, struct entry *e)
 
 static size_t weight(struct listing listing) { return 1 + (listing.at ? 0 : listing.bytes->length / NAME_BYTES); }
 
-static void directory_free(struct names *n, struct directory *d)
+static void forget_listings(struct names *n, struct directory *d)
 {
 	for (struct part *p; (p = MAP_OWNER(map_any(&d->parts), struct part, map)); ) {
 		map_remove(&d->parts, &p->map);
@@ -54,6 +55,11 @@ static void directory_free(struct names *n, struct directory *d)
 		cfs_bytes_unref(p->listing.bytes);
 		free(p);
 	}
+}
+
+static void directory_free(struct names *n, struct directory *d)
+{
+	forget_listings(n, d);
 	map_done(&d->parts);
 	for (struct map_entry *e; (e = map_any(&d->entries)); )
 		entry_free(n, d, MAP_OWNER(e, struct entry, map));
@@ -118,8 +124,10 @@ void names_put(struct names *n, uint64_t directory, const char *name, const stru
 	struct directory *d = directory_get(n, directory);
 	struct entry *e = entry_find(d, name);
 
-	if (e)                          /* or another name with the same hash */
+	if (e) {                        /* or another name with the same hash */
+		d->is_complete &= streq(e->name, name);
 		entry_free(n, d, e);
+	}
 	e = xcalloc(1, sizeof *e + strlen(name) + 1);
 	memcpy(e->name, name, strlen(name));
 	if (handle)
@@ -128,10 +136,25 @@ void names_put(struct names *n, uint64_t directory, const char *name, const stru
 	n->n++;
 }
 
+void names_put_empty(struct names *n, uint64_t directory) { directory_get(n, directory)->is_complete = true; }
+
+void names_begin_adding(struct names *n, uint64_t directory)
+{
+	struct directory *d = directory_find(n, directory);
+
+	if (d && d->is_complete)
+		forget_listings(n, d);
+	else if (d)
+		directory_free(n, d);
+}
+
 enum names_result names_find(const struct names *n, uint64_t directory, const char *name, struct file_handle_wire *ret_handle)
 {
-	const struct entry *e = entry_find(directory_find(n, directory), name);
+	const struct directory *d = directory_find(n, directory);
+	const struct entry *e = entry_find(d, name);
 
+	if (!e && d && d->is_complete && strlen(name) <= NAME_MAX)      /* a longer one is an error of another kind */
+		return NAMES_ABSENT;
 	if (!e || !streq(e->name, name))
 		return NAMES_UNKNOWN;
 	if (!e->handle.file)

@@ -18,6 +18,7 @@
 #include "storage/cfs/lock_calls.h"
 
 #define ATTRIBUTES_S 1          /* the kernel keeps them until a drop, but asks again after this time, and so notices a dead cfsd */
+#define EARLY_LEVEL 3           /* of the cluster, for early attributes */
 #define DROPS_AT_A_TIME 64      /* when this node parks */
 
 /* ---- to and from the core ---- */
@@ -63,7 +64,7 @@ static void start_drop(struct mount *m, const struct cfs_item *item)
 		struct inode *inode = inode_find(m, node_of(m, drop->file[i]));
 		bool is_spared = drop->spared >> i & 1;
 
-		names_forget(m->names, drop->file[i]);
+		(drop->role == CFS_ADDS_NAME && drop->keep ? names_begin_adding : names_forget)(m->names, drop->file[i]);
 		if (!inode)
 			continue;
 		copy[i] = (struct copy){ .file = inode->map.key, .attributes = inode->has_attributes, .pages = inode->has_pages && !is_spared,
@@ -109,7 +110,7 @@ static void note_failure(struct mount *m, const struct cfs_message *failed)
 	const struct inode *i = inode_find(m, failed->file[0]);
 
 	if (!i || !i->openings)
-		log_err("%s: data that was written to the file with inode number %lu is lost: %s", m->path, failed->file[0],
+		log_err("%s: a change of the file with inode number %lu is lost: %s", m->path, failed->file[0],
 		        strerror(-failed->error));
 	for (struct opening *o = i ? i->openings : NULL; o; o = o->next)
 		o->write_error = o->sync_error = failed->error;
@@ -216,7 +217,7 @@ static void inode_add(struct mount *m, const struct file_handle_wire *handle)
 	}
 	if (memcmp(&i->handle, handle, sizeof *handle) != 0) {  /* another file with the same number */
 		i->attributes.file = 0;
-		i->knows_birth = i->is_unnamed = false;
+		i->knows_birth = i->is_unnamed = i->may_be_empty = false;
 	}
 	i->handle = *handle;
 	i->lookups++;
@@ -251,6 +252,7 @@ void finish(struct call *call)
 		call->next->link = call->link;
 	cfs_message_unref(&call->then);
 	cfs_message_unref(&call->create);
+	cfs_bytes_unref(call->set);
 	free(call);
 }
 
@@ -376,14 +378,15 @@ static void simple_request(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, 
 static void reply_entry(struct call *call, const struct file_handle_wire *handle, const struct file_attributes *attributes)
 {
 	struct fuse_entry_param e = entry_param(call->mount, handle, attributes);
+	struct inode *i = inode_find(call->mount, e.ino);
 
 	e.entry_timeout = call->loan_s;
 	e.attr_timeout = call->lends_attributes ? ATTRIBUTES_S : 0;
+	i->may_be_empty |= call->create.kind && S_ISDIR(attributes->mode);
 	if (call->file.flags) {         /* create */
-		struct inode *i = inode_find(call->mount, e.ino);
-
 		i->is_unnamed = (call->file.flags & O_TMPFILE) == O_TMPFILE;
 		file_opened(call->mount, i, &call->file);
+		opening_of(&call->file)->has_created = true;
 		if (fuse_reply_create(call->req, &e, &call->file) < 0) {
 			file_closed(call->mount, i, opening_of(&call->file));
 			inode_forget(call->mount, e.ino, 1);
@@ -396,14 +399,14 @@ static void reply_entry(struct call *call, const struct file_handle_wire *handle
 
 static struct cfs_message get_message(const struct file_handle_wire *handle)
 {
-	return (struct cfs_message){ .kind = CFS_LOOK, .file = { handle->file }, .keep = true,
+	return (struct cfs_message){ .kind = CFS_LOOK, .file = { handle->file }, .keep = true, .role = CFS_GETS_ATTRIBUTES,
 		                     .detail = file_request_new(&(struct file_request){ .action = FILE_GET, .handle = *handle }, NULL, NULL, 0) };
 }
 
 /* The attributes in an answer to get_message(); NULL: an error, and the kernel has been told. */
 static const struct file_attributes *take_attributes(struct call *call, const struct cfs_message *m)
 {
-	bool valid = !m->error && m->bytes && m->bytes->length == sizeof(struct file_attributes);
+	bool valid = !m->error && m->bytes && m->bytes->length >= sizeof(struct file_attributes);    /* or a struct file_created */
 	const struct file_attributes *a = valid ? (const struct file_attributes *)m->bytes->data : NULL;
 	struct inode *i;
 
@@ -414,6 +417,8 @@ static const struct file_attributes *take_attributes(struct call *call, const st
 	i = inode_find(call->mount, node_of(call->mount, a->file));
 	if (i)
 		i->attributes = *a;
+	if (i && m->early)
+		i->attributes.file = 0;
 	return a;
 }
 
@@ -423,6 +428,16 @@ static void got_entry_attributes(struct call *call, const struct cfs_message *m)
 
 	if (a)
 		reply_entry(call, &call->handle, a);
+}
+
+/* Asks for the attributes of a file whose name is known. */
+static void get_entry(struct call *call, const struct file_handle_wire *handle, void (*done)(struct call *call, const struct cfs_message *answer))
+{
+	struct cfs_message get = get_message(handle);
+
+	call->handle = *handle;
+	call->done = done;
+	ask(call, &get);
 }
 
 static double lend(const struct call *call, uint64_t directory, const char *name, uint64_t file)
@@ -440,8 +455,14 @@ static void looked_up(struct call *call, const struct cfs_message *m)
 
 	if (e || m->error == -ENOENT)
 		names_put(call->mount->names, r->handle.file, name, e ? &e->handle : NULL);
+	if (m->error == -ENOENT && m->length == FILE_IS_EMPTY)
+		names_put_empty(call->mount->names, r->handle.file);
 	if (!e) {
 		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
+		return;
+	}
+	if (m->is_unsure) {
+		get_entry(call, &e->handle, got_entry_attributes);
 		return;
 	}
 	call->loan_s = lend(call, r->handle.file, name, e->handle.file);
@@ -454,10 +475,11 @@ static void do_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 	struct mount *mount = call->mount;
 	struct inode *directory = inode_find(mount, parent), *child;
 	enum names_result known = names_find(mount->names, directory->handle.file, name, &call->handle);
+	struct file_request r = { .action = FILE_LOOKUP, .flags = directory->may_be_empty ? FILE_ASKS_IF_EMPTY : 0 };
 	struct cfs_message m;
 
 	copies_note_request(mount->copies, fuse_req_ctx(req)->pid);
-	if (known == NAMES_ABSENT) {
+	if (known == NAMES_ABSENT && !directory->adding) {
 		reply_error(call, &(struct cfs_message){ .error = -ENOENT });
 		return;
 	}
@@ -472,13 +494,13 @@ static void do_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 			reply_entry(call, &call->handle, &attributes);
 			return;
 		}
-		call->done = got_entry_attributes;
-		m = get_message(&call->handle);
-	} else {
-		m = message_for(req, parent, CFS_LOOK, &(struct file_request){ .action = FILE_LOOKUP }, name, NULL, 0);
-		m.keep = true;
-		call->then.detail = cfs_bytes_ref(m.detail);    /* for the name */
+		get_entry(call, &call->handle, got_entry_attributes);
+		return;
 	}
+	m = message_for(req, parent, CFS_LOOK, &r, name, NULL, 0);
+	m.keep = true;
+	directory->may_be_empty = false;
+	call->then.detail = cfs_bytes_ref(m.detail);            /* for the name */
 	ask(call, &m);
 }
 
@@ -589,12 +611,38 @@ void operations_go_on(struct mount *m)
 	operations_carry_out(m, &out);
 }
 
+/* The kernel uses the mode, the owner and the size in this answer.  It does not keep the times, which only the server knows. */
+static void reply_early(struct call *call)
+{
+	struct file_attributes *a = &inode_find(call->mount, call->node)->attributes;
+	const char *name, *text;
+	const struct file_request *r = file_request_check(call->set, &name, &text);
+	struct stat st;
+
+	a->mode = r->flags & FILE_SET_MODE ? S_IFREG | (r->mode & 07777) : a->mode;
+	a->uid = r->flags & FILE_SET_UID ? r->uid : a->uid;
+	a->gid = r->flags & FILE_SET_GID ? r->gid : a->gid;
+	file_fill_stat(&st, a);
+	reply_attributes(call, &st, 0);
+}
+
+/* Only the server knows when the setuid and setgid bits go. */
+static bool may_set_early(const struct mount *m, const struct inode *i, const struct file_request *r)
+{
+	return inflight_is_new(m->inflight, i->handle.file) &&
+	       !((i->attributes.mode | (r->flags & FILE_SET_MODE ? r->mode : 0)) & (S_ISUID | S_ISGID));
+}
+
 static void attributes_set(struct call *call, const struct cfs_message *m)
 {
 	struct cfs_message next = call->then;
 
 	if (m->error) {
 		reply_error(call, m);
+		return;
+	}
+	if (m->early) {
+		reply_early(call);
 		return;
 	}
 	call->then = (struct cfs_message){ 0 };
@@ -621,6 +669,8 @@ static void do_setattr(fuse_req_t req, fuse_ino_t node, struct stat *st, int set
 	call->node = node;
 	change = message_for(req, node, CFS_CHANGE, &r, NULL, NULL, 0);
 	if (!(set & FUSE_SET_ATTR_SIZE)) {
+		change.role = may_set_early(call->mount, i, &r) ? CFS_SETS_ATTRIBUTES : CFS_NO_ROLE;
+		call->set = cfs_bytes_ref(change.detail);
 		ask(call, &change);
 		return;
 	}
@@ -678,9 +728,11 @@ static void got_acl(struct call *call, const struct cfs_message *m)
 /* The kernel keeps ACLs with the attributes, and drops them with those. */
 static void do_getxattr(fuse_req_t req, fuse_ino_t node, const char *name, size_t size)
 {
-	struct inode *i = inode_find(fuse_req_userdata(req), node);
-	uint32_t lacks = i->attributes.file ? i->attributes.lacks : 0;
+	const struct mount *mount = fuse_req_userdata(req);
+	struct inode *i = inode_find(mount, node);
 	bool is_acl = streq(name, ACCESS_ACL) || streq(name, DEFAULT_ACL);
+	/* No drop follows for a new file, so the kernel must not learn an ACL in this way. */
+	uint32_t lacks = i->attributes.file || (!is_acl && inflight_is_new(mount->inflight, i->handle.file)) ? i->attributes.lacks : 0;
 	struct cfs_message m;
 	struct call *call;
 
@@ -715,25 +767,40 @@ static void do_removexattr(fuse_req_t req, fuse_ino_t node, const char *name)
 
 static void get_created(struct call *call, const struct cfs_message *m)
 {
-	struct cfs_message get = get_message(&call->handle);
-
-	if (m->error) {
-		cfs_message_unref(&get);
+	if (m->error)
 		reply_error(call, m);
-		return;
-	}
-	call->done = got_entry_attributes;
-	ask(call, &get);
+	else
+		get_entry(call, &call->handle, got_entry_attributes);
 }
 
 static void created(struct call *call, const struct cfs_message *m);
+
+/* The node's own create leaves it the names of the directory, and brings its new attributes. */
+static void added(struct call *call, const struct cfs_message *m)
+{
+	struct inode *directory = inode_find(call->mount, call->node);
+	const char *name, *text;
+
+	(void)file_request_check(call->create.detail, &name, &text);
+	directory->adding--;
+	if (m->keep && !m->error && m->bytes && m->bytes->length == sizeof(struct file_handle_wire) && m->detail &&
+	    m->detail->length == sizeof(struct file_created)) {
+		names_put(call->mount->names, directory->handle.file, name, (const struct file_handle_wire *)m->bytes->data);
+		directory->attributes = ((const struct file_created *)m->detail->data)->directory;
+	} else {
+		names_forget(call->mount->names, directory->handle.file);
+	}
+	created(call, m);
+}
 
 /* Also after another node has removed the file between two steps. */
 static void create_file(struct call *call)
 {
 	struct cfs_message m = call->create;
 
-	call->done = created;
+	if (m.role == CFS_ADDS_NAME)
+		inode_find(call->mount, call->node)->adding++;
+	call->done = m.role == CFS_ADDS_NAME ? added : created;
 	call->existed = false;
 	cfs_message_ref(&m);
 	ask(call, &m);
@@ -768,8 +835,31 @@ static bool may_open(const struct call *call, const struct file_attributes *a)
 	return S_ISREG(a->mode) && a->uid == fuse_req_ctx(call->req)->uid && (a->mode & 0600) == 0600;
 }
 
+static void open_existing(struct call *call, const struct file_attributes *a)
+{
+	if (!may_open(call, a)) {
+		(void)fuse_reply_err(call->req, ESTALE);        /* the kernel looks the name up again, and checks the permissions */
+		finish(call);
+		return;
+	}
+	call->existed = true;
+	open_new(call);
+}
+
+static void got_existing(struct call *call, const struct cfs_message *m)
+{
+	const struct file_attributes *a;
+
+	if (m->error == -ESTALE)
+		create_file(call);
+	else if ((a = take_attributes(call, m)))
+		open_existing(call, a);
+}
+
 static void found_existing(struct call *call, const struct cfs_message *m)
 {
+	const struct file_entry *e;
+
 	if (m->error == -ENOENT) {
 		create_file(call);
 		return;
@@ -778,14 +868,12 @@ static void found_existing(struct call *call, const struct cfs_message *m)
 		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
 		return;
 	}
-	if (!may_open(call, &((const struct file_entry *)m->bytes->data)->attributes)) {
-		(void)fuse_reply_err(call->req, ESTALE);        /* the kernel looks the name up again, and checks the permissions */
-		finish(call);
-		return;
-	}
-	call->handle = ((const struct file_entry *)m->bytes->data)->handle;
-	call->existed = true;
-	open_new(call);
+	e = (const struct file_entry *)m->bytes->data;
+	call->handle = e->handle;
+	if (m->is_unsure)
+		get_entry(call, &e->handle, got_existing);
+	else
+		open_existing(call, &e->attributes);
 }
 
 static void created(struct call *call, const struct cfs_message *m)
@@ -805,39 +893,46 @@ static void created(struct call *call, const struct cfs_message *m)
 	memcpy(&call->handle, m->bytes->data, sizeof call->handle);
 	if (call->file.flags)
 		open_new(call);
-	else if (m->detail && m->detail->length == sizeof(struct file_attributes))
+	else if (m->detail && m->detail->length >= sizeof(struct file_attributes))
 		reply_entry(call, &call->handle, (const struct file_attributes *)m->detail->data);
 	else
 		get_created(call, &(struct cfs_message){ 0 });       /* gets the attributes */
 }
 
+static struct call *create_call(fuse_req_t req, fuse_ino_t parent, struct file_request r, const char *name, const char *target)
+{
+	struct call *call = call_new(req, created);
+
+	r.flags = r.action == FILE_CREATE ? FILE_WANTS_DIRECTORY : 0;
+	call->node = parent;
+	call->create = message_for(req, parent, CFS_CHANGE, &r, name, target, target ? strlen(target) : 0);
+	call->create.role = r.action == FILE_CREATE && call->create.keep ? CFS_ADDS_NAME : CFS_NO_ROLE;
+	return call;
+}
+
 static void do_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, dev_t device)
 {
-	struct file_request r = { .action = FILE_CREATE, .mode = mode, .device = device };
-
-	simple_request(req, parent, CFS_CHANGE, &r, name, NULL, 0, created);
+	create_file(create_call(req, parent, (struct file_request){ .action = FILE_CREATE, .mode = mode, .device = device }, name, NULL));
 }
 
 static void do_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode) { do_mknod(req, parent, name, S_IFDIR | mode, 0); }
 
 static void do_symlink(fuse_req_t req, const char *target, fuse_ino_t parent, const char *name)
 {
-	struct file_request r = { .action = FILE_CREATE, .mode = S_IFLNK };
-
-	simple_request(req, parent, CFS_CHANGE, &r, name, target, strlen(target), created);
+	create_file(create_call(req, parent, (struct file_request){ .action = FILE_CREATE, .mode = S_IFLNK }, name, target));
 }
 
 static void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, struct fuse_file_info *fi)
 {
 	bool is_unnamed = streq(name, TMPFILE_NAME);
 	struct file_request r = { .action = is_unnamed ? FILE_CREATE_UNNAMED : FILE_CREATE, .mode = S_IFREG | mode };
-	struct call *call = call_new(req, created);
+	struct call *call = create_call(req, parent, r, is_unnamed ? NULL : name, NULL);
 
 	if (is_unnamed && !call->mount->extensions.are_allowed) {
 		reply_error(call, &(struct cfs_message){ .error = -EOPNOTSUPP });
 		return;
 	}
-	call->create = message_for(req, parent, CFS_CHANGE, &r, is_unnamed ? NULL : name, NULL, 0);
+	call->create.delegate = !is_unnamed && call->mount->level >= EARLY_LEVEL && !call->mount->options.write_through;
 	call->file = *fi;
 	call->file.flags |= is_unnamed ? O_TMPFILE : O_CREAT;   /* not 0: reply_entry() replies to a create */
 	if (!(fi->flags & O_EXCL) && !is_unnamed)

@@ -190,7 +190,7 @@ static void add_server(const struct devices *d, const struct filesystem_config *
 	ju_set_int(filesystem->json, "working", (int64_t)working);
 }
 
-static json_t *cfsd_config(const struct devices *d, const json_t *table, const struct rgm *rgm, json_t *list, json_t *points)
+static json_t *cfsd_config(const struct devices *d, const json_t *table, const struct rgm *rgm, uint32_t level, json_t *list, json_t *points)
 {
 	json_t *members = json_array();
 	size_t place = 0;
@@ -201,8 +201,9 @@ static json_t *cfsd_config(const struct devices *d, const json_t *table, const s
 	}
 	FOR_EACH_NODE(node, rgm_not_dead(rgm))
 		ju_push(members, json_integer(node));
-	return ju_pack("{sb,si,ss,sI,so,sO,sO,sb}", "parked", d->parked, "id", 0, "op", "configure", "self", (json_int_t)d->self, "members", members,
-		       "filesystems", list, "mount_points", points, "upgrading", infra_cluster_number(table, CLUSTER_LEVEL) < 2);
+	return ju_pack("{sb,si,ss,sI,so,sO,sO,si,sb}", "parked", d->parked, "id", 0, "op", "configure", "self", (json_int_t)d->self,
+		       "members", members, "filesystems", list, "mount_points", points, "level", (int)level,
+		       "upgrading", infra_cluster_number(table, CLUSTER_LEVEL) < 2);
 }
 
 /* ---- containers ---- */
@@ -230,7 +231,7 @@ void devices_links(struct devices *d, const json_t *report)
 	d->links = json_deep_copy(json_object_get(report, "links"));
 }
 
-void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm)
+void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm, uint32_t level)
 {
 	_cleanup_json_ json_t *points = json_array(), *list = rgm_filesystems(rgm, points);
 	_cleanup_json_ json_t *before = d->shared, *volumes_before = d->volumes;
@@ -240,7 +241,7 @@ void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct 
 	if (!json_equal(before, d->shared) || !json_equal(volumes_before, d->volumes))
 		devices_configure(d, ccr);
 	if (json_array_size(points) || d->had_mount_points || child_is_needed(d->cfsd))
-		child_configure(d->cfsd, cfsd_config(d, ccr_table(ccr, "infrastructure"), rgm, list, points));
+		child_configure(d->cfsd, cfsd_config(d, ccr_table(ccr, "infrastructure"), rgm, level, list, points));
 }
 
 

@@ -17,7 +17,7 @@ void devices_configure(struct devices *devices, const struct ccr *ccr);
 /* Both are for the next devices_filesystems().  report: the NetReport of this node. */
 void devices_links(struct devices *devices, const json_t *report);
 void devices_park(struct devices *devices, bool parked);
-/* Sends the cluster file systems and the members to cfsd, if they have changed. */
-void devices_filesystems(struct devices *devices, const struct ccr *ccr, const struct rgm *rgm);
+/* Sends the cluster file systems, the members and the level in force to cfsd, if they have changed. */
+void devices_filesystems(struct devices *devices, const struct ccr *ccr, const struct rgm *rgm, uint32_t level);
 /* A request of engine_update.device.  May call ended before it returns. */
 void devices_request(struct devices *devices, const struct ccr *ccr, const struct device_work *request);
