@@ -55,6 +55,34 @@ def test_only_root_keeps_the_setuid_bit_of_a_file_that_it_writes(fs):
     assert sh(fs.path(1), change, NOBODY).stdout == "777\n777\n"
 
 
+@pytest.mark.long
+def test_limits_a_running_program_is_busy_only_on_its_node(fs):
+    shutil.copy("/bin/cat", fs.path(1))
+    with subprocess.Popen([fs.path(1) / "cat"], stdin=subprocess.PIPE):
+        assert "Text file busy" in sh(fs.path(1), ": >>cat").stderr
+        assert sh(fs.path(2), ": >>cat").returncode == 0
+
+
+@pytest.mark.long
+def test_limits_only_its_own_node_breaks_a_lease(fs):
+    (fs.path(1) / "file").touch()
+    with open(fs.path(1) / "file") as file:
+        fcntl.fcntl(file, fcntl.F_SETSIG, signal.SIGURG)        # which is ignored
+        fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_RDLCK)
+        (fs.path(2) / "file").write_text("new")
+        assert fcntl.fcntl(file, fcntl.F_GETLEASE) == fcntl.F_RDLCK
+        with pytest.raises(BlockingIOError):
+            os.open(fs.path(1) / "file", os.O_WRONLY | os.O_NONBLOCK)
+        assert fcntl.fcntl(file, fcntl.F_GETLEASE) == fcntl.F_UNLCK
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("flag", ["+a", "+i"])
+def test_limits_chattr_fails(fs, flag):
+    done = sh(fs.path(1), f"touch file; chattr {flag} file")
+    assert done.returncode and "not supported" in done.stderr
+
+
 def test_fstrim_is_for_root(fs):
     fitrim = "import fcntl, os; fcntl.ioctl(os.open('.', 0), 0xc0185879, bytes(24))"
     assert "not permitted" in sh(fs.path(1), f'/usr/bin/python3 -c "{fitrim}"', NOBODY).stderr
