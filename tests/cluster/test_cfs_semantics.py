@@ -242,3 +242,28 @@ def test_a_program_that_waits_for_a_server_can_be_killed(fs, script):
         finally:
             fs.serve()
     assert (fs.path(1) / "file").read_text() == "text"
+
+
+AS_OLD_OWNER = """import os, struct, sys
+fd = os.open("file", os.O_RDONLY)
+acl = struct.pack("<I" + "HHi" * 3, 2, 1, 7, -1, 4, 7, -1, 32, 7, -1)
+for _ in range(3):
+    os.stat("file")
+os.chown(sys.argv[1], 7, -1)
+os.seteuid(65534)
+"""
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("call", ["chmod('file', 0o777)", "fchmod(fd, 0o777)", "utime(fd, (1, 1))",
+                                  "setxattr(fd, 'system.posix_acl_access', acl)",
+                                  "removexattr(fd, 'system.posix_acl_access')"])
+def test_a_chown_on_another_node_ends_the_rights_of_the_old_owner(fs, call):
+    """The kernel checks these calls against the owner that it saw last."""
+    file = fs.path(1) / "file"
+    file.touch(0o644)
+    os.chown(file, 65534, -1)
+    done = subprocess.run([sys.executable, "-c", f"{AS_OLD_OWNER}os.{call}", file], cwd=fs.path(2),
+                          capture_output=True, text=True)
+    assert "Operation not permitted" in done.stderr
+    assert file.stat().st_mode & 0o777 == 0o644

@@ -302,7 +302,10 @@ struct cfs_message disk_change(struct disk *d, uint32_t node, const struct cfs_m
 {
 	struct change c = { .request = r, .name = name, .text = text, .directory = fd, .other = -1 };
 	struct cfs_message answer;
+	struct stat st;
 
+	if (r->owner && fstat(fd, &st) == 0 && st.st_uid != r->owner - 1)
+		return failed(-EPERM);
 	if (r->action == FILE_RENAME || r->action == FILE_LINK) {
 		c.other = disk_open_handle(d, &r->other, O_PATH);
 		if (c.other < 0)

@@ -61,7 +61,10 @@ struct file_request {
 	uint32_t mode, uid, gid;        /* the ids of the program; FILE_SET: the new owner */
 	uint32_t masked;                /* FILE_CREATE: what the umask has taken from the mode; a default ACL overrules that */
 	uint64_t device;
-	uint64_t position;              /* FILE_LIST: where to go on */
+	union {
+		uint64_t position;      /* FILE_LIST: where to go on */
+		uint64_t owner;         /* of a change: 1 + the user who must own the file; 0: any.  Servers before release 0.3.0 ignore it */
+	};
 	struct file_time accessed, modified;
 	struct file_handle_wire handle, other;  /* the file or directory; the target directory, or the file for FILE_LINK */
 	uint32_t name_length, text_length;

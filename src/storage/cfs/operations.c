@@ -329,6 +329,17 @@ static void add_named(const struct mount *mount, struct cfs_message *m, const st
 		add_file(m, handle.file);
 }
 
+/* The kernel checks these rights against the owner that it saw last, although another node may have given the file away since. */
+static bool needs_owner(const struct file_request *r, const char *name)
+{
+	if (r->action == FILE_SETXATTR || r->action == FILE_REMOVEXATTR)
+		return streq(name, ACCESS_ACL) || streq(name, DEFAULT_ACL);
+	if (r->action != FILE_SET || r->flags & FILE_SET_UID)   /* a new server may repeat that one */
+		return false;
+	return r->flags & (FILE_SET_MODE | FILE_SET_GID) || (r->flags & FILE_SET_ACCESSED && !r->accessed.now) ||
+	       (r->flags & FILE_SET_MODIFIED && !r->modified.now);
+}
+
 struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, struct file_request *r, const char *name, const void *text,
 	size_t length)
 {
@@ -347,6 +358,8 @@ struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_kind ki
 		r->uid = context->uid;
 		r->gid = context->gid;
 	}
+	if (i && context->uid && context->uid == i->attributes.uid && needs_owner(r, name))     /* another user had a capability */
+		r->owner = (uint64_t)context->uid + 1;
 	if (context->uid == 0 && (cfs_is_write(kind) || r->action == FILE_ALLOCATE))    /* also for pages */
 		r->flags |= FILE_KEEP_BITS;
 	if (r->action == FILE_CREATE || r->action == FILE_CREATE_UNNAMED) {
