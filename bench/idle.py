@@ -4,10 +4,14 @@ and ping timeouts, and defaults for all other settings.
 
     idle.py STAGE [SECONDS]
 
-Both run at the same time, each on three simulated machines, so that other load on the host affects both equally.  CPU time is the value of the
-scheduler (schedstat), for all threads.  Prints the medians of five rounds, which take SECONDS together.
+Both run at the same time, each on three simulated machines, so that other load on the host affects both equally.  Then the cluster gets a replicated
+PostgreSQL, and at last the short token.  The total is the CPU time of all processes of a node, in the mean of the three nodes.  Each row is the
+median of five rounds, which take SECONDS together.
 """
+import collections
+import contextlib
 import os
+import pathlib
 import re
 import statistics
 import sys
@@ -17,11 +21,13 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
+from database_lab import Database
 from proving_lab import prove
 
 NODES = 3
 ROUNDS = 5
-DAEMONS = ("corosync", "clusterd", "failfastd", "pmfd", "quorumd")
+ALL = "all"
+SETTLE_S, DATABASE_SETTLE_S = 5, 20
 CONF = "/etc/corosync/corosync.conf"
 RETRANSMITS = 4                         # default of corosync: retransmits per token timeout.  The pause between them has a minimum,
 RETRANSMIT_LEAST_MS = 30                # so with a short token, corosync alone gets the largest number that it accepts
@@ -41,30 +47,35 @@ def bare_conf(ours):
     return "totem {\n" + "\n".join(lines) + "\n}\n\n" + ours[ours.index("nodelist {"):]
 
 
-def cpu_ns(lab, node, daemons=DAEMONS):
-    """CPU time of each daemon on the node so far: name -> ns."""
-    script = "for p in /proc/[0-9]*; do for t in $p/task/*/schedstat; do echo $(cat $p/comm) $(cut -d' ' -f1 $t); done; done 2>/dev/null"
-    times = {}
-    for line in lab.sh(node, script, check=False).splitlines():
-        name, _, ns = line.partition(" ")
-        if name in daemons and ns.isdigit():
-            times[name] = times.get(name, 0) + int(ns)
+def cpu_ns(lab, nodes=tuple(f"node{n}" for n in range(1, NODES + 1))):
+    """CPU time of the nodes so far: program -> ns.  Under ALL it is that of their cgroups, which also count the processes that have ended."""
+    times = collections.Counter()
+    for node in nodes:
+        cgroup = lab.cgroup / node
+        times[ALL] += int(re.search(r"usage_usec (\d+)", (cgroup / "cpu.stat").read_text())[1]) * 1000
+        for thread in (tid for threads in cgroup.rglob("cgroup.threads") for tid in threads.read_text().split()):
+            with contextlib.suppress(OSError):
+                task = pathlib.Path("/proc", thread, "task", thread)
+                times[os.path.basename(os.readlink(task / "exe"))] += int((task / "schedstat").read_text().split()[0])
     return times
 
 
-def total(lab):
-    return {node: cpu_ns(lab, node) for node in lab.names() if node.startswith("node")}
-
-
-def share(before, after, seconds):
-    """Percentage of a processor per node, for each daemon."""
-    return {name: sum(after[n].get(name, 0) - before[n].get(name, 0) for n in after) / len(after) / seconds / 1e7 for name in DAEMONS}
-
-
 def one_round(labs, seconds):
-    before = [(total(lab), time.monotonic()) for lab in labs]
+    """For each lab: program -> percentage of a processor per node."""
+    before = [(cpu_ns(lab), time.monotonic()) for lab in labs]
     time.sleep(seconds)
-    return [share(times, total(lab), time.monotonic() - began) for lab, (times, began) in zip(labs, before)]
+    return [{name: ns / NODES / (time.monotonic() - began) / 1e7 for name, ns in (cpu_ns(lab) - times).items()}
+            for lab, (times, began) in zip(labs, before)]
+
+
+def measure(labs, seconds):
+    rounds = [one_round(labs, seconds / ROUNDS) for _ in range(ROUNDS)]
+    return [{name: statistics.median(each.get(name, 0) for each in side) for name in set().union(*side)} for side in zip(*rounds)]
+
+
+def report(title, shares):
+    parts = sorted(((share, name) for name, share in shares.items() if name != ALL and share >= 0.01), reverse=True)
+    print(f"{title}: {shares[ALL]:.2f} % of a core; " + ", ".join(f"{name} {share:.2f}" for share, name in parts), flush=True)
 
 
 def prove_rings(cluster, bare):
@@ -86,17 +97,29 @@ def main():
             bare.sh(f"node{n}", f"set -e; mkdir -p /etc/corosync /var/lib/corosync; printf '{text}' >/etc/corosync/authkey; "
                                 f"cat >{CONF} <<'EOT'\n{conf}\nEOT", check=True)
             bare.spawn(f"node{n}", "nice", "-n", "-15", "corosync", "-f")
-        time.sleep(5)                   # wait until both are idle
+        time.sleep(SETTLE_S)
         prove_rings(cluster, bare)
-        rounds = [one_round((cluster.lab, bare), seconds / ROUNDS) for _ in range(ROUNDS)]
+        ours, theirs = measure((cluster.lab, bare), seconds)
         prove_rings(cluster, bare)
+        bare.down()
+        report("corosync alone, same token, consensus and pings", theirs)
+        report("an idle node", ours)
+        print(f"    = {ours[ALL] / theirs[ALL]:.2f} x corosync alone")
+        database = Database(cluster)
+        database.create()
+        time.sleep(DATABASE_SETTLE_S)
+        calm, = measure([cluster.lab], seconds)
+        report("with a replicated PostgreSQL", calm)
+        cluster.cmd("node1", "cluster", "set", "-p", "calm_ring=disabled", check=True)
+        time.sleep(SETTLE_S)
+        prove(" = 70" in cluster.lab.sh("node1", "corosync-cmapctl -g runtime.config.totem.token"), "the token is not short")
+        short, = measure([cluster.lab], seconds)
+        database.settle()
+        report("the same with calm_ring=disabled", short)
+        print(f"    = {short[ALL] / calm[ALL]:.2f} x the calm ring")
     finally:
         cluster.lab.down()
         bare.down()
-    ours, theirs = ({name: statistics.median(each[name] for each in side) for name in DAEMONS} for side in zip(*rounds))
-    print(f"CPU of an idle node, {NODES} nodes, {seconds} s: " + ", ".join(f"{n} {v:.2f} %" for n, v in ours.items() if v))
-    print(f"corosync alone, same token, consensus and pings: {theirs['corosync']:.2f} %")
-    print(f"Parhelion with corosync: {sum(ours.values()):.2f} % = {sum(ours.values()) / theirs['corosync']:.2f} x corosync alone")
 
 
 if __name__ == "__main__":

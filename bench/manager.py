@@ -52,7 +52,7 @@ def ask_like_a_page(session):
 def measure(cluster, session, seconds, busy):
     """Percent of a core for each column."""
     def sample():
-        return [(cpu_ns(cluster.lab, node, [name])[name], time.monotonic()) for node, name in COLUMNS]
+        return [(cpu_ns(cluster.lab, [node])[name], time.monotonic()) for node, name in COLUMNS]
     before = sample()
     for _ in range(seconds // PAUSE_S):
         end = time.monotonic() + PAUSE_S

@@ -2,7 +2,7 @@
  *
  * The cost of the beats grows with nodes x links.  So while nothing is lost between two nodes, their links
  * take turns.  At the first sign of a loss the beats go on all links again.  A link that fails thus costs
- * one beat; the lease allows for three in a row.
+ * single beats, and several links at once two in a row; the lease allows for three.
  *
  * Times are nanoseconds of CLOCK_MONOTONIC_RAW.  A set of links has bit N for link N. */
 #pragma once
@@ -16,6 +16,8 @@ struct turns {
 	struct turns_peer {
 		uint64_t number; /* of its last beat */
 		uint64_t heard_ns[TURNS_LINKS_MAX];
+		uint8_t unconfirmed[TURNS_LINKS_MAX]; /* beats in a row that went only on that link */
+		unsigned links;
 		unsigned doubt; /* beats that still go on all links */
 	} peer[NODE_ID_MAX + 1];
 };
