@@ -326,7 +326,7 @@ fencing\_startup\_delay is the time that a node gets to boot when a cluster form
 *heartbeat_timeout_ms* below. udp\_session\_timeout, loghost\_timeout, transition\_timeout and min\_probe\_timeout are in seconds. private\_netaddr is the network of
 the private host names, such as 172.16.0.0. heartbeat\_quantum follows from takeover\_time, and cannot be set.
 With calm\_ring=enabled, the default, the token timeout of corosync is a second longer than *timers* shows, and missing beats end a ring. With disabled, the
-token does; an idle node then needs three times the processor time.
+token does; an idle node then needs more processor time.
 
 restrict\_output is enabled (in new clusters) or disabled (in clusters from release 0.1.0, until you set it after *scversions -c*). If it is enabled, users
 without a role see a fixed text in the place of the output of methods and applications, and of the status message of a faulted or degraded resource. Root and the

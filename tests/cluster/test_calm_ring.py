@@ -96,6 +96,15 @@ def test_one_silent_link_costs_no_ring(cluster):
         assert key(cluster, "node1", "stats.srp.gather_entered", "-m stats") == before
 
 
+def test_corosync_sleeps_until_its_timers_are_due(cluster):
+    """Left alone, it polls in a loop before each of them."""
+    calls = cluster.lab.sh("node2", "timeout 3 strace -e trace=epoll_wait -p $(pgrep -o -x corosync) 2>&1",
+                           check=False).splitlines()
+    polls = sum(", 0) " in call for call in calls)
+    timers = sum(call.endswith("= 0") and ", 0) " not in call for call in calls)
+    assert polls < 4 * timers
+
+
 def test_the_short_token_needs_no_hints(cluster):
     assert "enabled or disabled" in do(cluster, "cluster set -p calm_ring=no", 3)
     before = boots(cluster)
