@@ -6,14 +6,13 @@ and ping timeouts, and defaults for all other settings.
 
 Both run at the same time, each on three simulated machines, so that other load on the host affects both equally.  Then the cluster gets a replicated
 PostgreSQL, and at last the short token.  The total is the CPU time of all processes of a node, in the mean of the three nodes.  Each row is the
-median of five rounds, which take SECONDS together.
+mean over SECONDS (60), so that rare work counts, too.
 """
 import collections
 import contextlib
 import os
 import pathlib
 import re
-import statistics
 import sys
 import time
 
@@ -25,7 +24,6 @@ from database_lab import Database
 from proving_lab import prove
 
 NODES = 3
-ROUNDS = 5
 ALL = "all"
 SETTLE_S, DATABASE_SETTLE_S = 5, 20
 CONF = "/etc/corosync/corosync.conf"
@@ -60,17 +58,12 @@ def cpu_ns(lab, nodes=tuple(f"node{n}" for n in range(1, NODES + 1))):
     return times
 
 
-def one_round(labs, seconds):
+def measure(labs, seconds):
     """For each lab: program -> percentage of a processor per node."""
     before = [(cpu_ns(lab), time.monotonic()) for lab in labs]
     time.sleep(seconds)
     return [{name: ns / NODES / (time.monotonic() - began) / 1e7 for name, ns in (cpu_ns(lab) - times).items()}
             for lab, (times, began) in zip(labs, before)]
-
-
-def measure(labs, seconds):
-    rounds = [one_round(labs, seconds / ROUNDS) for _ in range(ROUNDS)]
-    return [{name: statistics.median(each.get(name, 0) for each in side) for name in set().union(*side)} for side in zip(*rounds)]
 
 
 def report(title, shares):
@@ -85,7 +78,7 @@ def prove_rings(cluster, bare):
 
 
 def main():
-    stage, seconds = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 30
+    stage, seconds = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 60
     cluster, bare = Cluster(Lab(f"idle-{os.getpid()}"), stage), Lab(f"bare-{os.getpid()}")
     try:
         cluster.up(nodes=NODES)
