@@ -1,9 +1,10 @@
 #!/usr/bin/python3
-"""Forms a large cluster, and cuts the power of the node with a web server.
+"""Cuts the power of the node with a web server, in large clusters with the default timers.
 
-    scale_nodes.py STAGE [NODES]        16 nodes
+    scale_nodes.py STAGE [NODES,...]        8,16
 
-Prints the time until another node has the group online, relative to takeover_time: the median of three.
+Prints the gap of a client, relative to takeover_time: the median of three.  All nodes share the processors
+of one machine, which cannot boot so many at once with the default timers.  So they boot with longer ones.
 """
 import os
 import statistics
@@ -12,41 +13,56 @@ import time
 
 import scale_groups  # noqa: F401 (it adds the lab to the path)
 
-from cluster_lab import Cluster
+from cluster_lab import Client, Cluster
 from clusterlab_lib import Lab
 from proving_lab import prove
 
-TAKEOVER_MS = 2000              # all nodes share the processors of one machine
+BOOT_TAKEOVER_MS = 2000
+TAKEOVER_MS = 340               # the default of more than five nodes
 CRASHES = 3
+REST_S = 3
 
 
-def fail_over(cluster: Cluster, watcher: str) -> float:
+def cpu_s(cluster: Cluster) -> float:
+    return int((cluster.lab.cgroup / "cpu.stat").read_text().split()[1]) / 1e6
+
+
+def fail_over(cluster: Cluster, client: Client, watcher: str) -> tuple[float, float]:
+    """The gap, and the processor time of all machines meanwhile, in ms."""
     victim = cluster.wait_online("web-rg", node=watcher)
-    began = time.monotonic()
+    time.sleep(REST_S)
+    began, used_s = time.monotonic(), cpu_s(cluster)
     cluster.lab.crash(victim)
-    cluster.wait_for(lambda status: any(cluster.group_state(status, "web-rg", node) == "ONLINE"
-                                        for node in cluster.nodes() if node != victim), watcher)
-    return time.monotonic() - began
+    gap = client.moved_after(began)
+    prove(gap, "no other node has answered")
+    return (gap["to"] - gap["from"]) * 1000, (cpu_s(cluster) - used_s) * 1000
+
+
+def measure(cluster: Cluster, nodes: int) -> None:
+    watcher, began = f"node{nodes}", time.monotonic()
+    cluster.up(nodes=nodes, timeout=300, takeover_ms=BOOT_TAKEOVER_MS)
+    print(f"{nodes} nodes have booted and formed a cluster in {time.monotonic() - began:.1f} s")
+    cluster.web("web-rg", "app1")
+    cluster.cmd(watcher, "cluster", "set", "-p", f"takeover_time={TAKEOVER_MS}", check=True)
+    prove(cluster.status()["takeover_time_ms"] == TAKEOVER_MS, "the cluster has another takeover_time")
+    client = Client(cluster.lab, "app1:80")
+    gaps, used = zip(*(fail_over(cluster, client, watcher) for _ in range(CRASHES)))
+    client.stop()
+    print(f"    a client waits {statistics.median(gaps):.0f} ms ({min(gaps):.0f} to {max(gaps):.0f}) = "
+          f"{statistics.median(gaps) / TAKEOVER_MS:.2f} x takeover_time ({TAKEOVER_MS} ms); meanwhile the "
+          f"machines use {statistics.median(used):.0f} ms of {os.cpu_count()} processors", flush=True)
+    members = sum(node["member"] for node in cluster.status(watcher)["nodes"])
+    if members != nodes - CRASHES:
+        sys.exit(f"scale_nodes: {members} members are left, not {nodes - CRASHES}")
 
 
 def main() -> None:
-    nodes = int(sys.argv[2]) if len(sys.argv) > 2 else 16
-    cluster = Cluster(Lab(f"bench-{os.getpid()}"), os.path.abspath(sys.argv[1]))
-    cluster.lab.variables["LAB_TAKEOVER_TIME"] = str(TAKEOVER_MS)
-    try:
-        began = time.monotonic()
-        cluster.up(nodes=nodes, clients=0, timeout=300)
-        print(f"{nodes} nodes have booted and formed a cluster in {time.monotonic() - began:.1f} s")
-        cluster.web("web-rg", "app1")
-        prove(cluster.status()["takeover_time_ms"] == TAKEOVER_MS, "the cluster has another takeover_time")
-        ratios = [fail_over(cluster, f"node{nodes}") * 1000 / TAKEOVER_MS for _ in range(CRASHES)]
-        print(f"a failover takes {statistics.median(ratios):.2f} x takeover_time ({TAKEOVER_MS} ms); "
-              f"{min(ratios):.2f} to {max(ratios):.2f}")
-        members = sum(node["member"] for node in cluster.status(f"node{nodes}")["nodes"])
-        if members != nodes - CRASHES:
-            sys.exit(f"scale_nodes: {members} members are left, not {nodes - CRASHES}")
-    finally:
-        cluster.lab.down()
+    for nodes in map(int, (sys.argv[2] if len(sys.argv) > 2 else "8,16").split(",")):
+        cluster = Cluster(Lab(f"bench-{os.getpid()}"), os.path.abspath(sys.argv[1]))
+        try:
+            measure(cluster, nodes)
+        finally:
+            cluster.lab.down()
 
 
 if __name__ == "__main__":
