@@ -280,6 +280,7 @@ int main(int argc, char **argv)
 	uv_run(pmf.loop, UV_RUN_DEFAULT);
 	if (signals.renew)
 		anew = leave(&pmf, server, listen_fds) == 0;
+	pmf_retire_runs(&pmf, NULL);
 	log_notice(signals.renew ? "pmfd restarts; it has %zu tags" : "pmfd stops; %zu tags wait for the next pmfd",
 		   pmf.tag_count);
 	vl_server_free(server);

@@ -56,6 +56,7 @@ void pmf_reap_children(struct pmf *pmf);
 void pmf_hold(struct pmf *pmf);
 void pmf_release(struct pmf *pmf);
 /* Calls fn when no run is left, at once if there is none. */
+void pmf_retire_runs(struct pmf *pmf, const char *of);  /* what its ended runs have left is in the owner's cgroup afterwards; NULL: all owners */
 void pmf_when_no_runs(struct pmf *pmf, void (*fn)(void *ctx), void *ctx);
 /* tag*.c */
 /* Takes over the tags of the previous pmfd.  Returns their number, or a negative errno if the state of a running tag cannot be read. */

@@ -27,6 +27,7 @@
 #define OUTPUT_MAX (64u << 10)
 #define DRAIN_MAX  (1u << 20)           /* bytes read after the end of the program; a daemon that floods the pipe must not delay the reply */
 #define KILL_AFTER_MS 5000
+#define MOVE_AFTER_MS 200               /* see child_ended() */
 
 struct run_end { pid_t program; int status; };  /* the report of the reaper; program: or a negative errno */
 
@@ -165,6 +166,7 @@ static void tell_if_none(struct pmf *pmf)
 
 void pmf_when_no_runs(struct pmf *pmf, void (*fn)(void *ctx), void *ctx)
 {
+	pmf_retire_runs(pmf, NULL);
 	pmf->no_runs = fn;
 	pmf->no_runs_ctx = ctx;
 	tell_if_none(pmf);
@@ -218,6 +220,29 @@ void pmf_reap_children(struct pmf *pmf)
 	reap_children(pmf);
 }
 
+/* Gives the processes that the program has left to its owner. */
+static void retire(struct run *run)
+{
+	forget_run(run);
+	uv_close((uv_handle_t *)&run->limit, run_release);
+	tree_leave(&run->tree, run->pid, run->of);
+	reap_children(run->pmf);
+	tell_if_none(run->pmf);
+}
+
+static void on_move_due(uv_timer_t *timer) { retire(timer->data); }
+
+void pmf_retire_runs(struct pmf *pmf, const char *of)
+{
+	for (struct run *run = pmf->runs, *next; run; run = next) {
+		next = run->next;
+		if (run->ended && (!of || streq(run->of, of)))
+			retire(run);
+	}
+}
+
+/* To move a process into another cgroup, the kernel waits for a grace period: 10 ms in which pmfd could not start the next method.  So a run
+ * that has left processes to its owner stays in the list for a moment. */
 static void child_ended(uv_poll_t *handle, int poll_status, int events)
 {
 	struct run *run = handle->data;
@@ -234,15 +259,14 @@ static void child_ended(uv_poll_t *handle, int poll_status, int events)
 		drained += 16384;
 	run->ended = true;
 	run->stuck = stuck_forget(run->stuck);
-	forget_run(run);
 	run_reply(run, end.program, end.status);
 	parking_look_soon(run->pmf);
-	tell_if_none(run->pmf);
 	buf_done(&run->output);
 	uv_close((uv_handle_t *)&run->child, run_release);
-	uv_close((uv_handle_t *)&run->limit, run_release);
-	tree_leave(&run->tree, run->pid, run->of);
-	reap_children(run->pmf);
+	if (run->of && !run->killed && !run->pmf->no_runs && descendants_list(run->pid, &(pid_t) { 0 }, 1))
+		(void)uv_timer_start(&run->limit.timer, on_move_due, MOVE_AFTER_MS, 0);
+	else
+		retire(run);
 	if (eof || run->pmf->linger_count >= PMF_LINGER_MAX) {
 		run_close_output(run);
 		return;
@@ -462,7 +486,7 @@ void pmf_call_kill_run(struct vl_call *call, json_t *json, void *ctx)
 		return;
 	}
 	for (struct run *run = pmf->runs; run; run = run->next) {
-		if (!run->id || !streq(run->id, params->id))
+		if (!run->id || !streq(run->id, params->id) || run->ended)
 			continue;
 		log_notice("%s[%d] is killed on request", run->name, program_of(run));
 		run_kill(run);
@@ -482,7 +506,7 @@ void pmf_call_freeze_run(struct vl_call *call, json_t *json, void *ctx)
 		return;
 	}
 	for (struct run *run = pmf->runs; run; run = run->next) {
-		if (!run->id || !streq(run->id, params->id))
+		if (!run->id || !streq(run->id, params->id) || run->ended)
 			continue;
 		pmf_limit_freeze(&run->limit, params->frozen && !run->timed_out);
 		n++;
@@ -497,7 +521,7 @@ void pmf_call_extend_run(struct vl_call *call, json_t *json, void *ctx)
 	bool found = false;
 
 	for (struct run *run = pmf->runs; run; run = run->next) {
-		if (!run->of || !streq(run->of, params->of) || run->timed_out)
+		if (!run->of || !streq(run->of, params->of) || run->timed_out || run->ended)
 			continue;
 		found = true;
 		if (run->limit.reached && params->timeout_ms > pmf_limit_left_ms(&run->limit))

@@ -216,6 +216,7 @@ void pmf_call_remains(struct vl_call *call, json_t *json, void *ctx)
 	r->pmf->remains = r;
 	pmf_hold(r->pmf);
 	pmf_forget_dead_of(r->pmf, of);         /* the resource is stopped, so deaths before that do not matter any more */
+	pmf_retire_runs(r->pmf, of);
 	tree_left_by(&r->tree, of);
 	watch(r, params->wait_ms);
 	vl_call_on_close(call, caller_gone, r);
