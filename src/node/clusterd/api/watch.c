@@ -14,6 +14,8 @@
 #define WORK_NS          1000000u       /* it works this long at a time, */
 #define PAUSE_MS         3              /* after a pause */
 #define GATHER_MS        20             /* between an event of the engine and the next look at the head or at all explanations */
+#define LULL_MS          15             /* events come faster while a group moves; its methods get the processor first, */
+#define YIELD_MS         80             /* but no longer than this */
 #define HEAD_SHARE       100            /* reading the head takes at most 1/100 of the time, but it is read at each beat */
 #define EXPLAIN_GROUP_MS 20             /* pause between two rounds of all explanations, for each group */
 #define EXPLAIN_IDLE_MS  60000          /* the same pause when nothing happens: failed starts expire without an event */
@@ -29,6 +31,7 @@ struct watch {
 	uv_timer_t work, head, explain;
 	uint64_t head_after_ms, explain_after_ms;       /* the earliest times for these timers */
 	uint64_t rgm_changes;
+	uint64_t burst_ms, lull_ms;     /* when the present series of events began; when it is over unless another one comes */
 	uint64_t unagreed_since_ms;     /* when this member lost its epoch; 0: one is in force */
 };
 
@@ -62,12 +65,22 @@ static void run_within(uv_timer_t *timer, uv_timer_cb fn, uint64_t ms)
 		uv_timer_start(timer, fn, ms, 0);
 }
 
+/* True: the timer fires again later. */
+static bool yields(struct watch *w, uv_timer_t *timer, uv_timer_cb fn)
+{
+	uint64_t now_ms = uv_now(timer->loop), until_ms = MIN(w->lull_ms, w->burst_ms + YIELD_MS);
+
+	if (now_ms < until_ms)
+		run_within(timer, fn, until_ms - now_ms);
+	return now_ms < until_ms;
+}
+
 static void on_work(uv_timer_t *timer)
 {
 	struct watch *w = timer->data;
 	uint64_t end_ns = uv_hrtime() + WORK_NS;
 
-	if (!tracker_work(w->tracker))
+	if (yields(w, timer, on_work) || !tracker_work(w->tracker))
 		return;
 	while (uv_hrtime() < end_ns && tracker_work(w->tracker))
 		;
@@ -82,6 +95,8 @@ static void on_head(uv_timer_t *timer)
 	struct watch *w = timer->data;
 	uint64_t began_ns = uv_hrtime(), pause_ms;
 
+	if (yields(w, timer, on_head))
+		return;
 	tracker_look_at_head(w->tracker, node_now());
 	pause_ms = (uv_hrtime() - began_ns) * HEAD_SHARE / 1000000;
 	w->head_after_ms = uv_now(timer->loop) + MIN(pause_ms, (uint64_t)FEED_BEAT_MS);
@@ -118,8 +133,13 @@ void watch_look(struct watch *w, const json_t *journal)
 	group_watchers_look(&w->group_watchers);
 	run_within(&w->work, on_work, PAUSE_MS);
 	run_after(&w->head, on_head, w->head_after_ms);
-	if (changes != w->rgm_changes)
+	if (changes != w->rgm_changes) {
+		uint64_t now_ms = uv_now(w->node->loop);
+
+		w->burst_ms = now_ms < w->lull_ms ? w->burst_ms : now_ms;
+		w->lull_ms = now_ms + LULL_MS;
 		run_after(&w->explain, on_explain, w->explain_after_ms);
+	}
 	w->rgm_changes = changes;
 }
 
