@@ -14,6 +14,19 @@
 #define PASSING_MS   3000  /* a fault is printed when it has lasted so long */
 #define LAST_LOOK_MS 2000  /* before the deadline */
 
+bool database_time_is_up(const struct cmdline *line)
+{
+	return client_time_left(line) < LAST_LOOK_MS;
+}
+
+bool database_pause(const struct cmdline *line, int ms)
+{
+	if (database_time_is_up(line))
+		return false;
+	(void)poll(NULL, 0, ms);
+	return true;
+}
+
 bool database_find(const struct objects *objects, const char *name, struct database *ret)
 {
 	const struct resource_config *config = resource_config(objects, name);
@@ -209,7 +222,7 @@ static int await(const struct cmdline *line, const char *node,
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_json_ json_t *said = json_object();
 
-	for (int64_t good_ms = monotonic_ms();; (void)poll(NULL, 0, LOOK_MS)) {
+	for (int64_t good_ms = monotonic_ms();;) {
 		const struct resource_on_node *open = NULL, *faulted = NULL;
 		_cleanup_free_ char *what = NULL;
 		struct database db;
@@ -236,7 +249,7 @@ static int await(const struct cmdline *line, const char *node,
 		what = xasprintf("wait for the instance on %s", (faulted ?: open)->node);
 		if (faulted && monotonic_ms() - good_ms > TROUBLE_MS)
 			return command_failed(line, EXIT_STATE, what, faulted->message);
-		if (client_time_left(line) < LAST_LOOK_MS)
+		if (!database_pause(line, LOOK_MS))
 			return command_failed(
 				line, EXIT_TIMEOUT, what,
 				"it is not ready yet; the cluster goes on, see cluster database status");

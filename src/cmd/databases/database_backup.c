@@ -12,8 +12,7 @@
 #include "cmd/common/view.h"
 #include "cmd/databases/backup.h"
 
-#define LEVEL	     3
-#define LAST_LOOK_MS 3000 /* before the deadline */
+#define LEVEL 3
 
 enum { OPT_FULL = 'F' };
 
@@ -58,7 +57,7 @@ static int fail_on(const struct cmdline *line, const char *what, const char *nod
 {
 	_cleanup_free_ char *plain = plain_text(said), *why = xasprintf("on %s: %s", node, plain);
 
-	if (what && client_time_left(line) < LAST_LOOK_MS)
+	if (what && database_time_is_up(line))
 		return command_failed(
 			line, EXIT_TIMEOUT, what,
 			"it is not done yet; the cluster goes on, and --deadline gives more time");
@@ -101,7 +100,7 @@ int backup_run_task(const struct cmdline *line, const char *what, const char *no
 
 		if (r != EXIT_OK || streq(state, "done"))
 			return r;
-		if (!streq(state, "running") || client_time_left(line) < LAST_LOOK_MS)
+		if (!streq(state, "running") || database_time_is_up(line))
 			return fail_on(line, what, node, text);
 		if (!streq(text, ju_str(request, "seen", "")))
 			(void)printf("  %s: %s\n", node, text);

@@ -1,6 +1,5 @@
 /* cluster database add-node, remove-node and recopy.  Each step is left out if it is done, so a second run
  * finishes one that was interrupted. */
-#include <poll.h>
 #include <stdio.h>
 
 #include "cmd/common/client.h"
@@ -8,8 +7,7 @@
 #include "cmd/databases/database.h"
 #include "cmd/groups/steps.h"
 
-#define LOOK_MS	     100
-#define LAST_LOOK_MS 2000 /* before the deadline */
+#define LOOK_MS 100
 
 /* The database as it was before the first step. */
 struct change {
@@ -212,12 +210,12 @@ static int await_record(const struct change *c, bool with_node)
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	struct database db;
 
-	for (; !only_prints(c); (void)poll(NULL, 0, LOOK_MS)) {
+	while (!only_prints(c)) {
 		int r = database_read(c->line, "wait for", &objects, &db);
 
 		if (r != EXIT_OK || is_in_record(&db, c->node->name) == with_node)
 			return r;
-		if (client_time_left(c->line) < LAST_LOOK_MS)
+		if (!database_pause(c->line, LOOK_MS))
 			return refuse(
 				c, EXIT_TIMEOUT,
 				"commits %s for %s; see cluster database status, then repeat the command",

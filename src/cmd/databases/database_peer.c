@@ -1,7 +1,6 @@
 /* cluster database follow, handover and promote.  Each looks at the peer, and then changes the direction by
  * one commit.  The keepers do the rest (types/replicas/keeper_leader.c), so a second run only waits. */
 #include <inttypes.h>
-#include <poll.h>
 #include <stdio.h>
 #include <sys/random.h>
 #include <time.h>
@@ -15,9 +14,8 @@
 #include "cmd/groups/steps.h"
 #include "observe/events/databases.h"
 
-#define LOOK_MS	     50
-#define LAST_LOOK_MS 2000  /* before the deadline */
-#define STUCK_MS     30000 /* a holder that is faulted so long will not mend by itself */
+#define LOOK_MS	 50
+#define STUCK_MS 30000 /* a holder that is faulted so long will not mend by itself */
 /* A promotion skips so many timelines: the peer may have used them without this cluster's knowing. */
 #define UNSEEN_TIMELINES 100
 #define HANDOVER_LAG	 (INT64_C(64) << 20) /* clients would wait while the follower fetches more */
@@ -175,7 +173,7 @@ static int await_turn(struct turn *t)
 {
 	_cleanup_free_ char *said = xstrdup("");
 
-	for (int64_t good_ms = monotonic_ms();; (void)poll(NULL, 0, LOOK_MS)) {
+	for (int64_t good_ms = monotonic_ms();;) {
 		int r = database_read(t->line, "wait for", &t->objects, &t->db);
 		const struct resource_on_node *on = r == EXIT_OK ? holder(&t->db) : NULL;
 		_cleanup_free_ char *text = NULL;
@@ -191,7 +189,7 @@ static int await_turn(struct turn *t)
 			said = xstrdup(text);
 		}
 		good_ms = streq(on->status, "FAULTED") || !t->db.primary ? good_ms : monotonic_ms();
-		if (monotonic_ms() - good_ms > STUCK_MS || client_time_left(t->line) < LAST_LOOK_MS)
+		if (monotonic_ms() - good_ms > STUCK_MS || !database_pause(t->line, LOOK_MS))
 			return refuse(
 				t, EXIT_TIMEOUT,
 				"that is not done yet; the cluster goes on, see cluster database status");

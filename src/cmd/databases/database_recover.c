@@ -4,7 +4,6 @@
  * The same command finds an interrupted restore by its id, and goes on with it. */
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <stdio.h>
 
 #include "base/clock.h"
@@ -19,9 +18,8 @@
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt_impl.h"
 
-#define LOOK_MS	     100
-#define ELECTION_MS  60000
-#define LAST_LOOK_MS 2000 /* before the deadline */
+#define LOOK_MS	    100
+#define ELECTION_MS 60000
 
 enum { OPT_TO = 'T', OPT_INTO = 'I', OPT_NEW_ADDRESS = '3', OPT_NEW_PORT = '4' };
 
@@ -406,8 +404,8 @@ static int elect(struct restore *p)
 	(void)printf("  clresourcegroup online -eM %s\n", group);
 	if (r == EXIT_OK)
 		(void)request_run(&quiet, ju_pack("{ss,ss}", "op", "group_bring", "rg", group), "start");
-	for (int64_t end_ms = monotonic_ms() + ELECTION_MS; (r = r ?: look(p)) == EXIT_OK && !p->db.primary;
-	     (void)poll(NULL, 0, LOOK_MS)) {
+	for (int64_t end_ms = monotonic_ms() + ELECTION_MS;
+	     (r = r ?: look(p)) == EXIT_OK && !p->db.primary;) {
 		const struct election *election = &p->db.role->election;
 
 		if (has_answered(p))
@@ -415,8 +413,8 @@ static int elect(struct restore *p)
 					  ju_pack("{ss,ss,sI}", "op", "accept_loss", "rs", p->db.role->name,
 						  "term", (json_int_t)election->term),
 					  "elect");
-		if (client_time_left(p->line) < LAST_LOOK_MS || !is_member(p, p->node) ||
-		    (monotonic_ms() > end_ms && !*election->primary))
+		if (!is_member(p, p->node) || (monotonic_ms() > end_ms && !*election->primary) ||
+		    !database_pause(p->line, LOOK_MS))
 			return refuse(p, EXIT_STATE,
 				      "the restored data have not started; see cluster database status");
 	}

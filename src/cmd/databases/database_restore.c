@@ -5,7 +5,6 @@
  * The caller of databases_await_restored() must keep this true:
  *   - It restores no table rgm_el_*, and has asked to bring all groups of a new database online.
  *   - It calls the function also if such a start has failed: an election may end later than the request. */
-#include <poll.h>
 #include <stdio.h>
 
 #include "cmd/common/client.h"
@@ -13,8 +12,7 @@
 #include "cmd/databases/database.h"
 #include "cmd/groups/steps.h"
 
-#define LOOK_MS	     100
-#define LAST_LOOK_MS 2000 /* before the deadline */
+#define LOOK_MS 100
 
 enum { OPT_ADOPT = '8', OPT_EMPTY = 'E' };
 
@@ -112,7 +110,7 @@ static int await_primary(const struct cmdline *line, const char *name)
 	_cleanup_free_ char *what = xasprintf("start database %s", name), *why = NULL;
 	struct database db;
 
-	for (;; (void)poll(NULL, 0, LOOK_MS)) {
+	for (;;) {
 		int r;
 
 		objects_done(&objects);
@@ -120,7 +118,7 @@ static int await_primary(const struct cmdline *line, const char *name)
 		r = objects_read(line, &objects);
 		if (r != EXIT_OK || !database_find(&objects, name, &db))
 			return r;
-		if (!goes_on(&db) || client_time_left(line) < LAST_LOOK_MS)
+		if (!goes_on(&db) || !database_pause(line, LOOK_MS))
 			break;
 	}
 	if (db.primary || db.role->election.open)

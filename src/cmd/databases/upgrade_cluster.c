@@ -1,5 +1,4 @@
 /* What the steps of cluster database upgrade have in common. */
-#include <poll.h>
 #include <stdio.h>
 
 #include "base/clock.h"
@@ -11,9 +10,8 @@
 #include "cmd/groups/resource_tool.h"
 #include "cmd/groups/steps.h"
 
-#define LOOK_MS	     25
-#define LAST_LOOK_MS 2000 /* before the deadline */
-#define ELECTION_MS  30000
+#define LOOK_MS	    25
+#define ELECTION_MS 30000
 
 int upgrade_look(struct upgrade_run *run)
 {
@@ -75,7 +73,7 @@ int upgrade_await(struct upgrade_run *run, int (*result)(struct upgrade_run *run
 	_cleanup_json_ json_t *said = json_object();
 	const struct major_upgrade before = run->state;
 
-	for (run->wait_began_ms = monotonic_ms();; (void)poll(NULL, 0, LOOK_MS)) {
+	for (run->wait_began_ms = monotonic_ms();;) {
 		int r = upgrade_look(run);
 
 		if (r != EXIT_OK)
@@ -88,7 +86,7 @@ int upgrade_await(struct upgrade_run *run, int (*result)(struct upgrade_run *run
 		r = result(run);
 		if (r != UPGRADE_WAITS)
 			return r;
-		if (client_time_left(&run->line) < LAST_LOOK_MS)
+		if (!database_pause(&run->line, LOOK_MS))
 			return upgrade_refuse(
 				run, EXIT_TIMEOUT,
 				"the time is over; repeat the command with a longer --deadline");
