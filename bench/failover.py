@@ -108,22 +108,30 @@ def crash_with_disk(stage, runs, fenced):
         cluster.lab.down()
 
 
-def three_blows(stage, runs):
+def three_blows(stage, runs, blows=("switch", "kill", "crash")):
     """(interruption -> [(gap, methods)], takeover_time) of three nodes."""
     cluster = Cluster(Lab(f"bench-{os.getpid()}"), stage)
-    results = {"switch": [], "kill": [], "crash": []}
+    results = {blow: [] for blow in blows}
+
+    def switch(node):
+        cluster.cmd("node1", "scswitch", "-z", "-g", GROUP, "-h", node, check=True)
+
     try:
         up_three(cluster)
         cluster.web(GROUP, "app1")
         takeover = cluster.status()["takeover_time_ms"]
         client = served_client(cluster.lab, "app1:80")
         for _ in range(runs):
-            results["switch"].append(measure(cluster, client, lambda: cluster.cmd(
-                "node1", "scswitch", "-z", "-g", GROUP, "-h", "node2", check=True), "node2"))
-            results["kill"].append(measure(cluster, client, lambda: cluster.cmd("node2", "pkill", "-9", "-x", "nginx", check=True), "node2", False))
+            results.get("switch", []).append(measure(cluster, client, lambda: switch("node2"), "node2"))
+            if "kill" in blows:
+                results["kill"].append(measure(cluster, client, lambda: cluster.cmd("node2", "pkill", "-9", "-x", "nginx", check=True), "node2", False))
             time.sleep(1)       # a second restart soon after the first would be another case
-            results["crash"].append(measure(cluster, client, lambda: cluster.lab.crash("node2"), "node1"))
-            cluster.mend()
+            if "crash" in blows:
+                results["crash"].append(measure(cluster, client, lambda: cluster.lab.crash("node2"), "node1"))
+                cluster.mend()
+            else:
+                switch("node1")
+                time.sleep(1)
         client.stop()
         return results, takeover
     finally:

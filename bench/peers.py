@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """The same three interruptions for Pacemaker and keepalived, on the same simulated machines, with the same nginx and the same client.
 
-    peers.py STAGE [RUNS]
+    peers.py STAGE [RUNS [PART ...]]     PART: switch, kill, crash; pacemaker, keepalived.  None of a kind: all of it
 
 Prints how long a client got no answer (the median), and the ratio to Parhelion's time in the same run.
 
@@ -24,6 +24,7 @@ from clusterlab_lib import Lab, LabError
 from cluster_lab import Cluster
 
 BLOWS = {"crash": "machine lost", "kill": "server killed", "switch": "planned move"}
+PEERS = ("pacemaker", "keepalived")
 ADDRESS = "10.88.0.201"                 # address of app1 in a lab
 NGINX = "/usr/sbin/nginx"
 PACKAGES = {"pacemakerd": "pacemaker", "crm_resource": "pacemaker-cli-utils", "keepalived": "keepalived"}
@@ -192,10 +193,10 @@ def serving(lab):
                     check=False).stdout.strip()
 
 
-def measure(kind, setting, stage, runs):
+def measure(kind, setting, stage, runs, blows=tuple(BLOWS)):
     """interruption -> gaps in ms."""
     lab = Lab(f"peer-{os.getpid()}")
-    peer, gaps = kind(lab, setting), {blow: [] for blow in BLOWS}
+    peer, gaps = kind(lab, setting), {blow: [] for blow in blows}
     try:
         lab.up(nodes=kind.NODES, clients=1, boot_hook="")
         Cluster(lab, stage).web_files("web-rg")
@@ -223,13 +224,16 @@ def measure(kind, setting, stage, runs):
                 peer.move("node1")
                 wait_until(lambda: serving(lab) == "node1", "the way back to node1")
                 peer.moved()
-            blow("switch", lambda: peer.move("node2"), peer.moved)
-            blow("kill", lambda: lab.exec(serving(lab), "pkill", "-9", "-x", "nginx"), peer.ready)
-            lost = serving(lab)
-            blow("crash", lambda: lab.crash(lost))
-            lab.boot(lost)
-            peer.boot(lost)
-            peer.ready()
+            if "switch" in blows:
+                blow("switch", lambda: peer.move("node2"), peer.moved)
+            if "kill" in blows:
+                blow("kill", lambda: lab.exec(serving(lab), "pkill", "-9", "-x", "nginx"), peer.ready)
+            if "crash" in blows:
+                lost = serving(lab)
+                blow("crash", lambda: lab.crash(lost))
+                lab.boot(lost)
+                peer.boot(lost)
+                peer.ready()
         client.stop()
         return gaps
     finally:
@@ -238,16 +242,22 @@ def measure(kind, setting, stage, runs):
 
 def main():
     stage, runs = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 5
+    parts = set(sys.argv[3:])
+    if parts - {*BLOWS, *PEERS}:
+        sys.exit(f"there is no part {min(parts - {*BLOWS, *PEERS})}; choose from {', '.join([*BLOWS, *PEERS])}")
+    blows, peers = [blow for blow in BLOWS if blow in parts] or list(BLOWS), parts & set(PEERS) or PEERS
     missing = [package for program, package in PACKAGES.items() if not shutil.which(program, path="/usr/sbin:/usr/bin")]
     if missing or not os.path.exists("/usr/lib/ocf/resource.d/heartbeat/IPaddr2"):
         sys.exit("install first: apt-get install --no-install-recommends pacemaker pacemaker-cli-utils resource-agents keepalived")
-    ours = {blow: statistics.median(gap for gap, _ in pairs) for blow, pairs in failover.three_blows(stage, runs)[0].items()}
-    print(f"median gap of a client, {runs} runs" + "".join(f"{what:>24}" for what in BLOWS.values()))
-    print(f"{'Parhelion':<32}" + "".join(f"{ours[blow]:>15.0f} ms      " for blow in BLOWS), flush=True)
+    ours = {blow: statistics.median(gap for gap, _ in pairs) for blow, pairs in failover.three_blows(stage, runs, blows)[0].items()}
+    print(f"median gap of a client, {runs} runs" + "".join(f"{BLOWS[blow]:>24}" for blow in blows))
+    print(f"{'Parhelion':<32}" + "".join(f"{ours[blow]:>15.0f} ms      " for blow in blows), flush=True)
     for name, kind, setting in (("Pacemaker, timers tuned", Pacemaker, TUNED), ("Pacemaker, defaults", Pacemaker, "  token: 3000"),
                                 ("keepalived, 10 a second", Keepalived, "0.1"), ("keepalived, defaults", Keepalived, "1")):
-        gaps = {blow: statistics.median(values) for blow, values in measure(kind, setting, stage, runs).items()}
-        print(f"{name:<32}" + "".join(f"{gaps[blow]:>9.0f} ms = {gaps[blow] / ours[blow]:>4.1f} x" for blow in BLOWS), flush=True)
+        if kind.__name__.lower() not in peers:
+            continue
+        gaps = {blow: statistics.median(values) for blow, values in measure(kind, setting, stage, runs, blows).items()}
+        print(f"{name:<32}" + "".join(f"{gaps[blow]:>9.0f} ms = {gaps[blow] / ours[blow]:>4.1f} x" for blow in blows), flush=True)
 
 
 if __name__ == "__main__":

@@ -1,13 +1,16 @@
 #!/usr/bin/python3
 """A replicated PostgreSQL under Parhelion and under Patroni, on the same simulated machines.
 
-    replicas.py STAGE [ROUNDS [PART ...]]       PART: failover, reports, patroni, pgbench
+    replicas.py STAGE [ROUNDS [PART ...]]       PART: failover, switch, reports, patroni, pgbench
+
+switch is the planned switch of failover alone; with it, patroni measures only that, too.
 
 Prints medians, and their ratios.  Patroni has its shortest documented timers and synchronous_mode.
 It has no address, so its client tries all nodes.  In that mode its new primary at first commits without a
 replica, and ours does not.  So a second switch compares synchronous_mode_strict with Durability=ALWAYS.
 """
 import collections
+import math
 import os
 import re
 import statistics
@@ -25,10 +28,12 @@ from proving_lab import prove  # noqa: E402
 from replicas_peers import ByHand, Patroni  # noqa: E402
 
 Times = dict[str, list[float]]
+PARTS = ("failover", "switch", "reports", "patroni", "pgbench")
 PATRONI_ROUNDS = 3
 PGBENCH = ("env", "PGPASSWORD=secret", "pgbench", "-U", "writer")
 LOAD_TPS = "200"        # during a switch; the lab has the processors of one machine
-PGBENCH_S = "8"
+PGBENCH_S = "1"
+PGBENCH_PAIRS = 10      # in a round
 
 
 def gap(writers: list[Writer], blow: Callable[[], object]) -> float:
@@ -118,20 +123,33 @@ def measure_ours(db: Database, rounds: int) -> Times:
     return times
 
 
-def measure_patroni(lab: Lab, rounds: int) -> Times:
+def measure_switch(db: Database, rounds: int) -> Times:
+    times: Times = {"switch": []}
+    writer = Writer(db.lab, db.address)
+    for _ in range(rounds):
+        db.settle()
+        times["switch"].append(switch_gap(db.lab, db.address, [writer], lambda: db.command("switch")))
+    writer.stop()
+    if db.lost(writer):
+        sys.exit("replicas: acknowledged rows are missing")
+    return times
+
+
+def measure_patroni(lab: Lab, rounds: int, only_switch: bool) -> Times:
     patroni = Patroni(lab)
     times: Times = {"lost": [], "switch": [], "strict": []}
     lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", patroni.settle(), "postgres")
     writers = [Writer(lab, node, retry_ms=100) for node in patroni.nodes]
     for _ in range(rounds):
-        leader = patroni.settle()
-        time.sleep(2)
-        times["lost"].append(gap(writers, lambda: lab.crash(leader)))
-        lab.boot(leader)
-        patroni.start(leader)
+        if not only_switch:
+            leader = patroni.settle()
+            time.sleep(2)
+            times["lost"].append(gap(writers, lambda: lab.crash(leader)))
+            lab.boot(leader)
+            patroni.start(leader)
         times["switch"].append(switch_gap(lab, patroni.settle(), writers, patroni.switch))
     patroni.be_strict()
-    for _ in range(rounds):
+    for _ in range(0 if only_switch else rounds):
         times["strict"].append(switch_gap(lab, patroni.settle(), writers, patroni.switch))
     for writer in writers:
         writer.stop()
@@ -139,23 +157,37 @@ def measure_patroni(lab: Lab, rounds: int) -> Times:
 
 
 def tps(lab: Lab, host: str, port: int) -> float:
-    done = lab.exec("client1", *PGBENCH, "-h", host, "-p", str(port), "-c4", "-T", PGBENCH_S, "postgres")
+    done = lab.exec("client1", *PGBENCH, "-nh", host, "-p", str(port), "-c4", "-T", PGBENCH_S, "postgres")
     return float(re.findall(r"tps = ([\d.]+)", done.stdout)[0])
 
 
+def mean_ratio(ratios: list[float]) -> str:
+    """The geometric mean with its confidence interval."""
+    logs = [math.log(ratio) for ratio in ratios]
+    mean, n = statistics.mean(logs), len(logs)
+    student = 1.96 + 2.4 / (n - 1) + 3 / (n - 1) ** 2      # t for 95 %, within 1 % from five values on
+    margin = student * statistics.stdev(logs) / math.sqrt(n)
+    return f"{math.exp(mean):.3f} (95 %: {math.exp(mean - margin):.3f} to {math.exp(mean + margin):.3f})"
+
+
 def compare_pgbench(db: Database, rounds: int) -> None:
-    """Both databases are on the same nodes, so the idle cluster is a load for both."""
+    """Both databases are on the same nodes, so the idle cluster is a load for both.  The speed of the host
+    drifts within seconds, so the runs are short.  Each round begins with new tables."""
     primary = db.settle()
-    other = ByHand(db, primary)
-    db.lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", primary, "-p", str(other.port), "postgres")
-    db.lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", db.address, "postgres")
-    ratios = []
-    for i in range(rounds):
-        order = [(db.address, 5432), (primary, other.port)][::1 if i % 2 else -1]
-        rates = {port: tps(db.lab, host, port) for host, port in order}
-        ratios.append(rates[5432] / rates[other.port])
-    print(f"pgbench, relative to the same replication by hand: {statistics.median(ratios):.3f} "
-          f"({min(ratios):.2f} to {max(ratios):.2f}; goal 0.97)")
+    sides = [(db.address, 5432), (primary, ByHand(db, primary).port)]
+    pairs = []
+    for _ in range(rounds):
+        for host, port in sides:
+            db.lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", host, "-p", str(port), "postgres")
+        for host, port in sides:
+            tps(db.lab, host, port)     # until the replicas have applied the tables
+        for _ in range(PGBENCH_PAIRS):
+            pairs.append({port: tps(db.lab, host, port) for host, port in sides})
+            sides.reverse()
+        sides.reverse()
+    ours = [rates.pop(5432) / rates.popitem()[1] for rates in pairs]
+    print(f"pgbench, relative to the same replication by hand: {mean_ratio(ours)} from {len(ours)} pairs, "
+          f"single ones {min(ours):.2f} to {max(ours):.2f}; goal 0.97")
 
 
 def print_memory(db: Database) -> None:
@@ -186,12 +218,15 @@ def print_times(ours: Times, theirs: Times, takeover_ms: int) -> None:
 
 def main() -> None:
     stage, rounds = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 7
-    parts = sys.argv[3:] or ["failover", "reports", "patroni", "pgbench"]
+    parts = sys.argv[3:] or [part for part in PARTS if part != "switch"]
+    if unknown := set(parts) - set(PARTS):
+        sys.exit(f"there is no part {min(unknown)}; choose from {', '.join(PARTS)}")
     lab, theirs = Lab(f"bench-{os.getpid()}"), Times()
     try:
         if "patroni" in parts:
             lab.up(nodes=3, clients=1)
-            theirs = measure_patroni(lab, min(rounds, PATRONI_ROUNDS))
+            theirs = measure_patroni(lab, min(rounds, PATRONI_ROUNDS),
+                                     "switch" in parts and "failover" not in parts)
             print("Patroni:", {key: [round(s, 1) for s in v] for key, v in theirs.items()}, flush=True)
             lab.down()
         if parts != ["patroni"]:
@@ -202,6 +237,8 @@ def main() -> None:
         if "failover" in parts:
             print_times(measure_ours(db, rounds), theirs, db.cluster.status()["takeover_time_ms"])
             print_memory(db)
+        if "switch" in parts:
+            print_times(measure_switch(db, rounds), theirs, db.cluster.status()["takeover_time_ms"])
         if "reports" in parts:
             print_times(measure_reports(db, rounds), {}, db.cluster.status()["takeover_time_ms"])
         if "pgbench" in parts:
