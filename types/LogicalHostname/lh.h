@@ -3,7 +3,7 @@
   * - Prenet_start checks whether this node can have the addresses, before other resources mount disks.  Then it plumbs them: servers can
   *   bind them, but the node does not have them yet (network/net/plumb.h).
   * - Start asks the neighbours whether the addresses are in use, and adds them.  It asks immediately before, because an earlier answer
-  *   could be outdated.
+  *   could be outdated; such an answer only shortens its wait (network/net/early_probe.h).
   * - Stop removes the addresses, and leaves them plumbed.  Postnet_stop repeats the removal if necessary, and unplumbs them. */
 #pragma once
 #include <netdb.h>

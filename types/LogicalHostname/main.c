@@ -5,6 +5,7 @@
 #include "LogicalHostname/lh.h"
 #include "LogicalHostname/route.h"
 #include "base/log.h"
+#include "network/net/early_probe.h"
 #include "network/net/guard.h"
 #include "network/net/plumb.h"
 #include "network/wake/notify.h"
@@ -194,7 +195,7 @@ static int start(struct method *m, struct err *err)
 	if (r < 0)
 		return r;
 	announce_excuse(announce, lh_is_remains_of_dead_node, net);
-	r = announce_probe(announce, ANNOUNCE_PROBE_WAIT_MS, err);
+	r = early_probe_confirm(m->rs, wanted.v, wanted.n, announce, err);
 	if (r < 0)
 		return r;
 	fill_record(m, &wanted, &record, families);

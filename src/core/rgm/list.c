@@ -4,6 +4,7 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/election.h"
 #include "core/rgm/links.h"
+#include "core/rgm/placement.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -400,25 +401,43 @@ json_t *rgm_address_config(const struct rgm *rgm, const json_t *addresses)
 }
 
 /* Every release publishes them as `found`: "host name www is 10.0.0.5 and fd00::5, host name ftp is 10.0.0.6". */
+static void add_found(const struct rgm_rs *rs, const char *host, struct strlist *ret)
+{
+	_cleanup_free_ char *head = rs->all.found ? xasprintf("host name %s is ", host) : NULL, *text = NULL;
+	const char *at = head ? strstr(rs->all.found, head) : NULL;
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+
+	if (!at || !rs_is_address(rs) || !text_has_word(rs_prop(rs, "HostnameList") ?: "", ",", host))
+		return;
+	text = xstrndup(at + strlen(head), strcspn(at + strlen(head), ","));
+	strlist_split(&words, text, " ");
+	for (size_t k = 0; k < words.n; k += 2)
+		if (!strlist_has(ret, words.v[k]))
+			strlist_add(ret, words.v[k]);
+}
+
 json_t *rgm_known_addresses(const struct rgm *rgm, const char *host)
 {
-	_cleanup_free_ char *head = xasprintf("host name %s is ", host);
+	_cleanup_(strlist_done) struct strlist found = { 0 };
 	json_t *addresses = json_array();
 
-	for (size_t i = 0; i < rgm->resource_count && !json_array_size(addresses); i++) {
-		const struct rgm_rs *rs = rgm->resources[i];
-		const char *at = rs->all.found ? strstr(rs->all.found, head) : NULL;
-		_cleanup_(strlist_done) struct strlist words = { 0 };
-		_cleanup_free_ char *text = NULL;
-
-		if (!at || !rs_is_address(rs) || !text_has_word(rs_prop(rs, "HostnameList") ?: "", ",", host))
-			continue;
-		text = xstrndup(at + strlen(head), strcspn(at + strlen(head), ","));
-		strlist_split(&words, text, " ");
-		for (size_t k = 0; k < words.n; k += 2)
-			ju_push(addresses, ju_string(words.v[k]));
-	}
+	for (size_t i = 0; i < rgm->resource_count && !found.n; i++)
+		add_found(rgm->resources[i], host, &found);
+	FOR_ALL(address, found)
+		ju_push(addresses, ju_string(address));
 	return ju_pack("{so}", "addresses", addresses);
+}
+
+void rgm_arriving_addresses(const struct rgm *rgm, const char *resource, struct strlist *ret)
+{
+	const struct rgm_rs *rs = rs_find(rgm, resource);
+	_cleanup_(strlist_done) struct strlist hosts = { 0 };
+
+	if (!rs || !rs_is_address(rs) || !nodeset_has(rg_goal(rgm, rs->rg), rgm->self))
+		return;
+	strlist_split(&hosts, rs_prop(rs, "HostnameList") ?: "", ",");
+	FOR_ALL(host, hosts)
+		add_found(rs, host, ret);
 }
 
 json_t *rgm_group_config(const struct rgm *rgm, const char *name)

@@ -121,6 +121,8 @@ json_t *rgm_status(const struct rgm *rgm);
 json_t *rgm_status_head(const struct rgm *rgm);
 json_t *rgm_config_head(const struct rgm *rgm);
 json_t *rgm_known_addresses(const struct rgm *rgm, const char *host);           /* the reply of KnownAddresses */
+/* Adds the addresses of its last start, if it is an address resource whose group is to run on this node. */
+void rgm_arriving_addresses(const struct rgm *rgm, const char *resource, struct strlist *ret);
 json_t *rgm_address_config(const struct rgm *rgm, const json_t *addresses);     /* the reply of Config with that parameter */
 void rgm_group_names(const struct rgm *rgm, struct strlist *names);      /* without device groups */
 json_t *rgm_group_status(const struct rgm *rgm, const char *name);

@@ -14,6 +14,7 @@
 #include "node/clusterd/leaselink.h"
 #include "node/clusterd/ring/hinter.h"
 #include "node/clusterd/ring/meshlink.h"
+#include "node/clusterd/network/arrivals.h"
 #include "node/clusterd/network/netstate.h"
 #include "node/clusterd/ring/nodelist.h"
 #include "node/clusterd/disk/quarantine.h"
@@ -41,6 +42,7 @@ struct node {
 	uint64_t ring;                  /* of the last view */
 	bool     links_stale;           /* no message has arrived in that view, so its links have not been read */
 	struct shipped_types *shipped;
+	struct arrivals arrivals;
 	struct check_schedule checks;
 	struct leaselink *lease;
 	struct meshlink *mesh;
