@@ -62,6 +62,11 @@ def test_a_replica_takes_over_and_the_old_primary_returns(db):
     assert f"{winner} has won the election for term" in run(db, "clrg", "explain", "db-rg")
 
 
+@long
+def test_small_segments_do_not_make_checkpoints_more_frequent(db):
+    assert db.sql(db.primary, "show max_wal_size; show min_wal_size").split() == ["1GB", "80MB"]
+
+
 def test_a_switch_goes_to_the_named_node(db):
     db.command("switch", "-n", db.replicas[1])
     assert new_primary(db) == db.replicas[1]
