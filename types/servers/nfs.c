@@ -124,17 +124,25 @@ static int write_config(const char *path, const char *text, struct err *err)
 	return 0;
 }
 
+/* From 6.1 on, Ganesha needs this setting to start without CAP_SYS_RESOURCE, as in a container.  Older ones report it as a mistake. */
+static const char *flusher_setting(struct agent *a)
+{
+	bool is_known = agent_run(a, GANESHA " -v | grep -Eq ' = V(6\\.[1-9]|[7-9]|[1-9][0-9])'", NULL, NULL) == 0;
+
+	return is_known ? " Allow_Set_Io_Flusher_Fail = true;" : "";
+}
+
 static const char *ganesha_config(struct agent *a, const char *state, const struct exports *exports)
 {
 	const char *grace = agent_property(a, "Grace_period"), *versions = serves_version_3(a) ? "3, 4" : "4";
 	const char *more = serves_version_3(a) ? "MNT_Port = " MOUNT_PORT "; NLM_Port = " LOCK_PORT ";" : "Enable_UDP = false; Enable_NLM = false;";
 
-	return agent_text(a, "NFS_CORE_PARAM { Protocols = %s; NFS_Port = %d; %s Enable_RQUOTA = false; }\n"
+	return agent_text(a, "NFS_CORE_PARAM { Protocols = %s; NFS_Port = %d; %s Enable_RQUOTA = false;%s }\n"
 			  "NFS_KRB5 { Active_krb5 = false; }\n"
 			  "NFSv4 { Grace_Period = %s; Lease_Lifetime = %s; RecoveryBackend = fs; RecoveryRoot = \"%s\"; "
 			  "Only_Numeric_Owners = true; }\n"
-			  "EXPORT_DEFAULTS { Protocols = %s; }\n%s", versions, agent_port(a), more, grace, grace, state, versions,
-			  exports->ganesha.s);
+			  "EXPORT_DEFAULTS { Protocols = %s; }\n%s", versions, agent_port(a), more, flusher_setting(a), grace, grace, state,
+			  versions, exports->ganesha.s);
 }
 
 /* Ganesha records each client as a directory, and does not sync it.  A client whose record is lost in a crash loses its locks. */
