@@ -297,6 +297,8 @@ static struct cmm_timers longest_timers(void)
 
 uint64_t detection_ms(void) { return longest_timers().token_ms + longest_timers().consensus_ms; }
 
+static bool has_ring(nodeset set);
+
 /* The corosync of this node begins a gather, and the nodes that hear it follow.  If all members answer, it does not wait for the consensus. */
 void force_gather(uint32_t id)
 {
@@ -339,7 +341,8 @@ static void changed(uint64_t detection)
 		await_hint(all);
 	} else {
 		/* A lost node is detected after the token and consensus timeouts.  A new node may be detected at once. */
-		note_gather(all);
+		FOR_EACH_NODE(id, all)
+			note_gather(has_ring(w.clique[id]) ? 0 : node_bit(id));
 		schedule(w.now + (broken || chance(50) ? rnd_range(detection - 30, detection + 60) : rnd_range(20, detection)),
 			 EV_REFORM, 0, 0, NULL);
 	}

@@ -34,15 +34,19 @@ static nodeset watched_nodes(const struct hint *h, const struct hint_event *e)
 	return watched;
 }
 
-/* When it is the turn of this node to give a hint, or when the next node may become a suspect. */
-static uint64_t turn_ms(const struct hint_event *e, nodeset watched, nodeset silent)
+/* When it is the turn of this node to give a hint, or when the next node may become a suspect.  A pause ends
+ * at the same time on all nodes, so the wait of a stand-in comes on top of it. */
+static uint64_t turn_ms(const struct hint *h, const struct hint_event *e, nodeset watched, nodeset silent)
 {
-	nodeset before = e->ring_nodes & ~silent & (node_bit(e->self) - 1);
-	uint64_t wait_ms = (uint64_t)__builtin_popcountll(before) * e->timers->beat_ms;
+	uint64_t rank = (uint64_t)__builtin_popcountll(e->ring_nodes & ~silent & (node_bit(e->self) - 1));
 	uint64_t first_ms = e->now_ms + e->timers->token_ms;
 
-	FOR_EACH_NODE(id, watched)
-		first_ms = MIN(first_ms, silent_from_ms(e, id) + (nodeset_has(silent, id) ? wait_ms : 0));
+	FOR_EACH_NODE(id, watched) {
+		uint64_t wait_ms = silent & node_bit(id) ? rank * rank * e->timers->beat_ms : 0;
+		uint64_t from_ms = MAX(silent_from_ms(e, id), h->pause_until_ms);
+
+		first_ms = MIN(first_ms, from_ms + wait_ms);
+	}
 	return first_ms;
 }
 
@@ -69,7 +73,7 @@ struct hint_order hint_step(struct hint *h, const struct hint_event *e)
 		return (struct hint_order){ 0 };
 	note_ring_and_pauses(h, e);
 	watched = watched_nodes(h, e);
-	h->due_ms = h->has_count ? MAX(turn_ms(e, watched, silent), h->pause_until_ms) : h->retry_ms;
+	h->due_ms = h->has_count ? turn_ms(h, e, watched, silent) : h->retry_ms;
 	if (h->due_ms > e->now_ms)
 		return (struct hint_order){ .due_ms = h->due_ms };
 	h->looks = true;

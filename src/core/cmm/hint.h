@@ -4,7 +4,8 @@
  * and a *hint* then makes corosync gather a new ring, as its own timer would.  No safety rule depends on it.
  *
  * 1. A node of the ring is a suspect when its beats have been missing for the time `token`.
- * 2. The lowest node that is no suspect gives the hint.  Each further node stands in for it a beat later.
+ * 2. The lowest node that is no suspect gives the hint.  The next ones stand in for it after 1, 4, 9 ...
+ *    beats, so that few requests meet a corosync that synchronizes, and make it spin.
  * 3. A hint during a gather ends the wait for the consensus, and so throws out living nodes.  So a hint is
  *    given only if corosync has begun and completed no ring for longer than the consensus.
  * 4. A suspect that is in the next ring has a living corosync.  While its clusterd is in the view, that
