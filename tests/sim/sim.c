@@ -13,6 +13,8 @@
 #include <sys/wait.h>
 #include <time.h>
 
+#include "core/dev/disktable.h"
+#include "core/dev/fencing.h"
 #include "sim.h"
 
 /* Events of an earlier life of a node are dropped, except those of quorum devices: see device_op_ended(). */
@@ -236,6 +238,16 @@ struct options {
 };
 static struct options options = { .n = 1000, .first = 1, .step = 1, .faults_ms = 15000, .jobs = 2, .failures_max = 5 };
 
+/* If nothing can fence the absent node, groups wait for the administrator.  One may also have switched off the fencing of the disk. */
+static void confirm_if_unfenceable(void)
+{
+	uint32_t id = w.absent == 1 ? 2 : 1;
+	const struct ccr *ccr = w.node[id].up ? engine_ccr(w.node[id].engine) : NULL;
+
+	if (ccr && w.fence_required && !fencing_is_possible(ccr_table(ccr, "infrastructure"), ccr_table(ccr, DISKTABLE), w.absent))
+		admin_confirm_absent(id);
+}
+
 /* Returns true if all checks passed. */
 static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failure[600], uint64_t totals[TOTALS])
 {
@@ -265,10 +277,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	if (!w.failure[0] && w.absent) {
 		if (w.seed % 2)
 			admin_confirm_absent(random_up_node());
-		if (w.fence_required && !w.fencing && w.scsi2 && !nodeset_has(SCSI2_NODES, w.absent)) {
-			run_until((w.now + w.absent_until) / 2);        /* nothing can fence it, so groups wait for the administrator */
-			admin_confirm_absent(w.node[1].up ? 1 : 0);
-		}
+		run_until((w.now + w.absent_until) / 2);
+		confirm_if_unfenceable();
 		run_until(w.absent_until - 1);
 		if (!w.failure[0])
 			check_without_absent();
