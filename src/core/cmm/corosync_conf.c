@@ -12,6 +12,10 @@
 #define CONF_WORD_MAX 255       /* characters of a name or an address that are read back */
 #define CONF_WORD     "255"
 
+/* After each message the token would make 30 rounds before it rests, which takes the processor from the methods that the message starts.
+ * Here it makes 4.  A node must ask for a lost message within them, and the token must not rest while one does. */
+#define EARLY_REST "\tseqno_unchanged_const: 4\n\tmiss_count_const: 2\n\tcancel_token_hold_on_retransmit: yes\n"
+
 bool corosync_conf_is_calm(const json_t *table)
 {
 	return infra_cluster_number(table, CLUSTER_LEVEL) >= 3 && streq(infra_cluster(table, CLUSTER_CALM_RING), "enabled");
@@ -41,6 +45,8 @@ static void add_totem(struct buf *b, const json_t *table, const char *keyfile, c
 		      "\tknet_mtu: %u\n"
 		      "\tlink_mode: active\n", infra_cluster(table, CLUSTER_NAME), keyfile,
 		   is_calm ? cmm_calm_token_ms(t) : t->token_ms, t->consensus_ms, t->join_ms, is_calm ? 4u : 1u, COROSYNC_MTU);
+	if (is_calm)
+		buf_puts(b, EARLY_REST);
 	for (size_t k = 0; k < LINKS_MAX; k++)
 		if (infra_link_complete(table, k))
 			buf_printf(b, "\tinterface {\n"
