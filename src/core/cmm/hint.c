@@ -2,7 +2,8 @@
 
 #include "base/macros.h"
 
-#define AWAKE_BEATS 2u /* after a pause, the beats of all living nodes arrive within this many */
+#define AWAKE_BEATS 2u	/* after a pause, the beats of all living nodes arrive within this many */
+#define STEP_MAX_MS 50u /* with long beats, four stand-ins still come before the long token */
 
 static uint64_t silent_from_ms(const struct hint_event *e, uint32_t id)
 {
@@ -39,10 +40,11 @@ static nodeset watched_nodes(const struct hint *h, const struct hint_event *e)
 static uint64_t turn_ms(const struct hint *h, const struct hint_event *e, nodeset watched, nodeset silent)
 {
 	uint64_t rank = (uint64_t)__builtin_popcountll(e->ring_nodes & ~silent & (node_bit(e->self) - 1));
+	uint64_t step_ms = MIN(e->timers->beat_ms, STEP_MAX_MS);
 	uint64_t first_ms = e->now_ms + e->timers->token_ms;
 
 	FOR_EACH_NODE(id, watched) {
-		uint64_t wait_ms = silent & node_bit(id) ? rank * rank * e->timers->beat_ms : 0;
+		uint64_t wait_ms = silent & node_bit(id) ? rank * rank * step_ms : 0;
 		uint64_t from_ms = MAX(silent_from_ms(e, id), h->pause_until_ms);
 
 		first_ms = MIN(first_ms, from_ms + wait_ms);
