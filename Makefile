@@ -131,7 +131,7 @@ bench-peers: stage
 bench-agents: stage
 	@$(PYTHON) bench/agents.py $(STAGE) $(RUNS)
 
-# The resource usage of an idle node, relative to corosync alone with the same token, consensus and ping timeouts.
+# The processor time of an idle node, relative to corosync alone; then with a database, and with the short token: bench-idle [SECONDS=60].
 bench-idle: stage
 	@$(PYTHON) bench/idle.py $(STAGE) $(SECONDS)
 
@@ -149,7 +149,7 @@ bench-calm: stage
 bench-scale: build
 	@$(BUILD)/bench/bench-scale $(or $(GROUPS),1000) $(or $(NODES),8)
 
-# The same with real daemons, also relative to the last release and to the bare methods; then against Pacemaker, and a cluster of 16 nodes.
+# The same with real daemons, also relative to the last release and to the bare methods; then against Pacemaker, and clusters of 8 and 16 nodes.
 # bench-scale-lab [GROUPS=2000] [ROUNDS=1] [PARTS="commands release pacemaker nodes"]; the part "all" adds the commands without a goal.
 bench-scale-lab: PARTS ?= commands release pacemaker nodes
 bench-scale-lab: stage
