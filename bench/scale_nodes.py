@@ -4,7 +4,7 @@
     scale_nodes.py STAGE [NODES,...]        8,16
 
 Prints the gap of a client, relative to takeover_time: the median of three.  All nodes share the processors
-of one machine, which cannot boot so many at once with the default timers.  So they boot with longer ones.
+of one machine, which so many boots at once could overload.  So they boot with longer timers.
 """
 import os
 import statistics
