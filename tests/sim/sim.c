@@ -238,7 +238,7 @@ struct options {
 };
 static struct options options = { .n = 1000, .first = 1, .step = 1, .faults_ms = 15000, .jobs = 2, .failures_max = 5 };
 
-/* If nothing can fence the absent node, groups wait for the administrator.  One may also have switched off the fencing of the disk. */
+/* Groups wait for a confirmation if the absent node has no fence agent and no fenced disk.  A request may have switched off disk fencing. */
 static void confirm_if_unfenceable(void)
 {
 	uint32_t id = w.absent == 1 ? 2 : 1;

@@ -197,7 +197,7 @@ struct world {
 	json_t  *epochs;                /* epoch number -> members, as seen by the first node where it came into force */
 	int64_t  newest_epoch;          /* the highest number in epochs */
 	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone;
-	uint64_t hints, long_tokens;    /* rings that were broken up by a hint; by the long token */
+	uint64_t hints, long_tokens;    /* how many gathers a hint has started; how many the end of the long token has */
 	uint64_t commits, promotions, records, losses;  /* of the database */
 	bool     verbose;
 	uint64_t seed;

@@ -113,7 +113,7 @@ struct keeper {
 		struct pollfd fds[1 + NODE_ID_MAX]; /* for the signs: files, then processes */
 		size_t fd_count;
 		int64_t quiet_ms;  /* there has been no sign since; 0: they are not watched */
-		uint64_t position; /* of the log at the last step */
+		uint64_t position; /* of the server's log at the keeper's last step */
 		uint32_t count;
 		bool is_new; /* the server has not been asked in this rest yet */
 	} rest;

@@ -126,7 +126,7 @@ static bool is_stopped_meanwhile(const struct keeper_report *keeper)
 	       process.state == 'T';
 }
 
-/* Returns the pause before the next look.  Nothing is to be done before something has lasted 2 s. */
+/* Returns the pause before the next look.  The watchdog acts only on a fault that has lasted 2 s. */
 static int64_t look(struct watchdog *w)
 {
 	int64_t longest_ms, now_ms = monotonic_ms();

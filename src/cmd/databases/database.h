@@ -19,9 +19,10 @@ bool database_find(const struct objects *objects, const char *name, struct datab
 /* Reads the objects anew, and finds the database of the operand. */
 int database_read(const struct cmdline *line, const char *verb, struct objects *objects,
 		  struct database *ret);
-/* A command that waits gives up shortly before its deadline, so that it can still say how far it is. */
+/* True shortly before the deadline of the command, which then still has time to report its progress. */
 bool database_time_is_up(const struct cmdline *line);
-bool database_pause(const struct cmdline *line, int ms); /* between two looks; false: the time is up */
+/* Sleeps between two status queries.  Returns false at once if database_time_is_up(). */
+bool database_pause(const struct cmdline *line, int ms);
 int database_need_primary(const struct cmdline *line, const char *verb, const struct database *db);
 /* The node of the option -n, which must have an instance.  *ret: its name. */
 int database_named_node(const struct cmdline *line, const char *verb, const struct objects *objects,

@@ -4,7 +4,8 @@
 #pragma once
 #include "network/net/announce.h"
 
-/* Blocks until it knows.  After a failure, early_probe_confirm() waits for the whole time. */
+/* Blocks until a machine answers or ANNOUNCE_PROBE_WAIT_MS have passed.  After an answer or an error,
+ * early_probe_confirm() does not shorten its wait. */
 void early_probe_run(const char *resource, const struct announce_target *targets, size_t n);
 /* As announce_probe().  announce: for these targets. */
 int early_probe_confirm(const char *resource, const struct announce_target *targets, size_t n,

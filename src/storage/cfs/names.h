@@ -16,7 +16,7 @@ struct names *names_free(struct names *names);
 void names_put(struct names *names, uint64_t directory, const char *name, const struct file_handle_wire *handle);
 /* The directory has no names.  From now on it has only those that are put. */
 void names_put_empty(struct names *names, uint64_t directory);
-/* This node adds a name.  Forgets the listings, and all names unless names_put_empty() has begun them. */
+/* Call it before this node adds a name.  Forgets the listings of the directory.  Keeps its names only after names_put_empty(). */
 void names_begin_adding(struct names *names, uint64_t directory);
 /* ret_handle is set for NAMES_PRESENT. */
 enum names_result names_find(const struct names *names, uint64_t directory, const char *name, struct file_handle_wire *ret_handle);
