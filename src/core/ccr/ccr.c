@@ -606,6 +606,11 @@ uint64_t ccr_last_waiting(const struct ccr *ccr)
 	return ccr->waiting_count ? ccr->waiting[ccr->waiting_count - 1].n : 0;
 }
 
+bool ccr_is_stored(const struct ccr *ccr, uint64_t n)
+{
+	return !ccr->waiting_count || ccr->waiting[0].n > n;
+}
+
 /* Commits of the snapshot are now on this disk, too.  ccr_stored() reports later commits when they are written. */
 void ccr_synced(struct ccr *ccr, uint64_t upto, struct core_update *u)
 {

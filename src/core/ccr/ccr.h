@@ -74,6 +74,7 @@ void ccr_await(struct ccr *ccr, nodeset joiners);
 void ccr_members(struct ccr *ccr, nodeset members, nodeset ready, struct core_update *u);
 /* Number of the last commit that some member has not stored yet; 0: none. */
 uint64_t ccr_last_waiting(const struct ccr *ccr);
+bool ccr_is_stored(const struct ccr *ccr, uint64_t n);  /* all members have stored the commits up to this one */
 /* Call it when the writes of ccr_restore() are on the disk.  upto: the result of ccr_last_waiting() after the last of them was requested. */
 void ccr_synced(struct ccr *ccr, uint64_t upto, struct core_update *u);
 

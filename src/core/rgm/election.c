@@ -11,6 +11,7 @@
 #include <inttypes.h>
 
 #include "base/plain.h"
+#include "core/ccr/ccr.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/method_exec.h"
@@ -22,6 +23,7 @@
 #define FIRST_PAUSE_MS	  INT64_C(250) /* before a node without a position is asked again; it doubles */
 #define PAUSE_DOUBLINGS	  7
 #define POSITION_TEXT_MAX 200
+#define STORED_LOOK_MS	  10
 
 const struct rgm_rs *rg_elected_resource(const struct rgm_rg *rg)
 {
@@ -215,6 +217,14 @@ static uint32_t count_answers(const struct rgm_rs *rs, const struct replica_reco
 	return 0;
 }
 
+/* A power cut of all nodes takes back a record that is on no disk.  A node that had answered in the term
+ * after it would then follow no primary (rule 5). */
+static bool may_lose_term(const struct rgm_rg *rg, const struct replica_record *record)
+{
+	return rg->president.stored_term != record->term && rg->rgm->ccr &&
+	       !ccr_is_stored(rg->rgm->ccr, record->serial);
+}
+
 uint32_t election_next(const struct rgm_rs *rs, struct rg_action *a, struct buf *stuck)
 {
 	const struct rgm_rg *rg = rs->rg;
@@ -228,6 +238,10 @@ uint32_t election_next(const struct rgm_rs *rs, struct rg_action *a, struct buf 
 		return record.holder;
 	if (rg->all.term && record.serial == rg->all.election_base)
 		return count_answers(rs, &record, a, stuck);
+	if (may_lose_term(rg, &record)) {
+		wake_at(a, rg->rgm->now_ms + STORED_LOOK_MS);
+		return wait_because(a, "the members store the result of the last election");
+	}
 	a->what = ACTION_ASK;
 	return 0;
 }

@@ -691,9 +691,12 @@ static void test_synced_speaks_for_what_was_before(void **state)
 	take(4, &u);
 	run();
 	assert_string_equal(end_of(1, "a"), "");        /* its disk does not have it yet */
+	assert_false(ccr_is_stored(w.node[1].ccr, ccr_table_gen(w.node[1].ccr, "t")));
+	assert_true(ccr_is_stored(w.node[1].ccr, ccr_table_gen(w.node[1].ccr, "t") - 1));
 	w.node[4].slow = false;
 	run();
 	assert_string_equal(end_of(1, "a"), "ok");
+	assert_true(ccr_is_stored(w.node[1].ccr, ccr_table_gen(w.node[1].ccr, "t")));
 }
 
 /* Node 3 has voted, and crashes before it has stored the commit.  Node 4 joins in the same epoch.  The commit must not succeed before node 4
