@@ -150,9 +150,10 @@ def test_no_adapter_works(cluster):
     cluster.wait_for(lambda s: all(v["status"] == "Offline" for v in s["ipmp"]), "node2", 20, "no public network at all")
     cluster.wait_for(lambda s: "is down on this node" in str(s["groups"]), "node2", 20, "the reason")
     assert cluster.group_state(cluster.status("node2"), "g", "node2") == "ONLINE"
-    cluster.lab.heal("node2")
-    cluster.lab.heal("node3")
-    cluster.wait_for(lambda s: {v["node"] for v in s["ipmp"] if v["status"] == "Online"} == {"node2", "node3"}, "node2", 30, "the networks back")
+    for node in ("node2", "node3"):         # if node3 came first, g would rightly move there
+        cluster.lab.heal(node)
+        cluster.wait_for(lambda s: any(v["node"] == node and v["nafo_status"] == "OK" for v in s["ipmp"]), "node2", 30, f"the network of {node}")
+    assert cluster.group_state(cluster.status("node2"), "g", "node2") == "ONLINE"
 
 
 def test_failback_waits_for_the_network(cluster):

@@ -327,6 +327,15 @@ void netstate_low_space(struct netstate *s, json_t *list)
 struct publicnet *netstate_public(struct netstate *s) { return s->public; }
 void netstate_end(struct netstate *s) { routes_end(s->routes); }
 
+/* Not on the worker: it could end after the join, and a node without a report counts as one with a public network. */
+static void look_before_joining(struct netstate *s)
+{
+	learn_infrastructure(s);
+	s->job.look = LOOK_ADAPTERS;
+	look_at_networks(&s->work);
+	worked(&s->work, 0);
+}
+
 int netstate_new(const struct netstate_config *config, struct netstate **ret, struct err *err)
 {
 	struct nl_sock *news = NULL;
@@ -348,7 +357,7 @@ int netstate_new(const struct netstate_config *config, struct netstate **ret, st
 	uv_poll_start(&s->poll, UV_READABLE, on_news);
 	s->public = publicnet_new(&(struct publicnet_config) { .loop = config->loop, .peers = on_public_peers, .changed = on_public_change,
 							       .ctx = s });
-	want(s, LOOK_ADAPTERS);
 	*ret = s;
+	look_before_joining(s);
 	return 0;
 }
