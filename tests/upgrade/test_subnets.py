@@ -1,7 +1,6 @@
 """Release 0.2.0 has no tunnels.  On a routed interconnect it reaches the private addresses of its subnet."""
 import os
 import pathlib
-import re
 
 from clusterlab_lib import Lab
 from database_lab import until
@@ -20,7 +19,9 @@ def test_the_nodes_of_one_subnet_reach_each_other_throughout(stages):
 
     new = pathlib.Path(stages("new"))
     setup = new.parent / "lab-setup-without-sites"
-    setup.write_text(re.sub(r'"\$\{1:\+.*', '""', (new / "usr/cluster/lib/sc/lab-setup").read_text()))
+    script = (new / "usr/cluster/lib/sc/lab-setup").read_text()
+    assert "site=${1:-}" in script
+    setup.write_text(script.replace("site=${1:-}", "site="))
     setup.chmod(0o755)
     cluster = MixedCluster(Lab(f"upgrade-{os.getpid()}"), stages, "c5efcefe")
     try:
