@@ -2,6 +2,8 @@
 #pragma once
 #include "storage/cfs/operations.h"
 
+#define EARLY_LEVEL 3 /* of the cluster, for early attributes */
+
 struct opening { /* an open file of the kernel; its address is the `fh` */
 	struct opening *next;
 	bool has_written;
@@ -58,9 +60,22 @@ void ask(struct call *call, const struct cfs_message *message);
 /* A message about a file that the kernel knows. */
 struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, struct file_request *r,
 			       const char *name, const void *text, size_t length);
+void simple_request(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, struct file_request *r,
+		    const char *name, const void *text, size_t length,
+		    void (*done)(struct call *call, const struct cfs_message *answer));
 void finish(struct call *call);					       /* after the reply */
 void reply_error(struct call *call, const struct cfs_message *answer); /* also error 0; finishes the call */
 
+/* Asks for the attributes of a file whose name is known. */
+void get_entry(struct call *call, const struct file_handle_wire *handle,
+	       void (*done)(struct call *call, const struct cfs_message *answer));
+/* The attributes in its answer; NULL: an error, and the kernel has been told. */
+const struct file_attributes *take_attributes(struct call *call, const struct cfs_message *m);
+void got_entry_attributes(struct call *call, const struct cfs_message *m); /* replies with them */
+void reply_entry(struct call *call, const struct file_handle_wire *handle,
+		 const struct file_attributes *attributes);
+
+fuse_ino_t node_of(const struct mount *m, uint64_t file);
 struct inode *inode_find(const struct mount *m, fuse_ino_t node);
 struct opening *opening_of(const struct fuse_file_info *fi);
 void file_opened(const struct mount *m, struct inode *i, struct fuse_file_info *fi);

@@ -13,7 +13,7 @@ cfs_link_dep = declare_dependency(link_with: cfs_link, dependencies: [cfs_core_d
 cfs_serve = executable('cfs_serve', 'cfs_serve.c', 'device.c', 'disk.c', 'disk_change.c', 'disk_data.c', 'disk_look.c', 'disk_open.c',
   'pool.c', 'port.c', 'rights.c', 'space.c', 'upkeep.c', include_directories: inc,
   dependencies: [cfs_link_dep, cfs_ask_dep, mount_dep, dependency('threads')], install: true, install_dir: sc_dir)
-cfsd = executable('cfsd', 'cfsd.c', 'catalog.c', 'copies.c', 'data_calls.c', 'errand.c', 'extensions.c', 'hub.c', 'listing.c', 'lock_calls.c', 'native.c', 'mount.c', 'operations.c',
+cfsd = executable('cfsd', 'cfsd.c', 'catalog.c', 'copies.c', 'data_calls.c', 'errand.c', 'extensions.c', 'hub.c', 'listing.c', 'lock_calls.c', 'name_calls.c', 'native.c', 'mount.c', 'operations.c',
   'points.c', 'undertaker.c', include_directories: inc,
   dependencies: [cfs_link_dep, cfs_ask_dep, mount_dep, dependency('fuse3'), dependency('threads')], install: true, install_dir: sc_dir)
 configure_file(input: 'cfs_native', output: 'cfs_native', configuration: {'BIN_DIR': prefix / 'bin'}, install: true, install_dir: sc_dir,
