@@ -86,6 +86,8 @@ def test_there_and_back_and_there_again(start, capsys, old):
     step("upgrade", "node3", replace, "new")
     assert cluster.do("node2", "scversions") == "Upgrade commit is needed.\n"
     assert level(cluster) == old_level
+    refusal = cluster.cmd("node1", "cluster", "set", "-p", "calm_ring=enabled")
+    assert refusal.returncode and "scversions -c" in refusal.stderr
     if old_level == 1:
         refusal = cluster.cmd("node1", "cluster", "set", "-p", "restrict_output=enabled")
         assert refusal.returncode and "scversions -c" in refusal.stderr
