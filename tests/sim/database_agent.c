@@ -44,9 +44,9 @@ static char *report_position(uint32_t id)
 
 	if (n->promoted)
 		fail("node%u runs Position while it is the primary", id);
-	if (rs && status_term(rs) < n->promised)
+	if (rs && rs->rg->all.term && rs->rg->all.term < n->promised)
 		fail("node%u is asked in term %" PRIu64 " after its answer in term %" PRIu64, id,
-		     status_term(rs), n->promised);
+		     rs->rg->all.term, n->promised);
 	if (!rs || !n->runs || n->blank || (!w.calm && chance(4)))
 		return NULL;
 	n->upstream = 0;
