@@ -24,7 +24,10 @@ def opaque(data):
 def connect(port):
     for own in range(700, 1000):
         try:
-            return socket.create_connection((address, port), 10, ("", own))
+            link = socket.create_connection((address, port), 10, ("", own))
+            # Without TIME_WAIT, which would use up these ports in a long grace period.
+            link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            return link
         except OSError as error:
             last = error
     raise last

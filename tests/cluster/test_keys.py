@@ -38,7 +38,8 @@ def settled_key(cluster, nodes=NODES):
     """Waits until these nodes have one key file, and use only that key.  Returns its id."""
     def is_settled():
         keys = [key_of(cluster, node) for node in nodes]
-        files = {cluster.run(f"cksum {KEY}*", node=node).stdout for node in nodes}
+        # The old key may go between the listing and cksum.
+        files = {cluster.run(f"cksum {KEY}* 2>&1 || :", node=node).stdout for node in nodes}
         return len(files) == 1 == len(files.pop().splitlines()) and all(
             key and key["id"] == keys[0]["id"] and not {"next_id", "old_id"} & set(key) for key in keys)
     wait_until(is_settled, "one key", 60)
