@@ -71,6 +71,7 @@ def test_a_replicated_counter(cluster: Cluster) -> None:
     until(cluster, "node3",
           '[ "$primary" = node3 ] && [ $(scha_resourcegroup_get -O RG_STATE -G desk-rg) = ONLINE ]')
     assert "position number 1 of term 1" in sh(cluster, "node3", "clrg explain desk-rg")
+    assert "decision: group desk-rg holds an election\n" in sh(cluster, "node3", "cluster timeline")
     sh(cluster, "node3", "clrg restart -n node2 counters")
     assert sh(cluster, "node3", f"{TICKET} -R desk") == "3\n"
 

@@ -239,6 +239,14 @@ static const struct { const char *what, *text; } decision_texts[] = {
 	{ "clear",      "has STOP_FAILED cleared on" },
 };
 
+/* The message repeats the reason of the decision before it, which may be that of the last failover. */
+static void tell_election(struct story *s, const char *group, const char *asked_again)
+{
+	fact_add(s, "decision", TONE_PLAIN, WEIGHT_DECISION, group, asked_again, "decision: group %s %s%s", group,
+		 *asked_again ? "asks again for the position of " : "holds an election", asked_again);
+	fact_details(s, ju_pack("{ss,ss,so}", "do", "ask", "why", "", "reason", reason_new(REASON_NONE, FIELDS(0))));
+}
+
 static void tell_decision(struct story *s, int64_t from, const struct journal_message *m)
 {
 	const char *group = m->rg, *what = m->do_, *why = m->why, *text = what;
@@ -247,6 +255,10 @@ static void tell_decision(struct story *s, int64_t from, const struct journal_me
 	(void)from;
 	if (streq(what, "no_failback"))
 		return;
+	if (streq(what, "ask")) {
+		tell_election(s, group, where);
+		return;
+	}
 	for (size_t i = 0; i < ARRAY_SIZE(decision_texts); i++)
 		if (streq(decision_texts[i].what, what))
 			text = decision_texts[i].text;
