@@ -61,7 +61,7 @@ no such line on that node.
 	or *close*(2). And if the writing node dies, the data on its way is lost: about 4 MiB at most. *close*(2) waits until the primary has it.
 
 	The same holds for the mode, owner and times of a file from its creation to its last close, unless it has a setuid or setgid bit. They reach the disk
-	with the data: after about a second, at *fsync*(2), and before another node sees them. Until an upgrade from 0.2.0 or earlier is committed, they always wait.
+	after about a second, at *fsync*(2), and before another node sees them. As on a local disk, a crash can leave a file with its final times and without its data. Until an upgrade from 0.2.0 or earlier is committed, they always wait.
 
 	Writes always wait with O_APPEND, O_DIRECT, O_SYNC and *-o sync*. They also wait once a write has found less than 64 MiB free.
 
