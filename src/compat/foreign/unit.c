@@ -154,7 +154,8 @@ static char *read_log(struct unit *unit)
 
 	/* Errors only make the message shorter.  The time limits keep a hanging disk from delaying the recovery. */
 	(void)sd_bus_get_property_trivial(unit->bus, SYSTEMD, unit->path, SYSTEMD ".Unit", "InactiveExitTimestamp", NULL, 't', &us);
-	since = xasprintf("--since=@%llu", (unsigned long long)us / 1000000);
+	/* A second earlier: systemd takes that time after it has started the first process, which may have written by then. */
+	since = xasprintf("--since=@%llu", (unsigned long long)MAX(us / 1000000, (uint64_t)1) - 1);
 	(void)program_do((const char *const[]) { "timeout", "0.5", "journalctl", "--sync", NULL }, NULL, NULL);
 	if (program_do((const char *const[]) { "timeout", "2", "journalctl", "-q", "-b", "-r", "-n3", "-ocat", since, match, NULL },
 		       &output, NULL) == 0)
