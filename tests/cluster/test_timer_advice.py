@@ -122,7 +122,8 @@ def change_tables(cluster, said):
 
 @pytest.mark.long
 def test_members_without_a_ring_get_out(cluster):
-    """The round trip is too long for the ring, but leaves a reserve in the lease."""
+    """The round trip is too long for the short token, but leaves a reserve in the lease."""
+    do(cluster, "cluster set -p calm_ring=disabled")
     cluster.web()
     server = cluster.lab.sh("node1", "pgrep -o nginx")
     with Delay(cluster.lab, 75):
@@ -137,6 +138,7 @@ def test_members_without_a_ring_get_out(cluster):
 
 @pytest.mark.long
 def test_rings_of_single_nodes_count_as_no_ring(cluster):
+    do(cluster, "cluster set -p calm_ring=disabled")
     with Delay(cluster.lab, 130):
         cluster.wait_for(lambda s: s["quorum"]["present"] == 1 and "no_ring" in s["timer_advice"],
                          why="that a ring of its own is no ring")
@@ -152,6 +154,15 @@ def test_a_calm_ring_works_where_the_short_token_breaks(cluster):
     with Delay(cluster.lab, 50):
         do(cluster, "clrg create first")
         do(cluster, "clrg create second", node="node3")
+
+
+@pytest.mark.long
+def test_on_a_slow_calm_ring_the_advised_command_is_enough(cluster):
+    with Delay(cluster.lab, 75):
+        cluster.wait_for(lambda s: s["timer_advice"]["delay_ms"] >= 75, why="the round trip")
+        wait_until(lambda: "too short for the measured delays" in do(cluster, OVERVIEW), "the advice")
+        do(cluster, f"cluster set -p takeover_time={cluster.status()['timer_advice']['takeover_time_ms']}")
+        assert "takeover_time" not in do(cluster, OVERVIEW)
 
 
 @pytest.mark.long
