@@ -45,7 +45,8 @@ def typo(cluster):
 
 
 def servers(cluster):
-    return cluster.cmd("node1", "pgrep", "nginx").stdout.split()
+    """Without the methods and their nginx -t."""
+    return cluster.cmd("node1", "pgrep", "-f", "^nginx: ").stdout.split()
 
 
 def mend(cluster):
