@@ -64,7 +64,7 @@ check-agents:
 	@packaging/install-deps deb-packages
 	@$(if $(filter %backup.py,$(TESTS)),tools/lab/conda-tree seaweedfs >/dev/null)
 	@packaging/in-debian trixie agents-packages make -o deps stage BUILD=build-trixie
-	@LONG=1 BUILD=build-trixie packaging/in-debian trixie agents-packages $(PYTHON) -B -m pytest -q -p no:cacheprovider --timeout=600 $(TESTS)
+	@LONG=1 BUILD=build-trixie packaging/in-debian trixie agents-packages $(PYTHON) -B -m pytest -q -p no:cacheprovider -n 4 --dist loadfile --timeout=600 $(TESTS)
 
 # Builds the releases from the git history, and upgrades clusters of them node by node and back, first from the last one.
 check-upgrade: stage
