@@ -62,7 +62,7 @@ check-agents: TESTS ?= $(filter-out %_upgrade.py %_years.py, \
 	$(wildcard $(patsubst %,tests/cluster/test_%.py,agents ocf* applications samples postgresql database_* replicas*)))
 check-agents:
 	@packaging/install-deps deb-packages
-	@$(if $(filter %backup.py,$(TESTS)),tools/lab/conda-tree seaweedfs >/dev/null)
+	@$(if $(filter %backup.py,$(TESTS)),tools/lab/conda-tree seaweedfs >/dev/null && tools/lab/conda-tree postgresql=15 >/dev/null)
 	@packaging/in-debian trixie agents-packages make -o deps stage BUILD=build-trixie
 	@LONG=1 BUILD=build-trixie packaging/in-debian trixie agents-packages $(PYTHON) -B -m pytest -q -p no:cacheprovider -n 4 --dist loadfile --timeout=600 $(TESTS)
 

@@ -108,7 +108,7 @@ def test_the_secret_stays_secret(db):
     (("switch", "-n", "node9"), "node9 is none of its nodes: node1,node2,node3"),
     (("set", "-s", "shared_preload_libraries=auto_explain,pg_stat_statement"), "/pg_stat_statement.so;"),
     (("create", "--address", "app3", "-t", "postgres"), "use postgresql or mariadb"),
-    (("set", "-s", "max_connections=2"), "must be less than max_connections"),
+    (("set", "-s", "max_connections=2"), "must be less than"),
     (("set", "-s", "shared_preload_libraries=/bin/sh"), 'could not load library "/bin/sh"'),
     (("swich",), 'no subcommand "database swich"'),
     (("create", "--address", "app3"), "there is already a resource group db-rg"),
