@@ -10,6 +10,11 @@ static uint64_t silent_from_ms(const struct hint_event *e, uint32_t id)
 	return e->heard_ms[id] + e->timers->token_ms;
 }
 
+static uint64_t gather_end_ms(uint64_t from_ms, const struct cmm_timers *timers)
+{
+	return from_ms + timers->consensus_ms + timers->join_ms;
+}
+
 static nodeset silent_nodes(const struct hint_event *e)
 {
 	nodeset silent = 0;
@@ -42,10 +47,12 @@ static uint64_t turn_ms(const struct hint *h, const struct hint_event *e, nodese
 	uint64_t rank = (uint64_t)__builtin_popcountll(e->ring_nodes & ~silent & (node_bit(e->self) - 1));
 	uint64_t step_ms = MIN(e->timers->beat_ms, STEP_MAX_MS);
 	uint64_t first_ms = e->now_ms + e->timers->token_ms;
+	/* takeover_time may have been raised since the look, and the consensus with it. */
+	uint64_t pause_ms = MAX(h->pause_until_ms, gather_end_ms(h->looked_ms, e->timers));
 
 	FOR_EACH_NODE(id, watched) {
 		uint64_t wait_ms = silent & node_bit(id) ? rank * rank * step_ms : 0;
-		uint64_t from_ms = MAX(silent_from_ms(e, id), h->pause_until_ms);
+		uint64_t from_ms = MAX(silent_from_ms(e, id), pause_ms);
 
 		first_ms = MIN(first_ms, from_ms + wait_ms);
 	}
@@ -91,5 +98,6 @@ void hint_looked(struct hint *h, uint64_t now_ms, const struct cmm_timers *timer
 	h->has_count = count != 0;
 	h->retry_ms = now_ms + timers->takeover_ms;
 	h->count = count;
-	h->pause_until_ms = now_ms + timers->consensus_ms + timers->join_ms;
+	h->looked_ms = now_ms;
+	h->pause_until_ms = gather_end_ms(now_ms, timers);
 }

@@ -42,7 +42,7 @@ struct hint {
 	uint64_t count;
 	bool has_count; /* of this ring */
 	bool looks;
-	uint64_t pause_until_ms, retry_ms, due_ms;
+	uint64_t looked_ms, pause_until_ms, retry_ms, due_ms;
 };
 
 /* Call it at due_ms, and for each new ring. */

@@ -140,11 +140,30 @@ static void test_a_corosync_that_does_not_answer_is_asked_again_later(void **sta
 	assert_true(hint_step(&hint, &event).look);
 }
 
+static void test_a_longer_consensus_lengthens_the_pause(void **state)
+{
+	struct cmm_timers timers;
+	struct hint_event event = { .now_ms = 1000, .sent_ms = 1000, .self = 1, .timers = &timers };
+	struct hint hint = { 0 };
+
+	(void)state;
+	event.ring = 1;
+	event.ring_nodes = event.view = 3;
+	event.heard_ms[2] = 900;
+	assert_int_equal(cmm_timers_derive(TAKEOVER_TIME_DEFAULT_MS, false, &timers, NULL), 0);
+	assert_true(hint_step(&hint, &event).look);
+	hint_looked(&hint, event.now_ms, &timers, 2);
+	assert_int_equal(cmm_timers_derive(700, false, &timers, NULL), 0);
+	event.now_ms = event.sent_ms = 1200;
+	assert_int_equal(hint_step(&hint, &event).due_ms, 1000 + timers.consensus_ms + timers.join_ms);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_rows),
 		cmocka_unit_test(test_a_corosync_that_does_not_answer_is_asked_again_later),
+		cmocka_unit_test(test_a_longer_consensus_lengthens_the_pause),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
