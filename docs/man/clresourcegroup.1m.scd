@@ -13,6 +13,7 @@ A resource group is a set of resources that run on the same node, or on the same
 subcommands that have the option *-u* skip groups whose automatic recovery is suspended, unless *-u* is given.
 
 *online* and *offline* change only the nodes that you name. After *switch*, a group is online on exactly the nodes that you name.
+Groups that follow it by an affinity may still be starting then.
 
 @more create@
 Without *-n* and without the property Nodelist, the groups can run on all nodes.

@@ -115,11 +115,15 @@ def test_one_command_starts_groups_that_depend_on_each_other(cluster):
 
 def test_a_switch_matches_its_prediction(cluster):
     do(cluster, "clrg switch -n node3 db-rg")
+    assert online(cluster, "db-rg") == ["node3"]
+    cluster.wait_online("web-rg", on="node3")               # the command waits only for the group that it names
     assert (online(cluster, "db-rg"), online(cluster, "web-rg")) == (["node3"], ["node3"])
     do(cluster, "clrg switch -n node2 db-rg")
     explained = verdicts(cluster, "db-rg")[0]
     assert "switched by root@node1" in explained["why"]
     assert [(m["do"], m["node"]) for m in explained["moves"]] == [("online", "node2"), ("offline", "node3"), ("online", "node3")]
+    assert online(cluster, "db-rg") == ["node2"]
+    cluster.wait_online("web-rg", on="node2")
     assert (online(cluster, "db-rg"), online(cluster, "web-rg")) == (["node2"], ["node2"])
 
 
