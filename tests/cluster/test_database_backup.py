@@ -320,14 +320,23 @@ def wrong_keys_are_refused_and_the_right_ones_stay_secret(db):
 
 # ---- backups ----
 
+def signal_backup(db, node, name):
+    program = "pgbackrest" if db.engine == "postgresql" else "mariadb-backup"
+    db.lab.sh(node, f"until pkill -{name} -f '^/usr/bin/+{program} .*(-backup| backup) '; do sleep 0.01; done",
+              timeout=60)
+
+
+def begin_backup_and_hold_it(db, primary):
+    process = in_background(db, next(n for n in db.cluster.nodes() if n != primary), "backup", "--full")
+    signal_backup(db, primary, "STOP")
+    until(lambda: backup_status(db)["tasks"] == {primary: "backup"}, db.story)
+    return process
+
+
 def a_backup_is_taken_again_after_the_loss_of_its_node(db):
     old, count = db.settle(), len(backups(db))
-    program = "pgbackrest" if db.engine == "postgresql" else "mariadb-backup"
     assert "would write" in command(db, "backup", "--dry-run")
-    process = in_background(db, next(n for n in db.cluster.nodes() if n != old), "backup", "--full")
-    db.lab.sh(old, f"until pkill -STOP -f '^/usr/bin/+{program} .*(-backup| backup) '; do sleep 0.01; done",
-              timeout=60)
-    until(lambda: backup_status(db)["tasks"] == {old: "backup"}, db.story)
+    process = begin_backup_and_hold_it(db, old)
     db.lab.crash(old)
     process.communicate()
     assert process.returncode
@@ -437,6 +446,19 @@ def a_new_cluster_needs_only_the_repository_and_an_export(db):
     assert len(backups(db)) == count + 1
 
 
+def a_running_backup_obeys_a_longer_time_to_keep(db):
+    primary = db.settle()
+    command(db, "backup", "--full")
+    before = backups(db)
+    assert [backup["kind"] for backup in before].count("full") >= 2, "nothing could expire"
+    command(db, "set", "-p", "Backup_keep=1s")
+    process = begin_backup_and_hold_it(db, primary)
+    command(db, "set", "-p", "Backup_keep=14d")
+    signal_backup(db, primary, "CONT")
+    assert "is complete" in process.communicate()[0]
+    assert backups(db)[:-1] == before
+
+
 def the_schedule_takes_backups_and_old_ones_expire(db):
     old = {backup["label"] for backup in backups(db)}
     command(db, "set", "-p", "Backup_interval=1s", "-p", "Backup_keep=1s")
@@ -496,7 +518,7 @@ def suite(kind, in_s3, *tests):
 
 
 EVERYWHERE = (restore_to_a_moment_across_two_failovers, a_new_cluster_needs_only_the_repository_and_an_export,
-              the_schedule_takes_backups_and_old_ones_expire)
+              a_running_backup_obeys_a_longer_time_to_keep, the_schedule_takes_backups_and_old_ones_expire)
 IN_S3 = (wrong_keys_are_refused_and_the_right_ones_stay_secret, *EVERYWHERE)
 IN_DIRECTORY = (bad_times_and_places_are_refused, restore_into_a_new_database,
                 the_next_primary_archives_what_a_dead_one_has_not,

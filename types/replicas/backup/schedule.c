@@ -147,9 +147,12 @@ static int take_backup(struct instance *in, const json_t *request, struct err *e
 	r = s->engine->take(&s->repo, &s->source, s->needs_full || ju_bool(request, "full", false), err);
 	s->repo.tick = NULL;
 	r = r ?: s->engine->list(&s->repo, &backups, err);
-	expired = backups_expired(&backups, realtime_ms() / 1000 - duration_s(in, "Backup_keep"));
-	if (r < 0 || !expired)
+	/* Backup_keep may have been raised meanwhile.  If that is unknown, the next backup deletes. */
+	if (r < 0 || method_load(in->m, NULL) < 0)
 		return r;
+	expired = backups_expired(&backups, realtime_ms() / 1000 - duration_s(in, "Backup_keep"));
+	if (!expired)
+		return 0;
 	task_progress("deleting %zu old backups", expired);
 	r = s->engine->expire(&s->repo, &backups, expired, err);
 	return r < 0 ? err_prefix(err, r, "the backup is good, but old ones cannot be deleted") : 0;
