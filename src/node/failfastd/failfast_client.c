@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 #include "base/err.h"
 #include "base/paths.h"
@@ -15,6 +16,7 @@
 #define ANSWER_TIMEOUT_S 2
 #define SEND_BYTES (64 << 10)   /* room for some 20 of the longer messages */
 
+/* The socket has time limits, so a signal ends each of its calls with EINTR, in spite of SA_RESTART. */
 static int message_send(int fd, const struct ff_message *message, int flags)
 {
 	while (send(fd, message, sizeof *message, MSG_NOSIGNAL | flags) < 0)
@@ -64,7 +66,7 @@ int failfast_register(const char *name, unsigned grace_s, struct err *err)
 	(void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);    /* if it fails, we may wait longer */
 	(void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
 	(void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &room, sizeof room);        /* if it fails, a hanging failfastd is noticed later */
-	if (connect(fd, (struct sockaddr *)&address, sizeof address) < 0)
+	if (TEMP_FAILURE_RETRY(connect(fd, (struct sockaddr *)&address, sizeof address)) < 0)
 		return err_set(err, -errno, "cannot reach failfastd at %s: %s", path, strerror(errno));
 	r = message_send(fd, &message, 0);
 	if (r == 0)
@@ -109,7 +111,7 @@ int failfast_give_freezer(int fd, int freezer_fd)
 
 	control.header = (struct cmsghdr) { .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS, .cmsg_len = CMSG_LEN(sizeof(int)) };
 	memcpy(CMSG_DATA(&control.header), &freezer_fd, sizeof freezer_fd);
-	return sendmsg(fd, &out, MSG_NOSIGNAL) < 0 ? -errno : message_answer(fd);
+	return TEMP_FAILURE_RETRY(sendmsg(fd, &out, MSG_NOSIGNAL)) < 0 ? -errno : message_answer(fd);
 }
 
 /* ---- the lease ---- */
@@ -180,7 +182,7 @@ int failfast_show(int fd, const struct failfast_shown **ret, struct err *err)
 	int r = message_send(fd, &(struct ff_message) { .type = FF_SHOW }, 0), memory;
 	void *p;
 
-	if (r == 0 && recvmsg(fd, &in, MSG_CMSG_CLOEXEC) < 0)
+	if (r == 0 && TEMP_FAILURE_RETRY(recvmsg(fd, &in, MSG_CMSG_CLOEXEC)) < 0)
 		r = -errno;
 	if (r == 0 && (answer.type != FF_ACK || !CMSG_FIRSTHDR(&in)))
 		r = -EPROTO;

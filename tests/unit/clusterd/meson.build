@@ -28,3 +28,5 @@ test('space', executable('test_space', 'test_space.c', include_directories: inc,
   suite: ['unit', 'clusterd'])
 test('stale', executable('test_stale', 'test_stale.c', include_directories: inc, dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])
+test('failfast-client', executable('test_failfast_client', 'test_failfast_client.c', include_directories: inc,
+  dependencies: [failfast_client_dep, cmocka]), suite: ['unit', 'clusterd'])
