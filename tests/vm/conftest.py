@@ -24,6 +24,7 @@ devices { obtain_device_list_from_udev = 0 use_devicesfile = 0 }
 """
 
 
+@pytest.hookimpl(trylast=True)      # tests/conftest.py sorts, too
 def pytest_collection_modifyitems(items):
     items.sort(key=lambda item: "cluster" in item.fixturenames)     # tests with machines of their own would starve the shared ones
     if lacking := missing():

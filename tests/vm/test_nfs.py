@@ -44,10 +44,11 @@ clrs create -g nfs-rg -t SUNW.nfs -p Resource_dependencies_offline_restart=disk 
 
 
 @pytest.fixture
-def three(server):
+def three(server, version):
     """A cluster of its own, because the test takes the shared disk and crashes a node.  The machine with the quorum device is the client."""
-    shutil.rmtree(LOGS / server, ignore_errors=True)
-    machines = Machines(LOGS / server)
+    logs = LOGS / f"{server}-{version}"
+    shutil.rmtree(logs, ignore_errors=True)
+    machines = Machines(logs)
     machines.netns += "-nfs"
     with machines:
         cluster = Cluster(machines, BUILD)
