@@ -154,6 +154,17 @@ static void make_synchronous(struct agent *a, const char *state)
 		scds_syslog(LOG_NOTICE, "New clients may lose their locks in a crash, unless %s is mounted with dirsync: %s.", state, why.text);
 }
 
+/* A client keeps its port when it connects to the next node.  If the group returns within a minute, the old socket in TIME_WAIT takes
+ * the segments of that connection.  It sends no reset, and each segment prolongs its life. */
+static void destroy_old_sockets(struct agent *a)
+{
+	const char *command = agent_text(a, "ss -Ktn state connected exclude established '( sport = :%d or sport = :" LOCK_PORT " )'", agent_port(a));
+	struct err why = { 0 };
+
+	if (agent_run(a, command, NULL, &why) < 0)
+		scds_syslog(LOG_NOTICE, "Clients that used this node in the last minute may wait for some minutes: %s.", why.text);
+}
+
 static int prepare(struct agent *a, const char **ret_command, struct err *err)
 {
 	_cleanup_(exports_done) struct exports exports = { 0 };
@@ -165,6 +176,7 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 		return r;
 	if (mkdir(state, 0700) < 0 && errno != EEXIST)
 		return err_set(err, -errno, "cannot create %s: %s", state, strerror(errno));
+	destroy_old_sockets(a);
 	if (kernel) {
 		command = agent_text(a, "%s %s %s %d %s%s", kernel_script(a, "run"), agent_quote(a, config), agent_quote(a, state), agent_port(a),
 				     agent_property(a, "Grace_period"), serves_version_3(a) ? " " MOUNT_PORT " " LOCK_PORT : "");
