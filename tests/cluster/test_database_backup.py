@@ -322,8 +322,8 @@ def wrong_keys_are_refused_and_the_right_ones_stay_secret(db):
 
 def signal_backup(db, node, name):
     program = "pgbackrest" if db.engine == "postgresql" else "mariadb-backup"
-    db.lab.sh(node, f"until pkill -{name} -f '^/usr/bin/+{program} .*(-backup| backup) '; do sleep 0.01; done",
-              timeout=60)
+    pattern = f"^/usr/bin/+{program} .*(-backup| backup) "
+    db.lab.sh(node, f"until pkill -{name} -f '{pattern}'; do sleep 0.01; done", timeout=60)
 
 
 def begin_backup_and_hold_it(db, primary):

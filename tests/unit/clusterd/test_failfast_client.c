@@ -1,4 +1,4 @@
-/* A socket with a time limit returns EINTR in spite of SA_RESTART, and clusterd gets signals for its breaks. */
+/* clusterd gets signals for its breaks.  A socket with a time limit returns EINTR then. */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
