@@ -154,8 +154,8 @@ static void make_synchronous(struct agent *a, const char *state)
 		scds_syslog(LOG_NOTICE, "New clients may lose their locks in a crash, unless %s is mounted with dirsync: %s.", state, why.text);
 }
 
-/* A client keeps its port when it connects to the next node.  If the group returns within a minute, the old socket in TIME_WAIT takes
- * the segments of that connection.  It sends no reset, and each segment prolongs its life. */
+/* An NFS client reuses its source port on the next node.  If the group returns within a minute, the client's segments match the old
+ * socket in TIME_WAIT here.  The kernel then sends no reset, and each segment restarts the timer of TIME_WAIT, so the client hangs. */
 static void destroy_old_sockets(struct agent *a)
 {
 	const char *command = agent_text(a, "ss -Ktn state connected exclude established '( sport = :%d or sport = :" LOCK_PORT " )'", agent_port(a));

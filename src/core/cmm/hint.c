@@ -47,7 +47,7 @@ static uint64_t turn_ms(const struct hint *h, const struct hint_event *e, nodese
 	uint64_t rank = (uint64_t)__builtin_popcountll(e->ring_nodes & ~silent & (node_bit(e->self) - 1));
 	uint64_t step_ms = MIN(e->timers->beat_ms, STEP_MAX_MS);
 	uint64_t first_ms = e->now_ms + e->timers->token_ms;
-	/* takeover_time may have been raised since the look, and the consensus with it. */
+	/* consensus_ms grows with takeover_time, which may have been raised since looked_ms. */
 	uint64_t pause_ms = MAX(h->pause_until_ms, gather_end_ms(h->looked_ms, e->timers));
 
 	FOR_EACH_NODE(id, watched) {

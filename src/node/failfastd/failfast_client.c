@@ -16,7 +16,7 @@
 #define ANSWER_TIMEOUT_S 2
 #define SEND_BYTES (64 << 10)   /* room for some 20 of the longer messages */
 
-/* The socket has time limits, so a signal ends each of its calls with EINTR, in spite of SA_RESTART. */
+/* SA_RESTART does not apply to a socket with a timeout, so this file repeats calls after EINTR. */
 static int message_send(int fd, const struct ff_message *message, int flags)
 {
 	while (send(fd, message, sizeof *message, MSG_NOSIGNAL | flags) < 0)

@@ -1,4 +1,4 @@
-/* clusterd gets signals for its breaks.  A socket with a time limit returns EINTR then. */
+/* The timer signals of base/breaks.h must not make a request to failfastd fail with EINTR. */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>

@@ -147,7 +147,7 @@ static int take_backup(struct instance *in, const json_t *request, struct err *e
 	r = s->engine->take(&s->repo, &s->source, s->needs_full || ju_bool(request, "full", false), err);
 	s->repo.tick = NULL;
 	r = r ?: s->engine->list(&s->repo, &backups, err);
-	/* Backup_keep may have been raised meanwhile.  If that is unknown, the next backup deletes. */
+	/* Backup_keep may have been raised during the backup.  Delete nothing if it cannot be read. */
 	if (r < 0 || method_load(in->m, NULL) < 0)
 		return r;
 	expired = backups_expired(&backups, realtime_ms() / 1000 - duration_s(in, "Backup_keep"));

@@ -30,7 +30,7 @@ struct netstate_config {
 	void *ctx;
 };
 
-/* Call it once, before the node joins: it waits for the first report.  The result is never freed.
+/* Blocks until the adapters have been read, so call it once, before the node joins.  The result is never freed.
  * *ret is set on success only.  -errno: no netlink socket. */
 int netstate_new(const struct netstate_config *config, struct netstate **ret, struct err *err);
 struct publicnet *netstate_public(struct netstate *state);      /* the public networks; owned by state */
