@@ -72,9 +72,9 @@ def test_votes(cluster):
     assert [n["votes"] for n in cluster.status("node2")["nodes"]] == [1, 1, 1]
 
 
-def no_node_was_down(cluster):
-    """No node was reported down.  (The ring may form again with the same members at any time if the host is busy.)"""
-    return not any("is down." in cluster.log(node) for node in NODES)
+def assert_no_node_was_down(cluster):
+    """The ring may form again with the same members at any time if the host is busy."""
+    assert not any("is down." in cluster.log(node) for node in NODES), cluster.last_words(40)
 
 
 def test_cut_interconnect(cluster):
@@ -89,7 +89,7 @@ def test_cut_interconnect(cluster):
     cluster.lab.heal("node2", "priv0")
     for node in NODES:
         wait_paths(cluster, node, set())
-    assert no_node_was_down(cluster)
+    assert_no_node_was_down(cluster)
     told = cluster.cmd("node1", "cluster", "timeline", check=True).stdout
     assert "node2: interconnect priv0 to node1 lost" in told
     assert "node3: interconnect priv0 to node2 restored" in told
@@ -106,7 +106,7 @@ def test_cut_public_network(cluster):
     cluster.lab.heal("node2", "pub0")
     for node in NODES:
         wait_adapters(cluster, node, set())
-    assert no_node_was_down(cluster)
+    assert_no_node_was_down(cluster)
     assert "node2: public adapter eth0 lost its link" in cluster.cmd("node3", "cluster", "timeline", check=True).stdout
 
 
