@@ -31,7 +31,8 @@ static nodeset watched_nodes(const struct hint *h, const struct hint_event *e)
 	nodeset watched = 0;
 
 	FOR_EACH_NODE(id, e->ring_nodes & ~node_bit(e->self)) {
-		bool is_recent = e->now_ms < e->heard_ms[id] + e->timers->takeover_ms + HINT_PANIC_MS;
+		uint64_t dead_ms = e->heard_ms[id] + e->timers->takeover_ms + HINT_PANIC_MS;
+		bool is_recent = e->now_ms < gather_end_ms(dead_ms, e->timers);
 
 		if (e->heard_ms[id] && is_recent &&
 		    (nodeset_has(e->view, id) || h->ring_since_ms < silent_from_ms(e, id)))

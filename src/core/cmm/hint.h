@@ -9,13 +9,14 @@
  * 3. A hint during a gather ends the wait for the consensus, and so throws out living nodes.  So a hint is
  *    given only if corosync has begun and completed no ring for longer than the consensus.
  * 4. A suspect that is in the next ring has a living corosync.  While its clusterd is in the view, that
- *    clusterd is about to panic the node; so hints go on, for takeover_time and HINT_PANIC_MS at most.
+ *    clusterd is about to panic the node; so hints go on, for takeover_time and HINT_PANIC_MS, and
+ *    for one more pause of rule 3, so that the last hint comes after the panic.
  * 5. A node that has stood still, or whose own failfastd does, knows nothing of the others. */
 #pragma once
 #include "base/nodeset.h"
 #include "core/cmm/timers.h"
 
-#define HINT_PANIC_MS 800u /* clusterd panics a node 500 ms after its lease, if failfastd hangs */
+#define HINT_PANIC_MS 800u /* clusterd ends a node 700 ms after its lease, if failfastd hangs */
 
 struct hint_event {
 	uint64_t now_ms;

@@ -35,7 +35,7 @@ static const struct row {
 	{ "a gather is stuck", 1, 4, "190", .gather_ms = 50, .ring_ms = NEVER },
 	{ "a stand-in keeps its distance after a pause", 2, 4, "230", .gather_ms = 50, .ring_ms = NEVER },
 	{ "a node that left, but whose corosync lives", 1, 4, "70", .not_in_view = 4, .ring_ms = 10 },
-	{ "a member whose failfastd hangs", 1, 4, "70 200 330 460 590 720 850 980", .ring_ms = 10 },
+	{ "a member whose failfastd hangs", 1, 4, "70 200 330 460 590 720 850 980 1110", .ring_ms = 10 },
 	{ "all machines were paused", 1, 14, "", .asleep_ms = 500 },
 	{ "the failfastd of this node hangs", 1, 14, "", .failfastd_hangs = true },
 };
