@@ -54,6 +54,10 @@ def lengthen_token(cluster):
 
 
 def restore_token(cluster):
+    """Before the boot: corosync may lose a token while the links of a new node come up one by one."""
+    for node in cluster.nodes():
+        if cluster.lab.status(node).state == "up":
+            cluster.lab.sh(node, f"corosync-cmapctl -s totem.token u32 {LONG_MS}")
     cluster.mend(60)
     do(cluster, "cluster set -p calm_ring=disabled")
     wait_token(cluster, SHORT_MS)
