@@ -15,13 +15,16 @@ PATHS = [(f"{a}:{link}", f"{b}:{link}") for a, b in (("node1", "node2"), ("node1
          for link in ("priv0", "priv1")]
 # For a new link the transport uses ten times the normal time-out, and reduces it each second.
 STEADY_S = 11
+# With the default, a host that stalls a processor for 0.2 s takes a node down, even if no cable is cut.
+# test_calm_ring.py and test_cluster.py cut a link at the default timers.
+TAKEOVER_MS = 2000
 
 
 @pytest.fixture(scope="module")
 def whole(lab_name):
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
     try:
-        cluster.up(nodes=3, clients=0)
+        cluster.up(nodes=3, clients=0, takeover_ms=TAKEOVER_MS)
         yield cluster
     finally:
         cluster.lab.down()
