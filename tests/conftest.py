@@ -42,7 +42,8 @@ def pytest_collection_modifyitems(config, items):
         return
     left = [item for item in items if item.get_closest_marker("long") and not any("::" in arg for arg in config.args)]
     config.hook.pytest_deselected(items=left)
-    items[:] = [item for item in items if item not in set(left)]
+    unwanted = set(left)
+    items[:] = [item for item in items if item not in unwanted]
 
 
 @pytest.hookimpl(trylast=True)

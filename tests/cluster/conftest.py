@@ -20,6 +20,13 @@ def pytest_collection_modifyitems(items):
             item.add_marker(pytest.mark.skip(reason="simulated machines need root"))
 
 
+@pytest.fixture(scope="session", autouse=True)
+def patient_polls():
+    """Each poll starts a process in a node, and takes the processors from the tests that run beside it."""
+    from cluster_lab import Cluster
+    Cluster.poll_max_s = 0.15
+
+
 @pytest.fixture(scope="module")
 def lab_name(request):
     """A unique name, so that parallel test runs do not conflict."""

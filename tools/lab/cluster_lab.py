@@ -76,6 +76,8 @@ class Client:
 
 
 class Cluster:
+    poll_max_s = 0.02       # the pause of wait_for() grows up to this; benchmarks measure with it
+
     def __init__(self, lab, stage):
         self.lab, self.stage = lab, stage
 
@@ -107,12 +109,12 @@ class Cluster:
 
     def wait_for(self, what, node="node1", timeout=60.0, why="the state that was waited for"):
         """Polls until what(status of node) is true.  Polling is acceptable here, but not in daemons."""
-        deadline = time.monotonic() + timeout
-        while time.monotonic() < deadline:
+        began = time.monotonic()
+        while time.monotonic() < began + timeout:
             status = self.status(node) if self.lab.status(node).state == "up" else {}
             if status and what(status):
                 return status
-            time.sleep(0.02)
+            time.sleep(min(0.02 + (time.monotonic() - began) / 8, self.poll_max_s))
         raise LabError(f"{node} did not see {why} in {timeout:.0f} s\n" + self.last_words())
 
     def last_words(self, lines=8):
