@@ -108,7 +108,7 @@ def test_the_secret_stays_secret(db):
     (("switch", "-n", "node9"), "node9 is none of its nodes: node1,node2,node3"),
     (("set", "-s", "shared_preload_libraries=auto_explain,pg_stat_statement"), "/pg_stat_statement.so;"),
     (("create", "--address", "app3", "-t", "postgres"), "use postgresql or mariadb"),
-    (("set", "-s", "max_connections=2"), "must be less than"),
+    (("set", "-s", "max_connections=2"), "must be less than max_connections"),
     (("set", "-s", "shared_preload_libraries=/bin/sh"), 'could not load library "/bin/sh"'),
     (("swich",), 'no subcommand "database swich"'),
     (("create", "--address", "app3"), "there is already a resource group db-rg"),
@@ -116,7 +116,8 @@ def test_the_secret_stays_secret(db):
 def test_wrong_input_changes_nothing(made, words, says):
     before = run(made, "cluster", "export", "--text")
     done = made.command(*words, check=False)
-    assert done.returncode != 0 and says in done.stderr
+    assert done.returncode != 0
+    assert says in done.stderr.replace('"max_connections"', "max_connections")      # PostgreSQL 17 quotes the name
     assert run(made, "cluster", "export", "--text").partition("[")[2] == before.partition("[")[2]
 
 
