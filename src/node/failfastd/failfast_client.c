@@ -19,10 +19,7 @@
 /* SA_RESTART does not apply to a socket with a timeout, so this file repeats calls after EINTR. */
 static int message_send(int fd, const struct ff_message *message, int flags)
 {
-	while (send(fd, message, sizeof *message, MSG_NOSIGNAL | flags) < 0)
-		if (errno != EINTR)
-			return -errno;
-	return 0;
+	return TEMP_FAILURE_RETRY(send(fd, message, sizeof *message, MSG_NOSIGNAL | flags)) < 0 ? -errno : 0;
 }
 
 /* Waits for the answer and skips reports that were sent before it. */
@@ -33,8 +30,8 @@ static int message_answer(int fd)
 	ssize_t n;
 
 	do
-		n = recv(fd, &in, sizeof in, 0);
-	while ((n < 0 && errno == EINTR) || n == sizeof in.report);
+		n = TEMP_FAILURE_RETRY(recv(fd, &in, sizeof in, 0));
+	while (n == sizeof in.report);
 	answer = in.answer;
 	if (n < 0)
 		return errno == EAGAIN ? -ETIMEDOUT : -errno;
@@ -121,10 +118,7 @@ static int lease_tell(int fd, enum ff_type type, const void *data, size_t bytes)
 	struct ff_lease_message message = { .type = type };
 
 	memcpy(message.key, data, bytes);
-	while (send(fd, &message, sizeof message, MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
-		if (errno != EINTR)
-			return -errno;
-	return 0;
+	return TEMP_FAILURE_RETRY(send(fd, &message, sizeof message, MSG_NOSIGNAL | MSG_DONTWAIT)) < 0 ? -errno : 0;
 }
 
 int failfast_tell_key(int fd, const uint8_t key[LEASE_KEY_BYTES])       { return lease_tell(fd, FF_KEY, key, LEASE_KEY_BYTES); }
