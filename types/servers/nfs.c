@@ -162,7 +162,7 @@ static void destroy_old_sockets(struct agent *a)
 	struct err why = { 0 };
 
 	if (agent_run(a, command, NULL, &why) < 0)
-		scds_syslog(LOG_NOTICE, "Clients that used this node in the last minute may wait for some minutes: %s.", why.text);
+		scds_syslog(LOG_NOTICE, "\"ss -K\" failed, so clients that used this node in the last minute may wait for minutes: %s.", why.text);
 }
 
 static int prepare(struct agent *a, const char **ret_command, struct err *err)
