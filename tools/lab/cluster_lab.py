@@ -92,7 +92,8 @@ class Cluster:
             self.lab.variables["LAB_HEARTBEAT_TIMEOUT"] = str(heartbeat_ms)
         self.lab.up(nodes=nodes, clients=clients, stage=self.stage, **sites,
                     setup=setup or os.path.join(self.stage, "usr/cluster/lib/sc/lab-setup"))
-        self.wait_members(timeout=timeout)
+        for node in self.nodes():       # a test may ask any of them next
+            self.wait_members(node=node, timeout=timeout)
 
     def nodes(self):
         return [name for name in self.lab.names() if name.startswith("node")]
