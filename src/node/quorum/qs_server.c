@@ -505,15 +505,18 @@ static size_t count_strangers(const struct qs_server *s, const uint64_t *network
  * time of a handshake. */
 static void make_room(struct qs_server *s)
 {
-	struct conn *oldest = NULL;
-	size_t most = 0;
+	struct conn *oldest = NULL, *counted = NULL;
+	size_t most = 0, n = 0;
 
 	if (count_strangers(s, NULL) <= QS_STRANGERS_MAX)
 		return;
 	for (struct conn *c = s->conns; c; c = c->next) {       /* the newest first */
-		size_t n = is_stranger(c) ? count_strangers(s, &c->network) : 0;
-
-		if (n && n >= most) {
+		if (!is_stranger(c))
+			continue;
+		if (!counted || counted->network != c->network)
+			n = count_strangers(s, &c->network);
+		counted = c;
+		if (n >= most) {
 			most = n;
 			oldest = c;
 		}
@@ -540,6 +543,7 @@ static int conn_start(struct conn *c)
 	}
 	(void)uv_tcp_nodelay(&c->tcp, 1);               /* if it fails, the connection is only slower */
 	(void)uv_tcp_keepalive(&c->tcp, 1, 60);         /* if it fails, a dead client only stays longer */
+	uv_update_time(c->server->loop);                /* one turn of the loop accepts a whole flood, which may take seconds */
 	r = uv_timer_start(&c->timer, on_hello_late, QS_HELLO_MS, 0);
 	return r < 0 ? r : uv_read_start((uv_stream_t *)&c->tcp, on_alloc, on_read);
 }
