@@ -11,6 +11,7 @@
 #include "base/clock.h"
 
 enum { LOOK_NS = 3000000, PERIOD_NS = 10000000, BREAK_NS = 2500000, SECOND_NS = 1000000000 };
+enum { WORK_MAX_NS = 200000000 };
 enum timer { LOOK, BREAK, TIMERS };
 
 static _Thread_local struct {
@@ -18,6 +19,7 @@ static _Thread_local struct {
 	int timers; /* that exist */
 	long waits; /* at the end of the last signal */
 	bool busy;  /* the timer BREAK runs */
+	uint64_t work_until_ns;
 } self;
 
 static long count_waits(void)
@@ -42,6 +44,20 @@ static void set_busy(bool busy)
 	(void)timer_settime(self.timer[BREAK], TIMER_ABSTIME, &breaks, NULL);
 }
 
+/* On a slow or loaded machine a break may outlast the period.  The next one would follow at once, and the
+ * work would never end.  So the thread first gets twice the time that the break has taken. */
+static void take_break(void)
+{
+	uint64_t began_ns = clock_ns(CLOCK_MONOTONIC), ended_ns, work_ns;
+
+	if (began_ns < self.work_until_ns)
+		return;
+	(void)nanosleep(&(struct timespec){ .tv_nsec = BREAK_NS }, NULL);
+	ended_ns = clock_ns(CLOCK_MONOTONIC);
+	work_ns = 2 * (ended_ns - began_ns);
+	self.work_until_ns = ended_ns + (work_ns < WORK_MAX_NS ? work_ns : WORK_MAX_NS);
+}
+
 static void on_signal(int signal, siginfo_t *info, void *context)
 {
 	int saved = errno;
@@ -52,7 +68,7 @@ static void on_signal(int signal, siginfo_t *info, void *context)
 	if (busy != self.busy)
 		set_busy(busy);
 	else if (busy && info->si_value.sival_int == BREAK)
-		(void)nanosleep(&(struct timespec){ .tv_nsec = BREAK_NS }, NULL);
+		take_break();
 	self.waits = count_waits();
 	errno = saved;
 }

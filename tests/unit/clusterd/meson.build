@@ -30,3 +30,4 @@ test('stale', executable('test_stale', 'test_stale.c', include_directories: inc,
   suite: ['unit', 'clusterd'])
 test('failfast-client', executable('test_failfast_client', 'test_failfast_client.c', include_directories: inc,
   dependencies: [failfast_client_dep, cmocka]), suite: ['unit', 'clusterd'])
+test('breaks', executable('test_breaks', 'test_breaks.c', include_directories: inc, dependencies: [base_dep, cmocka]), suite: ['unit', 'clusterd'])
