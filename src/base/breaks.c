@@ -44,8 +44,8 @@ static void set_busy(bool busy)
 	(void)timer_settime(self.timer[BREAK], TIMER_ABSTIME, &breaks, NULL);
 }
 
-/* On a slow or loaded machine a break may outlast the period.  The next one would follow at once, and the
- * work would never end.  So the thread first gets twice the time that the break has taken. */
+/* On a slow machine a break may last longer than PERIOD_NS, and breaks would then leave no time for work.
+ * So after a break the thread works for twice the length of that break, up to WORK_MAX_NS. */
 static void take_break(void)
 {
 	uint64_t began_ns = clock_ns(CLOCK_MONOTONIC), ended_ns, work_ns;

@@ -22,7 +22,7 @@ def pytest_collection_modifyitems(items):
 
 @pytest.fixture(scope="session", autouse=True)
 def patient_polls():
-    """Each poll starts a process in a node, and takes the processors from the tests that run beside it."""
+    """Makes Cluster.wait_for() poll less often.  Each poll starts scstat, which slows the parallel tests."""
     from cluster_lab import Cluster
     Cluster.poll_max_s = 0.15
 

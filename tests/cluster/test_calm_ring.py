@@ -54,7 +54,7 @@ def lengthen_token(cluster):
 
 
 def restore_token(cluster):
-    """Before the boot: corosync may lose a token while the links of a new node come up one by one."""
+    """Shortens the token timeout before the boot, because a join may lose the token."""
     for node in cluster.nodes():
         if cluster.lab.status(node).state == "up":
             cluster.lab.sh(node, f"corosync-cmapctl -s totem.token u32 {LONG_MS}")

@@ -15,7 +15,7 @@ PATHS = [(f"{a}:{link}", f"{b}:{link}") for a, b in (("node1", "node2"), ("node1
          for link in ("priv0", "priv1")]
 # For a new link the transport uses ten times the normal time-out, and reduces it each second.
 STEADY_S = 11
-# With the default, a host that stalls a processor for 0.2 s takes a node down, even if no cable is cut.
+# With the default takeover_time, a host that stalls its processors can take a node down with no cable cut.
 # test_calm_ring.py and test_cluster.py cut a link at the default timers.
 TAKEOVER_MS = 2000
 
@@ -76,7 +76,7 @@ def test_votes(cluster):
 
 
 def assert_no_node_was_down(cluster):
-    """The ring may form again with the same members at any time if the host is busy."""
+    """Does not count rings: on a busy host, corosync may form a new ring with the same members."""
     assert not any("is down." in cluster.log(node) for node in NODES), cluster.last_words(40)
 
 

@@ -117,7 +117,7 @@ def test_wrong_input_changes_nothing(made, words, says):
     before = run(made, "cluster", "export", "--text")
     done = made.command(*words, check=False)
     assert done.returncode != 0
-    assert says in done.stderr.replace('"max_connections"', "max_connections")  # version 17 quotes it
+    assert says in done.stderr.replace('"max_connections"', "max_connections")  # PostgreSQL 17 adds quotes
     assert run(made, "cluster", "export", "--text").partition("[")[2] == before.partition("[")[2]
 
 

@@ -76,7 +76,7 @@ class Client:
 
 
 class Cluster:
-    poll_max_s = 0.02       # the pause of wait_for() grows up to this; benchmarks measure with it
+    poll_max_s = 0.02       # longest pause between two polls of wait_for(); benchmarks need a short one
 
     def __init__(self, lab, stage):
         self.lab, self.stage = lab, stage

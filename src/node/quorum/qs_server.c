@@ -543,7 +543,7 @@ static int conn_start(struct conn *c)
 	}
 	(void)uv_tcp_nodelay(&c->tcp, 1);               /* if it fails, the connection is only slower */
 	(void)uv_tcp_keepalive(&c->tcp, 1, 60);         /* if it fails, a dead client only stays longer */
-	uv_update_time(c->server->loop);                /* one turn of the loop accepts a whole flood, which may take seconds */
+	uv_update_time(c->server->loop);                /* the cached time is seconds old if libuv has just accepted a flood */
 	r = uv_timer_start(&c->timer, on_hello_late, QS_HELLO_MS, 0);
 	return r < 0 ? r : uv_read_start((uv_stream_t *)&c->tcp, on_alloc, on_read);
 }

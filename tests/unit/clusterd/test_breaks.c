@@ -1,4 +1,4 @@
-/* A computation ends also on a machine on which each break lasts longer than the period of the breaks. */
+/* A thread makes progress even if each break lasts longer than the 10 ms between two break signals. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -15,7 +15,7 @@
 
 static volatile sig_atomic_t breaks, idle_breaks, has_worked;
 
-/* Stands in for that of the C library, and wakes up late. */
+/* Replaces nanosleep() of the C library, and sleeps too long. */
 /* NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name) */
 int nanosleep(const struct timespec *wanted, struct timespec *left)
 {
@@ -33,7 +33,7 @@ static void test_work_goes_on_between_late_breaks(void **state)
 	while (breaks < BREAKS)
 		has_worked = 1;
 	breaks_end();
-	assert_in_range(idle_breaks, 0, BREAKS / 2); /* a busy host may take the processor right after one */
+	assert_in_range(idle_breaks, 0, BREAKS / 2); /* a busy host may preempt the work between breaks */
 }
 
 int main(void)
