@@ -33,7 +33,7 @@ FILES = f"cd {DATA}; ls; cat *.conf postmaster.opts*"
 
 @pytest.fixture(scope="module")
 def db(make_cluster):
-    cluster = make_cluster(nodes=2, takeover_ms=2000)
+    cluster = make_cluster(nodes=2)
     lab, made = cluster.lab, Database(cluster)
     lab.disk_add("q", "16M")
     lab.sh("node1", "clquorum add -p path=/shared/q q")
@@ -98,6 +98,25 @@ def test_the_old_server_is_a_primary_also_after_a_promotion(db):
     assert "needs a restart" not in db.command("set", "-s", "app.any=1").stdout
     db.command("remove")
     old_server_is_back(db)
+    db.lab.sh("node1", f"rm -r {DATA}")
+
+
+def set_cart(db, kind):
+    db.lab.sh("node2", START)
+    db.sql("node2", f"alter table cart set {kind}")
+    db.lab.sh("node2", STOP)
+
+
+def test_a_slow_machine_does_not_end_an_adoption(db):
+    """The keeper is silent while it runs initdb for a trial server."""
+    set_cart(db, "logged")      # else the first start would be part of the promotion
+    db.lab.sh("node2", f"cd {HOST_BIN}; mv initdb initdb.real; cat >initdb; chmod 755 initdb",
+              input='#!/bin/sh\n! grep -q keeper /proc/$PPID/cmdline || sleep 25\nexec "$0.real" "$@"\n')
+    done = db.command(*ADOPT, check=False)
+    db.lab.sh("node2", f"cd {HOST_BIN}; mv initdb.real initdb")
+    assert done.returncode == 0 and "the start of the server is being prepared" in done.stdout, done
+    db.command("remove")
+    set_cart(db, "unlogged")
     db.lab.sh("node1", f"rm -r {DATA}")
 
 

@@ -24,6 +24,7 @@
 #define CHORES_MS	  1800	/* at rest also between two reports; the watchdog stirs after 2 s */
 #define GOOD_RUN_MS	  10000 /* a server that ends earlier has failed to start */
 #define LONGEST_PAUSE_MS  30000
+#define PREPARE_MS	  120000 /* before its first start, an adoption runs a trial server */
 #define CLUSTER_ANSWER_MS 2000
 
 /* README.md has the invariants, and src/core/rgm/README.md the rules. */
@@ -221,12 +222,18 @@ static void retry_start_with_space(struct keeper *k)
 
 static void start_server(struct keeper *k)
 {
+	int r;
+
 	if (k->in->server || k->job.kind != JOB_NONE || k->standing < STANDING_BEHIND ||
 	    k->now_ms < k->start_after_ms || upgrade_check_data(k->in, NULL) < 0)
 		return;
 	if (!replica_primary(k) && k->in->db->start_loses && k->in->db->start_loses(k->in))
 		return;
-	if (server_start(k->in, k->failed_starts, &k->trouble) == 0) {
+	if (!k->primary.term)
+		keeper_report(k, "the start of the server is being prepared", monotonic_ms() + PREPARE_MS);
+	r = server_start(k->in, k->failed_starts, &k->trouble);
+	keeper_report(k, NULL, 0);
+	if (r == 0) {
 		k->started_ms = k->now_ms;
 		k->started_without_space = k->probe.disk.code == -ENOSPC;
 		return;
