@@ -6,14 +6,36 @@ import sys
 
 import pytest
 
+from harness.evidence import Evidence
+from harness.places import BUILD
+
+sys.path.insert(0, str(BUILD / "tools/lab"))
+
+from clusterlab_lib import PATIENT_TAKEOVER_MS, Lab
+
 # Files that take more than 30 s.  They start first: a long file that starts last would run alone at the end.
-LONGEST = ["test_cluster", "test_pmf", "test_types", "test_pages", "test_agents", "test_pmf_trees", "test_parking", "test_filesystem", "test_lab",
-           "test_scalable", "test_hads", "test_net", "test_quorum", "test_fence", "test_history", "test_restore", "test_releases",
-           "test_true_status"]
+LONGEST = ["test_story_postgresql", "test_story_move", "test_story_mariadb", "test_cluster", "test_pmf", "test_types", "test_pages", "test_applications",
+           "test_replicas", "test_pmf_trees", "test_parking", "test_filesystem", "test_lab", "test_scalable", "test_hads", "test_net", "test_quorum",
+           "test_fence", "test_restore", "test_releases", "test_release_databases", "test_true_status", "test_service_program", "test_webd"]
 
 
 def pytest_configure(config):
     config.addinivalue_line("markers", "long: runs only in `make check-long`, because it takes too long for the quick suite")
+    config.addinivalue_line("markers", "quick: runs in `make check`, although its file is long")
+    config.addinivalue_line("markers", "timers: is about the default timers, so its labs have them")
+    config.pluginmanager.register(evidence := Evidence())
+    Lab.observers.append(evidence)
+
+
+def pytest_collectstart():
+    """Keeps the compiled tests, in the build.  Compiling them takes each worker ten seconds."""
+    sys.pycache_prefix, sys.dont_write_bytecode = str(BUILD / "pycache"), False
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item):
+    """A new lab is patient, unless the test is about timers."""
+    Lab.default_variables = {} if item.get_closest_marker("timers") else {"LAB_TAKEOVER_TIME": str(PATIENT_TAKEOVER_MS)}
 
 
 GUARD = pytest.StashKey()
@@ -35,12 +57,16 @@ def pytest_runtest_protocol(item):
     guard.write(b"0\n")
 
 
+def is_long(item):
+    return item.get_closest_marker("long") and not item.get_closest_marker("quick")
+
+
 def pytest_collection_modifyitems(config, items):
     """Runs the longest files first.  Skips tests that are marked "long", unless LONG=1 is set or tests are selected by name."""
-    items.sort(key=lambda item: item.path.stem not in LONGEST)
-    if os.environ.get("LONG") or config.option.markexpr or config.option.keyword:
+    items.sort(key=lambda item: LONGEST.index(item.path.stem) if item.path.stem in LONGEST else len(LONGEST))
+    if os.environ.get("LONG") or "long" in config.option.markexpr or config.option.keyword:
         return
-    left = [item for item in items if item.get_closest_marker("long") and not any("::" in arg for arg in config.args)]
+    left = [item for item in items if is_long(item) and not any("::" in arg for arg in config.args)]
     config.hook.pytest_deselected(items=left)
     unwanted = set(left)
     items[:] = [item for item in items if item not in unwanted]

@@ -2,16 +2,12 @@
 
 import os
 import pathlib
-import sys
 
 import pytest
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 BUILD = SOURCE / os.environ.get("BUILD", "build")      # an absolute $BUILD is not changed
 LAB_DIR = BUILD / "tools/lab"
-
-sys.path.insert(0, str(LAB_DIR))
-sys.dont_write_bytecode = True
 
 
 def pytest_collection_modifyitems(items):

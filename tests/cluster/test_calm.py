@@ -8,6 +8,8 @@ from conftest import BUILD, do
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
 
+pytestmark = [pytest.mark.long, pytest.mark.timers]
+
 GROUP = "web-rg"
 SMALL_FRAMES = 'add table inet mtu; add chain inet mtu in { type filter hook input priority 0; }; ' \
                'add rule inet mtu in iifname "priv*" meta length gt 1000 drop'
@@ -49,7 +51,6 @@ def test_two_nodes_die_one_after_the_other(cluster, pause):
     all_five(cluster)
 
 
-@pytest.mark.long
 def test_the_interconnect_drops_large_frames(cluster):
     """A later change of several KB must not block the messages of the ring, and must not end a node."""
     for node in cluster.nodes():

@@ -7,7 +7,7 @@ import pytest
 
 from conftest import do
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.timers]
 
 LONG_MS, SHORT_MS = 1070, 70
 HINT = "corosync is told to form a new ring"

@@ -276,6 +276,7 @@ def test_a_fault_of_the_cables_that_does_nothing_is_noticed(lab_name, monkeypatc
 
 
 @pytest.mark.long
+@pytest.mark.timers
 def test_chaos(lab_name):
     minutes, seed = os.environ.get("CHAOS_MINUTES", "2"), os.environ.get("CHAOS_SEED")
     command = [sys.executable, CHAOS / "chaos.py", BUILD, "--minutes", minutes, "--lab", lab_name]

@@ -138,6 +138,7 @@ def test_a_seed_is_a_plan():
 
 
 @pytest.mark.long
+@pytest.mark.timers
 @pytest.mark.timeout(900)
 def test_a_short_run(lab_name):
     faults = "crash-during-switch,evacuate,hang-www,kill-container,array-pulled,rp_filter,leave,shutdown"

@@ -9,7 +9,7 @@ import pytest
 
 from conftest import BUILD
 
-from clusterlab_lib import Lab, LabError
+from clusterlab_lib import PATIENT_TAKEOVER_MS, Lab, LabError
 from cluster_lab import NO_PARKING, Client, Cluster
 
 GROUP = "web-rg"
@@ -132,12 +132,13 @@ def test_crash_of_the_serving_node(cluster, client):
     crash = cluster.lab.crash("node1") / 1e9
     gap = client.moved_after(crash, 10)
     assert gap and gap["after"] == "node2"
-    assert gap["ms"] < 2000
+    assert gap["ms"] < PATIENT_TAKEOVER_MS + 1660           # test_default_timers.py has the default
     story = cluster.cmd("node2", "cluster", "timeline", "-g", GROUP, "--since", "30", check=True).stdout
     for words in ("node1 lost", "node1 is dead", "online on node2", "Start of web", "web-rg ONLINE on node2"):
         assert words in story
 
 
+@pytest.mark.long
 def test_crash_of_the_president(cluster):
     president = cluster.president()
     others = [n for n in cluster.nodes() if n != president]
@@ -193,10 +194,11 @@ def test_cut_off_node_dies_and_the_others_serve(cluster, client):
     assert cluster.lab.wait_end("node1", 5).state == "panicked"
 
 
+@pytest.mark.long
 def test_one_interconnect_is_enough(cluster, client):
     for node in cluster.nodes():
         cluster.lab.cut(node, "priv0")
-    time.sleep(2)               # longer than any failure detection; nothing may happen
+    time.sleep(2 * PATIENT_TAKEOVER_MS / 1000)              # longer than any failure detection; nothing may happen
     assert cluster.wait_members()["epoch"] and states(cluster, GROUP) == ["ONLINE", "OFFLINE", "OFFLINE"]
     assert client.stop()["max_gap_ms"] < 400                # a takeover takes longer
 
@@ -224,16 +226,18 @@ def test_death_of_a_daemon_ends_its_node(cluster, daemon):
     cluster.wait_members(["node1", "node3"])
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("daemon, name, reason", [
     ("clusterd", "failfastd", '"clusterd" did not renew its lease'), ("corosync", "failfastd", "no majority of the cluster has confirmed"),
     ("pmfd", "failfastd", '"pmfd" did not renew its lease'), ("failfastd", "clusterd", '"failfastd" has not ended it')])
 def test_hanging_daemon_ends_its_node(cluster, daemon, name, reason):
     cluster.cmd("node2", "pkill", "-STOP", "-o", "-x", daemon)
-    assert cluster.lab.wait_end("node2", 9).state == "panicked"
+    assert cluster.lab.wait_end("node2", 8.3 + 2 * PATIENT_TAKEOVER_MS / 1000).state == "panicked"
     assert reason in cluster.log("node2", name).splitlines()[-1]
     cluster.wait_members(["node1", "node3"])
 
 
+@pytest.mark.long
 def test_failfastd_killed_ends_its_node(cluster):
     cluster.cmd("node2", "pkill", "-9", "-x", "failfastd")
     assert cluster.lab.wait_end("node2", 5).state == "panicked"
@@ -241,6 +245,7 @@ def test_failfastd_killed_ends_its_node(cluster):
     cluster.wait_members(["node1", "node3"])
 
 
+@pytest.mark.long
 def test_corosync_killed_ends_its_node(cluster):
     cluster.cmd("node3", "pkill", "-9", "-x", "corosync")
     assert cluster.lab.wait_end("node3", 5).state == "panicked"
@@ -267,6 +272,7 @@ def test_method_that_hangs(probe):
     assert "sleep 1000" not in probe.lab.sh("node1", "ps -eo args")
 
 
+@pytest.mark.long
 def test_method_that_fails_everywhere(probe):
     for node in probe.nodes():
         tell(probe, node, "start", "fail")
@@ -324,6 +330,7 @@ def test_damaged_table_is_taken_from_a_member(cluster):
     assert "damage" in cluster.lab.sh("node3", f"cat {table}.damaged")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("how", ["damaged", "gone"])
 def test_a_node_without_its_infrastructure_table_joins(cluster, how):
     """It uses its last corosync.conf and gets the table from the other nodes."""
@@ -349,6 +356,7 @@ def test_a_node_without_its_infrastructure_table_joins(cluster, how):
     assert "no infrastructure table" not in cluster.log("node3").split("starts, version")[-2]
 
 
+@pytest.mark.long
 def test_no_cluster_without_the_infrastructure_table(cluster):
     """corosync.conf has no votes and no quorum devices, so it is not enough to form a cluster."""
     lab, table, record = cluster.lab, "/etc/cluster/ccr/global/infrastructure", "/var/cluster/cmm/epoch"
@@ -370,6 +378,7 @@ def test_no_cluster_without_the_infrastructure_table(cluster):
     assert lab.sh("node1", f"cat {table}") == lab.sh("node2", f"cat {table}")
 
 
+@pytest.mark.long
 def test_clusterd_is_killed_before_it_is_guarded(cluster):
     """clusterd has started nothing yet, so it is restarted, and the node joins without an administrator.  A named pipe as history holds it up."""
     lab = cluster.lab
@@ -385,6 +394,7 @@ def test_clusterd_is_killed_before_it_is_guarded(cluster):
     cluster.wait_members()
 
 
+@pytest.mark.long
 def test_clusterd_is_killed_while_it_joins(cluster):
     """clusterd is already guarded, so the node ends."""
     lab = cluster.lab
@@ -415,6 +425,7 @@ def test_full_disk_refuses_a_change(cluster):
         lab.crash("node2")      # the small disk is lost; the disk below it has older tables, which are updated
 
 
+@pytest.mark.long
 def test_commands_without_a_cluster(cluster):
     cluster.lab.crash("node1")
     cluster.lab.crash("node2")
@@ -433,6 +444,7 @@ def test_commands_without_a_cluster(cluster):
     assert "this node is not a member of the cluster" in cluster.cmd("node3", "clrg", "explain", GROUP, check=True).stdout
 
 
+@pytest.mark.long
 def test_corosync_is_killed_while_its_node_waits(cluster):
     """The node must end and reboot.  Without corosync it could never join."""
     for node in ("node1", "node2"):
@@ -456,6 +468,7 @@ def test_one_node_cluster_needs_no_corosync(lab_name):
         cluster.lab.down()
 
 
+@pytest.mark.long
 def test_everyday_commands(probe):
     """Every form of scswitch and scrgadm on a running group, from different nodes."""
     def on(node, *command):

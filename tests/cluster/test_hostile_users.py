@@ -13,6 +13,8 @@ from conftest import BUILD
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
 
+pytestmark = [pytest.mark.long, pytest.mark.timers]
+
 GROUP = "web-rg"
 # Nice, because corosync has no real-time priority in a lab.  The tests measure the daemons, not the competition for processors.
 NOBODY = ["nice", "-n", "19", "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "python3", "-c"]
@@ -212,7 +214,6 @@ def test_daemon_still_answers(cluster, attack, program, arguments):
     assert pulse.worst_ms < 250 + quiet.worst_ms, cluster.last_words()
 
 
-@pytest.mark.long
 def test_half_messages_cost_little_memory(cluster, attack):
     before = rss_mib(cluster, "node1", "clusterd")
     attack("node1", HALVES, SOCKETS["clusterd"])

@@ -10,8 +10,9 @@ import time
 
 import pytest
 
-from conftest import LAB_DIR
+from conftest import BUILD, LAB_DIR
 
+from cluster_lab import Cluster
 from clusterlab_disks import loops_of
 from clusterlab_lib import Lab, LabError, _cgroup_root, _processes, parse_size
 import clusterlab_switch as switch
@@ -85,7 +86,7 @@ def test_exec_passes_exit_code_and_streams(lab):
 @pytest.mark.long
 def test_errors_are_one_line(lab):
     for args in (["exec", "node9", "true"], ["cut", "node1", "priv7"], ["boot", "node1"], ["partition", "1|9"],
-                 ["disk", "remove", "none"], ["up"], ["loss", "node1", "all", "101"], ["mtu", "node1", "all", "67"],
+                 ["disk", "remove", "none"], ["up"], ["up", "--patient"], ["loss", "node1", "all", "101"], ["mtu", "node1", "all", "67"],
                  ["drop", "node1", "nodeX", "all"]):
         done = cli(lab, *args)
         assert done.returncode == 1, args
@@ -367,7 +368,7 @@ def test_probe_measures_a_gap(lab):
 
 
 def test_probe_counts_refusals_and_ends_in_time(lab):
-    out = lab.exec("client1", "labprobe", "-d", "0.2", "-6", "node3:81").stdout
+    out = lab.exec("client1", "labprobe", "-d", "1", "-6", "node3:81").stdout
     end = json.loads(out.splitlines()[-1])
     assert end["event"] == "end" and end["ok"] == 0 and end["failed"] > 10
 
@@ -389,6 +390,13 @@ def test_eight_nodes(make_lab):
     big = make_lab("-c", nodes=8, boot_hook="")
     assert all(hears(big, "node8", f"10.88.2.{i}") for i in range(1, 9))
     big.down()
+
+
+def test_a_patient_cluster(lab_name, request):
+    cluster = Cluster(Lab(lab_name[:28] + "-p"), BUILD / "stage")
+    request.addfinalizer(cluster.lab.down)
+    cli(cluster.lab, "up", "-n", "1", "--patient", "--prefix-from", cluster.stage, "--setup", cluster.stage / "usr/cluster/lib/sc/lab-setup", check=True)
+    assert cluster.wait_members()["takeover_time_ms"] == 2000
 
 
 def test_stage_and_setup(make_lab, tmp_path):
@@ -469,6 +477,7 @@ def test_host_without_cgroup2(lab_name):
     assert remains(name) == before
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("moment", [pytest.param(n, marks=pytest.mark.long) if n % 4 else n for n in range(24)])
 def test_down_after_a_killed_up(lab_name, moment):
     name = lab_name[:28] + "-g"

@@ -15,16 +15,13 @@ PATHS = [(f"{a}:{link}", f"{b}:{link}") for a, b in (("node1", "node2"), ("node1
          for link in ("priv0", "priv1")]
 # For a new link the transport uses ten times the normal time-out, and reduces it each second.
 STEADY_S = 11
-# With the default takeover_time, a host that stalls its processors can take a node down with no cable cut.
-# test_calm_ring.py and test_cluster.py cut a link at the default timers.
-TAKEOVER_MS = 2000
 
 
 @pytest.fixture(scope="module")
 def whole(lab_name):
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
     try:
-        cluster.up(nodes=3, clients=0, takeover_ms=TAKEOVER_MS)
+        cluster.up(nodes=3, clients=0)
         yield cluster
     finally:
         cluster.lab.down()
@@ -243,7 +240,7 @@ def test_a_network_that_came_back_counts(cluster):
     time.sleep(STEADY_S)
     for node in NODES:
         cluster.lab.cut(node, "priv1")
-    time.sleep(2)
+    time.sleep(4)               # twice takeover_time
     assert all(cluster.lab.status(node).state == "up" for node in NODES)
     cluster.lab.heal()
     all_here()

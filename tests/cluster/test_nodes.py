@@ -65,7 +65,7 @@ def test_add_and_remove_a_node(cluster):
         wait(lambda: "name: node4" in conf(cluster, node))
         wait(lambda: "corosync has the nodes and timers of the configuration" in cluster.log(node))
     # The services were not affected.  (The ring may form again at any time if the host is busy.)
-    time.sleep(1)               # longer than a ring needs to break
+    time.sleep(3)               # longer than a ring needs to break
     assert methods_run(cluster) == before and cluster.wait_online(GROUP) == "node1"
 
     path = "/var/cluster/join-node4.json"

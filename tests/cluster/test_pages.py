@@ -5,7 +5,7 @@ from conftest import BUILD, SOURCE
 from pages import Reader
 from ssh_lab import set_up_ssh
 
-from clusterlab_lib import Lab
+from clusterlab_lib import PATIENT_TAKEOVER_MS, Lab
 from cluster_lab import Cluster
 
 
@@ -16,11 +16,20 @@ def lab(lab_name):
     lab.down()
 
 
+class PatientReader(Reader):
+    """Gives the cluster that a page creates the timers of the other labs."""
+
+    def run(self, where, text):
+        super().run(where, text)
+        if "cluster create" in text:
+            self.cluster.cmd("node1", "cluster", "set", "-p", f"takeover_time={PATIENT_TAKEOVER_MS}", check=True)
+
+
 def test_quickstart(lab):
     cluster = Cluster(lab, str(BUILD / "stage"))
     lab.up(nodes=3, clients=1, stage=cluster.stage)         # machines without a cluster, because the page creates it
     set_up_ssh(lab, "dropbear")
-    assert Reader(cluster).read(SOURCE / "docs/quickstart.md") > 12
+    assert PatientReader(cluster).read(SOURCE / "docs/quickstart.md") > 12
 
 
 @pytest.mark.parametrize("page", ["operate", pytest.param("storage", marks=pytest.mark.long), "from-pacemaker", "from-sun-cluster",

@@ -6,6 +6,8 @@ from conftest import BUILD
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
 
+pytestmark = pytest.mark.timers
+
 
 @pytest.mark.long
 def test_no_process_runs_during_a_slow_reboot(lab_name):

@@ -12,6 +12,8 @@ from scalable_tools import ASK, SERVER
 
 from clusterlab_lib import LabError
 
+pytestmark = pytest.mark.timers
+
 NODES = ["node1", "node2", "node3"]
 LOGICAL, SHARED = ["10.88.0.201", "fd88::201"], ["10.88.0.202", "fd88::202"]
 KINDS = {"arp", "nd", "ip4", "ip6", "beacon"}
@@ -232,6 +234,7 @@ def test_one_node_joins_again(cluster, how, seconds):
         assert set(shares["7000"]) == set(NODES)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("how, seconds", [("pause", 2), *long(("cut", 2), ("cut", 60))])
 def test_a_node_without_services_joins_again(cluster, how, seconds):
     do(cluster, "clrg switch -n node1,node2 web-rg")
@@ -244,6 +247,7 @@ def test_a_node_without_services_joins_again(cluster, how, seconds):
     do(cluster, "clrg switch -n node1,node2,node3 web-rg")
 
 
+@pytest.mark.long
 def test_a_parked_node_passes_no_packets_on(cluster):
     """node2 has the shared address.  It stands still, but its kernel and its links work."""
     count_them = ("add table netdev seen; add chain netdev seen in { type filter hook ingress devices = "
@@ -297,6 +301,7 @@ def test_data_of_a_killed_service_is_not_sent(cluster):
     assert "sender" not in do(cluster, "pmfadm -L", node="node2")
 
 
+@pytest.mark.long
 def test_a_process_outside_the_cgroup_does_not_survive(cluster):
     """It leaves at the last moment.  If pmfd happens to look just then, the node panics instead."""
     before, done = boots(cluster), len(rejoins(cluster, "node3"))
@@ -424,6 +429,7 @@ def test_failfastd_hangs_while_the_node_is_parked(cluster):
 
 # ---- a shared disk without fencing ----
 
+@pytest.mark.long
 def test_nobody_else_mounts_an_unfenced_disk(cluster):
     subprocess.run(["truncate", "-s", "16M", cluster.lab.disks / "shared" / "d1"], check=True)
     cluster.lab.exec("node1", "mkfs.ext4", "-q", "/shared/d1")

@@ -7,6 +7,8 @@ from conftest import do
 from test_parking import away, count, rejoins, until, wait_dead
 from writer import Writer
 
+pytestmark = pytest.mark.timers
+
 NODES = ["node1", "node2"]
 GROUP = "global-web-rg"
 

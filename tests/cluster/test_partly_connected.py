@@ -11,6 +11,8 @@ from test_quorum import shared_disk
 from cluster_lab import Cluster
 from clusterlab_lib import Lab, LabError
 
+pytestmark = pytest.mark.timers
+
 STAYS_OUT = "on any link of the interconnect, so it stays out of the cluster"
 
 
@@ -110,6 +112,7 @@ def test_a_loss_in_one_direction(start):
                            lambda: [cluster.lab.drop("node2", "node1", link) for link in ("priv0", "priv1")])
 
 
+@pytest.mark.long
 def test_a_booting_node_displaces_no_member(start):
     """node1 would win by its id.  Its crash and its boot make no other node step out."""
     cluster = start(3)
@@ -226,6 +229,7 @@ def test_a_view_has_only_nodes_of_the_ring(start):
         cluster.mend(60)
 
 
+@pytest.mark.long
 def test_the_status_has_the_watchdog_of_each_node(start):
     """node2 has a plain file as its watchdog.  A simulated machine has none by default."""
     cluster = start(3)

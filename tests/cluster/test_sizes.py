@@ -7,7 +7,7 @@ import pytest
 
 from conftest import do
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.timers]
 
 MIB = 1 << 20
 

@@ -9,6 +9,8 @@ from conftest import BUILD
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
 
+pytestmark = pytest.mark.timers
+
 GROUP = "web-rg"
 DELAY_S = 2                     # several times the lease
 # Loaded into every process of the nodes.  Files already in memory, like the daemon itself, are not slowed down.

@@ -13,6 +13,8 @@ from cluster_lab import Cluster
 from clusterlab_delay import Delay
 from clusterlab_lib import Lab
 
+pytestmark = pytest.mark.timers
+
 FILE = "/var/cluster/delays"
 OVERVIEW = "cluster status --short"
 
@@ -81,6 +83,7 @@ def test_recurring_pauses_cause_advice_on_all_nodes(cluster):
     assert "takeover_time" not in do(cluster, OVERVIEW)
 
 
+@pytest.mark.long
 def test_a_damaged_file_is_reported(cluster):
     boot_with(cluster, "node3", week(400)[:-9])
     assert f"node3: {FILE} could not be used (it is damaged)" in do(cluster, "cluster timers")

@@ -172,11 +172,11 @@ def test_the_time_of_an_evacuated_node_can_be_ended(cluster):
 def test_takeover_time_is_in_force_at_once(cluster):
     def tokens():
         return {cluster.lab.sh(node, "corosync-cmapctl -g runtime.config.totem.token").split()[-1] for node in cluster.nodes()}
-    before = tokens()
+    before, usual = tokens(), cluster.status()["takeover_time_ms"]
     do(cluster, "cluster set -p takeover_time=20000")
     assert cluster.status()["heartbeat_timeout_ms"] == 40000        # nodes go on parking
     until(lambda: tokens() == {"9723"})
-    do(cluster, "cluster set -p takeover_time=220 -p heartbeat_timeout=10000")
+    do(cluster, f"cluster set -p takeover_time={usual} -p heartbeat_timeout=10000")
     until(lambda: tokens() == before)
     assert serves(cluster)
 

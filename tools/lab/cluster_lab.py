@@ -14,10 +14,10 @@ import threading
 import time
 
 import clusterlab_power
-from clusterlab_lib import TOOLS, LabError
+from clusterlab_lib import PATIENT_TAKEOVER_MS, TOOLS, LabError
 
 NO_PARKING = object()
-SHORT_HEARTBEAT_MS = 2800       # for tests that wait for the second deadline
+SHORT_HEARTBEAT_MS = PATIENT_TAKEOVER_MS + 2000       # for tests that wait for the second deadline: the least with which nodes park
 
 FENCE_AGENTS = "/opt/cluster/lib/fence"
 NGINX = """worker_processes 1; pid /run/nginx-%(name)s.pid; error_log /var/log/nginx-%(name)s.log;
@@ -28,7 +28,7 @@ http { access_log off; server { listen 80; location / { default_type text/plain;
 
 def forbid_parking(lab, nodes):
     """Makes heartbeat_timeout equal to takeover_time, so that a node panics at the end of its lease."""
-    lab.variables["LAB_TAKEOVER_TIME"] = lab.variables["LAB_HEARTBEAT_TIMEOUT"] = "800" if nodes == 2 else "340"
+    lab.variables["LAB_HEARTBEAT_TIMEOUT"] = lab.variables.setdefault("LAB_TAKEOVER_TIME", "800" if nodes == 2 else "340")
 
 
 class Client:

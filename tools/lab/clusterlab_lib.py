@@ -46,6 +46,7 @@ BOOT_LOG = "/var/log/boot.log"
 SPAWN_LOG = "/var/log/spawn.log"
 PREFIX = "/usr/cluster"
 TOOLS = "/run/lab"      # in a node: the directory of this file, with labprobe; last in the PATH
+PATIENT_TAKEOVER_MS = 2000      # longer than the stalls of a busy or virtual host
 FREEZE_TIMEOUT_S = 5
 DEATH_TIMEOUT_S = 20
 KEEPER_TIMEOUT_S = 2
@@ -201,6 +202,9 @@ class _InNode(subprocess.Popen):
 class Lab:
     """One lab.  Methods that change something wait for the lock of the lab.  All methods raise LabError."""
 
+    default_variables = {}      # what `variables` of a new Lab begins with
+    observers = []              # each gets lab_begins(lab), and lab_ends(lab) while the disks of the lab still exist
+
     def __init__(self, name=None):
         self.name = name or os.environ.get("CLUSTERLAB") or DEFAULT_NAME
         if not re.fullmatch(r"[a-z0-9][a-z0-9-]{0,30}", self.name):
@@ -211,7 +215,7 @@ class Lab:
         self.cgroup = root / self.name if root else None
         self.helper = _helper()
         self._lock_fd = None
-        self.variables = {}             # more environment for programs in the nodes; only names with LAB in front arrive
+        self.variables = dict(self.default_variables)       # more environment for programs in the nodes; only names with LAB in front arrive
 
     # ---- state ----
 
@@ -355,6 +359,8 @@ class Lab:
             try:
                 self._wipe()        # files that a lab with this name left after a crash of the host
                 self._create(nodes, clients, boot_hook, stage, sites, round_trip_ms)
+                for observer in self.observers:
+                    observer.lab_begins(self)
                 self._boot_all(setup, progress)
             except BaseException:
                 self._wipe()
@@ -404,6 +410,8 @@ class Lab:
 
     def _wipe(self):
         """Removes everything except the lock."""
+        for observer in self.observers:
+            observer.lab_ends(self)
         self._kill_nodes()
         while mine := self._processes():
             for pid in mine:
