@@ -8,6 +8,7 @@ import pytest
 
 from conftest import SOURCE, do
 from database_lab import HOST_VERSION
+from mariadb_lab import ADD_USER
 from pages import Reader
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(600)]
@@ -31,10 +32,10 @@ NUMBERS = itertools.count(1)
 def installed(make_cluster):
     for program in ("apache2", "mariadbd", "smbd", "smbclient", "curl"):
         if not shutil.which(program, path="/usr/sbin:/usr/bin"):
-            pytest.skip(f"there is no {program}; see packaging/long-packages")
+            pytest.skip(f"there is no {program}; see packaging/check-packages")
     cluster = make_cluster(nodes=3)
     for node in cluster.nodes():        # the page is written for Debian 12
-        cluster.lab.sh(node, f"cd /usr/lib/postgresql; [ -e 15 ] || ln -s {HOST_VERSION} 15")
+        cluster.lab.sh(node, f"cd /usr/lib/postgresql; [ -e 15 ] || ln -s {HOST_VERSION} 15; {ADD_USER}")
     assert Reader(cluster).read(SOURCE / "docs/applications.md") > 15
     do(cluster, "clrg set -p Pingpong_interval=1 app-rg")
     for name in (*SERVERS, "nginx"):
@@ -69,6 +70,18 @@ def break_and_wait(cluster, name, process, how, node="node1"):
     old = sh(cluster, f"pgrep -d, -x {process}; pkill {how} -x {process}", node).strip()
     until(cluster, f"! ps -p {old} && pgrep -x {process}", node)
     wait_status(cluster, name, "Service is online", node)
+
+
+@pytest.mark.quick
+def test_all_servers_of_the_page_move_with_their_data(installed):
+    number = str(next(NUMBERS))
+    do(installed, f"clrs enable {' '.join(SERVERS)}")
+    for _, store, _ in SERVERS.values():
+        until(installed, re.sub(r"\bN\b", number, store), "client1")
+    assert installed.wait_online("app-rg") != "node3"
+    do(installed, "clrg switch -n node3 app-rg")
+    for _, _, fetch in SERVERS.values():
+        until(installed, re.sub(r"\bN\b", number, fetch), "client1")
 
 
 @pytest.mark.parametrize("name", SERVERS)

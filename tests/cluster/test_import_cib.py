@@ -24,7 +24,7 @@ CIB = """<cib><configuration><nodes><node uname="node1"/><node uname="node2"/></
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    cluster = make_cluster(nodes=3, takeover_ms=2000)
+    cluster = make_cluster(nodes=3)
     install(cluster, "/usr/lib/ocf/resource.d/test/scripted", (SOURCE / "tests/cluster/agent/scripted.ocf").read_text(), "755")
     return cluster
 
@@ -71,8 +71,7 @@ def test_many_new_types_in_one_group(cluster):
     assert "Validate refused the change on node1: systemd does not run" in run_import(cluster, text, 10, "--dry-run")
 
 
-@pytest.mark.long
-@pytest.mark.skipif(not os.path.exists("/usr/sbin/apache2"), reason="needs packaging/long-packages")
+@pytest.mark.skipif(not os.path.exists("/usr/sbin/apache2"), reason="needs packaging/check-packages")
 def test_page(cluster):
     assert Reader(cluster).read(SOURCE / "docs/import.md") == 5
 

@@ -12,7 +12,7 @@ from conftest import BUILD, SOURCE, do
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(600), pytest.mark.skipif(
     not all(shutil.which(name, path="/usr/sbin") for name in ("apache2", "mariadbd")),
-    reason="needs packaging/long-packages")]
+    reason="needs packaging/check-packages")]
 
 MOVE_POSTGRESQL = """set -e; old=/usr/lib/postgresql/{version}
     mkdir -p {top}/bin {top}/lib
@@ -40,7 +40,7 @@ NO_OPTIONS = "printf '#!/bin/sh\\nexit 1\\n' >/usr/sbin/apachectl"
 def cluster(lab_name):
     made = Cluster(Lab(lab_name), str(BUILD / "stage"))
     try:
-        made.up(nodes=3, takeover_ms=2000)
+        made.up(nodes=3)
         yield made
     finally:
         made.lab.down()
@@ -81,7 +81,8 @@ def test_replicated_mariadb_of_rhel(cluster):
     assert "/usr/libexec/mariadbd" in cluster.lab.sh(fails_over(db), "pgrep -ax mariadbd")
 
 
-@pytest.mark.parametrize("program", ["httpd", "start_apache2"], ids=["RHEL", "SUSE"])
+@pytest.mark.parametrize("program", [pytest.param("httpd", marks=pytest.mark.quick), "start_apache2"],
+                         ids=["RHEL", "SUSE"])
 def test_apache_and_bind(cluster, program):
     everywhere(cluster, f"set -e; mv /usr/sbin/apache2 /usr/sbin/{program}; rm /usr/sbin/apachectl; "
                         f"{NO_OPTIONS}; chmod 755 /usr/sbin/apachectl; usermod -l named bind")

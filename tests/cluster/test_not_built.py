@@ -1,11 +1,7 @@
 """Asks for each thing that docs/limits.md lists as not built."""
 import re
 
-import pytest
-
 from conftest import SOURCE, do
-
-pytestmark = pytest.mark.long
 
 SETUP = """set -e; cldevice populate; clrt register SUNW.HAStoragePlus SUNW.nfs SUNW.oracle
 clrg create -n node1 -p Pathprefix=/shared/nfs g; clrslh create -g g app1; clrg online -M g
@@ -53,7 +49,7 @@ def test_each_item_says_that_it_is_not_built(make_cluster):
     table = (SOURCE / "docs/limits.md").read_text().split("## Not built")[1]
     items = [item for row in re.findall(r"^\| .*? \| (.*) \|$", table, re.M)[1:] for item in row.split("; ")]
     assert [next((key for key in ASK if item.startswith(key)), item) for item in items] == list(ASK)
-    cluster = make_cluster(nodes=3, clients=0, takeover_ms=2000)
+    cluster = make_cluster(nodes=3, clients=0)
     for name, kind in ("NVME", "nvme"), ("SCSI", "scsi"), ("SOFT", "scsi"):
         cluster.lab.disk_add(name.lower(), "32M", kind=kind, nodes="1,2")
     cluster.lab.sh("node1", SETUP)

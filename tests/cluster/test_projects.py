@@ -15,7 +15,7 @@ echo 'setsid sleep 7777 >/dev/null 2>&1 &' >>start; chmod +x start stop"""
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    made = make_cluster(nodes=3, clients=0, takeover_ms=2000)
+    made = make_cluster(nodes=3, clients=0)
     for node in made.nodes():
         made.lab.sh(node, INSTALL, input=RTR)
     do(made, "clrt register SUNW.gds")
@@ -64,6 +64,7 @@ def test_a_setting_without_effect_is_named(cluster, app, setting, fault):
     cluster.wait_for(lambda status: fault in faults(status))
 
 
+@pytest.mark.quick
 def test_processes_of_a_project_are_found_after_a_restart_of_pmfd(cluster, app):
     cluster.lab.sh("node2", "echo db:100:::: >/etc/project")
     do(cluster, "clrs create -g app-rg -t TEST.leaver -p Resource_project_name=db leaver")

@@ -15,7 +15,7 @@ while sleep 0.2; do :; done
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    cluster = make_cluster(nodes=3, takeover_ms=2000)
+    cluster = make_cluster(nodes=3)
     each(
         cluster,
         "useradd --system --uid 800 app; mkdir -p /opt/app; cat >/opt/app/run; chmod +x /opt/app/run",
@@ -66,6 +66,7 @@ def new_disk(cluster, name):
     return f"d{known}"
 
 
+@pytest.mark.quick
 def test_user_directory_and_variables_as_people_save_them(cluster):
     text = '\ufeff# keys\r\nexport SECRET = "hunter 2"  # old\r\n\r\nSECRET_LENGTH=8 \r\n'
     each(cluster, "umask 077; cat >/etc/app.env", input=text)
@@ -215,6 +216,7 @@ def test_files_that_stay_behind_are_told(cluster, run):
     until(cluster, "clrg explain app-rg", "no shared data")
 
 
+@pytest.mark.quick
 def test_data_moves_to_a_disk_and_survives_a_crash(cluster):
     disk = new_disk(cluster, "one")
     add = (

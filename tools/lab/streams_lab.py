@@ -7,7 +7,7 @@ from database_lab import Database, until
 
 AS_POSTGRES = ("setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", "env", "-C", "/",
                "PGPASSWORD=secret")
-RULES = "local all all peer\nhost replication,postgres writer samenet scram-sha-256\n"
+RULES = "local all all peer\nhost replication,postgres writer all scram-sha-256\n"
 
 
 class Streams(Database):
