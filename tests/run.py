@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs all tests of a build.  The last line is "N passed, N failed".
+"""Runs all tests of a build.  The last line is "N passed, N failed".  The lines before it name each test that has failed or was skipped.
 
     run.py BUILD [--no-cluster] [--loaded]
 
@@ -7,55 +7,58 @@
 """
 import concurrent.futures
 import ctypes
-import json
 import os
+import pathlib
+import shutil
 import signal
 import subprocess
 import sys
 import time
-import xml.etree.ElementTree
+
+from harness import outcomes, stories
+from harness.outcomes import Outcomes
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 
 
 def meson_tests(build):
-    """Unit tests, simulator, tidy, fuzz corpus.  They use the processor time that the cluster tests leave.  Returns (passed, failed)."""
-    log = os.path.join(build, "meson-logs", "testlog.json")
-    done = subprocess.run(["nice", "meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", "--timeout-multiplier", "10"], cwd=ROOT,
-                          check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
-    print("\n" + done.stdout, flush=True)
-    passed = failed = 0
-    with open(log) as lines:
-        for line in lines:
-            good = json.loads(line)["result"] in ("OK", "EXPECTEDFAIL")
-            passed, failed = passed + good, failed + (not good)
-    if done.returncode and not failed:
-        failed = 1              # meson itself could not run the tests
-    return passed, failed
+    """Unit tests, simulator, tidy, fuzz corpus.  They use the processor time that the cluster tests leave."""
+    log = pathlib.Path(build, "meson-logs", "testlog.json")
+    log.unlink(missing_ok=True)
+    done = subprocess.run(["nice", "meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", "--quiet", "--timeout-multiplier", "10"],
+                          cwd=ROOT, check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
+    found = outcomes.of_meson(log) if log.exists() else Outcomes()
+    if done.returncode:
+        print("\n" + done.stdout, flush=True)
+        found.failed = found.failed or ["meson itself"]
+    return found
 
 
 TEMPORARY = "/dev/shm"   # in memory, like /run on a real machine: pmfd keeps its state there
-WORKERS = 4             # cluster tests mostly wait; each file has its own simulated machines and runs in one worker
 LONGEST = 900 if os.environ.get("LONG") else 300        # timeout of a test in seconds, long enough for the slowest machine
+FOLDERS = ["tests/harness", "tests/conformance", "tests/cluster"]
+# Tests about timers come first, with few neighbours.  The others mostly wait.  Each file has its own simulated machines and runs in one worker.
+WORKERS = {"timers": 2, "not timers": 4 if os.environ.get("LONG") else 7}
+
+
+def run_pytest(build, marks, workers):
+    report = pathlib.Path(build, f"pytest-{marks.replace(' ', '-')}.xml")
+    report.unlink(missing_ok=True)
+    done = subprocess.run(["/usr/bin/python3", "-m", "pytest", "-q", "-rN", "-p", "no:cacheprovider", "-n", str(workers), "--dist", "loadfile",
+                           "-m", marks, f"--timeout={LONGEST}", f"--junitxml={report}", *FOLDERS],
+                          cwd=ROOT, env={**os.environ, "BUILD": build, "PYTHONDONTWRITEBYTECODE": "1",
+                                         "PYTEST_DEBUG_TEMPROOT": TEMPORARY}, check=False)
+    found = outcomes.of_pytest(report) if report.exists() else Outcomes()
+    if done.returncode and not found.failed:
+        found.failed.append("pytest itself")
+    return found
 
 
 def python_tests(build):
-    """Runs the tests of the commands and of whole clusters of real daemons.  Returns (passed, failed)."""
-    report = os.path.join(build, "pytest.xml")
-    folders = [f for f in ("tests/conformance", "tests/cluster") if os.path.isdir(os.path.join(ROOT, f))]
-    if os.path.exists(report):
-        os.unlink(report)
-    done = subprocess.run(["/usr/bin/python3", "-m", "pytest", "-q", "-p", "no:cacheprovider", "-n", str(WORKERS), "--dist", "loadfile",
-                           f"--timeout={LONGEST}", f"--junitxml={report}", *folders],
-                          cwd=ROOT, env={**os.environ, "BUILD": build, "PYTHONDONTWRITEBYTECODE": "1",
-                                         "PYTEST_DEBUG_TEMPROOT": TEMPORARY}, check=False)
-    if not os.path.exists(report):
-        return 0, 1
-    suite = xml.etree.ElementTree.parse(report).getroot().find("testsuite")
-    total, bad = int(suite.get("tests")), int(suite.get("failures")) + int(suite.get("errors"))
-    if done.returncode and not bad:
-        bad = 1
-    return total - bad - int(suite.get("skipped")), bad
+    """Runs the tests of the commands and of whole clusters of real daemons."""
+    shutil.rmtree(os.path.join(build, "failures"), ignore_errors=True)
+    found = sum((run_pytest(build, marks, workers) for marks, workers in WORKERS.items()), Outcomes())
+    return found + Outcomes(failed=stories.missing(found))
 
 
 def start_load():
@@ -70,12 +73,14 @@ def main():
     load = start_load() if "--loaded" in sys.argv else None
     parts = [meson_tests] if "--no-cluster" in sys.argv else [meson_tests, python_tests]
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        passed, failed = map(sum, zip(*pool.map(lambda part: part(build), parts)))
+        found = sum(pool.map(lambda part: part(build), parts), Outcomes())
     if load:
+        if load.poll() is not None:
+            found.failed.append("the load: stress-ng has ended before the tests")
         load.kill()
     print(f"all tests took {time.monotonic() - began:.0f} s")
-    print(f"{passed} passed, {failed} failed")
-    return failed != 0
+    print(found.closing_lines())
+    return bool(found.failed)
 
 
 if __name__ == "__main__":

@@ -1,15 +1,16 @@
-"""tests/suites.py, which .ci/run and "make check-release" use, with a make that only prints."""
+"""tests/suites.py, which .ci/run uses, with a make that only prints."""
 import os
 import subprocess
 
 import pytest
 
-from conftest import SOURCE
+from harness.places import SOURCE
 
 MAKE = """#!/bin/sh
 case $2 in
 own) echo "1 passed, 9 failed"; echo "7 passed, 0 failed" ;;
-pytest) echo "5 passed, 2 skipped, 1 warning in 71.20s (0:01:11)" ;;
+lint) echo "lint: 9 checks" ;;
+pytest) echo "SKIPPED test_a: no disk"; echo "5 passed, 2 skipped, 1 warning in 71.20s (0:01:11)" ;;
 red) echo "2 failed, 3 passed, 1 error in 1.00s"; echo "make: *** Error 1"; exit 2 ;;
 broken) echo "cc: error"; exit 2 ;;
 skipped) echo "skipped: there is no qemu" ;;
@@ -19,10 +20,13 @@ esac
 
 
 @pytest.mark.parametrize("targets, rows, last", [
-    ("own pytest", ["own green 7 0 0", "pytest green 5 0 2"], "12 passed, 0 failed"),
+    ("own pytest", ["own green 7 0 0", "pytest green 5 0 2"], "12 passed, 0 failed, 2 skipped"),
     ("red own", ["red FAILED 3 3 0", "own green 7 0 0"], "10 passed, 3 failed"),
     ("broken", ["broken FAILED 0 0 0"], "0 passed, 1 failed"),
-    ("skipped all-skipped", ["skipped SKIPPED 0 0 0", "all-skipped SKIPPED 0 0 4"], "0 passed, 2 failed"),
+    ("skipped all-skipped", ["skipped SKIPPED 0 0 0", "all-skipped SKIPPED 0 0 4"],
+     "0 passed, 2 failed, 4 skipped"),
+    ("--first=lint own", ["lint green 0 0 0", "own green 7 0 0"], "7 passed, 0 failed"),
+    ("--first=broken own", ["broken FAILED 0 0 0", "own green 7 0 0"], "7 passed, 1 failed"),
 ])
 def test_table(tmp_path, targets, rows, last):
     (tmp_path / "make").write_text(MAKE)
@@ -32,5 +36,6 @@ def test_table(tmp_path, targets, rows, last):
                           text=True, check=False)
     lines = done.stdout.splitlines()
     assert [" ".join(line.split()[:-1]) for line in lines[-2 - len(rows):-2]] == rows
-    assert lines[-1] == last and (done.returncode == 0) == last.endswith(" 0 failed")
-    assert all((tmp_path / f"suites/{target}.log").read_text() for target in targets.split())
+    assert lines[-1] == last and (done.returncode == 0) == (" 0 failed" in last)
+    assert ("SKIPPED test_a: no disk (pytest)" in lines) == ("pytest" in targets)
+    assert all((tmp_path / f"suites/{row.split()[0]}.log").read_text() for row in rows)
