@@ -15,7 +15,7 @@ SILENT = ("import signal, socket; s = socket.socket(type=socket.SOCK_DGRAM); s.b
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    cluster = make_cluster(nodes=3, takeover_ms=2000)
+    cluster = make_cluster(nodes=3)
     for node in cluster.nodes():
         cluster.lab.exec(node, "sh", "-c", "cat >/opt/server.py", input=SERVER)
     cluster.lab.sh("node1", """set -e; clrt register SUNW.gds; clrg create g

@@ -103,6 +103,7 @@ def test_agentcheck_sees_a_child_that_holds_the_output(cluster, redirect, warns)
     assert done.returncode == 0 and ("keeps the output of Start open" in done.stdout) == warns, done.stdout + done.stderr
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("start, stop, check, text", WRONG, ids=[f"{row[2]} {i}" for i, row in enumerate(WRONG)])
 def test_agentcheck_sees_what_is_wrong(cluster, start, stop, check, text):
     done = check_broken(cluster, start, stop, check)

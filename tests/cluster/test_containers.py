@@ -120,6 +120,7 @@ def test_a_killed_container(cluster):
     do(cluster, "clrg set -p Failback=FALSE web-rg")
 
 
+@pytest.mark.long
 def test_a_container_that_shuts_down(cluster):
     cluster.lab.sh("node1", f"kill {init('one')}")
     wait_on(cluster, "node1:two")
@@ -128,6 +129,7 @@ def test_a_container_that_shuts_down(cluster):
     boot(cluster, "one")
 
 
+@pytest.mark.long
 def test_agents_know_where_they_are(cluster):
     rows = [("NODENAME_LOCAL", "node1"), ("ALL_NODENAMES", "node1 node2 node3"), ("ALL_NONGLOBAL_ZONES", "node1:one node1:two node2:three"),
             ("ALL_ZONES_NODEID 2", "node2:global node2:three"), ("NODESTATE_NODE node2:three", "UP")]
@@ -157,6 +159,7 @@ def test_a_container_cannot_do_harm(cluster):
     assert cluster.cmd("node1", *nobody.split(), "ls", "/var/cluster/containers/one").returncode != 0
 
 
+@pytest.mark.long
 def test_wrong_configurations(cluster):
     rows = [("clrg create -n node1:new,node9:x g", "node node9 is not in the configuration"), ("clrg create -n node1:../x g", "not a valid container"),
             ("clrg create -n node1:new -p Failback=perhaps g", "Failback"), ("clnode add-container web", "write NODE:NAME"),

@@ -7,6 +7,8 @@ import pytest
 
 from conftest import do
 
+pytestmark = pytest.mark.long
+
 METHODS = "start", "stop", "monitor_start", "monitor_stop"
 RTR = 'RESOURCE_TYPE = frail; VENDOR_ID = TEST; RT_BASEDIR = /opt/frail;\n'
 RTR += "".join(f"{m.upper()} = {m};\n" for m in METHODS)
@@ -64,7 +66,6 @@ SERVICE = "cluster service add cured --run 'sleep 999'"
 LONG_NAME = "x" * 300
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("before, mistake", [
     ("clrg create cured-rg", "clrg switch -n node2 cured-rg"),
     ("clrg create cured-rg", "scswitch -z -g cured-rg -h node2"),
@@ -84,7 +85,6 @@ def test_a_refused_command_works_after_its_cure(cluster, before, mistake):
     do(cluster, "clrg delete -F cured-rg")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("mistake, cure", [
     *((f"{command} {LONG_NAME}", f"choose a name with at most {most}") for command, most in [
         ("clrg create", 180), ("cluster database create", 180), ("cluster service add --run true", 180),
@@ -100,7 +100,6 @@ def test_a_mistake_gets_its_own_cure(cluster, mistake, cure):
     assert code and cure in said, said
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("line", ["clrg create -n 'node1, node2' typed",
                                   "scrgadm -a -g typed -h 'node1 , node2'",
                                   "clrg create -p 'Nodelist=node1, node2 ' typed",

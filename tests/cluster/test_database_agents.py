@@ -67,7 +67,7 @@ TYPES = {f"OCF.heartbeat.{agent}": properties for agent, properties in AGENTS.it
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    cluster = make_cluster(nodes=3, clients=0, takeover_ms=2000)
+    cluster = make_cluster(nodes=3, clients=0)
     for node in cluster.nodes():
         for path, text in PROGRAMS.items():
             cluster.lab.exec(node, "install", "-D", "/dev/stdin", f"/opt/db/{path}", input=COMMON + text)

@@ -18,7 +18,7 @@ SLOW_COPY = """mkdir /opt/slow && cd /opt/slow && ln -s /usr/lib/postgresql/*/bi
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    return make_cluster(nodes=3, takeover_ms=2000)
+    return make_cluster(nodes=3)
 
 
 @pytest.fixture(scope="module", params=["postgresql", "mariadb"])

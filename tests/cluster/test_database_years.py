@@ -17,7 +17,7 @@ def sides(lab_name):
     lab = Lab(lab_name)
     try:
         clusters = start_sides(lab, str(BUILD / "stage"), [["node1", "node2", "node3"], ["node4", "node5"]],
-                               takeover_ms=2000, nodes=5)
+                               nodes=5)
         east, west = (PeerDatabase(side, address=f"app{n}") for n, side in enumerate(clusters, 1))
         east.table = west.table = "rows"
         east.create(*SOCKETS)

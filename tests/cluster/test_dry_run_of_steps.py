@@ -5,6 +5,8 @@ import pytest
 from conftest import do
 from database_lab import NO_DEBIAN_SERVER
 
+pytestmark = pytest.mark.long
+
 SERVICE = "cluster service add x --run /bin/true"
 NGINX = "cluster service add x --address app1 --port 80 -t PARHELION.nginx"
 DATABASE = "cluster database create x --address app1"

@@ -23,7 +23,7 @@ while frame := s.recv(100):
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    made = make_cluster(nodes=3, clients=1, takeover_ms=2000)
+    made = make_cluster(nodes=3, clients=1)
     made.web()
     return made
 

@@ -71,6 +71,7 @@ def cold_start(cluster, nodes):
     cluster.wait_members(nodes, node=nodes[0])
 
 
+@pytest.mark.long
 def test_required_means_required(cluster):
     def warning(line):
         return cluster.cmd("node1", *line.split(), check=True).stderr

@@ -180,6 +180,7 @@ def test_secrets_stay_in_files(cluster):
         assert done.returncode != 0 and reason in done.stderr, done
 
 
+@pytest.mark.long
 def test_a_node_that_was_away_gets_the_password(cluster):
     """node1 misses the new password, and later fences with it while the node that took the command is the lost one."""
     fence_by(cluster, "fence_lab")
@@ -197,6 +198,7 @@ def test_a_node_that_was_away_gets_the_password(cluster):
     assert dead(cluster)[-1]["how"] == "fenced"
 
 
+@pytest.mark.long
 def test_a_level_without_its_secret_fails(cluster):
     """Other users can read the password file since the property was set, so this level fails.  The next level has no such file."""
     fence_by(cluster, "fence_lab", "fence_lab")
@@ -212,6 +214,7 @@ def test_a_level_without_its_secret_fails(cluster):
     assert dead(cluster)[-1]["how"] == "fenced"
 
 
+@pytest.mark.long
 def test_a_closed_pipe_does_not_end_clusterd(cluster):
     """On a busy machine an agent can end before clusterd has written its input."""
     ignored = cluster.lab.sh("node1", "awk '$1 == \"SigIgn:\" { print $2 }' /proc/$(pgrep -o -x clusterd)/status")
@@ -227,6 +230,7 @@ def test_next_level_when_one_fails(cluster):
     assert dead(cluster)[-1]["how"] == "fenced"
 
 
+@pytest.mark.long
 def test_fencing_goes_on_after_the_lease(cluster):
     """With the default policy the groups do not wait for a slow agent.  But a node whose daemons hang must be switched off all the same."""
     fence_by(cluster, "fence_lab")

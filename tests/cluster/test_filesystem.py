@@ -69,6 +69,7 @@ def test_a_program_goes_on_when_the_server_dies(cluster):
     assert cluster.lab.sh(node, "cat /global/web/file") == "one\n"
 
 
+@pytest.mark.long
 def test_the_server_is_restarted(cluster):
     node = server(cluster)
     writer = Writer(cluster, node)
@@ -137,6 +138,7 @@ def test_setuid_bits_go_with_a_write(cluster):
     assert lab.sh("node2", "stat -c %a /global/web/program") == "777\n"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("script", ["echo two >two; sync two", "grep cold deep/down/file"])
 def test_the_primary_loses_the_disk(cluster, script):
     """A new server has nothing in its caches, so its first failure is a read."""
@@ -163,6 +165,7 @@ def test_wrong_places(cluster):
     assert done.returncode != 0 and "device group disk-d1 has it" in done.stderr
 
 
+@pytest.mark.long
 def test_the_mount_point_refuses_writes_without_the_cluster(cluster):
     """Also below a directory that was written there by mistake.  A node that missed the umount ends the protection later."""
     lab = cluster.lab
@@ -206,6 +209,7 @@ def test_umount(cluster):
         assert done.returncode != 0 and why in done.stderr, done.stderr
 
 
+@pytest.mark.long
 def test_native(cluster):
     """A file system that needs no server: each member mounts it.  Here a directory that all machines can reach; with NFS it is the same."""
     lab = cluster.lab
@@ -240,6 +244,7 @@ def free_disk(cluster):
     cluster.cmd("node1", "cluster", "umount", "/global/web")
 
 
+@pytest.mark.long
 def test_a_new_file_system_under_an_old_name(cluster, free_disk):
     """Both are served in epoch 1.  The nodes must not continue with the second one where they stopped with the first."""
     for name in "first", "second":
@@ -253,6 +258,7 @@ def test_cfsd_has_no_real_time_priority(cluster):
     assert set(cluster.lab.sh("node2", "ps -L -o cls= -C cfsd").split()) == {"TS"}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("words, why", [
     ("-t xfs d1", "/dev/did/dsk/d1 contains ext4, not xfs"), ("-t ext3 /dev/did/dsk/d1", 'cannot have the type "ext3"'),
     ("-o nodev,data=fast d1", "ext4 does not accept the option data=fast"), ("d2", "d2 has no file system")])
@@ -262,6 +268,7 @@ def test_what_cannot_be_mounted(cluster, free_disk, words, why):
     assert "wrong" not in do(cluster, "clrg list")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("feature, why", [("^has_journal", "has no journal"), ("fast_commit", "tune2fs -O ^fast_commit")])
 def test_an_ext4_that_is_not_safe(cluster, free_disk, feature, why):
     cluster.lab.exec("node1", "mkfs.ext4", "-qF", "-b", "4096", "-O", feature, "/dev/did/dsk/d1")
@@ -300,6 +307,7 @@ def test_names_of_devices(cluster):
         assert f" Device=/dev/did/dsk/{device} " in do(cluster, f"cluster mount --dry-run {words} /x")
 
 
+@pytest.mark.long
 def test_one_member_cannot_mount_it(cluster):
     for node in "node1", "node2":
         cluster.lab.sh(node, "mkdir /tmp/source")
@@ -346,6 +354,7 @@ FSTAB = """/dev/did/dsk/d1 /typed cfs noauto,fstype=ext4,nosuid 0 0
 """
 
 
+@pytest.mark.long
 def test_the_command_mount(cluster, free_disk):
     cluster.lab.exec("node1", "mkfs.ext4", "-qF", "-b", "4096", "/dev/did/dsk/d1")
     cluster.lab.exec("node2", "sh", "-c", "cat >/etc/fstab", input=FSTAB)

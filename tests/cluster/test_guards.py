@@ -11,7 +11,7 @@ SECOND_DEADLINE_S = 10
 
 @pytest.fixture(scope="module")
 def made(make_cluster):
-    return make_cluster(nodes=3, takeover_ms=2000)
+    return make_cluster(nodes=3)
 
 
 @pytest.fixture

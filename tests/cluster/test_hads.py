@@ -199,6 +199,7 @@ def test_library(cluster):
     assert "mastered: app1 on node1\n" in text and "not mastered:\n" in text and "rec: on\n" in text
 
 
+@pytest.mark.long
 def test_two_logical_hosts(cluster):
     """Two nodes stand in for each other.  A service gets the lists of both logical hosts."""
     do(cluster, f"scconf {cluster.name} -L app2 -n node2,node1 -i eth0,eth0,app2")
@@ -216,6 +217,7 @@ def test_two_logical_hosts(cluster):
     do(cluster, "hareg -y rec")
 
 
+@pytest.mark.long
 def test_rejoin(cluster):
     """Manual mode: a node leaves and joins again and again; the logical host stays where it is, and the node is told that it masters nothing."""
     for _ in range(2):

@@ -25,7 +25,7 @@ time.sleep(600)
 
 @pytest.fixture(scope="module")
 def db(make_cluster):
-    db = Database(make_cluster(nodes=3, takeover_ms=2000, sites=(1, 1, 1)), address=None)
+    db = Database(make_cluster(nodes=3, sites=(1, 1, 1)), address=None)
     db.create("--health-port", "8008")
     run(db, "cluster service add idle --run '/bin/sleep 3600' --health-port 8009 -n node2,node3,node1")
     return db

@@ -167,6 +167,7 @@ def test_apply_keeps_the_identity_of_the_cluster(cluster, options):
     assert export(cluster) == text
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("old, new, says", [
     ("cluster.nodes.2.properties.quorum_vote = 1", "cluster.nodes.2.properties.quorum_vote = 0", "use clquorum"),
     ("cluster.nodes.2.name = node2", "cluster.nodes.2.name = other", "clnode"),
@@ -286,6 +287,7 @@ def test_whole_configuration_of_another_day(cluster):
 
 # ---- nodes join and leave ----
 
+@pytest.mark.long
 def test_node_that_was_away_has_the_whole_history(cluster):
     cluster.lab.crash("node3")
     cluster.wait_members(["node1", "node2"])
@@ -300,6 +302,7 @@ def test_node_that_was_away_has_the_whole_history(cluster):
     assert len(files) == 1
 
 
+@pytest.mark.long
 def test_history_survives_power_off(cluster):
     group(cluster, "off", "-y", "RG_description=before the power cut")
     ungroup(cluster, "off")

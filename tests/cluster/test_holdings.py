@@ -139,6 +139,7 @@ def test_no_unmount_if_the_others_do_not_wait(cluster):
     assert cluster.lab.wait_end("node3").state == "panicked"
 
 
+@pytest.mark.long
 def test_a_switch_does_not_wait_for_an_idle_node(cluster):
     add_storage(cluster)
     do(cluster, "clrg online -eM g")
@@ -236,6 +237,7 @@ def test_a_link_of_other_software_is_not_removed(cluster):
     assert "removing the link" not in cluster.log("node3")
 
 
+@pytest.mark.long
 def test_a_harmless_agent_does_not_wait(cluster):
     """Also if a disk is mounted for another group while it starts."""
     stranger.create(cluster, "g", "r", "until mountpoint -q /data; do sleep 0.05; done", "")
@@ -289,6 +291,7 @@ def test_a_rule_of_the_firewall_needs_a_reboot(cluster):
     assert_reboots(cluster, "node3", "")
 
 
+@pytest.mark.long
 def test_what_stop_leaves_is_named(cluster):
     stranger.create(cluster, "g", "r", f"ip address add {ADDRESS}/24 dev eth0", "")
     do(cluster, "clrg online -eM g")
@@ -297,6 +300,7 @@ def test_what_stop_leaves_is_named(cluster):
     do(cluster, f"ip address delete {ADDRESS}/24 dev eth0", node="node3")
 
 
+@pytest.mark.long
 def test_the_forecast_knows_what_was_seen(cluster):
     stranger.create(cluster, "g", "r", f"ip address add {ADDRESS}/24 dev eth0",
                     f"ip address delete {ADDRESS}/24 dev eth0")

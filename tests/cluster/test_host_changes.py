@@ -218,6 +218,7 @@ def all_nodes_answer(cluster):
     cluster.wait_for(answer, timeout=30, why="an answer from each node")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("node, change, repaired", [
     ("node2", "for f in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 1 >$f; done", "rp_filter of priv"),
     ("node2", "ip addr del 10.88.0.202/32 dev lo", "an address of lo"),

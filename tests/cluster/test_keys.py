@@ -23,7 +23,7 @@ NODES = ("node1", "node2", "node3")
 def cluster(lab_name):
     cluster = Machines(Lab(lab_name), str(BUILD / "stage"))
     try:
-        cluster.up(nodes=3, takeover_ms=2000)
+        cluster.up(nodes=3)
         set_up_ssh(cluster.lab, "dropbear")
         yield cluster
     finally:

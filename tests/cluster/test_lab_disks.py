@@ -9,6 +9,8 @@ from conftest import LAB_DIR
 from clusterlab_lib import Lab, LabError
 from test_lab import PANIC, RESTART, cli, remains
 
+pytestmark = pytest.mark.long
+
 CLI = str(LAB_DIR / "clusterlab")
 
 

@@ -3,6 +3,8 @@ import pytest
 
 from conftest import do
 
+pytestmark = pytest.mark.long
+
 AGENT = "/opt/cluster/lib/fence/fence_clusterlab"
 CL_EPROP = 15
 

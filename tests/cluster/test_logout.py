@@ -4,6 +4,8 @@ import pytest
 
 from manager_lab import Session
 
+pytestmark = pytest.mark.long
+
 
 def arrive(manager, node, ticket):
     """The status of a login with the ticket."""
@@ -31,7 +33,6 @@ def test_a_logout_ends_the_ticket_that_the_session_came_by(manager):
     assert arrive(manager, "node3", first.post("ticket")["ticket"]) == 200
 
 
-@pytest.mark.long
 def test_the_ticket_stays_ended_after_a_restart_of_webd(manager):
     session, before = manager.login("read"), manager.lab.sh("node3", "pgrep -x webd-http")
     ticket = session.post("ticket")["ticket"]
@@ -44,7 +45,6 @@ def test_the_ticket_stays_ended_after_a_restart_of_webd(manager):
     assert listed and manager.lab.sh("node3", "ls /run/cluster/logouts") == listed
 
 
-@pytest.mark.long
 def test_a_node_that_has_missed_a_logout_is_told_again(manager):
     session, before = manager.login("read"), manager.lab.sh("node2", "ls /run/cluster/logouts")
     ticket = session.post("ticket")["ticket"]

@@ -9,7 +9,7 @@ ADD = "scconf -a -h node=four,link=10.88.1.4,link=10.88.2.4"
 
 
 def test_only_a_listed_machine_is_added(make_cluster):
-    cluster = make_cluster(nodes=3, clients=0, takeover_ms=2000)
+    cluster = make_cluster(nodes=3, clients=0)
     for line, shown, allowed in [
             ("-a -T node=five,node=six", "five,six", False), ("-c -T authtype=sys", "five,six", False),
             ("-r -T node=five", "six", False),

@@ -23,7 +23,7 @@ clrs create -g nfs-rg -t SUNW.nfs -p Resource_dependencies_offline_restart=disk 
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    made = make_cluster(nodes=3, takeover_ms=2000)
+    made = make_cluster(nodes=3)
     made.lab.disk_add("data", "64M", kind="scsi")
     do(made, "cldevice populate")
     for node in made.nodes():

@@ -25,7 +25,7 @@ WHO = "select 'node' || right(host(inet_server_addr()), 1)"
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    cluster = make_cluster(nodes=3, takeover_ms=2000)
+    cluster = make_cluster(nodes=3)
     cluster.lab.sh("client1", "cat >/tmp/Query.java && javac -J-XX:TieredStopAtLevel=1 /tmp/Query.java",
                    input=QUERY_JAVA)
     cluster.web_files("web-rg")

@@ -48,7 +48,7 @@ def whole(request, lab_name, tmp_path_factory):
     setup.write_text(SETUP % request.param)
     setup.chmod(0o755)
     try:
-        cluster.up(nodes=3, takeover_ms=2000, setup=str(setup))
+        cluster.up(nodes=3, setup=str(setup))
         cluster.level = json.loads(run(cluster, "scversions --json"))["level"]
         assert cluster.level == request.param
         for node in cluster.nodes():

@@ -136,6 +136,7 @@ def test_the_server_fails(cluster, serving, strike, record_property):
     assert "is down" in cluster.log(other)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("serving", ["node1", "node2"])
 def test_a_filter_drops_the_beats(cluster, serving):
     """The ring stays complete.  The node that runs the service survives, and its clients notice nothing."""

@@ -72,6 +72,7 @@ def test_a_switch_goes_to_the_named_node(db):
     assert new_primary(db) == db.replicas[1]
 
 
+@long
 def test_a_silent_client_does_not_hold_up_a_switch(db):
     """PostgreSQL would wait for it longer than this test may run."""
     db.command("set", "-s", "authentication_timeout=600")
@@ -96,6 +97,7 @@ def test_the_secret_stays_secret(db):
     assert "no password supplied" in stranger.stderr
 
 
+@long
 @pytest.mark.parametrize("words, says", [
     (("set", "-s", "work_mem=much"), 'invalid value for parameter "work_mem"'),
     (("set", "-s", "no_such=1"), 'unrecognized configuration parameter "no_such"'),

@@ -9,7 +9,7 @@ REJECT = "host all writer all reject"
 
 @pytest.fixture(scope="module")
 def made(make_cluster):
-    db = Database(make_cluster(nodes=3, takeover_ms=2000))
+    db = Database(make_cluster(nodes=3))
     db.first_dry_run = db.command("create", "--address", "app1", "--port", "5433", "--dry-run",
                                   "-s", "work_mem=64mb", check=False)
     db.create()

@@ -14,7 +14,7 @@ CHECKSUM = "select count(*), sum(n) from shop.numbers"
 
 @pytest.fixture(scope="module")
 def made(make_cluster):
-    db = MariaDatabase(make_cluster(nodes=3, takeover_ms=2000))
+    db = MariaDatabase(make_cluster(nodes=3))
     db.create("-p", "Durability=ALWAYS", "--readers", "app2")
     db.sql(db.settle(), SCHEMA)
     return db

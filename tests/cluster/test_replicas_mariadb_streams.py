@@ -20,7 +20,7 @@ def read_after(db, position):
 
 
 def test_a_consumer_goes_on_from_its_gtid(make_cluster):
-    db = MariaDatabase(make_cluster(nodes=3, takeover_ms=2000))
+    db = MariaDatabase(make_cluster(nodes=3))
     db.create()
     db.sql(db.settle(), f"{SCHEMA}; grant replication slave, binlog monitor on *.* to writer")
     refused = db.command("slots", check=False)

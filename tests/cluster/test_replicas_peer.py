@@ -14,7 +14,7 @@ EAST, WEST = ["node1", "node2", "node3"], ["node4", "node5", "node6"]
 
 class Pair:
     def __init__(self, lab, version):
-        sides = start_sides(lab, str(BUILD / "stage"), [EAST, WEST], takeover_ms=2000, nodes=6,
+        sides = start_sides(lab, str(BUILD / "stage"), [EAST, WEST], nodes=6,
                             sites=(3, 3), round_trip_ms=80)
         self.lab, self.writers = lab, []
         self.main, self.follower = (PeerDatabase(side, version=version) for side in sides)

@@ -18,7 +18,7 @@ SILENCE = "select extract(epoch from now() - query_start) from pg_stat_activity 
 def made(lab_name):
     db = Database(Cluster(Lab(lab_name), str(BUILD / "stage")))
     try:
-        db.cluster.up(nodes=3, takeover_ms=2000)
+        db.cluster.up(nodes=3)
         db.create("-s", "autovacuum=off", "-s", "max_connections=20")
         for node in db.cluster.nodes():
             db.lab.sh(node, f": >/etc/more.conf; echo \"include '/etc/more.conf'\" >>{DATA}/postgresql.conf")

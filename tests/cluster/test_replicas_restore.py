@@ -16,7 +16,7 @@ NO_SERVERS = NO_DEBIAN_SERVER + "; rm -f /etc/systemd/system/multi-user.target.w
 def db(request, lab_name):
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
     try:
-        cluster.up(nodes=3, takeover_ms=2000)
+        cluster.up(nodes=3)
         made = request.param(cluster)
         made.create()
         made.table = "kept" if made.engine == "postgresql" else "mysql.kept"
@@ -70,7 +70,7 @@ def move_to_new_cluster(db, nodes, more=""):
     save = f"pkill -STOP -u postgres,mysql; tar -cz {db.data_dir} {more} 2>/dev/null | base64"
     disks = {node: db.lab.sh(node, save) for node in nodes}
     db.lab.down()
-    db.cluster.up(nodes=3, takeover_ms=2000)
+    db.cluster.up(nodes=3)
     for node in NODES:
         db.lab.sh(node, NO_SERVERS)
     for node, disk in disks.items():

@@ -20,7 +20,7 @@ def made(lab_name):
     db = Database(Cluster(Lab(lab_name), str(BUILD / "stage")))
     db.disks = Disks(db)
     try:
-        db.disks.up(takeover_ms=2000)
+        db.disks.up()
         db.create("--readers", "app2", "-p", f"Probe_timeout={PROBE_TIMEOUT_S}", "-s", "max_connections=30",
                   "-s", "max_standby_streaming_delay=-1")
         run(db, "clrg", "set", "-p", "Pingpong_interval=1", "db-rg")

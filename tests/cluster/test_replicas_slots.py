@@ -20,7 +20,7 @@ DROP_ALL = "select pg_drop_replication_slot(slot_name) from pg_replication_slots
 def made(request, lab_name):
     db = Streams(Cluster(Lab(lab_name), str(BUILD / "stage")), version=request.param)
     try:
-        db.cluster.up(nodes=3, takeover_ms=2000)
+        db.cluster.up(nodes=3)
         db.create_for_streams("-s", "wal_keep_size=16MB", "-s", "wal_sender_timeout=120s")
         yield db
     finally:

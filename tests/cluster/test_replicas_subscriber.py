@@ -12,7 +12,7 @@ HELD = "select count(*) from pg_stat_activity where wait_event = 'WaitForStandby
 
 @pytest.fixture(scope="module")
 def made(make_cluster):
-    db = Streams(make_cluster(nodes=3, takeover_ms=2000), version=17)
+    db = Streams(make_cluster(nodes=3), version=17)
     db.create_for_streams()
     db.subscriber = Subscriber(db)
     db.subscriber.subscribe()

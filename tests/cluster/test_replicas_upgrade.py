@@ -33,7 +33,7 @@ CONTENTS = (f"create tablespace far location '{HOME}/far'",
 
 @pytest.fixture(scope="module")
 def made(make_cluster):
-    db = UpgradeDatabase(make_cluster(nodes=3, takeover_ms=2000))
+    db = UpgradeDatabase(make_cluster(nodes=3))
     db.create("-s", "max_connections=120")
     for node in NODES:
         db.lab.sh(node, f"install -d -o postgres -m 700 {HOME}/far")

@@ -117,6 +117,7 @@ DRIFTS = {
 QUICK = ("properties", "more objects", "not tunable")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("drift,form", [
     pytest.param(drift, form, marks=() if form == "text" and drift in QUICK else pytest.mark.long)
     for form in ("text", "xml") for drift in DRIFTS])
@@ -158,6 +159,7 @@ WRONG = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("case", WRONG)
 def test_a_wrong_file_changes_nothing(whole, case):
     """Each file would also remove a running resource and change a setting."""

@@ -20,7 +20,7 @@ protocol bgp { local as 65001; neighbor 10.0.0.254 as 65000; ipv4 { import none;
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    made = make_cluster(nodes=3, sites=(2, 1), takeover_ms=2000, heartbeat_ms=60000)
+    made = make_cluster(nodes=3, sites=(2, 1), heartbeat_ms=60000)
     do(made, "clrg create far")
     return made
 

@@ -16,7 +16,7 @@ NO_FOREIGN_SOURCES = """table bridge cloud { chain sources { type filter hook pr
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    made = make_cluster(nodes=3, sites=(2, 1), round_trip_ms=2, takeover_ms=2000)
+    made = make_cluster(nodes=3, sites=(2, 1), round_trip_ms=2)
     for node in NODES:
         made.lab.sh(node, "sysctl -q net.ipv4.conf.all.rp_filter=1")
     return made

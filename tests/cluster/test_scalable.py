@@ -91,6 +91,7 @@ def test_no_connection_breaks_when_others_change(cluster):
         assert sum(held.found["opened"].values()) == HELD and not held.found["broken"] and not held.found["refused"], held.found
 
 
+@pytest.mark.long
 def test_only_its_own_connections_end_with_an_instance(cluster):
     with Held(cluster) as held:
         do(cluster, "clrg switch -n node1,node2 web-rg")
@@ -98,6 +99,7 @@ def test_only_its_own_connections_end_with_an_instance(cluster):
     assert held.found["broken"] == {"node3": held.found["opened"]["node3"]} and not held.found["refused"], held.found
 
 
+@pytest.mark.long
 def test_ports_of_old_connections_are_used_again(cluster):
     """The old connection still has a socket on node1, and the new one is on another node."""
     client = cluster.lab.popen("client1", "python3", "-c", SAME_PORTS, "10.88.0.201", "7000", "40", stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -115,6 +117,7 @@ def test_ports_of_old_connections_are_used_again(cluster):
     assert "ended" not in found and sum(found.values()) == 40, found
 
 
+@pytest.mark.long
 def test_what_a_stopped_instance_has_written_arrives(cluster):
     for node in cluster.nodes():
         cluster.lab.exec(node, "sh", "-c", "cat >/opt/sender.py", input=SENDER)
@@ -129,12 +132,14 @@ def test_what_a_stopped_instance_has_written_arrives(cluster):
     do(cluster, "clrs delete sender")
 
 
+@pytest.mark.long
 def test_an_address_in_use_stays(cluster):
     assert "resource web is enabled and uses address app1: disable it, too" in do(cluster, "clrs disable app1", code=37)
     for n in range(1, 7):
         do(cluster, f"clrg switch -n node{n % 3 + 1} sa-rg")
 
 
+@pytest.mark.long
 def test_sticky_clients(cluster):
     """Passive FTP: a client reaches one node on all ports, also those that are in no list.  DNS over UDP, and the node that a client knows."""
     service(cluster, "ftp", "app2", "7100 7101", "7100/tcp", "Load_balancing_policy=LB_STICKY_WILD")
@@ -146,6 +151,7 @@ def test_sticky_clients(cluster):
         assert len(set().union(*nodes.values())) == 3, nodes
 
 
+@pytest.mark.long
 def test_a_client_with_a_connection_stays(cluster):
     """Strong affinity: new weights do not move a client that still has a connection.  Afterwards it may move."""
     host = "10.88.0.201"
@@ -157,6 +163,7 @@ def test_a_client_with_a_connection_stays(cluster):
     assert not held.found["broken"], held.found
 
 
+@pytest.mark.long
 def test_round_robin(cluster):
     service(cluster, "turns", "app1", "7300", "7300/tcp", "Round_robin=TRUE")
     assert ask(cluster, "app1", "7300", 30)["7300"] == {"node1": 10, "node2": 10, "node3": 10}
@@ -170,6 +177,7 @@ def test_clients_on_cluster_nodes(cluster):
         assert ask(cluster, "app1", "7000", 3, on=node)["7000"] == {node: 3}, "the local instance answers"
 
 
+@pytest.mark.long
 def test_a_node_without_public_network_gets_no_clients(cluster):
     do(cluster, "clrg switch -n node1 sa-rg")
     cluster.lab.sh("node1", "ip link set priv0 mtu 1400; ip link set priv1 mtu 1400")
@@ -185,6 +193,7 @@ def test_a_node_without_public_network_gets_no_clients(cluster):
     cluster.lab.sh("node1", "ip link set priv0 mtu 1500; ip link set priv1 mtu 1500")
 
 
+@pytest.mark.long
 def test_one_line_makes_a_scalable_service(cluster):
     words = ["cluster", "service", "add", "shop", "--scalable", "--address", "app3", "--port", "7500", "--run", "python3 /opt/server.py 7500"]
     result = cluster.cmd("node1", *words)
@@ -194,6 +203,7 @@ def test_one_line_makes_a_scalable_service(cluster):
     assert "shop" not in do(cluster, "clrg list")
 
 
+@pytest.mark.long
 def test_later_filters_of_the_administrator_work(cluster):
     node = cluster.wait_online("sa-rg")
     ping = ("ping", "-4", "-c1", "-W1", node)
@@ -208,6 +218,7 @@ def test_later_filters_of_the_administrator_work(cluster):
         cluster.lab.sh(node, "tc filter del dev eth0 ingress prio 40000")
 
 
+@pytest.mark.long
 def test_a_node_that_leaves_cleans_up(cluster):
     def left(node):
         return cluster.lab.sh(node, "tc filter show dev eth0 ingress; ip -o address show dev lo to 10.88.0.201")

@@ -14,6 +14,8 @@ from cluster_lab import Cluster
 from test_disks import disk
 from test_quorum import iscsi
 
+pytestmark = pytest.mark.long
+
 BOTH = ["node2", "node3"]
 INITIATOR = Path(__file__).with_name("iscsi_initiator.py")
 

@@ -14,7 +14,7 @@ RTR = "RESOURCE_TYPE = idle; VENDOR_ID = T; RT_BASEDIR = /bin; START = true; STO
 
 @pytest.fixture(scope="module")
 def sites(make_cluster):
-    made = make_cluster(nodes=5, sites=(2, 2, 1), round_trip_ms=2, takeover_ms=2000)
+    made = make_cluster(nodes=5, sites=(2, 2, 1), round_trip_ms=2)
     made.lab.exec("node1", "sh", "-c", "cat >/tmp/rtr", input=RTR)
     do(made, "clrt register -f /tmp/rtr T.idle")
     return made

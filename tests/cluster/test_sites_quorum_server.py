@@ -10,7 +10,7 @@ pytestmark = pytest.mark.long
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    made = make_cluster(nodes=4, sites=(2, 2), round_trip_ms=2, takeover_ms=2000)
+    made = make_cluster(nodes=4, sites=(2, 2), round_trip_ms=2)
     for machine in made.lab.names():
         made.lab.sh(machine, "mkdir -p /etc/scqsd; umask 077;"
                              f"echo {made.lab.name}:{'5a' * 32} >/etc/scqsd/secret")

@@ -17,7 +17,7 @@ HEARTBEAT_MS = 8000
 def cluster(make_cluster):
     """node2 runs app-rg with /global/web, which it also serves, and next-rg, which depends on app-rg.
     node3 runs far-rg with the same files, and local-rg with /data."""
-    made = make_cluster(nodes=3, takeover_ms=2000, heartbeat_ms=HEARTBEAT_MS)
+    made = make_cluster(nodes=3, heartbeat_ms=HEARTBEAT_MS)
     made.lab.disk_add("files", "32M", kind="scsi")
     made.lab.disk_add("data", "32M", kind="scsi")
     do(made, "cldevice populate")

@@ -742,6 +742,7 @@ def test_validate_service(agent, given, complaint):
     assert (complaint or "") in agent.gds("validate", ok=complaint is None, extra=everything + given).stderr
 
 
+@pytest.mark.long
 def test_exec_times(lab, agents):
     """Measures the documented times.  Does not check a speed."""
     first, _ = agents

@@ -21,7 +21,7 @@ done"""
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    made = make_cluster(nodes=5, takeover_ms=2000)
+    made = make_cluster(nodes=5)
     for node in made.nodes():
         made.lab.sh(node, "mkdir /etc/web; cat >/etc/web/nginx.conf", input=NGINX)
         made.lab.sh(node, INSTALL)

@@ -26,7 +26,7 @@ def node_firewall():
 
 @pytest.fixture(scope="module")
 def prepared(make_cluster):
-    cluster = make_cluster(nodes=3, sites=(3,), round_trip_ms=2, takeover_ms=2000)
+    cluster = make_cluster(nodes=3, sites=(3,), round_trip_ms=2)
     for node in cluster.nodes():
         cluster.lab.exec(node, "sh", "-c", "cat >/opt/server.py", input=SERVER)
     cluster.lab.exec("client1", "nft", "-f", "-", input=STATEFUL % "input")

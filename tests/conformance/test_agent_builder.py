@@ -184,6 +184,7 @@ def test_settings_are_kept_from_run_to_run(run, tmp_path):
     assert done.returncode == REFUSED and "unknown setting \"RT_COLOUR\"" in done.stderr and "rtconfig:18:" in done.stderr
 
 
+@pytest.mark.long
 @TOOLS
 @pytest.mark.parametrize("options", ["", pytest.param("-k", marks=pytest.mark.long), "-g"])
 def test_user_code_survives(options, run, tmp_path):
