@@ -5,19 +5,21 @@ STAGE    = $(abspath $(BUILD))/stage
 PYTHON   = /usr/bin/python3
 SEEDS   ?= 20000
 SUITE   ?= $(shell sed -n s/^VERSION_CODENAME=//p /etc/os-release)
-SUITES  ?= deb rpm live upgrade web vm long agents
 RELEASE ?= c5efcefe
 PARHELION_CACHE ?= /var/cache/parhelion-tests
 JOBS     = $(shell nproc)
-MINUTES ?= 2
+PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider
 export BUILD SUITE PARHELION_CACHE
 
-.PHONY: all build deps stage demo lint check check-release check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
+.PHONY: all build deps stage demo lint check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
 
 deps:
 	@packaging/install-deps
+
+%-packages:
+	@packaging/install-deps $@
 
 build: deps
 	@test -f $(BUILD)/build.ninja || meson setup $(BUILD) $(MESON_ARGS) >$(BUILD).log 2>&1 || { cat $(BUILD).log; exit 1; }
@@ -38,42 +40,62 @@ lint: build
 	@$(PYTHON) -B tests/lint/lint.py $(BUILD)
 
 # Unit tests, simulator, checks of the source tree, and the cluster tests with real daemons.
-check: stage
-	@$(PYTHON) tests/run.py $(BUILD)
+check: stage check-packages
+	@$(PYTHON) -B tests/run.py $(BUILD)
 
 # The same while stress-ng loads all processors: no test may depend on an idle machine.
-check-loaded: stage
-	@$(PYTHON) tests/run.py $(BUILD) --loaded
+check-loaded: stage check-packages
+	@$(PYTHON) -B tests/run.py $(BUILD) --loaded
+
+# Only the tests in C, and the checks of the source tree.
+check-unit: build
+	@$(PYTHON) -B tests/run.py $(BUILD) --no-cluster
 
 # Also runs the tests that take long (two minutes of chaos, thousands of tags, all kinds of quorum devices), and 20,000 seeds of the simulator.
-check-long: stage
-	@packaging/install-deps long-packages
+# TESTS=FILES runs only these files; so it does for check-agents, check-upgrade, check-web and vm.
+check-long: stage check-packages long-packages
+ifdef TESTS
+	@LONG=1 PYTEST_DEBUG_TEMPROOT=/dev/shm $(PYTEST) --timeout=900 $(TESTS)
+else
 	@$(BUILD)/tests/sim/sim -n 20000 -j $(JOBS)
-	@LONG=1 $(PYTHON) tests/run.py $(BUILD)
+	@LONG=1 $(PYTHON) -B tests/run.py $(BUILD)
+endif
 
-# All long suites, one after the other, and a table of their results: check-release [SUITES="deb live"].  The logs are in $(BUILD)/suites.
-check-release: export LONG ?= 1
+# All long suites, file by file.  It keeps the results of this tree, and goes on where it stopped: check-release [MINUTES=60] [SUITES="deb live"].
 check-release:
-	@$(PYTHON) -B tests/suites.py $(foreach s,$(SUITES),$(if $(filter long web upgrade agents,$s),check-)$s$(if $(filter deb rpm,$s),-check))
+	@$(PYTHON) -B tests/long_suites.py $(if $(MINUTES),--minutes $(MINUTES)) $(SUITES)
 
-# Builds the tree on Debian 13, and runs the long tests of agents and databases with its servers and OCF agents: check-agents [TESTS=FILES].
-# The tests of an upgrade from PostgreSQL 15 are left out.
-check-agents: TESTS ?= $(filter-out %_upgrade.py %_years.py, \
+# The same for the parts that have changed since a commit; the default is the upstream branch, else HEAD: check-changed [SINCE=COMMIT].
+check-changed: SINCE ?= $(shell git rev-parse -q --verify @{upstream} 2>/dev/null || echo HEAD)
+check-changed:
+	@$(PYTHON) -B tests/long_suites.py --since $(SINCE) $(if $(MINUTES),--minutes $(MINUTES)) $(SUITES)
+
+# The jobs of each long suite.  Debian 13 has no PostgreSQL 15 to upgrade from.
+jobs.long    = $(wildcard tests/harness/test_*.py tests/conformance/test_*.py tests/cluster/test_*.py)
+jobs.live    = $(patsubst tests/systemd/story_%.py,%,$(wildcard tests/systemd/story_*.py))
+jobs.agents  = $(filter-out %_upgrade.py %_years.py, \
 	$(wildcard $(patsubst %,tests/cluster/test_%.py,agents ocf* applications samples postgresql database_* replicas*)))
-check-agents:
-	@packaging/install-deps deb-packages
-	@$(if $(filter %backup.py,$(TESTS)),tools/lab/conda-tree seaweedfs >/dev/null && tools/lab/conda-tree postgresql=15 >/dev/null)
+jobs-of-%:
+	@echo $(or $(jobs.$*),$(wildcard tests/$*/test_*.py))
+
+stage-trixie: deb-packages
 	@packaging/in-debian trixie agents-packages make -o deps stage BUILD=build-trixie
-	@LONG=1 BUILD=build-trixie packaging/in-debian trixie agents-packages $(PYTHON) -B -m pytest -q -p no:cacheprovider -n 4 --dist loadfile --timeout=600 $(TESTS)
+
+# Builds the tree on Debian 13, and runs the long tests of agents and databases with its servers and OCF agents.
+check-agents: TESTS ?= $(jobs.agents)
+check-agents: stage-trixie
+	@$(if $(filter %backup.py,$(TESTS)),tools/lab/conda-tree seaweedfs >/dev/null && tools/lab/conda-tree postgresql=15 >/dev/null)
+	@LONG=1 BUILD=build-trixie packaging/in-debian trixie agents-packages $(PYTEST) $(if $(word 2,$(filter %.py,$(TESTS))),-n 4 --dist loadfile) \
+		--timeout=600 $(TESTS)
 
 # Builds the releases from the git history, and upgrades clusters of them node by node and back, first from the last one.
 check-upgrade: stage
-	@LONG=1 $(PYTHON) -B -m pytest -q -p no:cacheprovider --timeout=1200 tests/upgrade
+	@LONG=1 $(PYTEST) --timeout=1200 $(or $(TESTS),tests/upgrade)
 
 # Chromium uses the page of the manager on simulated machines.  The screenshots are in $(BUILD)/screenshots.
 check-web: stage $(BUILD)/axe-core/axe.min.js
 	@packaging/install-deps web-packages
-	@LONG=1 $(PYTHON) -B -m pytest -q -p no:cacheprovider --timeout=300 tests/web
+	@LONG=1 $(PYTEST) --timeout=300 $(or $(TESTS),tests/web)
 
 $(BUILD)/axe-core/axe.min.js: packaging/npm-files
 	@packaging/npm-files axe-core $(@D)
@@ -113,7 +135,7 @@ rpm: deps
 
 # Inspects these packages, and installs, uses and removes them on simulated machines.
 rpm-check: rpm stage
-	@LONG=1 $(PYTHON) -B -m pytest -q -p no:cacheprovider --timeout=600 tests/rpm
+	@LONG=1 $(PYTEST) --timeout=600 tests/rpm
 
 # How long a client gets no answer after a switch, a killed server and a lost machine, relative to the unavoidable minimum.
 # bench-failover [RUNS=5] [TAKEOVER_MS=220]
@@ -197,11 +219,11 @@ bench-pmf: build
 # Random faults in one cluster with all kinds of services: chaos MINUTES=60 [SEED=s] [FAULTS=a,b]; see tests/chaos/README.md.
 chaos: stage
 	@packaging/install-deps long-packages
-	@$(PYTHON) tests/chaos/whole_cluster.py $(BUILD) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) $(if $(FAULTS),--faults $(FAULTS))
+	@$(PYTHON) tests/chaos/whole_cluster.py $(BUILD) --minutes $(or $(MINUTES),2) $(if $(SEED),--seed $(SEED)) $(if $(FAULTS),--faults $(FAULTS))
 
 # Fast, overlapping faults of the membership: chaos-storm MINUTES=10 [SEED=s] [NODES=n] [RESOURCES=300] [PARKING=no].
 chaos-storm: stage
-	@$(PYTHON) tests/chaos/chaos.py $(BUILD) --minutes $(MINUTES) $(if $(filter no,$(PARKING)),--no-parking) $(if $(SEED),--seed $(SEED)) $(if $(NODES),--nodes $(NODES)) \
+	@$(PYTHON) tests/chaos/chaos.py $(BUILD) --minutes $(or $(MINUTES),2) $(if $(filter no,$(PARKING)),--no-parking) $(if $(SEED),--seed $(SEED)) $(if $(NODES),--nodes $(NODES)) \
 		$(if $(RESOURCES),--resources $(RESOURCES))
 
 # Random faults and users in each replicated database: chaos-replicas [ENGINE=mariadb] [COUNT=500] [SEED=s] [DURABILITY=ALWAYS] [TAKEOVER_MS=2000]
@@ -224,14 +246,14 @@ live: deb
 vm: stage
 	@packaging/install-deps vm-packages
 	@lacking=$$($(PYTHON) -B tests/vm/vm.py); if [ "$$lacking" ]; then echo "skipped: $$lacking"; else \
-		$(PYTHON) -B -m pytest -q -p no:cacheprovider tests/vm; fi
+		$(PYTEST) $(or $(TESTS),tests/vm); fi
 
 # A separate build with address and undefined-behaviour sanitizers.  Optimized, it would compile four times as long, and gcc would warn about its own temporaries.
 asan:
 	@$(MAKE) --no-print-directory build BUILD=build-asan MESON_ARGS="$(MESON_ARGS) -Db_sanitize=address,undefined -Db_lundef=false -Doptimization=0"
 
 asan-check: asan
-	@$(PYTHON) tests/run.py build-asan --no-cluster
+	@$(PYTHON) -B tests/run.py build-asan --no-cluster
 
 # Simulates whole clusters with random faults.  Prints the number of seeds per second, and a command to repeat each failure.
 sim: build
