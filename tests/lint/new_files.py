@@ -4,6 +4,7 @@ An old file stays old when it is moved or edited.  Git recognises a move if at l
 unchanged, so moves are followed one commit at a time.
 """
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -16,9 +17,9 @@ class NoHistory(Exception):
     """The tree lacks the history that tells old files from new ones."""
 
 
-def git(root: Path, *args: str, index: Path | None = None) -> str:
+def git(root: Path, *args: str, index: Path | None = None, stdin: str = "") -> str:
     env = {**os.environ, "GIT_INDEX_FILE": str(index)} if index else None
-    return os.fsdecode(subprocess.run(["git", *args], cwd=root, env=env, check=True,
+    return os.fsdecode(subprocess.run(["git", *args], cwd=root, env=env, check=True, input=stdin.encode(),
                                       capture_output=True).stdout)
 
 
@@ -30,7 +31,14 @@ def follow(old: set[str], moves: str) -> set[str]:
     """Returns the paths of the old files after the moves.  Git prints a move as score, source, target."""
     fields = names(moves)
     moved = {source: target for source, target in zip(fields[1::3], fields[2::3]) if source in old}
-    return old - set(moved) | set(moved.values())
+    return old - set(moved) | set(moved.values()) if moved else old
+
+
+def moves_of(root: Path, steps: list[tuple[str, str]]) -> list[str]:
+    """Returns the moves of each (commit, parent), with one run of git.  It prints the commit before them."""
+    listing = git(root, "diff-tree", "--stdin", "--always", "-r", *MOVES,
+                  stdin="".join(f"{commit} {parent}\n" for commit, parent in steps))
+    return re.findall(r"[0-9a-f]+\0((?:R\d+\0[^\0]+\0[^\0]+\0)*)", listing)
 
 
 def old_at_head(root: Path, base: str) -> set[str]:
@@ -38,12 +46,11 @@ def old_at_head(root: Path, base: str) -> set[str]:
     old_at = {base: old}
     history = git(root, "rev-list", "--reverse", "--topo-order", "--ancestry-path", "--parents",
                   f"{base}..HEAD")
-    for line in history.splitlines():
-        commit, *parents = line.split()
-        old = set()
-        for parent in filter(old_at.__contains__, parents):
-            old |= follow(old_at[parent], git(root, "diff-tree", "-r", *MOVES, parent, commit))
-        old_at[commit] = old
+    parents = {commit: rest for commit, *rest in map(str.split, history.splitlines())}
+    steps = [(commit, p) for commit in parents for p in parents[commit] if p == base or p in parents]
+    for (commit, parent), moves in zip(steps, moves_of(root, steps), strict=True):
+        old = follow(old_at[parent], moves)
+        old = old_at[commit] = old_at[commit] | old if commit in old_at else old
     return old
 
 
