@@ -33,10 +33,9 @@ stage: build
 demo: stage
 	@$(PYTHON) $(BUILD)/tools/lab/demo.py $(STAGE) $(if $(KEEP),--keep) $(if $(LOG),--log)
 
-# Formatters and linters, for the files that are newer than release 0.1.0.
+# Formatters and linters, for the files that are newer than release 0.1.0.  Clean results are cached in $(PARHELION_CACHE)/lint.
 lint: build
 	@packaging/install-deps lint-packages
-	@$(PYTHON) -B -m pytest -q -p no:cacheprovider tests/lint
 	@$(PYTHON) -B tests/lint/lint.py $(BUILD)
 
 # Unit tests, simulator, checks of the source tree, and the cluster tests with real daemons.

@@ -1,84 +1,64 @@
 #!/usr/bin/python3
 """Runs the linters on every file that did not exist at commit 4e63efa.
 
-The last line is "N passed, N failed"; one linter on one file counts as one.
+A check is one linter on one file.  Checks without findings are remembered in $PARHELION_CACHE/lint, and run
+again only when something changes that they read.
 """
 import argparse
 import os
-import re
 import shutil
-import subprocess
 import sys
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import NamedTuple
 
+from c_inputs import llvm_program
+from linters import HERE, LINTERS, ClangFormat, Folders, Linter, language
 from new_files import NoHistory, new_files
+from result_cache import ResultCache
 
-HERE = Path(__file__).resolve().parent
 BASE = "4e63efa"
-SUFFIXES = {".c": "c", ".h": "c", ".py": "python", ".sh": "shell", ".bash": "shell", ".js": "js",
-            ".mjs": "js"}
-INTERPRETERS = {"python": rb"python[\d.]*", "shell": rb"(ba|da|k)?sh", "js": rb"node(js)?"}
-CLANG_FORMAT = ["clang-format", f"--style=file:{HERE / 'clang-format.yml'}"]
+CACHE = Path(os.environ.get("PARHELION_CACHE") or "/var/cache/parhelion-tests", "lint")
+
+Checks = dict[Linter, list[str]]
 
 
-class Check(NamedTuple):
-    file: str
-    command: list[str]
+def plan_checks(files: list[str], folders: Folders) -> Checks:
+    kinds = {file: language(folders.root / file) for file in files}
+    return {linter: covered for linter in (make(folders) for make in LINTERS)
+            if (covered := [file for file in files if linter.covers(file, kinds[file])])}
 
 
-def language(path: Path) -> str | None:
-    if path.suffix in SUFFIXES:
-        return SUFFIXES[path.suffix]
-    with path.open("rb") as file:
-        first = file.readline(200)
-    for name, pattern in INTERPRETERS.items():
-        if re.match(rb"#!(.*[/ ])?" + pattern + rb"(\s|$)", first):
-            return name
-    return None
-
-
-def mypy(file: str, build: Path) -> list[str]:
-    """Older modules have no annotations.  So their faults are not reported, and new code may call them."""
-    return ["mypy", "--strict", "--follow-imports=silent", "--allow-untyped-calls", "--no-error-summary",
-            "--config-file=", f"--cache-dir={build / 'mypy-cache' / file}"]
-
-
-def linters(file: str, kind: str | None, build: Path) -> list[list[str]]:
-    """Returns the commands that check a file, without the name of the file."""
-    if kind == "c":
-        return [[*CLANG_FORMAT, "--dry-run", "--Werror"],
-                ["clang-tidy", "--quiet", f"-p={build}", f"--config-file={HERE / 'clang-tidy.yml'}",
-                 "--extra-arg=-w"]]       # warnings are the business of the compiler
-    if kind == "python":
-        flake8 = ["flake8", "--isolated", "--max-line-length=110"]
-        return [flake8] if file.startswith("tests/") else [flake8, mypy(file, build)]
-    if kind == "shell":
-        return [["shellcheck", "--external-sources", "--source-path=SCRIPTDIR"]]
-    if kind == "js":
-        return [["eslint", "--no-eslintrc", "--no-ignore", "--max-warnings=0", "--format=unix",
-                 f"--config={HERE / 'eslint.json'}"]]
-    return []
-
-
-def run(check: Check, root: Path) -> str | None:
-    """Returns the findings, or None if the file is good."""
-    # A Node.js that is not Debian's does not find Debian's modules by itself.
-    env = {**os.environ, "NODE_PATH": "/usr/share/nodejs:/usr/lib/nodejs", "MYPYPATH": "tools/lab"}
-    done = subprocess.run([*check.command, f"./{check.file}"], cwd=root, env=env, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
-    return done.stdout if done.returncode else None
-
-
-def obstacle(checks: list[Check], build: Path) -> str | None:
-    tools = {check.command[0] for check in checks}
+def obstacle(checks: Checks, build: Path) -> str | None:
+    tools = {linter.name for linter in checks}
+    if "clang-tidy" in tools and shutil.which("clang-tidy"):
+        tools.add(str(llvm_program("clang-scan-deps")))
     missing = sorted(tool for tool in tools if not shutil.which(tool))
     if missing:
         return f'{", ".join(missing)}: not installed; run "packaging/install-deps lint-packages"'
     if "clang-tidy" in tools and not (build / "compile_commands.json").exists():
         return f'{build} has no compile_commands.json, which clang-tidy needs; run "make build"'
     return None
+
+
+def run_checks(checks: Checks, cache: ResultCache) -> tuple[int, int]:
+    """Prints the findings.  Returns how many checks came from the cache, and how many have findings."""
+    cached = failed = 0
+    batches = []
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        inputs = dict(zip(checks, pool.map(Linter.inputs, checks, checks.values())))
+        for linter, files in checks.items():
+            clean = {file for file, read in inputs[linter].items() if cache.has(read)}
+            cached += len(clean)
+            batches += [(linter, batch) for batch in linter.batches([f for f in files if f not in clean])]
+        for (linter, batch), findings in zip(batches, pool.map(lambda job: Linter.findings(*job), batches)):
+            failed += len(findings)
+            for file in batch:
+                if file in findings:
+                    print(f"FAILED {linter.name} {file}\n{findings[file]}", flush=True)
+                elif file in inputs[linter]:
+                    cache.add(inputs[linter][file])
+    return cached, failed
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -96,8 +76,24 @@ def parse_arguments() -> argparse.Namespace:
 
 
 def give_up(reason: str) -> int:
-    print(f"lint: {reason}\n0 passed, 1 failed")
+    print(f"lint: {reason}")
     return 1
+
+
+def lint(files: list[str], folders: Folders, fix: bool) -> int:
+    checks = plan_checks(files, folders)
+    if reason := obstacle(checks, folders.build):
+        return give_up(reason)
+    for linter in checks:
+        if fix and isinstance(linter, ClangFormat):
+            linter.fix(checks[linter])      # the check below reports a failure
+    cache = ResultCache(CACHE, {folders.root: "<root>", folders.build: "<build>", HERE: "<lint>"})
+    cached, failed = run_checks(checks, cache)
+    cache.prune()
+    checked = [file for covered in checks.values() for file in covered]
+    print(f"lint: {len(checked)} checks of {len(set(checked))} files, {cached} from the cache, "
+          f"{failed} with findings")
+    return 1 if failed else 0
 
 
 def main() -> int:
@@ -108,21 +104,9 @@ def main() -> int:
     except NoHistory as error:
         return give_up(str(error))
     places = [path.resolve() for path in args.paths] or [root]
-    kinds = {f: language(root / f) for f in files if any((root / f).is_relative_to(p) for p in places)}
-    checks = [Check(f, command) for f, kind in kinds.items() for command in linters(f, kind, build)]
-    if reason := obstacle(checks, build):
-        return give_up(reason)
-    if args.fix:
-        for file in (f for f, kind in kinds.items() if kind == "c"):
-            run(Check(file, [*CLANG_FORMAT, "-i"]), root)       # the check below reports a failure
-    failed = 0
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for check, findings in zip(checks, pool.map(lambda check: run(check, root), checks)):
-            if findings is not None:
-                failed += 1
-                print(f"FAILED {check.command[0]} {check.file}\n{findings}", flush=True)
-    print(f"{len(checks) - failed} passed, {failed} failed")
-    return 1 if failed else 0
+    files = [file for file in files if any((root / file).is_relative_to(place) for place in places)]
+    with tempfile.TemporaryDirectory() as scratch:
+        return lint(files, Folders(root, build, Path(scratch)), args.fix)
 
 
 if __name__ == "__main__":

@@ -1,49 +1,12 @@
 """lint.py on a small repository: which files it checks, and that each linter finds a fault."""
-import json
-import subprocess
-from pathlib import Path
-
 import pytest
 
-LINT = Path(__file__).with_name("lint.py")
-OLD = "import os,sys\n" + "".join(f"def old_{n}(x): return x+{n}\n" for n in range(20))
-
-
-def git(root, *args):
-    subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *args], cwd=root,
-                   check=True, capture_output=True)
-
-
-def commit(root):
-    git(root, "add", "--all")
-    git(root, "commit", "-m", "step")
-
-
-def write(root, files):
-    for name, text in files.items():
-        (root / name).parent.mkdir(exist_ok=True)
-        (root / name).write_text(text)
-
-
-def lint(root, *args):
-    """Returns the failed checks and the whole output."""
-    done = subprocess.run([LINT, root / "build", "--root", root, "--base", "base", *args], text=True,
-                          capture_output=True, check=False)
-    failed = {line[7:] for line in done.stdout.splitlines() if line.startswith("FAILED ")}
-    assert done.stdout.endswith(" failed\n"), done.stderr
-    assert (done.returncode == 0) == done.stdout.endswith(" 0 failed\n")
-    return failed, done.stdout
+from small_repository import commit, create, git, lint, write
 
 
 @pytest.fixture
 def root(tmp_path):
-    commands = [{"directory": str(tmp_path), "file": "a.c", "command": "cc -c a.c"}]
-    write(tmp_path, {"old.py": OLD, ".gitignore": "/build/\n", "build/ignored.py": OLD,
-                     "build/compile_commands.json": json.dumps(commands)})
-    git(tmp_path, "init")
-    commit(tmp_path)
-    git(tmp_path, "tag", "base")
-    return tmp_path
+    return create(tmp_path / "clone")
 
 
 def test_each_linter_finds_a_fault(root):
@@ -61,12 +24,12 @@ def test_good_files_pass(root):
     write(root, {"a.c": "int x;\n", "new.py": "import old\n\nprint(old.old_1(2))\n", "notes": "rm $1\n",
                  "run": '#!/bin/sh\nrm "$1"\n',
                  "page.js": "export const f = (a) => a?.b ?? import('./c.js');\n"})
-    assert lint(root)[1] == "6 passed, 0 failed\n"
+    assert lint(root)[1] == "lint: 6 checks of 4 files, 0 from the cache, 0 with findings\n"
 
 
 def test_an_old_file_stays_exempt_after_moves_and_edits(root):
     (root / "old.py").rename(root / "moved.py")
-    assert lint(root)[1] == "0 passed, 0 failed\n"
+    assert lint(root)[1] == "lint: 0 checks of 0 files, 0 from the cache, 0 with findings\n"
     commit(root)
     write(root, {"moved.py": "import re,os\n"})
     commit(root)
