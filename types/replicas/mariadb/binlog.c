@@ -79,6 +79,12 @@ static int read_event(struct binlog *log, struct binlog_event *ret, struct err *
 	return size < HEADER_BYTES || feof(log->file) || ferror(log->file) ? refuse_damage(err) : 1;
 }
 
+/* Has a read gone past the end of the event, or of the file? */
+static bool has_overrun(const struct binlog *log)
+{
+	return feof(log->file) || (uint64_t)ftello(log->file) > log->offset;
+}
+
 static int read_gtid_list(struct binlog *log, struct err *err)
 {
 	for (uint64_t count = read_number(log, 4) & 0x0FFFFFFF; count; count--) {
@@ -87,10 +93,10 @@ static int read_gtid_list(struct binlog *log, struct err *err)
 		gtid.domain = (uint32_t)read_number(log, 4);
 		gtid.server = (uint32_t)read_number(log, 4);
 		gtid.number = read_number(log, 8);
-		if (feof(log->file) || !gtid_state_add(&log->state, gtid))
+		if (has_overrun(log) || !gtid_state_add(&log->state, gtid))
 			return refuse_damage(err);
 	}
-	return 0;
+	return has_overrun(log) ? refuse_damage(err) : 0;
 }
 
 int binlog_open(const char *path, struct binlog *ret, struct err *err)
@@ -127,7 +133,7 @@ int binlog_next(struct binlog *log, struct transaction *ret, struct err *err)
 				     .gtid.server = event.server };
 	ret->gtid.number = read_number(log, 8);
 	ret->gtid.domain = (uint32_t)read_number(log, 4);
-	return feof(log->file) || !gtid_state_add(&log->state, ret->gtid) ? refuse_damage(err) : 1;
+	return has_overrun(log) || !gtid_state_add(&log->state, ret->gtid) ? refuse_damage(err) : 1;
 }
 
 void binlog_done(struct binlog *log)
