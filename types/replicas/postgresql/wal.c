@@ -10,6 +10,7 @@
 
 enum { PAGE = 8192, PAGE_HEADER = 24, LONG_PAGE_HEADER = 40, SEGMENT_NAME = 24, ANCESTORS_MAX = 64 };
 enum { PAGE_CONTINUES = 0x1, PAGE_OVERWRITES = 0x8, XLOG_MANAGER = 0, XLOG_SWITCH = 0x40 };
+enum { SEGMENT_MAX = 1 << 30 }; /* bytes, as in the server */
 #define ALIGNED(lsn) (((lsn) + 7) & ~UINT64_C(7))
 
 struct page_header {
@@ -140,7 +141,8 @@ uint64_t wal_segment_size(const char *data_dir)
 		_cleanup_free_ char *path = xasprintf("%s/pg_wal/%s", data_dir, name);
 		struct stat st;
 
-		if (strlen(name) != SEGMENT_NAME || stat(path, &st) < 0 || (st.st_size & (st.st_size - 1)))
+		if (strlen(name) != SEGMENT_NAME || stat(path, &st) < 0 || st.st_size > SEGMENT_MAX ||
+		    (st.st_size & (st.st_size - 1)))
 			continue;
 		size = MAX(size, (uint64_t)st.st_size);
 		if (++seen == 3)
@@ -348,6 +350,21 @@ static int scan(const char *data_dir, const struct control *control, uint32_t ti
 	return -r.error;
 }
 
+/* The newest timeline whose history has `ancestor`; without one, `ancestor` itself. */
+static uint32_t newest_descendant(const char *data_dir, uint32_t ancestor)
+{
+	uint32_t newest = ancestor;
+
+	FOR_NAMES(name, "%s/pg_wal", data_dir) {
+		uint32_t timeline = text_ends_with(name, ".history") ? timeline_in(name) : 0;
+		_cleanup_free_ char *history = timeline > newest ? history_read(data_dir, timeline) : NULL;
+
+		if (history && history_end_of(history, ancestor))
+			newest = timeline;
+	}
+	return newest;
+}
+
 /* A checkpoint removes old segments, so the scan counts only if there was none meanwhile. */
 int wal_find_end(const char *data_dir, uint64_t from, struct wal_end *ret, struct err *err)
 {
@@ -355,16 +372,9 @@ int wal_find_end(const char *data_dir, uint64_t from, struct wal_end *ret, struc
 	int r = control_read(data_dir, false, &after, err), found = 0;
 
 	for (bool again = true; r == 0 && again; again = before.checkpoint != after.checkpoint) {
-		uint32_t timeline = MAX(wal_newest_timeline(data_dir), after.timeline);
+		uint32_t timeline = newest_descendant(data_dir, after.timeline);
 
 		before = after;
-		for (;; timeline--) {
-			_cleanup_free_ char *history = history_read(data_dir, timeline);
-
-			if (timeline == before.timeline ||
-			    (history && history_end_of(history, before.timeline)))
-				break;
-		}
 		found = scan(data_dir, &before, timeline, from > before.checkpoint ? from : 0, ret);
 		r = control_read(data_dir, false, &after, err);
 	}
@@ -382,7 +392,7 @@ int wal_read_tail(const char *data_dir, struct wal_end end, uint64_t limit, stru
 
 	reader_init(&r, data_dir, end.timeline);
 	segment_at = r.segment_size ? (limit - 1) / r.segment_size * r.segment_size : limit;
-	for (r.at = limit - 1; r.at > segment_at && !load_page(&r); r.at = limit - 1)
+	for (r.at = limit - 1; r.segment_size && r.at > segment_at && !load_page(&r); r.at = limit - 1)
 		limit = r.page_at;
 	ret->from = r.page_at > segment_at ? r.page_at - PAGE : segment_at;
 	ret->len = (size_t)(limit - ret->from);
