@@ -79,6 +79,14 @@ static char *name_origin(const struct source *from, const struct hba_line *line)
 		     : xasprintf("%s, line %u", from->path, line->number);
 }
 
+/* Such a line would swallow the next one, which may come from another file. */
+static bool ends_with_backslash(const char *line)
+{
+	const char *last = strrchr(line, '\\');
+
+	return last && !last[1 + strspn(last + 1, "\r")];
+}
+
 static int add_rule(const struct source *from, const struct hba_line *line, struct rules *to, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist fields = { 0 }, list = { 0 };
@@ -101,7 +109,7 @@ static int add_rule(const struct source *from, const struct hba_line *line, stru
 		buf_printf(&to->bare, "%s\n", rule);
 		strlist_take(&to->origins, name_origin(from, line));
 	}
-	if (expanded || line->newlines > line->number || text_ends_with(raw, "\\"))
+	if (expanded || line->newlines > line->number || ends_with_backslash(raw))
 		buf_printf(&to->whole, "%s\n", rule);
 	else
 		buf_printf(&to->whole, "%s\n", raw);
