@@ -26,6 +26,8 @@ replicas_pure = files('lag_clock.c', 'waited_set.c')
 replicas_slot = files('postgresql/slot.c')
 replicas_gtid = files('mariadb/gtid.c')
 replicas_wal = files('postgresql/wal.c')
+replicas_binlog = files('mariadb/binlog.c')
+replicas_rules = files('postgresql/rules.c')
 
 foreach name, row : {
   #              title         port    user        library              sources
