@@ -254,6 +254,11 @@ asan:
 asan-check: asan
 	@$(PYTHON) -B tests/run.py build-asan --no-cluster
 
+# Runs each fuzzer for about a second with a fixed seed, or searches for longer: fuzz [SECONDS=300] [TARGETS="wal binlog"].
+.PHONY: fuzz
+fuzz: deps
+	@$(PYTHON) -B tests/fuzz/run.py build-fuzz $(TARGETS) $(if $(SECONDS),--seconds $(SECONDS))
+
 # Simulates whole clusters with random faults.  Prints the number of seeds per second, and a command to repeat each failure.
 sim: build
 	@$(BUILD)/tests/sim/sim -n $(SEEDS) -j $(JOBS)
@@ -276,4 +281,4 @@ mutants: deps
 	@$(PYTHON) tests/mutants/run.py --results tests/mutants/results.md
 
 clean:
-	rm -rf build build-asan build-trixie build.log build-asan.log build-trixie.log
+	rm -rf build build-asan build-fuzz build-trixie build.log build-asan.log build-trixie.log
