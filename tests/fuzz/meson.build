@@ -16,7 +16,7 @@ foreach name, row : {
   'rtr':          [[], rgm_dep],
   'servers':      [server_parsers, []],
   'varlink':      [[], varlink_dep],
-  'wake':         [[], hints_dep],
+  'wake':         [hints_sources, [nettle, declare_dependency(compile_args: '-DHINTS_MAX=32')]],
   'wal':          [['scratch.c', 'wal_writer.c', replicas_wal], []],
 }
   parts = {'sources': [f'fuzz_@name@.c', row[0]], 'dependencies': [row[1], base_dep], 'include_directories': [inc, types_inc]}

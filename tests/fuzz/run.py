@@ -19,7 +19,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 TARGETS = sorted(source.stem.removeprefix("fuzz_") for source in HERE.glob("fuzz_*.c"))
 # The inputs of a short run.  They take about a second.
-RUNS = {"access_rules": 1000, "cib": 800, "http": 1500, "rtr": 2000, "wake": 300, "wal": 300}
+RUNS = {"access_rules": 1000, "cib": 800, "http": 1500, "rtr": 2000, "wake": 2000, "wal": 300}
 RUNS_DEFAULT = 5000
 HANG_SECONDS = 25       # for one input
 AT_ONCE = 2

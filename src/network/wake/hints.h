@@ -7,7 +7,9 @@
 #include "base/nodeset.h"
 #include "network/wake/event.h"
 
-#define HINTS_MAX   262144 /* of all nodes together; further connections are not noted */
+#ifndef HINTS_MAX	 /* the fuzzer has a small table, which it can fill */
+#define HINTS_MAX 262144 /* of all nodes together; further connections are not noted */
+#endif
 #define HINTS_NEVER UINT64_MAX
 
 struct hints_config {

@@ -1,7 +1,8 @@
 wake_notify = static_library('wake_notify', 'notify.c', include_directories: inc, dependencies: [base_dep])
 wake_notify_dep = declare_dependency(link_with: wake_notify, dependencies: [base_dep])
 
-hints = static_library('hints', 'datagram.c', 'hints.c', include_directories: inc, dependencies: [base_dep, nettle])
+hints_sources = files('datagram.c', 'hints.c')
+hints = static_library('hints', hints_sources, include_directories: inc, dependencies: [base_dep, nettle])
 hints_dep = declare_dependency(link_with: hints, dependencies: [base_dep, nettle])
 
 tracker_program = custom_target('tracker_program.h', input: 'tracker.bpf.c', output: 'tracker_program.h', capture: true,
