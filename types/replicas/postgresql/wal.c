@@ -392,7 +392,7 @@ int wal_read_tail(const char *data_dir, struct wal_end end, uint64_t limit, stru
 
 	reader_init(&r, data_dir, end.timeline);
 	segment_at = r.segment_size ? (limit - 1) / r.segment_size * r.segment_size : limit;
-	for (r.at = limit - 1; r.segment_size && r.at > segment_at && !load_page(&r); r.at = limit - 1)
+	for (r.at = limit - 1; limit > segment_at && r.at > segment_at && !load_page(&r); r.at = limit - 1)
 		limit = r.page_at;
 	ret->from = r.page_at > segment_at ? r.page_at - PAGE : segment_at;
 	ret->len = (size_t)(limit - ret->from);
