@@ -170,7 +170,7 @@ class Eslint(Linter):
 class OwnTests(Linter):
     """The tests of this folder.  They are cached like the other checks, because they run all linters."""
     name = "pytest-3"
-    options = ["-q", "-p", "no:cacheprovider"]
+    options = ["-q", "-rN", "-p", "no:cacheprovider"]
     batch_size = 1
 
     def covers(self, file: str, kind: str | None) -> bool:
