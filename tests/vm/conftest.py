@@ -32,6 +32,13 @@ def pytest_collection_modifyitems(items):
             item.add_marker(pytest.mark.skip(reason=lacking))
 
 
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport():
+    report = (yield).get_result()
+    if report.failed and Machines.latest:
+        report.sections.extend(Machines.latest.report())
+
+
 def _remove_files():
     for pattern in ("*.disk*", "*.agent", "vmlinux", "initrd"):
         for file in LOGS.glob(pattern):
@@ -43,11 +50,8 @@ def cluster():
     _remove_files()
     with Machines(LOGS) as machines:
         new = Cluster(machines, BUILD)
-        try:
-            new.create()
-            yield new
-        finally:
-            new.save_logs()
+        new.create()
+        yield new
     _remove_files()
 
 

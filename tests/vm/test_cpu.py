@@ -39,17 +39,14 @@ def machine():
     machines.netns += "-cpu"
     with machines:
         node, = machines.boot(["node1"])
+        node.follow_logs()
         node.sh(f"mkdir -p /usr/cluster; mount --bind /host{BUILD}/stage/usr/cluster /usr/cluster; "
                 "rm -rf /.dockerenv /etc/cluster /var/cluster; cat >/run/cluster.json; "
                 "cluster create -i /run/cluster.json -n node1; " + START,
                 input=json.dumps(DESCRIPTION), timeout=2 * LIMIT_S)
-        try:
-            wait(lambda: members(node), 2 * LIMIT_S, "the node is a member")
-            node.sh("cat >/usr/local/bin/spin; chmod +x /usr/local/bin/spin; clrt register SUNW.gds",
-                    input=SPIN)
-            yield node
-        finally:
-            (LOGS / "cpu/node1.log").write_text(node.sh("tail -n 500 /var/log/cluster/*", check=False))
+        wait(lambda: members(node), 2 * LIMIT_S, "the node is a member")
+        node.sh("cat >/usr/local/bin/spin; chmod +x /usr/local/bin/spin; clrt register SUNW.gds", input=SPIN)
+        yield node
 
 
 @pytest.fixture(scope="module", params=["root", "delegated"])

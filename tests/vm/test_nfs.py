@@ -52,11 +52,8 @@ def three(server, version):
     machines.netns += "-nfs"
     with machines:
         cluster = Cluster(machines, BUILD)
-        try:
-            cluster.create()
-            yield [*cluster.nodes, machines.all["storage3"]]
-        finally:
-            cluster.save_logs()
+        cluster.create()
+        yield [*cluster.nodes, machines.all["storage3"]]
 
 
 @pytest.mark.parametrize("server, daemon", [("KERNEL", "rpc.mountd"), ("GANESHA", "ganesha.nfsd")])

@@ -35,6 +35,19 @@ ROOT_SIZE = "256M"
 # No protection and no self-test that costs time.  Without norandmaps, qemu translates a program again each time that it starts.
 KERNEL_OPTIONS = ("console=ttyS0 loglevel=4 panic=-1 net.ifnames=0 nokaslr mitigations=off init_on_alloc=0 cryptomgr.notests audit=0 lsm=capability "
                   "no_timer_check tsc=reliable norandmaps")
+# Copies the logs of the cluster to the host as they grow, because a crash loses their end.
+FOLLOW_LOGS = """port=$(cd /sys/class/virtio-ports; grep -lx log */name)
+mkdir -p /var/log/cluster; cd /var/log/cluster
+set -- failfastd.log pmfd.log corosync.log clusterd.log
+touch "$@"
+setsid tail -q -n 0 -s 0.3 -F "$@" </dev/null >/dev/${port%/name} 2>&1 &
+"""
+STATE = """dmesg | tail -n 30
+ps -N --ppid 2 -o pid,stat,time,wchan:20,args | cut -c 1-150
+[ ! -e /etc/cluster/nodeid ] || timeout 20 cluster status 2>&1
+"""
+STATE_TIMEOUT_S = 40
+REPORT_LINES = 100             # of each log
 
 
 class VmError(Exception):
@@ -109,13 +122,16 @@ def _run(*command):
 class Machines:
     """A network and the machines in it.  directory: for the kernel, the sockets and the messages of the machines."""
 
+    latest = None               # for the report of a failed test; only one network runs at a time
+
     def __init__(self, directory):
         self.directory = pathlib.Path(directory)
         self.netns = f"vm{os.getpid()}"
         self.all = {}
-        self.boots = 0
+        self.boots = []         # a Machine for each boot
 
     def __enter__(self):
+        Machines.latest = self
         version = _kernels()[-1]
         self.directory.mkdir(parents=True, exist_ok=True)
         _unpack_kernel(version, self.directory / "vmlinux")
@@ -136,6 +152,15 @@ class Machines:
         for machine in self.all.values():
             machine.crash()
         _run("ip", "netns", "del", self.netns)
+
+    def report(self):
+        """Yields (title, text): the logs of the last two boots of each machine, and the state of those that run."""
+        for name, machine in self.all.items():
+            for boot in [boot for boot in self.boots if boot.name == name][-2:]:
+                for file in pathlib.Path(f"{boot.console}.qemu"), boot.console, boot.log:
+                    if lines := file.exists() and file.read_text(errors="replace").splitlines():
+                        yield str(file), "\n".join(lines[-REPORT_LINES:])
+            yield f"state of {name}", machine.state()
 
     def in_netns(self, *command):
         _run("ip", "netns", "exec", self.netns, *command)
@@ -168,8 +193,8 @@ class Machines:
         root = self.directory / f"{name}.disk"
         if name not in self.all:
             _run("mkfs.ext4", "-qF", root, ROOT_SIZE)
-        self.boots += 1
         machine = self.all[name] = Machine(self, name, number, taps, [f"virtio-blk-pci,serial=root:{root}", *disks])
+        self.boots.append(machine)
         return machine
 
     def boot(self, names, disks=None):
@@ -182,7 +207,8 @@ class Machines:
 class Machine:
     def __init__(self, machines, name, number, network, disks):
         self.name, self.number = name, number
-        self.console = machines.directory / f"{machines.boots}-{name}.console"      # the messages of the kernel in this boot
+        self.console = machines.directory / f"{len(machines.boots) + 1}-{name}.console"     # the messages of the kernel in this boot
+        self.log = self.console.with_suffix(".log")                                         # and those of the cluster, after follow_logs()
         socket = machines.directory / f"{name}.agent"
         socket.unlink(missing_ok=True)
         storage = []
@@ -198,6 +224,7 @@ class Machine:
              "-global", "ICH9-LPC.noreboot=false",          # as libvirt does: the watchdog iTCO of q35 can reset the machine
              "-device", "i6300esb", "-serial", f"file:{self.console}", "-device", "virtio-serial-pci", "-device", "virtio-scsi-pci,id=scsi",
              "-chardev", f"socket,id=agent,path={socket},server=on,wait=off", "-device", "virtserialport,chardev=agent,name=agent",
+             "-chardev", f"file,id=log,path={self.log}", "-device", "virtserialport,chardev=log,name=log",
              "-virtfs", "local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap", *network, *storage],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=open(f"{self.console}.qemu", "w", encoding="utf-8"))
         self.answers, self.changed, self.ready, self.sent = {}, threading.Condition(), False, 0
@@ -258,6 +285,17 @@ class Machine:
 
     def succeeds(self, script):
         return self.exec("/bin/sh", "-ec", script, check=False).returncode == 0
+
+    def follow_logs(self):
+        self.sh(FOLLOW_LOGS)
+
+    def state(self):
+        if self.is_up() and not self.ready:
+            return f"{self.name} has not finished its boot"
+        try:
+            return self.sh(STATE, check=False, timeout=STATE_TIMEOUT_S)
+        except (VmError, OSError) as error:
+            return str(error)
 
     def virtio_disk(self, serial):
         return "/dev/" + self.sh(f"cd /sys/class/block; grep -lx {serial} */serial").split("/")[0]

@@ -45,6 +45,7 @@ class Cluster:
         node.sh("rm -f /.dockerenv")    # in the overlay.  The host may be a container, but this machine is none
         node.sh(f"mkdir -p /usr/cluster; mount --bind /host{self.build}/stage/usr/cluster /usr/cluster; modprobe -a dm_mod fuse "
                 + self.watchdogs.get(node.name, "i6300esb"))
+        node.follow_logs()
 
     def _install(self, node, description):
         self.prepare(node)
@@ -85,11 +86,6 @@ class Cluster:
     def wait_for(self, script, nodes):
         for node in nodes:
             wait(lambda node=node: node.succeeds(script), LIMIT_S, f"on {node.name}: {script}")
-
-    def save_logs(self):
-        for node in self.nodes:
-            if node.ready and node.channel:
-                (self.machines.directory / f"{node.name}.log").write_text(node.sh("dmesg; tail -n 2000 /var/log/cluster/*", check=False))
 
 
 def status(node):
