@@ -31,7 +31,7 @@ def create(cluster, kind):
         db.sql(db.settle(), SCHEMA)
     else:
         db = Database(cluster, version=int(kind[2:]))
-        if kind == "pg17":
+        if db.version > HOST_VERSION:  # the pgBackRest of this host is too old for it
             install_pgbackrest(db, debian_13())
         db.create()
     db.table = "shop.numbers" if kind == "maria" else "rows"
