@@ -1,4 +1,4 @@
-"""One cluster of virtual machines for all tests of this directory.  The build tree is $BUILD, else build/ in the source tree."""
+"""Each file of tests gets a new cluster of virtual machines.  The build tree is $BUILD, else build/ in the source tree."""
 
 import os
 import pathlib
@@ -9,7 +9,7 @@ import pytest
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 BUILD = SOURCE / os.environ.get("BUILD", "build")      # an absolute $BUILD is not changed
-LOGS = BUILD / "vm"                                     # the kernel messages of the machines stay there
+LOGS = BUILD / "vm"                                     # the logs of the machines stay there, in a folder for each file
 
 sys.path[:0] = [str(BUILD / "tools/lab"), str(pathlib.Path(__file__).parent)]
 sys.dont_write_bytecode = True
@@ -24,9 +24,7 @@ devices { obtain_device_list_from_udev = 0 use_devicesfile = 0 }
 """
 
 
-@pytest.hookimpl(trylast=True)      # tests/conftest.py sorts, too
 def pytest_collection_modifyitems(items):
-    items.sort(key=lambda item: "cluster" in item.fixturenames)     # tests with machines of their own would starve the shared ones
     if lacking := missing():
         for item in items:
             item.add_marker(pytest.mark.skip(reason=lacking))
@@ -39,23 +37,21 @@ def pytest_runtest_makereport():
         report.sections.extend(Machines.latest.report())
 
 
-def _remove_files():
-    for pattern in ("*.disk*", "*.agent", "vmlinux", "initrd"):
-        for file in LOGS.glob(pattern):
-            file.unlink()
-
-
-@pytest.fixture(scope="session")
-def cluster():
-    _remove_files()
-    with Machines(LOGS) as machines:
-        new = Cluster(machines, BUILD)
-        new.create()
+@pytest.fixture(scope="module")
+def machines(request):
+    """They still run when the set-up of `cluster` has failed, so the report can show their state."""
+    with Machines(LOGS / request.path.stem) as new:
         yield new
-    _remove_files()
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
+def cluster(machines):
+    new = Cluster(machines, BUILD)
+    new.create()
+    return new
+
+
+@pytest.fixture(scope="module")
 def volumes(cluster):
     """The device group vg1, with a file system on /dev/vg1/data.  The cluster refuses it while it is in use."""
     one, two = cluster.nodes
@@ -68,20 +64,20 @@ def volumes(cluster):
     one.sh(create)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def global_fs(cluster, volumes):
     """The cluster file system /global/x, on vg1."""
     cluster.nodes[0].sh("cluster mount /dev/vg1/data /global/x")
     cluster.wait_for("test -e /global/x/file", cluster.nodes)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def pair(cluster):
     """The device group data, from one disk of each node.  The group data-rg mounts it at /data."""
     cluster.nodes[1].sh(f"cldevicegroup create -t drbd -d {cluster.disks('own')} --mount /data data")
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def mirror(cluster):
     """The device group mirror, with a file system on /dev/md/mirror.  The cluster refuses it as long as it is not safe."""
     one = cluster.nodes[0]
@@ -98,7 +94,7 @@ def mirror(cluster):
     one.sh(f"mdadm --stop /dev/md/mirror; {create}")
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def global_btrfs(cluster, mirror):
     """The cluster file system /global/b, on the mirror."""
     cluster.nodes[0].sh("cldevicegroup switch -n node1 mirror; mkfs.btrfs -qfK /dev/md/mirror; cluster mount -t btrfs /dev/md/mirror /global/b")

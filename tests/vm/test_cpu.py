@@ -1,7 +1,6 @@
 """Shares, caps and processor sets, with the controllers of cgroup2.  The machine has two processors."""
 
 import json
-import shutil
 import time
 
 import pytest
@@ -34,10 +33,7 @@ DESCRIPTION = {"name": "vm", "cluster_id": "0x1", "authkey": "5a" * 128, "takeov
 @pytest.fixture(scope="module")
 def machine():
     """A cluster of one node.  Its emulated processors will be busy, so it runs without failfastd."""
-    shutil.rmtree(LOGS / "cpu", ignore_errors=True)
-    machines = Machines(LOGS / "cpu")
-    machines.netns += "-cpu"
-    with machines:
+    with Machines(LOGS / "test_cpu") as machines:
         node, = machines.boot(["node1"])
         node.follow_logs()
         node.sh(f"mkdir -p /usr/cluster; mount --bind /host{BUILD}/stage/usr/cluster /usr/cluster; "

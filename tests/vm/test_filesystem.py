@@ -40,4 +40,4 @@ def test_ext4_grows(cluster, global_fs):
     assert "has grown" in two.sh("cluster grow /global/x")
     two.sh("clrg switch -n node2 global-x-rg")
     assert int(one.sh("stat -f -c %b /global/x")) > before + 1900
-    one.sh("clrg switch -n node1 global-x-rg")          # as the next tests expect
+    one.sh("clrg switch -n node1 global-x-rg")

@@ -46,11 +46,7 @@ clrs create -g nfs-rg -t SUNW.nfs -p Resource_dependencies_offline_restart=disk 
 @pytest.fixture
 def three(server, version):
     """A cluster of its own, because the test takes the shared disk and crashes a node.  The machine with the quorum device is the client."""
-    logs = LOGS / f"{server}-{version}"
-    shutil.rmtree(logs, ignore_errors=True)
-    machines = Machines(logs)
-    machines.netns += "-nfs"
-    with machines:
+    with Machines(LOGS / f"test_nfs-{server}-{version}") as machines:
         cluster = Cluster(machines, BUILD)
         cluster.create()
         yield [*cluster.nodes, machines.all["storage3"]]

@@ -1,4 +1,4 @@
-"""Nodes die and come back.  Boots are expensive, so each test goes on where the one before has ended.  Later modules must boot the nodes."""
+"""Nodes die and come back.  Boots are expensive, so each test goes on where the one before has ended."""
 
 import pytest
 

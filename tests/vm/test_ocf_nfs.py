@@ -16,8 +16,6 @@ PROPERTIES = ["-p", "directory=/srv/share", "-p", "clientspec=10.88.0.0/24", "-p
 
 @pytest.fixture(scope="module")
 def nodes(cluster):
-    if not all(node.is_up() for node in cluster.nodes):
-        cluster.boot()
     each(lambda node: node.sh(SERVER), cluster.nodes)
     return cluster.nodes
 

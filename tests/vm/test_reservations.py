@@ -24,7 +24,7 @@ def device_id(node, device):
 
 @pytest.fixture(scope="module")
 def disk(cluster):
-    one = cluster.boot()[0]
+    one = cluster.nodes[0]
     one.sh("cldevice populate")
     cluster.wait_for(WRITE_ALL, cluster.nodes)
     return device_id(one, MULTIPATH)

@@ -24,7 +24,7 @@ for request in sys.argv[1:]:
 
 @pytest.fixture(scope="module")
 def disk(cluster):
-    one = cluster.boot()[0]
+    one = cluster.nodes[0]
     one.sh("cldevice populate")
     name = device_id(one, SCSI2)
     one.sh(f"cldevice set -p default_fencing=nofencing {name}; cldevice set -p default_fencing=scsi2 {name}")

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from conftest import BUILD
+from conftest import BUILD, LOGS
 from vm import Machines, wait
 from vm_cluster import LIMIT_S, TAKEOVER_MS, Cluster, status
 
@@ -37,9 +37,9 @@ cat /sys/class/watchdog/watchdog0/state /run/log
 """
 
 
-def test_itco_fires_within_the_time_that_failfastd_counts_on(tmp_path):
+def test_itco_fires_within_the_time_that_failfastd_counts_on():
     """With a time-out of 5 s, iTCO needs 9.6 s."""
-    with Machines(tmp_path) as machines:
+    with Machines(LOGS / "test_watchdog-itco") as machines:
         alone, node = Cluster(machines, BUILD), machines.start("node1")
         alone.watchdogs["node1"] = "lpc_ich iTCO_wdt"
         alone.prepare(node)

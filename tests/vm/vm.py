@@ -120,20 +120,21 @@ def _run(*command):
 
 
 class Machines:
-    """A network and the machines in it.  directory: for the kernel, the sockets and the messages of the machines."""
+    """A network and the machines in it.  directory: for their files; it is emptied first, and only the logs stay in it."""
 
     latest = None               # for the report of a failed test; only one network runs at a time
 
     def __init__(self, directory):
         self.directory = pathlib.Path(directory)
-        self.netns = f"vm{os.getpid()}"
+        self.netns = f"vm{os.getpid()}-{self.directory.name}"
         self.all = {}
         self.boots = []         # a Machine for each boot
 
     def __enter__(self):
         Machines.latest = self
         version = _kernels()[-1]
-        self.directory.mkdir(parents=True, exist_ok=True)
+        shutil.rmtree(self.directory, ignore_errors=True)
+        self.directory.mkdir(parents=True)
         _unpack_kernel(version, self.directory / "vmlinux")
         (self.directory / "initrd").write_bytes(_initrd(version))
         _run("ip", "netns", "add", self.netns)
@@ -151,6 +152,9 @@ class Machines:
     def __exit__(self, *_):
         for machine in self.all.values():
             machine.crash()
+        for pattern in "*.disk*", "*.agent", "vmlinux", "initrd":
+            for file in self.directory.glob(pattern):
+                file.unlink()
         _run("ip", "netns", "del", self.netns)
 
     def report(self):
