@@ -48,6 +48,7 @@ ps -N --ppid 2 -o pid,stat,time,wchan:20,args | cut -c 1-150
 """
 STATE_TIMEOUT_S = 40
 REPORT_LINES = 100             # of each log
+ROUTINE = re.compile(r"\[(SERV|WD) +\]|active links|MTU (for|manually|changed)|server name:|Configur\w+ link")     # of corosync; not reported
 
 
 class VmError(Exception):
@@ -162,7 +163,8 @@ class Machines:
         for name, machine in self.all.items():
             for boot in [boot for boot in self.boots if boot.name == name][-2:]:
                 for file in pathlib.Path(f"{boot.console}.qemu"), boot.console, boot.log:
-                    if lines := file.exists() and file.read_text(errors="replace").splitlines():
+                    text = file.read_text(errors="replace") if file.exists() else ""
+                    if lines := [line for line in text.splitlines() if not ROUTINE.search(line)]:
                         yield str(file), "\n".join(lines[-REPORT_LINES:])
             yield f"state of {name}", machine.state()
 
