@@ -31,3 +31,6 @@ test('stale', executable('test_stale', 'test_stale.c', include_directories: inc,
 test('failfast-client', executable('test_failfast_client', 'test_failfast_client.c', include_directories: inc,
   dependencies: [failfast_client_dep, cmocka]), suite: ['unit', 'clusterd'])
 test('breaks', executable('test_breaks', 'test_breaks.c', include_directories: inc, dependencies: [base_dep, cmocka]), suite: ['unit', 'clusterd'])
+test('devices', executable('test_devices', 'test_devices.c', '../../../src/node/clusterd/jobs/devices.c',
+  '../../../src/node/clusterd/jobs/remote_devices.c', '../../../src/node/clusterd/network/cfs_links.c', include_directories: inc,
+  link_args: '-Wl,--wrap=ccr_table', dependencies: [engine_dep, uv, cmocka]), suite: ['unit', 'clusterd'])

@@ -28,6 +28,7 @@ struct devices {
 	json_t *links;          /* of the last NetReport; NULL: none yet */
 	json_t *shared;         /* the last result of shared_names() */
 	json_t *volumes;        /* and of volumes_elsewhere() */
+	json_t *inputs;         /* the tables and links at the last request */
 	struct child *zonesd[NODE_ID_MAX + 1];  /* by the id of the container; NULL: this node has never had it */
 	uv_loop_t *loop;
 	void (*ended)(void *ctx, const json_t *request, const json_t *result);
@@ -257,9 +258,21 @@ void devices_configure(struct devices *d, const struct ccr *ccr)
 	configure_containers(d, table);
 }
 
+/* Each fenced disk has a request every 2 s, and the configurations list all disks: building them for each request would stall clusterd.
+ * The comparison is cheap, because an unchanged table is still the same object. */
+static void configure_if_changed(struct devices *d, const struct ccr *ccr)
+{
+	struct disk_tables tables = disk_tables_of(ccr);
+	_cleanup_json_ json_t *before = d->inputs;
+
+	d->inputs = ju_pack("[O?,O?,O?,O?]", tables.infrastructure, tables.claimed, tables.unclaimed, d->links);
+	if (!json_equal(before, d->inputs))
+		devices_configure(d, ccr);
+}
+
 void devices_request(struct devices *d, const struct ccr *ccr, const struct device_work *request)
 {
-	devices_configure(d, ccr);
+	configure_if_changed(d, ccr);
 	if (streq(request->core, rgm_core.name))
 		child_request(d->zonesd[request->container], request->json, json_deep_copy(request->json));
 	else if (streq(request->core, inventory_core.name) || streq(request->op, "scan"))
