@@ -26,7 +26,8 @@ const json_t *fake_table(const struct ccr *ccr, const char *table)
 	return json_object_get(tables, table);
 }
 
-struct child *child_new(uv_loop_t *loop, const char *path, void (*ended)(void *ctx, const json_t *request, const json_t *result), void *ctx)
+struct child *child_new(uv_loop_t *loop, const char *path,
+			void (*ended)(void *ctx, const json_t *request, const json_t *result), void *ctx)
 {
 	return NULL;
 }
@@ -55,7 +56,8 @@ void child_request(struct child *child, const json_t *request, json_t *message)
 static bool request_configures(void)
 {
 	configurations = requests = 0;
-	devices_request(devices, NULL, &(struct device_work){.core = "fencing", .op = "check", .name = "d1"});
+	devices_request(devices, NULL,
+			&(struct device_work){ .core = "fencing", .op = "check", .name = "d1" });
 	assert_int_equal(requests, 1);
 	return configurations > 0;
 }
@@ -73,10 +75,10 @@ static void test_each_change_is_configured_once(void **state)
 	static const struct {
 		const char *table, *key, *value;
 	} changes[] = {
-		{"infrastructure", "cluster.nodes.1.name", "node1"},
-		{DISKTABLE, "1.name", "d1"},
-		{DISKTABLE, "1.name", "d2"},
-		{UNCLAIMED_TABLE, "3.name", "d3"},
+		{ "infrastructure", "cluster.nodes.1.name", "node1" },
+		{ DISKTABLE, "1.name", "d1" },
+		{ DISKTABLE, "1.name", "d2" },
+		{ UNCLAIMED_TABLE, "3.name", "d3" },
 	};
 	_cleanup_json_ json_t *report = ju_pack("{s[]}", "links");
 
@@ -94,7 +96,7 @@ static void test_each_change_is_configured_once(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(test_each_change_is_configured_once)};
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_each_change_is_configured_once) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
