@@ -11,6 +11,7 @@
 #include "core/ccr/bundle.h"
 #include "core/ccr/ccr.h"
 #include "core/ccr/history.h"
+#include "core/dev/unclaimed.h"
 #include "core/ops/ops.h"
 #include "core/rgm/rgm.h"
 
@@ -68,31 +69,46 @@ static void add_origin(json_t *plan, const struct ccr *ccr, const struct snapsho
 					     online, "generations", ccr_summary(ccr)));
 }
 
+/* A snapshot has the tables of the RGM, and only an excerpt of the others.  A change must be compared with
+ * the whole table. */
+static int load_tables(const struct cmdline *line, const struct snapshot_reply *snapshot, struct ccr *ccr)
+{
+	static const char *const others[] = { INFRASTRUCTURE, DISKTABLE, UNCLAIMED_TABLE };
+
+	FOR_ALL(entry, snapshot->tables)
+		if (!IS_ONE_OF(entry->table, others))
+			ccr_load(ccr, entry->table, (uint64_t)entry->generation, entry->data);
+	for (size_t i = 0; i < ARRAY_SIZE(others); i++) {
+		_cleanup_shape_ const struct get_table_reply *whole = NULL;
+		int r = change_table(line, others[i], &whole);
+
+		if (r != EXIT_OK)
+			return r;
+		if (whole->data)
+			ccr_load(ccr, others[i], (uint64_t)whole->generation, whole->data);
+	}
+	return EXIT_OK;
+}
+
 json_t *change_plan(const struct cmdline *line, const json_t *request, int *ret_code)
 {
 	_cleanup_shape_ const struct snapshot_reply *snapshot = NULL;
 	struct core_update notes = { 0 };
 	struct err err = { 0 };
 	json_t *plan = NULL;
-	int64_t level;
 
-	*ret_code = read_level(line, &level)
-			    ?: CLIENT_READ(line, "read the state of the cluster", "Snapshot", NULL,
-					   snapshot_reply, &snapshot);
+	*ret_code = CLIENT_READ(line, "read the state of the cluster", "Snapshot", NULL, snapshot_reply,
+				&snapshot);
 	if (*ret_code != EXIT_OK)
 		return NULL;
-	_cleanup_free_ char *level_text = xasprintf("%d", (int)level);
 	struct ccr *ccr = ccr_new(0);
 	struct rgm *rgm = rgm_new(1);
 
-	FOR_ALL(entry, snapshot->tables) {
-		if (streq(entry->table, INFRASTRUCTURE) && level > 1)
-			infra_set_cluster(entry->data, CLUSTER_LEVEL, level_text);
-		ccr_load(ccr, entry->table, (uint64_t)entry->generation, entry->data);
-	}
-	if (rgm_core.restore(rgm, &(struct core_context){ .ccr = ccr }, snapshot->state, &notes, &err) < 0)
+	*ret_code = load_tables(line, snapshot, ccr);
+	if (*ret_code == EXIT_OK &&
+	    rgm_core.restore(rgm, &(struct core_context){ .ccr = ccr }, snapshot->state, &notes, &err) < 0)
 		*ret_code = command_failed(line, EXIT_STATE, "read the state of the cluster", err.text);
-	else
+	if (*ret_code == EXIT_OK)
 		add_origin(plan = ops_plan(rgm, request), ccr, snapshot);
 	core_update_done(&notes);
 	rgm_free(rgm);
