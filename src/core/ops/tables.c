@@ -251,6 +251,12 @@ static bool is_true(const char *value)
 	return value && streq(value, "TRUE");
 }
 
+/* A group that was once resumed has this key.  Users cannot set it, and a group that is created again does not need it. */
+static bool is_trace_of_resume(const struct change *c, const char *key, const char *value)
+{
+	return !c->before && !op_may_stop(c->op) && streq(key, "rg.prop.Suspend_automatic_recovery") && streq(value, "FALSE");
+}
+
 /* Checks every changed property of the group, as scrgadm -c -g does. */
 static int change_group_props(struct change *c)
 {
@@ -258,7 +264,7 @@ static int change_group_props(struct change *c)
 	json_t *v;
 
 	json_object_foreach((json_t *)c->after, key, v) {
-		if (strncmp(key, "rg.prop.", 8) != 0)
+		if (strncmp(key, "rg.prop.", 8) != 0 || is_trace_of_resume(c, key, json_string_value(v)))
 			continue;
 		if (same(c->before, c->after, key))
 			ju_set_new(c->op->data, key, json_incref(v));
