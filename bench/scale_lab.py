@@ -129,8 +129,9 @@ def compare_release(stage: str, count: int, ours: dict[str, Cost], factor: float
                       f"{min(seconds, limit_s) / ours[line].seconds:.1f} x as fast", flush=True)
 
 
-def build_release(commit: str, stage: str) -> str:
-    releases = os.environ.get("RELEASES", os.path.join(os.path.dirname(stage), "releases"))
+def build_release(commit: str) -> str:
+    cache = os.environ.get("PARHELION_CACHE", "/var/cache/parhelion-tests")
+    releases = os.environ.get("RELEASES", f"{cache}/releases")
     script = os.path.join(os.path.dirname(__file__), "../tests/upgrade/build-release")
     subprocess.run([script, commit, releases], check=True)
     return os.path.abspath(f"{releases}/{commit}/build/stage")
@@ -149,7 +150,7 @@ def main() -> None:
     if args.groups < 20 or args.rounds < 1 or args.cut_off <= 0:
         parser.error("use at least 20 groups, at least one round, and a positive factor")
     lines = TABLE + (MORE if args.all else []) + [DELETE]
-    release = args.release and build_release(args.release, args.stage)
+    release = args.release and build_release(args.release)
     print(f"{args.groups} linked groups, {args.rounds} round(s); "
           f"in brackets: ratio to {args.groups // 10} groups", flush=True)
     tenths, wholes = [one_round(args.stage, args.groups // 10, lines)], []

@@ -1,4 +1,6 @@
-"""Clusters whose nodes run different releases.  Old ones are built in $RELEASES, else in BUILD/releases."""
+"""Clusters whose nodes run different releases.
+
+Old ones are built once, in $RELEASES, else in $PARHELION_CACHE/releases."""
 import os
 import pathlib
 import subprocess
@@ -8,8 +10,11 @@ import pytest
 
 HERE = pathlib.Path(__file__).resolve().parent
 BUILD = HERE.parents[1] / os.environ.get("BUILD", "build")
+CACHE = os.environ.get("PARHELION_CACHE", "/var/cache/parhelion-tests")
+TAKEOVER_MS = 2000
 
 sys.path.insert(0, str(BUILD / "tools/lab"))
+sys.path += [str(HERE.parent / "releases"), str(HERE.parent / "cluster")]
 
 
 @pytest.fixture(scope="session")
@@ -18,8 +23,8 @@ def stages():
     def stage(commit):
         if commit == "new":
             return str(BUILD / "stage")
-        releases = os.environ.get("RELEASES", BUILD / "releases")
-        subprocess.run([HERE / "build-release", commit, releases], check=True)
+        releases = os.environ.get("RELEASES", f"{CACHE}/releases")
+        subprocess.run(["nice", HERE / "build-release", commit, releases], check=True)
         return f"{releases}/{commit}/build/stage"
     return stage
 
@@ -33,7 +38,8 @@ def start(stages):
 
     def make(commit, nodes):
         cluster = MixedCluster(lab, stages, commit)
-        cluster.up(nodes=nodes)
+        lab.variables["TAKEOVER_TIME"] = str(TAKEOVER_MS)     # its name before 0.2.0
+        cluster.up(nodes=nodes, takeover_ms=TAKEOVER_MS)
         return cluster
 
     yield make
