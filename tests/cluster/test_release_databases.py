@@ -6,7 +6,7 @@ import sys
 import pytest
 
 from conftest import BUILD, SOURCE
-from test_releases import PREPARE
+from test_releases import NEWEST, PREPARE
 
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
@@ -17,8 +17,9 @@ import databases  # noqa: E402
 import interface  # noqa: E402
 import rich  # noqa: E402
 
+QUICK = SOURCE / "tests/releases" / NEWEST / "databases/postgresql"
 RECORDED = [pytest.param(folder, id=f"{folder.parents[1].name}-{folder.name}",
-                         marks=[pytest.mark.long] * (folder.name == "mariadb"))
+                         marks=[pytest.mark.long] * (folder != QUICK))
             for folder in sorted(SOURCE.glob("tests/releases/*/databases/*"))]
 
 
@@ -46,6 +47,7 @@ def db(request, lab_name):
 
 def test_the_release_has_its_databases():
     assert {"c5efcefe-postgresql", "c5efcefe-mariadb"} <= {param.id for param in RECORDED}
+    assert {f"{NEWEST}-postgresql", f"{NEWEST}-mariadb"} <= {param.id for param in RECORDED}
 
 
 def test_each_node_has_all_rows_and_knew_its_state(db):

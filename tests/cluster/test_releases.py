@@ -14,9 +14,11 @@ from clusterlab_lib import Lab
 
 sys.path.insert(0, str(SOURCE / "tests/releases"))
 import interface  # noqa: E402
+import published  # noqa: E402
 import rich  # noqa: E402
 
 RELEASES = sorted(said.parent for said in SOURCE.glob("tests/releases/*/said.json*"))
+NEWEST = published.RELEASES[0].commit
 # What lab-setup does besides "cluster create".  The key is not recorded.
 PREPARE = """set -e
 ln -sfn /usr/cluster/lib/libnss_cluster.so.2 /usr/lib/
@@ -43,7 +45,9 @@ def put_disks(lab, release):
             writer.stdin.write(content(file))
 
 
-@pytest.fixture(scope="module", params=RELEASES, ids=lambda release: release.name)
+@pytest.fixture(scope="module", params=[
+    pytest.param(release, id=release.name, marks=[pytest.mark.long] * (release.name != NEWEST))
+    for release in RELEASES])
 def booted(request, lab_name):
     """node1 was the last member, so it must form the cluster alone.  Then node2 joins."""
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
@@ -65,6 +69,10 @@ def booted(request, lab_name):
         yield cluster
     finally:
         lab.down()
+
+
+def test_each_release_has_a_record():
+    assert {folder.name for folder in RELEASES} == {release.commit for release in published.RELEASES}
 
 
 def disks_apart(tables):

@@ -11,7 +11,7 @@ from mariadb_lab import SCHEMA, MariaDatabase
 ENGINES = {"postgresql": Database, "mariadb": MariaDatabase}
 TABLES = {"postgresql": "rows", "mariadb": "shop.numbers"}
 # The password for replication is derived from the key of the cluster.
-STORED = ["etc/cluster", "etc/corosync/authkey", "var/cluster"]
+STORED = ["/etc/cluster", "/etc/corosync/authkey", "/etc/corosync/authkey.next", "/var/cluster"]
 NOT_STATE = ["var/cluster/logs/*", "description.json", "*.sock"]
 
 
@@ -46,7 +46,6 @@ def live(db, engine):
 
 
 def record(cluster, engine, folder, write):
-    """All nodes lose their power at the end.  One archive has them all, because they are nearly equal."""
     lab, db = cluster.lab, ENGINES[engine](cluster)
     cluster.up(nodes=3, takeover_ms=2000)
     live(db, engine)
@@ -54,19 +53,36 @@ def record(cluster, engine, folder, write):
             "numbers": numbers(db, engine, db.settle())}
     write(folder / "said.json", json.dumps(said, indent=1, sort_keys=True) + "\n")
     write(folder / "export-text.txt", lab.exec("node1", "cluster", "export", "--text").stdout)
-    for node in cluster.nodes():
+    record_disks(lab, db.data_dir, folder)
+
+
+def record_disks(lab, data_dir, folder):
+    """All nodes lose their power.  One archive has them all, because they are nearly equal."""
+    nodes = [name for name in lab.names() if name.startswith("node")]
+    for node in nodes:
         lab.freeze(node)
-    for node in cluster.nodes():
+    for node in nodes:
         lab.crash(node)
-    paths = [str(lab.disk_path(node, f"/{path}").relative_to(lab.disks))
-             for node in cluster.nodes() for path in [*STORED, db.data_dir[1:]]]
+    stored = [lab.disk_path(node, path) for node in nodes
+              for path in [*STORED, data_dir, f"{data_dir}.upgrade"]]
+    paths = [str(path.relative_to(lab.disks)) for path in [*stored, lab.disks / "shared/backups"]
+             if path.exists()]
     tar = subprocess.run(["tar", "-c", "--sort=name", "-C", lab.disks, r"--transform=s,/\(root/\)\?upper/,/,",
                           *(f"--exclude={pattern}" for pattern in NOT_STATE), *paths],
                          stdout=subprocess.PIPE, check=True)
     (folder / "disks.tar.xz").write_bytes(lzma.compress(tar.stdout, preset=9))
 
 
-def put_disks(lab, folder, node):
+def unpack(lab, folder, node, *selection):
     with open(folder / "disks.tar.xz", "rb") as archive:
-        with lab.popen(node, "tar", "-xJ", "-C", "/", "--strip-components=1", node, stdin=archive) as tar:
+        with lab.popen(node, "tar", "-xJ", "-C", "/", *selection, stdin=archive) as tar:
             assert tar.wait() == 0
+
+
+def put_disks(lab, folder, node):
+    unpack(lab, folder, node, "--strip-components=1", node)
+
+
+def put_backups(lab, folder):
+    lab.sh("node1", "chmod 755 /shared")
+    unpack(lab, folder, "node1", "shared/backups")

@@ -18,8 +18,10 @@ import rich
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parents[1] / os.environ.get("BUILD", "build") / "tools/lab"))
+sys.path.insert(0, str(HERE.parent / "cluster"))
 
 import databases  # noqa: E402
+import states  # noqa: E402
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import Lab  # noqa: E402
 
@@ -109,7 +111,7 @@ def main():
     try:
         for name in interface.LISTS:
             write(folder / f"{name}.list", "".join(f"{f}\n" for f in interface.facts(name, tree, prefix)))
-        cluster.up(nodes=2)
+        cluster.up(nodes=2, takeover_ms=3000)
         configure(cluster, prefix)
         live(cluster)
         record_running(cluster.lab, folder)
@@ -117,6 +119,9 @@ def main():
         for engine in databases.ENGINES if (prefix / "lib/rgm/rtreg/PARHELION.primary").exists() else ():
             cluster.lab.down()
             databases.record(cluster, engine, folder / "databases" / engine, write)
+        for name in states.STATES if "cluster rotate-key" in (folder / "commands.list").read_text() else ():
+            cluster.lab.down()
+            states.record(cluster.stage, folder / "states" / name, write)
     except BaseException:
         shutil.rmtree(folder, ignore_errors=True)
         raise

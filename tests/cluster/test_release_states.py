@@ -1,0 +1,148 @@
+"""The present build goes on with the backups, major upgrades, followers and keys that a release has left."""
+import json
+import sys
+
+import pytest
+
+from conftest import BUILD, SOURCE
+from ssh_lab import set_up_ssh
+from test_releases import NEWEST, PREPARE, content
+
+from cluster_lab import Cluster
+from clusterlab_lib import Lab
+from database_lab import NO_DEBIAN_SERVER, Database, until
+from database_upgrade_lab import NEW, OLD, UpgradeDatabase
+from peer_lab import PeerDatabase, Side
+
+sys.path.insert(0, str(SOURCE / "tests/releases"))
+import databases  # noqa: E402
+import states  # noqa: E402
+
+pytestmark = [pytest.mark.long, pytest.mark.timeout(480)]
+NO_SERVERS = f"{NO_DEBIAN_SERVER}; rm -f /etc/systemd/system/multi-user.target.wants/mariadb.service"
+
+
+def recorded(pattern):
+    folders = sorted(SOURCE.glob(f"tests/releases/*/states/{pattern}"))
+    return pytest.mark.parametrize("folder", folders, ids=[f"{f.parents[1].name}-{f.name}" for f in folders])
+
+
+@pytest.fixture
+def said(folder):
+    said = json.loads(content(next(folder.glob("said.json*"))))
+    if databases.server_version(said["engine"]) != said["server"]:
+        pytest.skip(f"these files need {said['engine']} {said['server']}")
+    return said
+
+
+@pytest.fixture
+def cluster(lab_name):
+    cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
+    yield cluster
+    cluster.lab.down()
+
+
+@pytest.fixture
+def stopped(cluster, folder, said):
+    """The machines have the recorded disks.  The cluster software does not run yet."""
+    cluster.lab.up(nodes=said["nodes"], stage=cluster.stage, boot_hook="")
+    for node in cluster.nodes():
+        cluster.lab.sh(node, PREPARE + NO_SERVERS)
+        databases.put_disks(cluster.lab, folder, node)
+    return cluster
+
+
+def boot(cluster):
+    for node in cluster.nodes():
+        cluster.lab.spawn(node, "/usr/cluster/lib/sc/node-boot")
+    cluster.wait_members(node=cluster.nodes()[0])
+
+
+def check_rows(db, numbers):
+    assert databases.numbers(db, db.engine, db.settle(timeout=180)) == numbers
+    for node in db.cluster.nodes():
+        until(lambda: databases.numbers(db, db.engine, node) == numbers, db.story)
+
+
+def test_the_newest_release_has_all_states():
+    assert {folder.name for folder in SOURCE.glob(f"tests/releases/{NEWEST}/states/*")} == set(states.STATES)
+
+
+@recorded("backup-*")
+def test_the_repository_takes_a_backup_and_restores_an_old_moment(stopped, folder, said):
+    db = databases.ENGINES[said["engine"]](stopped)
+    databases.put_backups(stopped.lab, folder)
+    boot(stopped)
+    check_rows(db, [1, 2, 3])
+    states.await_archive(db)
+    db.command("backup")
+    now = states.list_backups(db)
+    assert len(now) > len(said["backups"]) >= 2
+    for old in said["backups"]:
+        assert any(old.items() <= backup.items() for backup in now), (old, now)
+    db.command("restore", "-y", "--to", said["before_row_3"])
+    check_rows(db, [1, 2])
+
+
+@recorded("backup-*")
+def test_a_new_cluster_needs_only_the_repository_and_the_export(cluster, folder, said):
+    db = databases.ENGINES[said["engine"]](cluster)
+    cluster.up(nodes=said["nodes"], takeover_ms=2000)
+    for node in cluster.nodes():
+        cluster.lab.sh(node, NO_SERVERS)
+    databases.put_backups(cluster.lab, folder)
+    done = cluster.lab.exec("node1", "cluster", "restore", "-", check=False,
+                            input=(folder / "export-text.txt").read_text())
+    assert "no node has a copy" in done.stderr, done
+    db.command("restore", "-y", "--to", "latest")
+    check_rows(db, [1, 2, 3])
+
+
+@recorded("major-upgrade")
+@pytest.mark.parametrize("end, version, numbers", [("--confirm", NEW, [1, 2]), ("--back -y", OLD, [1])],
+                         ids=["confirm", "back"])
+def test_an_unconfirmed_upgrade_ends(stopped, said, end, version, numbers):
+    db, upgrade = UpgradeDatabase(stopped), said["status"]["upgrade"]
+    db.install(NEW)
+    boot(stopped)
+    check_rows(db, [1, 2])
+    assert (upgrade["phase"], upgrade["old_copy"]) == ("unconfirmed", "kept")
+    until(lambda: upgrade.items() <= db.status()["upgrade"].items(), db.story)
+    db.upgrade(*end.split())
+    check_rows(db, numbers)
+    assert db.phase() == ""
+    for node in stopped.nodes():
+        assert (db.server_version(node), db.data_version(node, ".upgrade/data")) == (version, 0)
+
+
+@recorded("follower")
+def test_the_follower_still_follows_and_takes_over(stopped):
+    def check_follows(main, follower, number):
+        databases.insert(main, main.engine, number)
+        follower.settle_following()
+        for node in follower.cluster.nodes():
+            until(lambda: follower.rows(node) == set(range(1, number + 1)), follower.story)
+
+    east, west = (PeerDatabase(Side(stopped.lab, stopped.stage, side), address=None) for side in states.SIDES)
+    boot(east.cluster)
+    boot(west.cluster)
+    check_follows(east, west, 2)
+    east.command("handover", "--peer", west.address)
+    check_follows(west, east, 3)
+
+
+@recorded("rotated-key")
+def test_the_rotated_key_works_and_the_next_rotation_is_finished(stopped, said):
+    db, key = Database(stopped), said["key"]
+    boot(stopped)
+    check_rows(db, [1, 2])
+    for node in stopped.nodes():
+        now = stopped.status(node)["key"]
+        assert (now["id"], now["next_id"]) == (key["id"], key["next_id"])
+    set_up_ssh(stopped.lab, "dropbear")
+    assert "earlier rotation" in stopped.lab.sh("node1", "cluster rotate-key")
+    for node in stopped.nodes():
+        stopped.wait_for(lambda status: status["key"]["id"] == key["next_id"], node, why="the next key")
+    db.command("switch")
+    databases.insert(db, db.engine, 3)
+    check_rows(db, [1, 2, 3])

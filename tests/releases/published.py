@@ -1,0 +1,12 @@
+"""The releases, the newest first."""
+from typing import NamedTuple
+
+
+class Release(NamedTuple):
+    commit: str
+    version: str
+    level: int      # the highest that it supports
+
+
+RELEASES = [Release("3d5aebd4", "0.3.0", 3), Release("c5efcefe", "0.2.0", 2), Release("4e63efa", "0.1.0", 1),
+            Release("3fc49cf", "0.1.0", 0)]
