@@ -5,7 +5,7 @@ STAGE    = $(abspath $(BUILD))/stage
 PYTHON   = /usr/bin/python3
 SEEDS   ?= 20000
 SUITE   ?= $(shell sed -n s/^VERSION_CODENAME=//p /etc/os-release)
-RELEASE ?= c5efcefe
+RELEASE ?= 3d5aebd4
 PARHELION_CACHE ?= /var/cache/parhelion-tests
 JOBS     = $(shell nproc)
 PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider

@@ -65,21 +65,26 @@ def old_daemons_new_programs(site, node):
 
 
 def old_daemons_new_unit_methods(node):
-    """They cannot freeze a unit, and say so.  A new pmfd works with the old failfastd."""
+    """Those of 0.2.0 cannot freeze a unit, and say so.  A new pmfd works with the old failfastd."""
     if not node.works("test -e /run/cluster/gate"):     # a release that does not park
         return
+    can_freeze = json.loads(node.sh("scversions --json"))["level"] >= 3
     name = f"idle-{node.name}"
     node.write(f"/etc/systemd/system/{name}.service", "[Service]\nExecStart=sleep infinity\n")
     node.sh(f"clrt register systemd:{name}; clrg create -n {node.name} {name}-rg; "
             f"clrs create -g {name}-rg -t systemd.{name} {name}")
     for before in (":", "systemctl reload parhelion-pmfd"):
         node.sh(f"{before}; clrg online -eM {name}-rg; systemctl is-active {name}; clrg offline {name}-rg")
-        expect("cannot freeze units and containers", node.says("cluster status --short"))
+        status = node.says("cluster status --short")
+        if not can_freeze:
+            expect("cannot freeze units and containers", status)
+        elif "cannot freeze" in status:
+            raise Failure(f"the old daemons do not freeze the unit: {status}")
     node.sh(f"clrg delete -F {name}-rg")
 
 
 def commits(node):
-    """A daemon of 0.2.0 knows no higher level than its own, so the command succeeds and does nothing."""
+    """From 0.2.0 on, the command succeeds and does nothing if no daemon knows a higher level."""
     if not node.works("test -e /run/cluster/gate"):
         return node.works("scversions -c")
     before = json.loads(node.sh("scversions --json"))["level"]

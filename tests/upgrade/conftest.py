@@ -11,7 +11,6 @@ import pytest
 HERE = pathlib.Path(__file__).resolve().parent
 BUILD = HERE.parents[1] / os.environ.get("BUILD", "build")
 CACHE = os.environ.get("PARHELION_CACHE", "/var/cache/parhelion-tests")
-TAKEOVER_MS = 2000
 
 sys.path.insert(0, str(BUILD / "tools/lab"))
 sys.path += [str(HERE.parent / "releases"), str(HERE.parent / "cluster")]
@@ -38,8 +37,7 @@ def start(stages):
 
     def make(commit, nodes):
         cluster = MixedCluster(lab, stages, commit)
-        lab.variables["TAKEOVER_TIME"] = str(TAKEOVER_MS)     # its name before 0.2.0
-        cluster.up(nodes=nodes, takeover_ms=TAKEOVER_MS)
+        cluster.up(nodes=nodes, takeover_ms=2000, setup=str(HERE / "lab-setup"))
         return cluster
 
     yield make

@@ -34,6 +34,11 @@ class MixedCluster(Cluster):
     def boot(self, node, commit):
         self.lab.boot(node, self.stages(commit))
 
+    def reboot_with(self, node, commit):
+        self.power_off(node)
+        self.boot(node, commit)
+        self.wait_members(node=node)
+
     def node_of(self, status, name):
         return next(n for n in status["nodes"] if n["name"] == name)
 

@@ -2,6 +2,7 @@
 import json
 import time
 
+import published
 import pytest
 from workload import Workload
 
@@ -9,8 +10,9 @@ from clusterlab_lib import LabError
 from database_lab import Database, Writer
 from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 
-LAST, OLD = "c5efcefe", "4e63efa"
-RELEASES = {LAST: ("0.2.0", 2), OLD: ("0.1.0", 1)}      # version, highest level
+SECOND, OLD = "c5efcefe", "4e63efa"
+RELEASES = {commit: (version, level) for commit, version, level in published.RELEASES if level >= 1}
+WITH_DATABASES = [commit for commit, _, level in published.RELEASES if level >= 2]
 NEW_LEVEL = 3
 # A gap is compared with the longest one of the same kind on the old release.  Single gaps scatter, and the
 # clients see them in steps of their timeout.
@@ -68,9 +70,11 @@ def test_there_and_back_and_there_again(start, capsys, old):
 
     step("upgrade", "node1", replace, "new")
     new_version = cluster.do("node1", "cluster -V").split()[-1]
-    assert f"node1 {new_version} (" in cluster.do("node1", "cluster status --short")
-    assert f"node2 {version} ({old})" in cluster.do("node1", "cluster status")
-    assert f"node node2 runs release {version}; upgrade it" in cluster.do("node1", "scversions -c", 1)
+    if new_version != version:
+        assert f"node1 {new_version} (" in cluster.do("node1", "cluster status --short")
+        assert f"node2 {version} ({old})" in cluster.do("node1", "cluster status")
+    if old_level < NEW_LEVEL:
+        assert f"node node2 runs release {version}; upgrade it" in cluster.do("node1", "scversions -c", 1)
     step("mixed crash", "node2", crash)
     step("upgrade", "node2", replace, "new")
     step("mixed crash", "node1", crash)
@@ -84,10 +88,12 @@ def test_there_and_back_and_there_again(start, capsys, old):
         refusal = cluster.cmd("node1", "cluster", "set", "-p", "takeover_time=220")
         assert refusal.returncode and "320" in refusal.stderr  # the old release could not read the table
     step("upgrade", "node3", replace, "new")
-    assert cluster.do("node2", "scversions") == "Upgrade commit is needed.\n"
+    verdict = "needed." if old_level < NEW_LEVEL else "NOT needed. All versions match."
+    assert cluster.do("node2", "scversions") == f"Upgrade commit is {verdict}\n"
     assert level(cluster) == old_level
-    refusal = cluster.cmd("node1", "cluster", "set", "-p", "calm_ring=enabled")
-    assert refusal.returncode and "scversions -c" in refusal.stderr
+    if old_level < 3:
+        refusal = cluster.cmd("node1", "cluster", "set", "-p", "calm_ring=enabled")
+        assert refusal.returncode and "scversions -c" in refusal.stderr
     if old_level == 1:
         refusal = cluster.cmd("node1", "cluster", "set", "-p", "restrict_output=enabled")
         assert refusal.returncode and "scversions -c" in refusal.stderr
@@ -101,11 +107,11 @@ def test_there_and_back_and_there_again(start, capsys, old):
         step("upgrade", node, replace, "new")
     gaps["upgrade"].append(load.gaps_of(lambda: cluster.do("node3", "scversions -c")))
     assert level(cluster) == NEW_LEVEL
-    cluster.do("node1", "cluster set -p takeover_time=220")
     assert ("restrict_output" in cluster.do("node1", "cluster show -t global")) == (old_level > 1)
     cluster.do("node1", "cluster set -p restrict_output=enabled")
     step("mixed crash", "node3", crash)
     written = load.check_nothing_lost()
+    cluster.do("node1", "cluster set -p takeover_time=220")
 
     longest = {kind: {name: max(g[name] for g in all) for name in load.writers} for kind, all in gaps.items()}
     with capsys.disabled():
@@ -128,9 +134,9 @@ def test_three_releases_commit_the_level_that_all_have(start):
         cluster.do(node, f"clrg switch -n {node} web-rg")
 
     install("node1", "new")
-    install("node2", LAST)
+    install("node2", SECOND)
     assert "node node3 runs release 0.1.0" in cluster.do("node1", "scversions -c", 1)
-    install("node3", LAST)
+    install("node3", SECOND)
     cluster.do("node1", "scversions -c")
     assert level(cluster) == 2
     assert "node node2 runs release 0.2.0" in cluster.do("node1", "scversions -c", 1)
@@ -140,13 +146,14 @@ def test_three_releases_commit_the_level_that_all_have(start):
     assert level(cluster) == NEW_LEVEL
 
 
-def test_a_replicated_database_commits_during_the_upgrade(start):
-    cluster = start(LAST, 3)
+@pytest.mark.parametrize("old", WITH_DATABASES)
+def test_a_replicated_database_commits_during_the_upgrade(start, old):
+    cluster = start(old, 3)
     db = Database(cluster)
     db.create("-p", "Durability=ALWAYS")
     writer = Writer(cluster.lab, db.address)
     try:
-        for node, commit in [("node1", "new"), ("node2", "new"), ("node1", LAST), ("node3", "new"),
+        for node, commit in [("node1", "new"), ("node2", "new"), ("node1", old), ("node3", "new"),
                              ("node1", "new")]:
             if db.settle() != node:
                 db.command("switch", "-n", node)
@@ -166,9 +173,10 @@ def test_a_replicated_database_commits_during_the_upgrade(start):
     assert level(cluster) == NEW_LEVEL and db.lost(writer) == set()
 
 
-def test_a_replicated_mariadb_commits_during_the_upgrade(start):
-    """Each release is the primary of the other one.  Nothing crashes: neither can copy from the other."""
-    cluster = start(LAST, 3)
+@pytest.mark.parametrize("old", WITH_DATABASES)
+def test_a_replicated_mariadb_commits_during_the_upgrade(start, old):
+    """Each release is the primary of the other one.  Nothing crashes: 0.2.0 makes its copies otherwise."""
+    cluster = start(old, 3)
     db = MariaDatabase(cluster)
     db.create("-p", "Durability=ALWAYS")
     db.sql(db.settle(), SCHEMA)
@@ -191,7 +199,7 @@ def test_a_replicated_mariadb_commits_during_the_upgrade(start):
     assert db.lost(writer) == set()
 
 
-@pytest.mark.parametrize("old", RELEASES)
+@pytest.mark.parametrize("old", [commit for commit, (_, level) in RELEASES.items() if level < NEW_LEVEL])
 def test_the_old_release_stays_out_after_the_commit(start, old):
     cluster = start(old, 3)
     for node in cluster.nodes():
@@ -209,7 +217,8 @@ def test_the_old_release_stays_out_after_the_commit(start, old):
         if old == OLD:
             check_excluded()
         else:
-            reason = f"the configuration has level {NEW_LEVEL}, and this release supports levels up to 2"
+            reason = (f"the configuration has level {NEW_LEVEL}, and this release supports levels up to "
+                      f"{RELEASES[old][1]}")
             cluster.wait_for(lambda _: reason in cluster.log("node3"), why="the reason on node3")
             cluster.wait_members(["node1", "node2"])
         cluster.wait_online("web-rg")
