@@ -22,7 +22,7 @@ foreach room, names : {
   'config': ['apply', 'change', 'config_text', 'converge', 'converge_cluster', 'converge_devices', 'converge_groups', 'converge_wanted',
     'export_file', 'history', 'import', 'piecemeal', 'show_schema', 'submit', 'tables', 'xml_devices', 'xml_export', 'xml_input', 'xml_tables'],
   'databases': ['database', 'database_backup', 'database_recover', 'moment',
-    'database_change', 'database_compare', 'database_connect', 'database_nodes', 'database_tool', 'database_create', 'database_restore',
+    'database_change', 'database_commit', 'database_compare', 'database_connect', 'database_nodes', 'database_tool', 'database_create', 'database_restore',
     'upgrade', 'upgrade_check', 'upgrade_cluster', 'upgrade_status',
     'database_peer', 'database_secret', 'database_slots', 'database_status'],
   'disks': ['automatic_groups', 'device_add', 'device_groups', 'disk_pair', 'disks', 'global_devices'],

@@ -11,6 +11,7 @@
 
 #include "api/lib/ask.h"
 #include "base/file.h"
+#include "base/infrastructure.h"
 #include "base/pmf_wire.h"
 #include "base/scan.h"
 #include "base/settings.h"
@@ -66,6 +67,21 @@ int instance_load_nodes(struct instance *in, struct err *err)
 	return 0;
 }
 
+/* A level never falls, and an instance treats all levels from 3 on alike. */
+void instance_load_level(struct instance *in)
+{
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
+
+	if (in->level < 3 && ASK_READ("GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply,
+				      &table, NULL) == SCHA_ERR_NOERR)
+		in->level = infra_cluster_number(table->data, CLUSTER_LEVEL);
+}
+
+bool instance_is_at_level_2(const struct instance *in)
+{
+	return in->level == 2;
+}
+
 int instance_init(struct instance *in, struct method *m, const struct database *db, struct err *err)
 {
 	const struct passwd *user;
@@ -86,6 +102,7 @@ int instance_init(struct instance *in, struct method *m, const struct database *
 			       in->user);
 	in->uid = user->pw_uid;
 	in->gid = user->pw_gid;
+	instance_load_level(in);
 	return instance_load_nodes(in, err) ?: instance_derive_secret(in, err);
 }
 

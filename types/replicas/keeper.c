@@ -252,6 +252,7 @@ static void do_chores(struct keeper *k)
 	k->chores_ms = k->now_ms + CHORES_MS;
 	if (k->primary.term && k->nodes_are_due && k->now_ms >= k->hurry_until_ms)
 		k->nodes_are_due = instance_load_nodes(k->in, NULL) < 0; /* their sites may have changed */
+	instance_load_level(k->in);
 	peer_load_password(k->in);
 	(void)instance_derive_secret(k->in, NULL); /* the key may have been rotated */
 	k->standing = memory_judge(k->in, &err);

@@ -6,6 +6,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
+#include "cmd/databases/database.h"
 #include "observe/events/status.h"
 
 static int read_status(const struct cmdline *line, const char *what, struct view *view)
@@ -80,6 +81,11 @@ static void print_verdict(const struct status_reply *status)
 		(void)printf("Upgrade commit is needed.\n");
 }
 
+static int warn_of_commit(const struct cmdline *line, const struct status_reply *status)
+{
+	return status->level == 2 ? databases_warn_of_commit(line) : EXIT_OK;
+}
+
 static int show_versions(const struct cmdline *line)
 {
 	_cleanup_(view_done) struct view view = { 0 };
@@ -94,7 +100,7 @@ static int show_versions(const struct cmdline *line)
 	print_verdict(view.status);
 	if (cmdline_has(line, 'v'))
 		print_nodes(view.status);
-	return EXIT_OK;
+	return warn_of_commit(line, view.status);
 }
 
 static int commit_versions(const struct cmdline *line)
@@ -116,7 +122,8 @@ static int commit_versions(const struct cmdline *line)
 
 		return command_failed(line, EXIT_STATE, what, why);
 	}
-	r = request_run(line, ju_pack("{ss}", "op", "level_commit"), "%s", what);
+	r = warn_of_commit(line, view.status)
+		    ?: request_run(line, ju_pack("{ss}", "op", "level_commit"), "%s", what);
 	if (r == EXIT_OK)
 		(void)printf("The upgrade is committed. No node can go back.\n");
 	return r;

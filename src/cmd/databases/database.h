@@ -79,6 +79,8 @@ int database_access(const struct cmdline *line, const char *type, char **ret);
 /* The end of "cluster restore": shows the copies of each database that has no primary yet, or whose group is
  * one of new_groups.  Waits for its primary, or fails with the cure. */
 int databases_await_restored(const struct cmdline *line, const struct strlist *new_groups);
+/* Names each setting that stops applying when a cluster at level 2 is committed. */
+int databases_warn_of_commit(const struct cmdline *line);
 
 int cluster_database_add_node(const struct cmdline *line);
 int cluster_database_compare(const struct cmdline *line);

@@ -130,6 +130,22 @@ static void test_settings(void **state)
 	}
 }
 
+static void test_settings_that_lose_commits(void **state)
+{
+	static const struct {
+		const char *name;
+		bool loses;
+	} rows[] = {
+		{ "replicate-ignore-db", true }, { "loose-binlog-ignore-db", true },
+		{ "binlog-ign", true },		 { "slave-skip_errors", true },
+		{ "binlog-cache-size", false },	 { "max_connections", false },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		if (settings_mariadb_loses_commits(rows[i].name) != rows[i].loses)
+			fail_msg("%s", rows[i].name);
+}
+
 static void test_a_steady_lag_is_told_closely(void **state)
 {
 	static const int64_t lags_ms[] = { 0, 250, 3000, 60000, 3600000 };
@@ -168,6 +184,7 @@ int main(void)
 		cmocka_unit_test(test_each_change_keeps_the_promise_and_ends),
 		cmocka_unit_test(test_enough_replicas),
 		cmocka_unit_test(test_settings),
+		cmocka_unit_test(test_settings_that_lose_commits),
 		cmocka_unit_test(test_a_steady_lag_is_told_closely),
 		cmocka_unit_test(test_only_a_replica_with_work_is_stalled),
 	};

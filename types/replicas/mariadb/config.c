@@ -4,6 +4,7 @@
 #include <sys/random.h>
 
 #include "base/file.h"
+#include "base/settings.h"
 #include "replicas/mariadb/maria.h"
 
 #define DEFAULT_PORT 3306
@@ -60,16 +61,6 @@ bool maria_is_reserved(const char *name)
 	return streq(name, "user");
 }
 
-/* The server reads "loose-a-b" as a_b. */
-static char *plain_name(const char *given)
-{
-	char *name = xstrdup(text_after(given, "loose-") ?: given);
-
-	for (char *dash = name; (dash = strchr(dash, '-'));)
-		*dash = '_';
-	return name;
-}
-
 int maria_settings(const struct instance *in, json_t **ret, struct err *err)
 {
 	_cleanup_json_ json_t *given = NULL;
@@ -79,26 +70,26 @@ int maria_settings(const struct instance *in, json_t **ret, struct err *err)
 
 	*ret = json_object();
 	json_object_foreach(given, spelled, value) {
-		_cleanup_free_ char *name = plain_name(spelled);
+		_cleanup_free_ char *name = settings_mariadb_name(spelled);
 
 		ju_set_new(*ret, name, json_incref(value));
 	}
 	return r;
 }
 
-static bool loses_commits(const char *name)
+/* For Validate: the database has this setting already, or is being restored from an export. */
+static bool is_stored(const struct instance *in, const char *spelled, const json_t *value)
 {
-	static const char *const beginnings[] = { "replicate_",	     "binlog_do_db", "binlog_ignore_db",
-						  "slave_skip",	     "slave_exec",   "skip_log_bin",
-						  "disable_log_bin", "rpl_" };
+	_cleanup_json_ json_t *before = NULL;
 
-	for (size_t i = 0; i < ARRAY_SIZE(beginnings); i++)
-		if (text_after(name, beginnings[i]) || text_after(beginnings[i], name))
-			return true;
-	return false;
+	if (!in->m->update)
+		return !*method_str(in->m, "First_node", "");
+	(void)settings_parse(method_old(in->m, "Settings"), &before, NULL); /* Validate has seen them */
+	return json_equal(json_object_get(before, spelled), value);
 }
 
-/* Stored settings may have a reserved name with dashes.  The server starts with those that lose no commit. */
+/* Stored settings may have a reserved name with dashes.  Those that lose commits apply only until the upgrade
+ * is committed: a replica without its filter may need a new copy, and a primary of 0.2.0 sends none. */
 int maria_add_settings(const struct instance *in, bool validates, struct strlist *argv, struct err *err)
 {
 	_cleanup_json_ json_t *settings = NULL;
@@ -107,16 +98,31 @@ int maria_add_settings(const struct instance *in, bool validates, struct strlist
 	json_t *value;
 
 	json_object_foreach(settings, spelled, value) {
-		_cleanup_free_ char *name = plain_name(spelled);
+		_cleanup_free_ char *name = settings_mariadb_name(spelled);
+		bool loses_commits = settings_mariadb_loses_commits(spelled);
 
-		if (maria_is_reserved(spelled) || (validates && loses_commits(name)))
+		if (maria_is_reserved(spelled) ||
+		    (validates && loses_commits && !is_stored(in, spelled, value)))
 			return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", spelled);
-		if (validates && maria_is_reserved(name))
+		if (validates && (loses_commits || maria_is_reserved(name)))
 			(void)printf("caution: the cluster sets %s itself; leave it out\n", spelled);
-		if (!loses_commits(name))
+		if (!loses_commits || instance_is_at_level_2(in))
 			strlist_take(argv, xasprintf("--%s=%s", spelled, json_string_value(value)));
 	}
 	return r;
+}
+
+void maria_note_lossy_setting(const struct instance *in)
+{
+	_cleanup_json_ json_t *settings = NULL;
+	const char *spelled;
+	json_t *value;
+
+	*maria.lossy_setting = '\0';
+	(void)instance_settings(in, &settings, NULL); /* Validate has seen them */
+	json_object_foreach(settings, spelled, value)
+		if (instance_is_at_level_2(in) && settings_mariadb_loses_commits(spelled))
+			text_printf(maria.lossy_setting, sizeof maria.lossy_setting, "%s", spelled);
 }
 
 void maria_setting_dirs(const struct instance *in, struct strlist *dirs)
@@ -141,7 +147,7 @@ bool maria_runs_events(const struct instance *in)
 	const char *value;
 
 	(void)maria_settings(in, &settings, NULL);
-	value = ju_str(settings, "event_scheduler", "ON");
+	value = ju_str(settings, "event_scheduler", instance_is_at_level_2(in) ? "OFF" : "ON");
 	return strieq(value, "ON") || streq(value, "1");
 }
 

@@ -29,6 +29,8 @@ extern struct maria {
 	bool crash_damage;  /* that is why the data may differ */
 	int64_t damaged_ms; /* since when an account or a table of the cluster is wrong */
 
+	char lossy_setting[64]; /* the server runs with this setting, which loses commits; "": none */
+
 	uint32_t upstream; /* 0: the server follows nobody */
 	bool receives;	   /* its relay log may have transactions that are not applied */
 	bool acknowledges;
@@ -109,6 +111,7 @@ int maria_settings(const struct instance *in, json_t **ret,
 int maria_add_settings(const struct instance *in, bool validates, struct strlist *argv, struct err *err);
 void maria_setting_dirs(const struct instance *in, struct strlist *dirs); /* for data outside data_dir */
 bool maria_runs_events(const struct instance *in);			  /* as the primary */
+void maria_note_lossy_setting(const struct instance *in);		  /* at the start of the server */
 bool maria_is_reserved(const char *name);
 int maria_write_settings(const struct instance *in, struct err *err);
 bool maria_settings_differ(const struct instance *in); /* from those that were written */
