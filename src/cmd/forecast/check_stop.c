@@ -8,6 +8,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
+#include "cmd/databases/database.h"
 #include "cmd/forecast/foretell.h"
 #include "cmd/forecast/simulate.h"
 #include "observe/events/checks.h"
@@ -106,6 +107,31 @@ static int check_groups(const struct cmdline *line, const struct status_reply *s
 	return EXIT_OK;
 }
 
+static bool has_successor(const struct database *db, const struct strlist *stopped)
+{
+	FOR_ALL(on, db->instances->nodes)
+		if (!strlist_has(stopped, on->node) && instance_can_take_over(db, on))
+			return true;
+	return false;
+}
+
+/* In a simulation each running instance can win an election, also one that does not replicate. */
+static int check_databases(const struct cmdline *line, struct stop_verdict *v)
+{
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	struct database db;
+	int r = objects_read(line, &objects);
+
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(group, objects.status->groups)
+		FOR_ALL(resource, group->resources)
+			if (database_find(&objects, resource->name, &db) && db.primary &&
+			    strlist_has(&v->nodes, db.primary) && !has_successor(&db, &v->nodes))
+				add_once(&v->stranded, db.role_config->group);
+	return EXIT_OK;
+}
+
 static int judge(const struct cmdline *line, const struct status_reply *status, struct stop_verdict *v)
 {
 	bool any_member = false;
@@ -122,7 +148,7 @@ static int judge(const struct cmdline *line, const struct status_reply *status, 
 	if (!any_member)
 		return EXIT_OK;
 	r = check_quorum(line, status, v);
-	return r == EXIT_OK ? check_groups(line, status, v) : r;
+	return r ?: check_groups(line, status, v) ?: check_databases(line, v);
 }
 
 static void print_quorum_causes(const struct status_reply *status, const struct stop_verdict *v)
