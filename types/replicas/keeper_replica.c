@@ -337,9 +337,10 @@ static void watch_upstream(struct keeper *k)
 
 	if (k->in->db->look_upstream(k->in, &look, &err) == -EINTR)
 		return;
+	bool is_current = k->in->peer.follows || look.major > (uint64_t)k->role->election.record.major;
+
 	/* A replica that has diverged asks for the end of an old history again and again. */
-	look.streaming &= k->in->peer.follows || look.major > (uint64_t)k->role->election.record.major ||
-			  look.flushed > k->replica.look.flushed;
+	look.streaming &= is_current || look.flushed > k->replica.look.flushed;
 	look.flushed = MAX(look.flushed, k->replica.look.flushed);
 	k->replica.look = look;
 	if (look.ready) {
@@ -356,7 +357,9 @@ static void watch_upstream(struct keeper *k)
 		k->replica.receiver = look.receiver;
 		k->replica.seen_ms = k->now_ms;
 		k->replica.copied_in = 0;
-		k->replica.silences = 0;
+		/* On an old timeline, the first look after each connection counts as progress. */
+		if (is_current)
+			k->replica.silences = 0;
 		k->trouble.code = 0;
 		note_progress(k);
 		note_offset(k);
