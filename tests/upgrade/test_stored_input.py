@@ -14,7 +14,8 @@ def upgrade(db, node):
 
 def test_mariadb_keeps_its_filter_and_runs_no_events(start):
     def check_replicates(number):
-        db.sql("node1", f"insert into scratch.t values ({number}); insert into shop.numbers values ({number})")
+        for table in "scratch.t", "shop.numbers":
+            db.sql("node1", f"insert into {table} values ({number})")
         for node in replicas:
             until(lambda: db.sql(node, f"select n from shop.numbers where n = {number}"), db.story)
         assert db.settle() == "node1"
