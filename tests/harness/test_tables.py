@@ -10,7 +10,7 @@ from harness.places import SOURCE
 
 def linked_pages(index):
     links = re.findall(r"\]\(([^)#]+\.md)", index.read_text())
-    return {str((index.parent / link).resolve().relative_to(SOURCE)).removeprefix("docs/") for link in links}
+    return {str((index.parent / link).resolve().relative_to(SOURCE)) for link in links}
 
 
 def test_each_page_of_the_readme_and_the_index_has_a_row():

@@ -1,1 +1,4 @@
-test('tidy', find_program('python3'), args: [files('tidy.py'), meson.project_source_root(), meson.project_build_root()], timeout: 240)
+# It reads only the source, so a build with sanitizers would repeat the same minute of work.
+if get_option('b_sanitize') == 'none'
+  test('tidy', find_program('python3'), args: [files('tidy.py'), meson.project_source_root(), meson.project_build_root()], timeout: 240)
+endif
