@@ -11,7 +11,7 @@ JOBS     = $(shell nproc)
 PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider
 export BUILD SUITE PARHELION_CACHE
 
-.PHONY: all build deps stage demo lint check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
+.PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
 
@@ -88,7 +88,7 @@ check-agents: stage-trixie
 		--timeout=600 $(TESTS)
 
 # Builds the releases from the git history, and upgrades clusters of them node by node and back, first from the last one.
-check-upgrade: stage
+check-upgrade: stage check-packages long-packages
 	@LONG=1 $(PYTEST) --timeout=1200 $(or $(TESTS),tests/upgrade)
 
 # Chromium uses the page of the manager on simulated machines.  The screenshots are in $(BUILD)/screenshots.
@@ -255,7 +255,6 @@ asan-check: asan
 	@$(PYTHON) -B tests/run.py build-asan --no-cluster
 
 # Runs each fuzzer for about a second with a fixed seed, or searches for longer: fuzz [SECONDS=300] [TARGETS="wal binlog"].
-.PHONY: fuzz
 fuzz: deps
 	@$(PYTHON) -B tests/fuzz/run.py build-fuzz $(TARGETS) $(if $(SECONDS),--seconds $(SECONDS))
 

@@ -25,7 +25,7 @@ SUITES = {
     "unit": Suite("check-unit", ("build",)),
     "sim": Suite("sim", ("build",)),
     "long": Suite("check-long", ("stage", "check-packages", "long-packages"), "TESTS", at_once=4),
-    "upgrade": Suite("check-upgrade", ("stage",), "TESTS"),
+    "upgrade": Suite("check-upgrade", ("stage", "check-packages", "long-packages"), "TESTS"),
     "web": Suite("check-web", ("stage", "web-packages"), "TESTS"),
     "deb": Suite("deb-check", ("deb-packages",)),
     "rpm": Suite("rpm-check", ("rpm-packages",)),

@@ -11,6 +11,7 @@ from harness.places import SOURCE
 
 MAKEFILE = f"""
 jobs-of-%: ; @echo $(wildcard tests/test_*.py)
+%-packages: ;
 stage: ; @test ! -e ../broken
 check-upgrade: stage ; @{sys.executable} -B -m pytest -q -p no:cacheprovider $(TESTS)
 """
