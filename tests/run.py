@@ -25,7 +25,8 @@ def meson_tests(build):
     """Unit tests, simulator, tidy, fuzz corpus.  They use the processor time that the cluster tests leave."""
     log = pathlib.Path(build, "meson-logs", "testlog.json")
     log.unlink(missing_ok=True)
-    done = subprocess.run(["nice", "meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", "--quiet", "--timeout-multiplier", "10"],
+    done = subprocess.run(["nice", "meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", "--quiet", "--timeout-multiplier", "10",
+                           *([] if os.environ.get("LONG") else ["--no-suite", "long"])],
                           cwd=ROOT, check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
     found = outcomes.of_meson(log) if log.exists() else Outcomes()
     if done.returncode:
@@ -38,7 +39,7 @@ TEMPORARY = "/dev/shm"   # in memory, like /run on a real machine: pmfd keeps it
 LONGEST = 900 if os.environ.get("LONG") else 300        # timeout of a test in seconds, long enough for the slowest machine
 FOLDERS = ["tests/harness", "tests/conformance", "tests/cluster"]
 # Tests about timers come first, with few neighbours.  The others mostly wait.  Each file has its own simulated machines and runs in one worker.
-WORKERS = {"timers": 2, "not timers": 4 if os.environ.get("LONG") else 7}
+WORKERS = {"timers": 2, "not timers": 4 if os.environ.get("LONG") else 5}
 
 
 def run_pytest(build, marks, workers):

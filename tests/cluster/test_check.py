@@ -6,6 +6,8 @@ import pytest
 
 from conftest import do
 
+pytestmark = pytest.mark.long
+
 RTR = """RESOURCE_TYPE = shop; VENDOR_ID = TEST; RT_BASEDIR = /opt/shop;
 START = run; STOP = run; VALIDATE = validate;
 { PROPERTY = Port_list; DEFAULT = "8080/tcp"; }
@@ -125,7 +127,6 @@ def test_a_validate_that_hangs_delays_no_switch(cluster):
     do(cluster, "clrg switch -n node1 shop-rg")
 
 
-@pytest.mark.long
 def test_a_node_that_joins_is_checked_and_comes_last(cluster):
     cluster.lab.sh("node2", "rm -r /opt/shop")
     cluster.lab.crash("node2")

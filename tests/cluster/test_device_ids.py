@@ -7,6 +7,8 @@ from conftest import BUILD
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
 
+pytestmark = pytest.mark.long
+
 A, B = "naa.6001405aaaaaaaaa", "naa.6001405bbbbbbbbb"
 
 

@@ -7,6 +7,8 @@ import pytest
 from conftest import do
 from scalable_tools import ASK, SERVER
 
+pytestmark = pytest.mark.long
+
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
@@ -52,7 +54,6 @@ def array(cluster):
     do(cluster, "cldevicegroup create -t rawdisk -n node1,node2 -d d1 data")
 
 
-@pytest.mark.long
 def test_a_group_comes_back_with_its_disk(cluster, array):
     do(cluster, "cldevicegroup offline data")
     for node in cluster.nodes():
@@ -65,7 +66,6 @@ def test_a_group_comes_back_with_its_disk(cluster, array):
     assert "tries again" in do(cluster, "clrg explain data")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("state", ["pulled", "hung"])
 def test_a_start_does_not_trust_an_old_verdict(cluster, array, state):
     """devd reads a disk only each 10 s."""
@@ -77,7 +77,6 @@ def test_a_start_does_not_trust_an_old_verdict(cluster, array, state):
     assert cluster.cmd("node1", "sh", "-c", "cldevicegroup status data | grep 'data  *node1'").returncode == 0
 
 
-@pytest.mark.long
 def test_a_start_notices_a_disk_that_has_just_failed(cluster, array):
     do(cluster, "cldevicegroup online -n node1 data")
     cluster.lab.disk_cable("node2", "array", "pulled")
@@ -86,7 +85,6 @@ def test_a_start_notices_a_disk_that_has_just_failed(cluster, array):
     assert got.returncode and "cannot use disk d1" in got.stderr
 
 
-@pytest.mark.long
 def test_a_logical_host_follows_its_disk(cluster, array):
     name = cluster.status()["cluster"]
     cluster.lab.disk_add("admin", "16M", kind="scsi", wwid="naa.6001405bbbbbbbbb")
@@ -107,7 +105,6 @@ def test_a_logical_host_follows_its_disk(cluster, array):
     do(cluster, "clrg offline app4")
 
 
-@pytest.mark.long
 def test_a_group_comes_back_with_its_network(cluster):
     """The node keeps its other public network.  Without the news, the first retry comes after 10 s."""
     cluster.lab.sh("node2", "ip link set eth1 up; ip addr add 10.99.0.2/24 dev eth1")
@@ -169,7 +166,6 @@ def test_routes_follow_the_backup_adapter(cluster):
     cluster.lab.heal("node3")
 
 
-@pytest.mark.long
 def test_what_the_backup_adapter_refuses_is_shown_and_follows_later(cluster):
     ipv6 = "/proc/sys/net/ipv6/conf/eth1/disable_ipv6"
     do(cluster, "pnmset -c nafo0 -o create eth0 eth1", node="node2")
@@ -196,7 +192,6 @@ def test_private_addresses_come_back(cluster, node, change):
     until(cluster, node, "ping -c1 -W1 172.16.193.1")
 
 
-@pytest.mark.long
 def test_private_addresses_without_effect_are_shown(cluster):
     cluster.lab.sh("node2", "ip rule add to 172.16.193.1 prohibit")
     problems(cluster, "node2 lacks an address or a route")
@@ -218,7 +213,6 @@ def all_nodes_answer(cluster):
     cluster.wait_for(answer, timeout=30, why="an answer from each node")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("node, change, repaired", [
     ("node2", "for f in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 1 >$f; done", "rp_filter of priv"),
     ("node2", "ip addr del 10.88.0.202/32 dev lo", "an address of lo"),
@@ -237,7 +231,6 @@ def faults(cluster):
     return {on["node"]: on["message"] for on in instances if on["status"] != "OK"}
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("node, hook, rule, says", [
     ("node1", "input", "iifname eth0 tcp dport 7000 drop", "over the public network gets no answer"),
     ("node2", "input", 'iifname "priv*" tcp dport 7000 drop', "over the interconnect gets no answer"),
@@ -260,7 +253,6 @@ def test_a_firewall_before_an_instance_is_found(scalable, node, hook, rule, says
     scalable.wait_for(lambda _: not faults(scalable), timeout=20, why="no fault")
 
 
-@pytest.mark.long
 def test_probes_leave_nothing(scalable):
     """The probes pass a firewall that tracks connections."""
     for node in scalable.nodes():

@@ -7,7 +7,7 @@ from conftest import do
 from test_parking import away, count, rejoins, until, wait_dead
 from writer import Writer
 
-pytestmark = pytest.mark.timers
+pytestmark = [pytest.mark.long, pytest.mark.timers]
 
 NODES = ["node1", "node2"]
 GROUP = "global-web-rg"
@@ -95,7 +95,6 @@ def test_a_node_without_cables_loses_the_race(cluster, unplugged):
     assert (cluster.lab.pid(healthy), rejoins(cluster, healthy)) == before
 
 
-@pytest.mark.long
 def test_it_still_goes_on_if_the_other_node_is_dead(cluster):
     before = cluster.lab.pid("node1"), rejoins(cluster, "node1")
     cluster.lab.cut("node1", "pub0")

@@ -2,6 +2,8 @@
 
 import pytest
 
+pytestmark = pytest.mark.long
+
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
@@ -48,7 +50,6 @@ def test_node_that_keeps_crashing_waits(cluster):
     assert done.returncode != 0 and "not quarantined" in done.stderr
 
 
-@pytest.mark.long
 def test_power_cuts_of_the_site(cluster):
     """All nodes crash repeatedly at the same time.  None is quarantined, because the cluster never continued without them."""
     lab = cluster.lab
@@ -62,7 +63,6 @@ def test_power_cuts_of_the_site(cluster):
     assert "quarantined" not in "".join(lab.sh(node, "cat /var/cluster/cmm/starts") for node in cluster.nodes())
 
 
-@pytest.mark.long
 def test_an_orderly_stop_clears_the_list(cluster):
     lab = cluster.lab
     assert lab.sh("node2", "cat /var/cluster/cmm/starts")

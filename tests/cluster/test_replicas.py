@@ -4,7 +4,7 @@ import time
 import pytest
 from database_lab import Database, Writer, client_sql, until
 
-long = pytest.mark.long
+pytestmark = pytest.mark.long
 AS_POSTGRES = "runuser -u postgres -- env -C / PATH=$(echo /usr/lib/postgresql/*/bin):$PATH"
 
 
@@ -62,7 +62,6 @@ def test_a_replica_takes_over_and_the_old_primary_returns(db):
     assert f"{winner} has won the election for term" in run(db, "clrg", "explain", "db-rg")
 
 
-@long
 def test_small_segments_do_not_make_checkpoints_more_frequent(db):
     assert db.sql(db.primary, "show max_wal_size; show min_wal_size").split() == ["1GB", "80MB"]
 
@@ -72,7 +71,6 @@ def test_a_switch_goes_to_the_named_node(db):
     assert new_primary(db) == db.replicas[1]
 
 
-@long
 def test_a_silent_client_does_not_hold_up_a_switch(db):
     """PostgreSQL would wait for it longer than this test may run."""
     db.command("set", "-s", "authentication_timeout=600")
@@ -97,7 +95,6 @@ def test_the_secret_stays_secret(db):
     assert "no password supplied" in stranger.stderr
 
 
-@long
 @pytest.mark.parametrize("words, says", [
     (("set", "-s", "work_mem=much"), 'invalid value for parameter "work_mem"'),
     (("set", "-s", "no_such=1"), 'unrecognized configuration parameter "no_such"'),
@@ -140,7 +137,6 @@ def test_a_switch_to_the_primary_says_so(made):
     assert "is the primary already" in made.command("switch", "-n", made.settle()).stdout
 
 
-@long
 def test_a_node_in_standby_is_explained_and_left_out(db):
     run(db, "clnode", "standby", db.replicas[0])
     try:
@@ -150,7 +146,6 @@ def test_a_node_in_standby_is_explained_and_left_out(db):
         run(db, "clnode", "unstandby", db.replicas[0])
 
 
-@long
 def test_a_removed_setting_needs_only_a_restart(db):
     db.command("set", "-s", "shared_preload_libraries=auto_explain")
     db.command("restart")
@@ -165,7 +160,6 @@ def test_a_failed_creation_leaves_nothing(made):
     assert "second" not in run(made, "clrg", "list")
 
 
-@long
 def test_a_diverged_log_is_kept_and_rewound(db):
     db.lab.sh(db.primary, f"rm -rf {db.data_dir}.diverged")
     db.command("set", "-p", "Durability=ALWAYS")
@@ -184,7 +178,6 @@ def test_a_diverged_log_is_kept_and_rewound(db):
     assert "CREATE base/" in db.lab.sh(db.primary, how, check=False)
 
 
-@long
 def test_a_rewind_takes_back_what_was_written_after_the_last_checkpoint(db):
     """The rows are more than the buffers hold, so their pages reach the disk before the crash."""
     db.sql(db.primary, "create table wide as select repeat('x', 200) v from generate_series(1, 200000)")
@@ -207,7 +200,6 @@ def test_a_rewind_takes_back_what_was_written_after_the_last_checkpoint(db):
     db.sql(winner, "drop table wide")
 
 
-@long
 def test_a_winner_whose_log_ends_with_a_segment_is_promoted(db):
     """The keepers lose their sessions, so only the title of a process says how far the server is."""
     db.writer.stop()
@@ -227,7 +219,6 @@ def test_a_winner_whose_log_ends_with_a_segment_is_promoted(db):
     db.writer = Writer(db.lab, db.address, retry_ms=100, pause_ms=10)
 
 
-@long
 def test_a_lone_primary_is_waited_for_and_a_loss_can_be_accepted(db):
     instances(db, "disable", db.replicas)
     db.writer.commit_after(time.monotonic())
@@ -244,7 +235,6 @@ def test_a_lone_primary_is_waited_for_and_a_loss_can_be_accepted(db):
     db.writer = Writer(db.lab, db.address, retry_ms=100, pause_ms=10)
 
 
-@long
 def test_a_lone_primary_stays_on_standby_until_a_replica_has_caught_up(db):
     instances(db, "disable", db.replicas)
     db.writer.commit_after(time.monotonic())
@@ -259,7 +249,6 @@ def test_a_lone_primary_stays_on_standby_until_a_replica_has_caught_up(db):
         run(db, "clnode", "unstandby", db.primary)
 
 
-@long
 def test_always_waits_for_a_replica(db):
     db.command("set", "-p", "Durability=ALWAYS")
     instances(db, "disable", db.replicas)
@@ -271,7 +260,6 @@ def test_always_waits_for_a_replica(db):
     db.command("set", "-p", "Durability=WHILE_POSSIBLE")
 
 
-@long
 def test_async_does_not_wait_and_a_switch_loses_nothing(db):
     db.command("set", "-p", "Durability=ASYNC")
     until(lambda: db.sql(db.primary, "show synchronous_standby_names") == "", db.story)
@@ -280,7 +268,6 @@ def test_async_does_not_wait_and_a_switch_loses_nothing(db):
     db.command("set", "-p", "Durability=WHILE_POSSIBLE")
 
 
-@long
 def test_async_does_not_take_a_replica_beyond_the_greatest_loss(db):
     db.command("set", "-p", "Durability=ASYNC", "-p", "Max_loss=1")
     for node in db.replicas:
@@ -293,7 +280,6 @@ def test_async_does_not_take_a_replica_beyond_the_greatest_loss(db):
     db.command("set", "-p", "Durability=WHILE_POSSIBLE", "-p", "Max_loss=16")
 
 
-@long
 def test_readers_get_only_replicas_that_are_close(db):
     for node in db.cluster.nodes():
         db.lab.sh(node, f"echo \"app.node = '{node}'\" >>{db.data_dir}/postgresql.conf")
@@ -311,7 +297,6 @@ def test_readers_get_only_replicas_that_are_close(db):
     db.command("set", "-p", "Max_reader_lag=16")
 
 
-@long
 def test_an_absent_replica_does_not_fill_the_disk_and_is_copied_anew(db):
     instances(db, "disable", db.replicas[:1])
     db.command("set", "-s", "wal_keep_size=32MB", "-s", "max_wal_size=64MB", "-s", "min_wal_size=32MB")
@@ -326,7 +311,6 @@ def test_an_absent_replica_does_not_fill_the_disk_and_is_copied_anew(db):
     db.command("set", "-s", "wal_keep_size=128MB")
 
 
-@long
 def test_a_restored_replica_does_not_answer_until_it_has_caught_up(db):
     restored, other = db.replicas
     db.lab.sh(db.primary, f"{AS_POSTGRES} pg_basebackup -c fast -D /var/tmp/backup")
@@ -344,7 +328,6 @@ def test_a_restored_replica_does_not_answer_until_it_has_caught_up(db):
     db.command("set", "-p", "Durability=WHILE_POSSIBLE")
 
 
-@long
 def test_pgbackrest_archives_and_backs_up_across_a_switch(db):
     conf = ("[global]\nrepo1-path=/shared/backrest\nlock-path=/tmp\nlog-level-file=off\nstart-fast=y\n"
             f"compress-type=lz4\n[db]\npg1-path={db.data_dir}\n")
@@ -361,7 +344,6 @@ def test_pgbackrest_archives_and_backs_up_across_a_switch(db):
     db.command("set", "-s", "archive_command=true")
 
 
-@long
 @pytest.mark.parametrize("limit", [150, 60])
 def test_a_restart_raises_and_lowers_a_limit(db, limit):
     text = "it's; a\\b"
@@ -373,14 +355,12 @@ def test_a_restart_raises_and_lowers_a_limit(db, limit):
     assert {db.sql(node, "show max_connections") for node in db.cluster.nodes()} == {str(limit)}
 
 
-@long
 @pytest.mark.parametrize("victim", ["postgres -D", "replica_keeper"])
 def test_a_killed_process_of_the_primary(db, victim):
     db.lab.sh(db.primary, f"pkill -9 -f '[{victim[0]}]{victim[1:]}'")
     new_primary(db)
 
 
-@long
 def test_a_replica_forgets_a_timeline_of_which_it_has_no_record(db):
     misled, winner = db.replicas
     history = f"{db.data_dir}/pg_wal/%08X.history"
@@ -391,7 +371,6 @@ def test_a_replica_forgets_a_timeline_of_which_it_has_no_record(db):
     assert "FF/0" not in db.lab.sh(misled, f"cat {history % (db.timeline + 1)}")
 
 
-@long
 def test_alter_system_cannot_switch_the_waiting_off(db):
     db.sql(db.primary, "alter system set synchronous_standby_names = ''")
     db.sql(db.primary, "select pg_reload_conf()")
@@ -399,7 +378,6 @@ def test_alter_system_cannot_switch_the_waiting_off(db):
           "synchronous" not in db.lab.sh(db.primary, f"cat {db.data_dir}/postgresql.auto.conf"), db.story)
 
 
-@long
 def test_the_role_can_be_disabled_and_enabled(db):
     run(db, "clresource", "disable", "db-primary")
     assert db.sql(until(lambda: db.values(db.primary).get("role") == "waiting" and db.replicas[0], db.story),
@@ -408,7 +386,6 @@ def test_the_role_can_be_disabled_and_enabled(db):
     new_primary(db)
 
 
-@long
 def test_all_nodes_lose_their_power(db):
     for node in db.cluster.nodes():
         db.lab.crash(node)

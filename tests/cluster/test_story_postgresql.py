@@ -114,4 +114,5 @@ def test_the_database_comes_back_with_its_configuration(db):
 def test_the_loss_of_a_site_loses_no_commit(db, writer):
     db.lab.crash_site(db.lab.sites()[db.primary])
     writer.commit_after(time.monotonic(), writer.timeline)
-    assert until(lambda: db.status().get("primary"), db.story) in db.replicas
+    db.cluster.mend(60)
+    assert db.settle(timeout=180) in db.replicas        # and the old primary follows

@@ -13,7 +13,7 @@ from cluster_lab import Cluster
 from clusterlab_delay import Delay
 from clusterlab_lib import Lab
 
-pytestmark = pytest.mark.timers
+pytestmark = [pytest.mark.long, pytest.mark.timers]
 
 FILE = "/var/cluster/delays"
 OVERVIEW = "cluster status --short"
@@ -58,7 +58,6 @@ def advised_command(text):
     return re.search(r"cluster set -p takeover_time=\d+", text)[0]
 
 
-@pytest.mark.long
 def test_a_pause_is_kept_over_a_reboot_and_causes_no_advice(cluster):
     pid = cluster.lab.sh("node3", "pgrep -o -x clusterd").strip()
     cluster.lab.sh("node3", f"kill -STOP {pid}; sleep 1; kill -CONT {pid}")
@@ -83,7 +82,6 @@ def test_recurring_pauses_cause_advice_on_all_nodes(cluster):
     assert "takeover_time" not in do(cluster, OVERVIEW)
 
 
-@pytest.mark.long
 def test_a_damaged_file_is_reported(cluster):
     boot_with(cluster, "node3", week(400)[:-9])
     assert f"node3: {FILE} could not be used (it is damaged)" in do(cluster, "cluster timers")
@@ -91,7 +89,6 @@ def test_a_damaged_file_is_reported(cluster):
     assert cluster.lab.sh("node3", f"cat {FILE}.damaged").startswith('{"version": 1')
 
 
-@pytest.mark.long
 def test_the_warning_comes_while_the_command_still_works(cluster):
     boots = [cluster.lab.pid(node) for node in cluster.nodes()]
     with Delay(cluster.lab, 30):
@@ -123,7 +120,6 @@ def change_tables(cluster, said):
     assert "takeover_time" not in do(cluster, OVERVIEW)
 
 
-@pytest.mark.long
 def test_members_without_a_ring_get_out(cluster):
     """The round trip is too long for the short token, but leaves a reserve in the lease."""
     do(cluster, "cluster set -p calm_ring=disabled")
@@ -139,7 +135,6 @@ def test_members_without_a_ring_get_out(cluster):
         assert cluster.lab.sh("node1", "pgrep -o nginx") == server
 
 
-@pytest.mark.long
 def test_rings_of_single_nodes_count_as_no_ring(cluster):
     do(cluster, "cluster set -p calm_ring=disabled")
     with Delay(cluster.lab, 130):
@@ -152,14 +147,12 @@ def corosync_cpu_s(cluster, node):
     return (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
 
 
-@pytest.mark.long
 def test_a_calm_ring_works_where_the_short_token_breaks(cluster):
     with Delay(cluster.lab, 50):
         do(cluster, "clrg create first")
         do(cluster, "clrg create second", node="node3")
 
 
-@pytest.mark.long
 def test_on_a_slow_calm_ring_the_advised_command_is_enough(cluster):
     with Delay(cluster.lab, 75):
         cluster.wait_for(lambda s: s["timer_advice"]["delay_ms"] >= 75, why="the round trip")
@@ -168,7 +161,6 @@ def test_on_a_slow_calm_ring_the_advised_command_is_enough(cluster):
         assert "takeover_time" not in do(cluster, OVERVIEW)
 
 
-@pytest.mark.long
 def test_corosync_does_not_spin_while_rings_keep_breaking(cluster):
     do(cluster, "cluster set -p calm_ring=disabled")
     with Delay(cluster.lab, 50):
@@ -178,7 +170,6 @@ def test_corosync_does_not_spin_while_rings_keep_breaking(cluster):
         assert max(corosync_cpu_s(cluster, node) - used for node, used in before.items()) < 1.5
 
 
-@pytest.mark.long
 def test_a_cluster_that_cannot_form_gets_out(cluster):
     for node in cluster.nodes():
         cluster.lab.crash(node)
@@ -188,7 +179,6 @@ def test_a_cluster_that_cannot_form_gets_out(cluster):
         change_tables(cluster, wait_no_ring(cluster))
 
 
-@pytest.mark.long
 def test_parked_nodes_get_out(cluster):
     cluster.web()
     with Delay(cluster.lab, 400):
@@ -202,7 +192,6 @@ def test_parked_nodes_get_out(cluster):
         assert cluster.status()["heartbeat_timeout_ms"] > cluster.status()["takeover_time_ms"]
 
 
-@pytest.mark.long
 def test_create_chooses_the_time_for_a_slow_interconnect(bare):
     create = "cluster create --nodes node1,node2,node3"
     bare.lab.up(nodes=3, clients=1, stage=bare.stage)

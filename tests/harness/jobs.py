@@ -23,6 +23,7 @@ class Suite(NamedTuple):
 
 SUITES = {
     "unit": Suite("check-unit", ("build",)),
+    "asan": Suite("asan-check", ("asan",)),
     "sim": Suite("sim", ("build",)),
     "long": Suite("check-long", ("stage", "check-packages", "long-packages"), "TESTS", at_once=4),
     "upgrade": Suite("check-upgrade", ("stage", "check-packages", "long-packages"), "TESTS"),

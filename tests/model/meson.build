@@ -3,7 +3,8 @@ bounds = get_option('b_sanitize') == 'none' ? [] : cc.get_supported_arguments('-
 # Without optimization a search takes five times as long.
 lease_model = executable('lease-model', 'main.c', 'rules.c', 'lease.c', 'epochs.c', 'counts.c', 'check.c', 'state.c', 'search.c',
   include_directories: inc, dependencies: base_dep, c_args: bounds, override_options: ['optimization=3'])
-test('lease-model', lease_model, timeout: 300)
+# It takes two minutes, and runs no code of the daemons.
+test('lease-model', lease_model, timeout: 300, suite: 'long')
 test('clean-model', executable('clean-model', 'clean.c', include_directories: inc, dependencies: base_dep, override_options: ['optimization=3']))
 test('replicas-model', executable('replicas-model', 'replicas.c', include_directories: inc, dependencies: base_dep, c_args: bounds,
   override_options: ['optimization=3']))
