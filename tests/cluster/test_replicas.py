@@ -47,6 +47,13 @@ def instances(db, verb, nodes):
     run(db, "clresource", verb, "-n", ",".join(nodes), "db", "db-primary")
 
 
+def lose_primary(db):
+    """Returns when the cluster knows.  A command that begins earlier fails, as its group goes offline."""
+    db.lab.crash(db.primary)
+    db.cluster.wait_for(lambda status: any(n["name"] == db.primary and n["state"] == "DOWN"
+                                           for n in status["nodes"]), db.replicas[0])
+
+
 def reader_nodes(db):
     return {client_sql(db.lab, "app2", "select current_setting('app.node')") for _ in range(12)}
 
@@ -166,7 +173,7 @@ def test_a_diverged_log_is_kept_and_rewound(db):
     instances(db, "disable", db.replicas)
     db.sql(db.primary, "set synchronous_commit=local; create table never_promised as select 1")
     db.sql(db.primary, "checkpoint")
-    db.lab.crash(db.primary)
+    lose_primary(db)
     instances(db, "enable", db.replicas)
     db.command("set", "-p", "Durability=WHILE_POSSIBLE")
     new_primary(db)
@@ -189,7 +196,7 @@ def test_a_rewind_takes_back_what_was_written_after_the_last_checkpoint(db):
     db.sql(db.primary, "checkpoint")
     db.sql(db.primary, "set synchronous_commit=local; update wide set v = 'lost'")
     db.lab.sh(db.primary, "sync")
-    db.lab.crash(db.primary)
+    lose_primary(db)
     instances(db, "enable", db.replicas)
     db.command("set", "-p", "Durability=WHILE_POSSIBLE")
     winner = new_primary(db)
@@ -224,7 +231,7 @@ def test_a_lone_primary_is_waited_for_and_a_loss_can_be_accepted(db):
     db.writer.commit_after(time.monotonic())
     await_value(db, db.primary, "protected", "no")
     until(lambda: "Primary without a replica" in db.story(), db.story)
-    db.lab.crash(db.primary)
+    lose_primary(db)
     instances(db, "enable", db.replicas)
     until(lambda: f"the election waits for {db.primary}" in db.story(), db.story)
     db.writer.stop()
@@ -319,7 +326,7 @@ def test_a_restored_replica_does_not_answer_until_it_has_caught_up(db):
     db.command("set", "-p", "Durability=ALWAYS")
     instances(db, "disable", db.replicas)
     db.lab.sh(restored, f"rm -rf {db.data_dir}; mv /shared/backup {db.data_dir}")
-    db.lab.crash(db.primary)
+    lose_primary(db)
     instances(db, "enable", db.replicas)
     until(lambda: "has not caught up with a primary" in db.story() or db.status().get("primary") == other,
           db.story)
