@@ -111,7 +111,8 @@ def test_agentcheck_sees_what_is_wrong(cluster, start, stop, check, text):
     assert f"  {check}\n" in done.stdout and "1 failures" in done.stdout
 
 
-@pytest.mark.parametrize("i", [0, 1, pytest.param(2, marks=pytest.mark.long), pytest.param(3, marks=pytest.mark.long)], ids=[row[0] for row in TYPES])
+@pytest.mark.parametrize("i", [pytest.param(0, marks=pytest.mark.long), 1, pytest.param(2, marks=pytest.mark.long), pytest.param(3, marks=pytest.mark.long)],
+                         ids=[row[0] for row in TYPES])
 def test_every_type_that_is_shipped_behaves(cluster, i):
     """Runs after the page, because the page installs the methods of the samples."""
     name, _, expected = TYPES[i]

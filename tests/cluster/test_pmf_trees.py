@@ -66,6 +66,7 @@ while True:
 """
 
 
+@pytest.mark.long
 def test_fork_bomb(node, tmp_path):
     marker = f"bomb-{os.getpid()}-{tmp_path.name}"
     leaves = tmp_path / "leaves"
@@ -126,6 +127,7 @@ time.sleep(1000)
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("forks", [500, pytest.param(5000, marks=pytest.mark.long)])
 def test_short_lived_children(node, tmp_path, forks):
     """Half of them become orphans, which the supervisor has to reap."""
@@ -142,6 +144,7 @@ def test_short_lived_children(node, tmp_path, forks):
     assert client.call("Status")["tags"] == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("count", [200, pytest.param(2000, marks=pytest.mark.long)])
 def test_many_tags(tmp_path, count):
     """Removed tags leave no process, descriptor, cgroup or file."""

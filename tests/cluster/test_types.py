@@ -339,6 +339,7 @@ def test_an_address_that_somebody_else_has_taken_is_given_over(lab, agents):
     assert f"{V4}/24" not in first.addresses()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("given, complaint", [
     (["-x", "HostnameList=app1"], None),
     (["-x", "HostnameList=app1,app2", "-x", "NetIfList=eth0@node1,eth0@2"], None),
@@ -485,6 +486,7 @@ def test_repeated_restarts_are_delayed_more_and_more(lab, agent):
     assert time.monotonic() - refused > 1.5
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("change, action", [
     ({"props": {"Failover_mode": "RESTART_ONLY"}}, None), ({"props": {"Failover_mode": "LOG_ONLY"}}, None),
     ({"ext": {"Failover_enabled": "FALSE"}}, None), ({"props": {"Retry_count": "-1"}}, "RESOURCE_RESTART"),
@@ -669,6 +671,7 @@ def test_stop_command_that_fails_is_followed_by_kill(lab, agent):
     assert "STOP-INFO" not in log.splitlines()[-1]          # Log_level=ERR
 
 
+@pytest.mark.long
 def test_probe_that_hangs_counts_half(lab, agent):
     agent.set("web", web(props={"Thorough_probe_interval": "1"}, ext={
         "Network_aware": "FALSE", "Start_command": "/bin/sleep 5555", "Probe_timeout": "2", "Log_level": "INFO",
@@ -715,6 +718,7 @@ def test_update_renews_the_monitor(lab, agent):
     assert lab.sh("node1", "pgrep -f '[g]ds_probe'") != pid
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("given, complaint", [
     ([], None),
     (["-x", "Start_command="], "Start_command must be set"),

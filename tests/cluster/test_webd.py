@@ -354,6 +354,7 @@ SHELL_ONLY = {
 }
 
 
+@pytest.mark.long
 def test_the_manager_runs_each_subcommand_that_needs_no_shell(manager, users):
     refused = set()
     for family in ("cluster clnode clquorum cldevice cldevicegroup clinterconnect clresourcetype clresourcegroup clresource "
