@@ -7,12 +7,10 @@ import subprocess
 import sys
 
 import pytest
+from harness.places import BUILD, CACHE
 
 HERE = pathlib.Path(__file__).resolve().parent
-BUILD = HERE.parents[1] / os.environ.get("BUILD", "build")
-CACHE = os.environ.get("PARHELION_CACHE", "/var/cache/parhelion-tests")
 
-sys.path.insert(0, str(BUILD / "tools/lab"))
 sys.path += [str(HERE.parent / "releases"), str(HERE.parent / "cluster")]
 
 
