@@ -34,7 +34,7 @@ def pytest_collectstart():
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item):
-    """A new lab is patient, unless the test is about timers."""
+    """Gives new labs a takeover_time of 2 s, unless the test has the mark `timers`."""
     Lab.default_variables = {} if item.get_closest_marker("timers") else {"LAB_TAKEOVER_TIME": str(PATIENT_TAKEOVER_MS)}
 
 

@@ -1,4 +1,4 @@
-"""The present build goes on with the backups, major upgrades, followers and keys that a release has left."""
+"""This build uses the backups, major upgrades, followers and keys that a release has stored."""
 import json
 import sys
 

@@ -1,4 +1,4 @@
-"""The role in packaging/ansible makes a cluster of bare machines.  test_ansible.py has the rest."""
+"""The role in packaging/ansible creates a cluster.  test_ansible.py tests repeated runs and drift."""
 import shutil
 
 from cluster_lab import Cluster

@@ -88,7 +88,7 @@ static void damage_file(const struct strlist *files, const struct damage *damage
 	int kind = damage->kind % DAMAGE_COUNT;
 
 	if (fd < 0)
-		return; /* it belonged to an empty timeline */
+		return; /* the segment was removed with its empty timeline */
 	if (kind == DAMAGE_WRITE)
 		assert(pwrite(fd, &damage->value, sizeof damage->value, damage->offset % WAL_SEGMENT) > 0);
 	else if (kind != DAMAGE_NONE)

@@ -1,4 +1,4 @@
-"""Which tests of a run have passed, failed or were skipped, and the lines that end its output."""
+"""Reads the results of pytest and meson, and formats the summary of a run."""
 import dataclasses
 import json
 import re
