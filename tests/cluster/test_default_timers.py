@@ -3,6 +3,7 @@ import time
 
 import pytest
 from cluster_lab import Client
+from ssh_lab import set_up_ssh
 
 pytestmark = pytest.mark.timers
 
@@ -38,3 +39,14 @@ def test_one_interconnect_is_enough(cluster, client):
     time.sleep(2)               # longer than any failure detection; nothing may happen
     assert cluster.wait_members()["epoch"] and cluster.wait_online("web-rg") == "node1"
     assert client.stop()["max_gap_ms"] < 400
+
+
+@pytest.mark.long
+def test_a_rotation_of_the_key_costs_no_node(cluster, client):
+    set_up_ssh(cluster.lab, "dropbear")
+    before = cluster.status()
+    cluster.cmd("node2", "cluster", "rotate-key", check=True)
+    after = cluster.status()
+    assert after["key"]["id"] != before["key"]["id"]
+    assert (after["epoch"], after["moves"]) == (before["epoch"], before["moves"])
+    assert not client.stop()["failed"]

@@ -92,6 +92,34 @@ def test_a_rotation_stops_nothing(cluster):
     assert cluster.run("wc -l </global/web/log; cluster umount /global/web").stdout.startswith("9\n")
 
 
+@pytest.mark.parametrize("attempt", range(5))
+def test_the_ring_holds_when_a_node_misses_the_first_message_with_the_new_key(cluster, attempt):
+    """That happens to a node that is slow to load the key.  The filter knows that message only by its size,
+    so one attempt may drop another."""
+    def rings():
+        return cluster.run("grep -c 'new membership' /var/log/cluster/corosync.log").stdout
+
+    def change_key(command):
+        for node in NODES:
+            cluster.run(command, node=node)
+        # Each reload takes a round of the token, and the change takes three.
+        cluster.run("for round in 1 2 3 4; do corosync-cfgtool -R; done", node="node2")
+
+    before = rings()
+    rules = "".join(f"ip saddr 10.88.{link}.3 udp dport {5404 + link} udp length 168 "
+                    "quota until 189 bytes counter drop; " for link in (1, 2))
+    cluster.run(f"nft 'table ip lose {{ chain in {{ type filter hook input priority 0; {rules} }}; }}'",
+                node="node2")
+    try:
+        change_key(f"cp {KEY} /root/usual-key; printf %0128d 7 >{KEY}")
+        assert cluster.run("nft list table ip lose", node="node2").stdout.count("packets 1 ") == 2
+        assert rings() == before
+    finally:
+        cluster.run("nft delete table ip lose", node="node2")
+        cluster.wait_members()
+        change_key(f"cp /root/usual-key {KEY}")
+
+
 def test_a_second_command_finishes_a_staged_rotation(cluster):
     staged = stage(cluster, "11")
     wait_until(lambda: "rotation of the key is not finished" in cluster.run("cluster status --short").stdout,

@@ -14,7 +14,9 @@
 
 /* After each message the token would make 30 rounds before it rests, which takes the processor from the methods that the message starts.
  * Here it makes 4.  A node must ask for a lost message within them, and the token must not rest while one does. */
-#define EARLY_REST "\tseqno_unchanged_const: 4\n\tmiss_count_const: 2\n\tcancel_token_hold_on_retransmit: yes\n"
+#define EARLY_REST "\tseqno_unchanged_const: 4\n\tcancel_token_hold_on_retransmit: yes\n"
+/* A node asks for a lost message with the first token.  When the key changes, the others refuse its second token. */
+#define ASK_AT_ONCE "\tmiss_count_const: 1\n"
 
 bool corosync_conf_is_calm(const json_t *table)
 {
@@ -47,6 +49,8 @@ static void add_totem(struct buf *b, const json_t *table, const char *keyfile, c
 		   is_calm ? cmm_calm_token_ms(t) : t->token_ms, t->consensus_ms, t->join_ms, is_calm ? 4u : 1u, COROSYNC_MTU);
 	if (is_calm)
 		buf_puts(b, EARLY_REST);
+	if (infra_cluster_number(table, CLUSTER_LEVEL) >= 3)
+		buf_puts(b, ASK_AT_ONCE);
 	for (size_t k = 0; k < LINKS_MAX; k++)
 		if (infra_link_complete(table, k))
 			buf_printf(b, "\tinterface {\n"
