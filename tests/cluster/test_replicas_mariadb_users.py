@@ -6,7 +6,7 @@ import time
 import pytest
 import test_replicas_mariadb
 from database_lab import until
-from mariadb_lab import MariaWriter
+from mariadb_lab import MariaDatabase, MariaWriter
 from test_replicas_mariadb import WAITING, acknowledging, instances, new_primary
 
 pytestmark = pytest.mark.long
@@ -339,3 +339,15 @@ def test_an_adoption_needs_the_settings_that_the_data_depend_on(made):
         made.lab.sh(node, "rm -r /var/lib/old /etc/mysql/mariadb.conf.d/99-old.cnf")
     assert refused.returncode != 0 and "settings there: lower_case_table_names;" in refused.stderr
     assert named.returncode == 0
+
+
+def test_create_waits_for_a_server_that_starts_slowly(made):
+    slow = MariaDatabase(made.cluster, "slow", "app3")
+    server = "pgrep -ax mariadbd | grep replicas/slow | grep -v -e --bootstrap -e --help | grep -o '^[0-9]*'"
+    holder = made.lab.popen("node1", "timeout", "120", "sh", "-c",
+                            f"until pid=$({server}); do sleep 0.02; done;"
+                            "kill -STOP $pid && sleep 15 && kill -CONT $pid")
+    said = slow.create("--port", "3307")
+    assert holder.wait() == 0 and "node1: The server is starting" in said
+    assert slow.settle() == "node1"
+    slow.command("remove")

@@ -142,6 +142,7 @@ struct database {
 	const char *noise_marks[2]; /* unless it has one of these */
 	bool counts_transactions;   /* `minor` does, not bytes; so validate() must refuse Durability=ASYNC */
 	bool counts_acks;	    /* a commit can wait for more than one replica */
+	bool asks_for_position;	    /* position() needs a server that has finished its start */
 	const struct table_reader *tables;   /* compare.h */
 	const struct upgrader *upgrader;     /* upgrade.h; NULL if the type has no property Upgrade */
 	const struct backup_engine *backups; /* backup/backup.h */

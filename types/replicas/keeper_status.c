@@ -202,6 +202,9 @@ static void of_replica(struct keeper *k, struct status *s)
 	} else {
 		buf_puts(&s->text,
 			 look->ready || !k->in->server ? "Waiting for a primary" : "The server is starting");
+		if (k->in->db->asks_for_position && !look->ready && !k->role->election.record.term &&
+		    k->standing == STANDING_COMPLETE)
+			ju_set_str(s->values, "starting", "yes");
 	}
 	if (s->readiness == READY_NO) {
 		buf_printf(&s->text, "; it cannot take over: %s", s->found.obstacle);
@@ -251,7 +254,7 @@ static bool is_due(struct keeper *k, const struct status *s)
 	static const char *const urgent[] = { "serves", "restart",	 "configured",	 "complete",
 					      "ready",	"obstacle",	 "left_behind",	 "at_risk",
 					      "access", "restart_keeps", "always_waits", "copy",
-					      "peer" };
+					      "peer",	"starting" };
 	bool new_text = !k->told.text || !streq(k->told.text, s->text.s), good = streq(s->level, "OK");
 	const char *name;
 	json_t *value;

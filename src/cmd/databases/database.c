@@ -190,9 +190,9 @@ static bool is_protected(const struct database *db, const struct resource_on_nod
 	return is_in_service(db, on) && (!holds_role(on) || streq(instance_value(on, "protected"), "yes"));
 }
 
-static bool has_data(const struct database *db, const struct resource_on_node *on)
+static bool can_be_elected(const struct database *db, const struct resource_on_node *on)
 {
-	return streq(instance_value(on, "complete"), "yes");
+	return streq(instance_value(on, "complete"), "yes") && !*instance_value(on, "starting");
 }
 
 /* A primary whose commits wait is faulted, for as long as the first copy takes. */
@@ -268,5 +268,5 @@ int database_await_protection(const struct cmdline *line)
 
 int database_await_data(const struct cmdline *line, const char *node)
 {
-	return await(line, node, has_data);
+	return await(line, node, can_be_elected);
 }

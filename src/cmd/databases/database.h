@@ -69,7 +69,7 @@ int database_switch_away(const struct cmdline *line, const struct objects *objec
 int database_await_replicas(const struct cmdline *line, const char *node);
 /* The same, and until a replica could take over. */
 int database_await_protection(const struct cmdline *line);
-/* The same until the node has made or adopted the data. */
+/* The same until the node has made or adopted the data, and can answer in an election. */
 int database_await_data(const struct cmdline *line, const char *node);
 /* Applies the options -s and -u; *ret: the value of Settings, which the caller frees. */
 int database_settings(const struct cmdline *line, const char *before, char **ret);
