@@ -341,13 +341,36 @@ def test_an_adoption_needs_the_settings_that_the_data_depend_on(made):
     assert named.returncode == 0
 
 
+def hold_next_server(db, node, during):
+    """Stops the server as it starts, for as long as the shell command `during` takes."""
+    find = f"pgrep -ax mariadbd | grep replicas/{db.name} | grep -Ev 'bootstrap|help' | grep -o '^[0-9]*'"
+    return db.lab.popen(node, "timeout", "120", "sh", "-c", f"until pid=$({find}); do sleep 0.02; done;"
+                        f"kill -STOP $pid && {during} && kill -CONT $pid", stdin=subprocess.PIPE)
+
+
 def test_create_waits_for_a_server_that_starts_slowly(made):
     slow = MariaDatabase(made.cluster, "slow", "app3")
-    server = "pgrep -ax mariadbd | grep replicas/slow | grep -v -e --bootstrap -e --help | grep -o '^[0-9]*'"
-    holder = made.lab.popen("node1", "timeout", "120", "sh", "-c",
-                            f"until pid=$({server}); do sleep 0.02; done;"
-                            "kill -STOP $pid && sleep 15 && kill -CONT $pid")
-    said = slow.create("--port", "3307")
-    assert holder.wait() == 0 and "node1: The server is starting" in said
+    with hold_next_server(slow, "node1", "sleep 15") as holder:
+        said = slow.create("--port", "3307")
+    assert holder.returncode == 0 and "node1: The server is starting" in said
     assert slow.settle() == "node1"
     slow.command("remove")
+
+
+def test_a_replica_that_starts_slowly_shows_no_past_fault(db):
+    """The commands that wait for replicas give up at a fault that lasts."""
+    def await_status(text):
+        until(lambda: text in db.cluster.cmd(node, "clrs", "status", "-n", node, "db").stdout, db.story, 20)
+
+    node = db.replicas[0]
+    instances(db, "offline", [node])
+    with hold_next_server(db, node, "cat") as holder:
+        db.lab.sh(node, "nft 'table inet cut { chain out { type filter hook output priority 0; "
+                        "tcp dport 3306 reject; }; }'")
+        try:
+            instances(db, "online", [node])
+            await_status("No replica")
+        finally:
+            db.lab.sh(node, "nft delete table inet cut")
+        await_status("The server is starting")
+    assert holder.returncode == 0

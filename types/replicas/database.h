@@ -188,6 +188,7 @@ struct database {
 	 */
 	int (*position)(struct instance *in, struct log_position *ret, struct err *err);
 	/* own false: the data are not compared.  Fails unless the other node is a primary.
+	 * -EALREADY: the primary answers, but this server is still starting; that is no fault.
 	 * -EINPROGRESS: the log has diverged, and the server must recover before it can be rewound. */
 	int (*compare)(struct instance *in, uint32_t primary, bool own, struct comparison *ret,
 		       struct err *err);

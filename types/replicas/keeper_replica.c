@@ -256,7 +256,7 @@ static void attach(struct keeper *k, uint32_t primary)
 		k->replica.compared.fit = FIT_DIVERGED_FAR;
 	} else if (r < 0) {
 		if (err.code != -EINTR && !k->failed_starts)
-			k->trouble = err;
+			k->trouble = r == -EALREADY ? (struct err){ 0 } : err;
 		return;
 	}
 	k->replica.compared_ms = monotonic_ms();

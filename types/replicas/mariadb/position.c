@@ -193,8 +193,8 @@ static int find_fit(struct instance *in, struct comparison *c, struct err *err)
 	if (settled < 0 && settled != -ENODATA)
 		return err_set(err, settled, "%s", why.text);
 	if (read_position(in, &c->own, err) < 0)
-		return err_set(err, -EINTR, "the server is starting"); /* no fault: the keeper asks again */
-	(void)maria_judge_own_writes(in, NULL);			       /* the next look does it, too */
+		return err_set(err, -EALREADY, "the server is starting");
+	(void)maria_judge_own_writes(in, NULL); /* the next look does it, too */
 	sql = xasprintf("select from_minor from " MARIA_TERMS " where from_major = %" PRIu64, c->own.major);
 	r = maria_query(in, &maria.remote, sql, &row, err);
 	if (r < 0)
