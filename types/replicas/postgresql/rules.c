@@ -13,7 +13,8 @@
 /* The text that is being read. */
 struct source {
 	const char *path; /* relative names begin in its directory */
-	bool is_property, continues;
+	bool is_property;
+	bool continues; /* in files, a backslash at the end of a line continues it */
 	int depth;
 };
 
@@ -165,16 +166,21 @@ static int add_text(const struct source *from, const char *text, struct rules *t
 
 	buf_puts(&to->whole, "");
 	buf_puts(&to->bare, "");
-	while (r == 0 && hba_line_next(&text, from->continues, &line))
+	while (r == 0 && hba_line_next(&text, from->continues && !from->is_property, &line))
 		r = add_line(from, &line, to, err);
 	return r;
+}
+
+static bool continues_lines(const struct instance *in)
+{
+	return data_version(in->data_dir) != 13;
 }
 
 int rules_read_file(const struct instance *in, const char *path, struct rules *ret, struct err *err)
 {
 	AS_USER(in);
 
-	return add_file(&(struct source){ .continues = data_version(in->data_dir) != 13 }, path, ret, err);
+	return add_file(&(struct source){ .continues = continues_lines(in) }, path, ret, err);
 }
 
 int rules_read_wanted(const struct instance *in, struct rules *ret, struct err *err)
@@ -183,8 +189,11 @@ int rules_read_wanted(const struct instance *in, struct rules *ret, struct err *
 			    *path = xasprintf("%s/pg_hba.conf", in->data_dir);
 	AS_USER(in);
 
-	return *text ? add_text(&(struct source){ .path = path, .is_property = true }, text, ret, err)
-		     : rules_read_file(in, path, ret, err);
+	if (!*text)
+		return rules_read_file(in, path, ret, err);
+	return add_text(
+		&(struct source){ .path = path, .is_property = true, .continues = continues_lines(in) }, text,
+		ret, err);
 }
 
 void rules_done(struct rules *rules)
