@@ -42,6 +42,8 @@ def test_each_pattern_of_the_parts_finds_something(all_jobs):
     ("tests/cluster/test_cfs.py", "long tests/cluster/test_cfs.py", "long tests/cluster/test_net.py"),
     ("tools/lab/peer_lab.py", "long tests/cluster/test_replicas_peer.py", "long tests/cluster/test_cfs.py"),
     ("tools/lab/cluster_lab.py", "long tests/cluster/test_projects.py", "deb"),
+    ("src/cmd/cluster/scversions.c", "upgrade tests/upgrade/test_rolling.py", "deb"),
+    ("tests/long_suites.py", "long tests/harness/test_long_suites.py", "deb"),
     ("src/new/unknown.c", "deb", None),
 ])
 def test_a_change_chooses_its_jobs(all_jobs, file, chosen, left):
