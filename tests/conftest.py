@@ -44,7 +44,8 @@ GRACE = 30      # seconds between the timeout of a test and the end of its proce
 
 def pytest_sessionstart(session):
     guard = os.path.join(os.path.dirname(__file__), "hang_guard.py")
-    session.stash[GUARD] = subprocess.Popen([sys.executable, guard], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, bufsize=0)
+    session.stash[GUARD] = subprocess.Popen([sys.executable, guard], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, bufsize=0,
+                                            start_new_session=True)     # Ctrl-C is for pytest
 
 
 @pytest.hookimpl(hookwrapper=True)

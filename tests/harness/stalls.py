@@ -22,7 +22,7 @@ class Watch:
         self.notes = tempfile.NamedTemporaryFile("a", dir="/dev/shm", prefix="stalls-")
         self.watchers = [
             subprocess.Popen([sys.executable, "-I", "-S", __file__, str(cpu), self.notes.name],
-                             stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+                             stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True)
             for cpu in sorted(os.sched_getaffinity(0))[:PROCESSORS_MAX]]
         self.works = all([watcher.stdout.readline() for watcher in self.watchers])
 
