@@ -67,7 +67,7 @@ check-release:
 # The same for the parts that have changed since a commit; the default is the upstream branch, else HEAD: check-changed [SINCE=COMMIT].
 check-changed: SINCE ?= $(shell git rev-parse -q --verify @{upstream} 2>/dev/null || echo HEAD)
 check-changed:
-	@$(PYTHON) -B tests/long_suites.py --since $(SINCE) $(if $(MINUTES),--minutes $(MINUTES)) $(SUITES)
+	@$(PYTHON) -B tests/long_suites.py --since "$(SINCE)" $(if $(MINUTES),--minutes $(MINUTES)) $(SUITES)
 
 # The jobs of each long suite.  Debian 13 has no PostgreSQL 15 to upgrade from.
 jobs.long    = $(wildcard tests/harness/test_*.py tests/conformance/test_*.py tests/cluster/test_*.py)

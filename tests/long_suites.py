@@ -12,11 +12,13 @@ import sys
 import time
 
 from harness import jobs, outcomes, parts
-from harness.ledger import GREEN, NOT_RUN, RED, SKIPPED, STATES, Ledger, tree_of
+from harness.ledger import GREEN, NOT_RUN, RED, SKIPPED, STATES, UNSTEADY, Ledger, tree_of
 from harness.places import CACHE, SOURCE
 
 RESULTS = CACHE / "results"
 SHOWN_LINES = 300       # of the log of a red job
+ADVICE = {UNSTEADY: "An unsteady file has failed, and then passed; find the cause in its log.",
+          NOT_RUN: "Some files have not run; repeat the command, with more MINUTES if none starts."}
 
 
 class Stop(Exception):
@@ -66,6 +68,7 @@ class Schedule:
         while self.fits(job) and not self.has_room(job):
             self.wait_for_one()
         if self.fits(job) and job.suite not in self.prepared:
+            print(f"Building and installing what the suite {job.suite} needs.", flush=True)
             self.prepared[job.suite] = jobs.prepare(job.suite)
             if not self.prepared[job.suite]:
                 print(f"The suite {job.suite} does not run, because its preparation has failed.", flush=True)
@@ -95,8 +98,8 @@ class Schedule:
 def details(ledger, name):
     attempts = ledger.attempts_of(name)
     if not attempts:
-        took = f" (needs {math.ceil(ledger.seconds[name] / 60)} min)" if name in ledger.seconds else ""
-        return [f"NOT RUN {name}{took}"]
+        minutes = math.ceil(ledger.seconds.get(name, 0) / 60)
+        return [f"NOT RUN {name}" + (f" (needs {minutes} min after the build)" if minutes else "")]
     last = attempts[-1]
     if not (last.passed or last.failed or last.skipped):
         return [f"SKIPPED {name}: no test has run; see {last.log}"]
@@ -120,19 +123,21 @@ def report(ledger, wanted):
         *sorted(line for job in wanted for line in details(ledger, job.name)),
         f"\nThe results and logs of this tree are in {ledger.folder}.", row("files", *STATES),
         *(row(suite, *(count[state] for state in STATES)) for suite, count in counts.items()),
+        *(advice for state, advice in ADVICE.items() if any(count[state] for count in counts.values())),
         outcomes.last_line(passed, failed, skipped)])
 
 
 def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--minutes", type=float, default=math.inf, help="the budget; 0 only prints results")
+    parser.add_argument("--minutes", default="inf", help="the budget; 0 only prints results")
     parser.add_argument("--since", metavar="COMMIT", help="only the parts that have changed since then")
     parser.add_argument("suites", nargs="*", default=list(jobs.SUITES))
     options = parser.parse_args()
     for suite in set(options.suites) - set(jobs.SUITES):
         sys.exit(f"There is no suite {suite}; choose from {', '.join(jobs.SUITES)}.")
-    if not options.minutes >= 0:
-        sys.exit("The budget must be 0 minutes or more.")
+    if not re.fullmatch(r"[0-9]*\.?[0-9]+|inf", options.minutes):
+        sys.exit("The budget must be a number of minutes, such as MINUTES=30.")
+    options.minutes = float(options.minutes)
     if not (SOURCE / ".git").exists():
         sys.exit("Results are kept under the id that git gives the tree; run this in a clone.")
     return options
@@ -150,10 +155,10 @@ def lock_results():
 def main():
     options = parse_arguments()
     wanted = [job for suite in dict.fromkeys(options.suites) for job in jobs.jobs_of(suite)]
-    if options.since:
+    if options.since is not None:
         wanted = parts.touched(wanted, parts.changed_files(options.since))
         if not wanted:
-            print(f"No change since {options.since} touches these suites; SINCE= chooses another commit.")
+            print(f"No change since {options.since} touches these suites; SINCE=COMMIT chooses another.")
             return 0
     try:
         ledger = Ledger(RESULTS, tree_of(SOURCE))

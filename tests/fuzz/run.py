@@ -95,12 +95,14 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("build", type=Path, help="a build directory only for the fuzzers")
     parser.add_argument("targets", nargs="*", default=TARGETS, help="default: all")
-    parser.add_argument("--seconds", type=int, help="run each target for this time, with a random seed")
+    parser.add_argument("--seconds", help="run each target for this time, with a random seed")
     args = parser.parse_args()
     for target in set(args.targets) - set(TARGETS):
         parser.error(f"there is no target {target}; choose from {' '.join(TARGETS)}")
-    if args.seconds is not None and args.seconds < 1:
-        parser.error("the number of seconds must be at least 1")
+    if args.seconds is not None:
+        if not re.fullmatch("[1-9][0-9]*", args.seconds):
+            sys.exit("The time must be a whole number of seconds above 0, such as SECONDS=300.")
+        args.seconds = int(args.seconds)
     return args
 
 
