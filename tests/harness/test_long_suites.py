@@ -127,4 +127,4 @@ def test_only_the_touched_parts_run(clone):
     clone.git("commit", "-m", "before")
     (clone.top / "a.c").touch()
     assert clone.run("--since=HEAD") == (0, "a", "10000")
-    assert clone.run("--since=nothing")[0] == 1 and "git finds no commit nothing" in clone.said
+    assert clone.run("--since=nothing")[0] == 1 and "git finds no commit 'nothing'" in clone.said
