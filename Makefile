@@ -52,7 +52,9 @@ check-unit: build
 
 # Also runs the tests that take long (two minutes of chaos, thousands of tags, all kinds of quorum devices), and 20,000 seeds of the simulator.
 # TESTS=FILES runs only these files; so it does for check-agents, check-upgrade, check-web and vm.
+# The tests of backups need a tree of Debian 13.  It is made first, because that can take longer than their time limit.
 check-long: stage check-packages long-packages
+	@$(if $(filter %database_backup.py %database_years.py,$(or $(TESTS),$(jobs.long))),packaging/fresh-debian trixie postgresql pgbackrest >/dev/null)
 ifdef TESTS
 	@LONG=1 PYTEST_DEBUG_TEMPROOT=/dev/shm $(PYTEST) --timeout=900 $(TESTS)
 else
