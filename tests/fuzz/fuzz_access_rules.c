@@ -47,7 +47,7 @@ static bool read_rules(const char *property, struct rules *ret)
 	size_t lines = 0;
 
 	access_rules = property;
-	if (rules_read_wanted(&(struct instance){ .data_dir = data_dir }, ret, &err) < 0) {
+	if (rules_read_wanted(&(struct instance){ .data_dir = data_dir, .level = 4 }, ret, &err) < 0) {
 		assert(*err.text);
 		return false;
 	}

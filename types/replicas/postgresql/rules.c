@@ -188,12 +188,11 @@ int rules_read_wanted(const struct instance *in, struct rules *ret, struct err *
 	_cleanup_free_ char *text = hba_from_property(method_str(in->m, "Access_rules", "")),
 			    *path = xasprintf("%s/pg_hba.conf", in->data_dir);
 	AS_USER(in);
+	/* Nodes of level 3 continue no line of a file that the property names. */
+	bool continues = in->level >= 4 && continues_lines(in);
+	const struct source property = { .path = path, .is_property = true, .continues = continues };
 
-	if (!*text)
-		return rules_read_file(in, path, ret, err);
-	return add_text(
-		&(struct source){ .path = path, .is_property = true, .continues = continues_lines(in) }, text,
-		ret, err);
+	return *text ? add_text(&property, text, ret, err) : rules_read_file(in, path, ret, err);
 }
 
 void rules_done(struct rules *rules)
