@@ -256,8 +256,10 @@ int corosync_conf_read(const char *text, json_t **ret_table, struct err *err)
 	_cleanup_free_ char *takeover = xasprintf("%u", takeover_ms);
 
 	infra_set_cluster(r.table, CLUSTER_TAKEOVER_MS, takeover);
-	if (is_calm)
+	if (is_calm || strstr(text, ASK_AT_ONCE))
 		infra_set_cluster(r.table, CLUSTER_LEVEL, "3");
+	if (!is_calm && corosync_conf_is_calm(r.table))
+		infra_set_cluster(r.table, CLUSTER_CALM_RING, "disabled");
 	*ret_table = r.table;
 	return 0;
 }
