@@ -297,6 +297,7 @@ s = socket.create_connection(("10.88.0.1", 4000)) if sys.argv[1] == "client" els
 print("ready", flush=True)
 if sys.argv[1] == "server":
     s = s.accept()[0]
+sys.stdin.read()        # until the test has seen the crash
 s.settimeout(1)
 try:
     print("heard", s.recv(1), flush=True)
@@ -310,15 +311,16 @@ except ConnectionError:
 @pytest.mark.parametrize("how", ["crash", "panic"])
 def test_crashed_machines_close_no_connections(lab, how):
     """No FIN and no RST is sent, so the peer of a connection does not notice the crash."""
-    with lab.popen("node1", "python3", "-c", TALK, "server", stdout=subprocess.PIPE, text=True) as server:
+    with lab.popen("node1", "python3", "-c", TALK, "server", stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:
         assert server.stdout.readline() == "ready\n"
-        with lab.popen("client1", "python3", "-c", TALK, "client", stdout=subprocess.PIPE, text=True) as client:
+        with lab.popen("client1", "python3", "-c", TALK, "client", stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as client:
             assert client.stdout.readline() == "ready\n"
             if how == "crash":
                 lab.crash("node1")
             else:
                 lab.spawn("node1", "python3", "-c", PANIC.format(RESTART))
                 lab.wait_end("node1")
+            client.stdin.close()
             assert client.stdout.readline() == "silence\n"
 
 
