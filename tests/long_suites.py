@@ -68,7 +68,7 @@ class Schedule:
         while self.fits(job) and not self.has_room(job):
             self.wait_for_one()
         if self.fits(job) and job.suite not in self.prepared:
-            print(f"Building and installing what the suite {job.suite} needs.", flush=True)
+            print(f"Preparing the suite {job.suite}: the build and the packages.", flush=True)
             self.prepared[job.suite] = jobs.prepare(job.suite)
             if not self.prepared[job.suite]:
                 print(f"The suite {job.suite} does not run, because its preparation has failed.", flush=True)

@@ -106,6 +106,7 @@ def test_the_ring_holds_when_a_node_misses_the_first_message_with_the_new_key(cl
         cluster.run("for round in 1 2 3 4; do corosync-cfgtool -R; done", node="node2")
 
     before = rings()
+    # Drops one packet on each link: 160 bytes of data, 168 with the UDP header, 188 with the IP header.
     rules = "".join(f"ip saddr 10.88.{link}.3 udp dport {5404 + link} udp length 168 "
                     "quota until 189 bytes counter drop; " for link in (1, 2))
     cluster.run(f"nft 'table ip lose {{ chain in {{ type filter hook input priority 0; {rules} }}; }}'",

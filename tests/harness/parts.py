@@ -23,7 +23,7 @@ def changed_files(since):
                   ["ls-files", "-z", "--others", "--exclude-standard"]):
         done = subprocess.run(["git", *words], cwd=SOURCE, capture_output=True, text=True)
         if done.returncode:
-            sys.exit(f"git finds no commit '{since}'; name the one before your change with SINCE=COMMIT.")
+            sys.exit(f"git finds no commit '{since}'; set SINCE to the last commit before your change.")
         found += done.stdout.split("\0")[:-1]
     return found
 

@@ -15,7 +15,8 @@
 /* After each message the token would make 30 rounds before it rests, which takes the processor from the methods that the message starts.
  * Here it makes 4.  A node must ask for a lost message within them, and the token must not rest while one does. */
 #define EARLY_REST "\tseqno_unchanged_const: 4\n\tcancel_token_hold_on_retransmit: yes\n"
-/* A node asks for a lost message with the first token.  When the key changes, the others refuse its second token. */
+/* Request a lost message in the first round of the token.  During a rotation of the key, the second round is too late: the other nodes
+ * have dropped the old key by then. */
 #define ASK_AT_ONCE "\tmiss_count_const: 1\n"
 
 bool corosync_conf_is_calm(const json_t *table)

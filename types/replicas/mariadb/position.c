@@ -194,7 +194,7 @@ static int find_fit(struct instance *in, struct comparison *c, struct err *err)
 		return err_set(err, settled, "%s", why.text);
 	if (read_position(in, &c->own, err) < 0)
 		return err_set(err, -EALREADY, "the server is starting");
-	(void)maria_judge_own_writes(in, NULL); /* the next look does it, too */
+	(void)maria_judge_own_writes(in, NULL); /* may fail; the keeper repeats this check */
 	sql = xasprintf("select from_minor from " MARIA_TERMS " where from_major = %" PRIu64, c->own.major);
 	r = maria_query(in, &maria.remote, sql, &row, err);
 	if (r < 0)

@@ -188,7 +188,7 @@ int rules_read_wanted(const struct instance *in, struct rules *ret, struct err *
 	_cleanup_free_ char *text = hba_from_property(method_str(in->m, "Access_rules", "")),
 			    *path = xasprintf("%s/pg_hba.conf", in->data_dir);
 	AS_USER(in);
-	/* Nodes of level 3 continue no line of a file that the property names. */
+	/* Before level 4, the files that Access_rules names have no continuation lines. */
 	bool continues = in->level >= 4 && continues_lines(in);
 	const struct source property = { .path = path, .is_property = true, .continues = continues };
 
