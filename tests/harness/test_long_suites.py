@@ -110,7 +110,8 @@ def test_an_interrupted_file_cleans_up_and_runs_next_time(clone):
 def test_a_file_that_is_longer_than_the_budget_holds_up_no_other(clone):
     clone.write(a="time.sleep(600)", b="pass")
     assert clone.run("--minutes=0.25") == (1, "a", "00002") and "The time is up." in clone.said
-    assert clone.run("--minutes=0.25") == (1, "b", "10001") and "test_a.py (needs 1 min " in clone.said
+    assert clone.run("--minutes=0.25") == (1, "b", "10001")
+    assert "test_a.py (needs 1 min after the build)" in clone.said
 
 
 def test_a_broken_build_or_an_edit_during_the_run_leaves_no_result(clone):
