@@ -108,10 +108,10 @@ def set_cart(db, kind):
 
 
 def test_a_slow_machine_does_not_end_an_adoption(db):
-    """The keeper is silent while it runs initdb for a trial server."""
+    """The keeper is silent while it runs initdb for a trial server, for more than half of Start_timeout."""
     set_cart(db, "logged")      # else the first start would be part of the promotion
     db.lab.sh("node2", f"cd {HOST_BIN}; mv initdb initdb.real; cat >initdb; chmod 755 initdb",
-              input='#!/bin/sh\n! grep -q keeper /proc/$PPID/cmdline || sleep 25\nexec "$0.real" "$@"\n')
+              input='#!/bin/sh\n! grep -q keeper /proc/$PPID/cmdline || sleep 31\nexec "$0.real" "$@"\n')
     done = db.command(*ADOPT, check=False)
     db.lab.sh("node2", f"cd {HOST_BIN}; mv initdb.real initdb")
     assert done.returncode == 0 and "the start of the server is being prepared" in done.stdout, done

@@ -26,14 +26,14 @@ static int start(struct instance *in, struct err *err)
 {
 	const struct method *m = in->m;
 	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc");
-	int64_t timeout_s = method_int(m, "Start_timeout", 0), end_ms = monotonic_ms() + timeout_s * 500;
+	int64_t timeout_ms = method_int(m, "Start_timeout", 0) * 1000, end_ms = monotonic_ms() + timeout_ms;
 	int r = pmf_start_program(m, tag, "keeper", err);
 
 	if (r < 0)
 		return r;
-	while ((r = control_ask(method_str(m, "Role", ""), "ping", timeout_s / 2, NULL, err)) ==
-		       -ECONNREFUSED &&
-	       monotonic_ms() < end_ms)
+	while ((r = control_ask(method_str(m, "Role", ""), "ping", (end_ms - monotonic_ms()) / 1000, NULL,
+				err)) == -ECONNREFUSED &&
+	       monotonic_ms() < end_ms - timeout_ms / 2)
 		(void)poll(NULL, 0, LOOK_MS);
 	return r;
 }
