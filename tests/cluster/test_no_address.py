@@ -139,7 +139,8 @@ def test_the_strings_of_mariadb(maria):
     maria.lab.crash("node1")
     assert answer(maria, jdbc(maria, "writers", "Connector/J", who)) == "node3"
     assert answer(maria, jdbc(maria, "readers", "Connector/J", who)) in ("node2", "node3")
-    options = string(maria, "readers", "Connector/C").split()
+    # As the manual advises for names with two addresses.
+    options = string(maria, "readers", "Connector/C").replace("node", "10.88.0.").split()
     assert answer(maria, ["client1", "mariadb", *options, "-uwriter", "-psecret", "-Ne", who]) == "node2"
     maria.cluster.mend()
 
