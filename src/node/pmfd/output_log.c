@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -51,8 +52,8 @@ static void append(const char *text, size_t len)
 		kept.dropped += len;
 		return;
 	}
-	if (fstat(fd, &own) == 0 && own.st_size >= OUTPUT_FILE_BYTES && flock(fd, LOCK_EX) == 0 &&
-	    stat(kept.path, &named) == 0 && named.st_ino == own.st_ino)
+	if (fstat(fd, &own) == 0 && own.st_size >= OUTPUT_FILE_BYTES && flock(fd, LOCK_EX) == 0 && stat(kept.path, &named) == 0 &&
+	    named.st_ino == own.st_ino)
 		(void)rename(kept.path, kept.previous);
 }
 
@@ -89,9 +90,7 @@ static void write_gap(void)
 	char text[80];
 
 	if (dropped)
-		write_lines(text,
-			    (size_t)snprintf(text, sizeof text, "%s[%zu bytes of output were dropped]\n",
-					     kept.in_line ? "\n" : "", dropped));
+		write_lines(text, (size_t)snprintf(text, sizeof text, "%s[%zu bytes of output were dropped]\n", kept.in_line ? "\n" : "", dropped));
 }
 
 static void *write_all(void *unused)
@@ -101,8 +100,8 @@ static void *write_all(void *unused)
 
 	while ((n = read(kept.pipe[0], piece, sizeof piece)) > 0) {
 		write_lines(piece, (size_t)n);
-		if (n < PIECE_BYTES) /* the backlog is written, so this is the place of the gap */
-			write_gap();
+		if (kept.dropped && poll(&(struct pollfd){kept.pipe[0], POLLIN}, 1, 0) == 0)
+			write_gap(); /* the backlog is written, so this is its place */
 	}
 	write_gap();
 	if (kept.in_line)
@@ -117,8 +116,8 @@ void output_log_init(const char *of)
 	const char *comma = strchr(of, ',');
 
 	if (!comma || strchr(of, '/') ||
-	    snprintf(kept.path, sizeof kept.path, "%s/%.*s/%s/" OUTPUT_FILE, path_state(PATH_RESOURCE_LOGS),
-		     (int)(comma - of), of, comma + 1) >= PATH_MAX ||
+	    snprintf(kept.path, sizeof kept.path, "%s/%.*s/%s/" OUTPUT_FILE, path_state(PATH_RESOURCE_LOGS), (int)(comma - of), of, comma + 1) >=
+		    PATH_MAX ||
 	    snprintf(kept.previous, sizeof kept.previous, "%s" PREVIOUS_FILE, kept.path) >= PATH_MAX)
 		*kept.path = '\0';
 }
