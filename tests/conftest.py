@@ -23,6 +23,7 @@ def pytest_configure(config):
     config.addinivalue_line("markers", "long: runs only in `make check-long`, because it takes too long for the quick suite")
     config.addinivalue_line("markers", "quick: runs in `make check`, although its file is long")
     config.addinivalue_line("markers", "timers: is about the default timers, so its labs have them")
+    config.addinivalue_line("markers", "alone: has time limits for programs that need a whole processor")
     config.pluginmanager.register(evidence := Evidence())
     Lab.observers.append(evidence)
 

@@ -13,7 +13,7 @@ from pages import Reader
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
 
-pytestmark = [pytest.mark.long, pytest.mark.timeout(900),
+pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.timeout(900),
               pytest.mark.skipif(not os.path.exists("/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs"), reason="needs packaging/long-packages")]
 TABLE = SOURCE / "docs/ocf-agents.md"
 HEAD = "| agent | tried | refused; use instead |\n|---|---|---|\n"

@@ -46,9 +46,9 @@ class Job(NamedTuple):
 
     @property
     def at_once(self):
-        """Tests about timers have the host for themselves."""
-        is_about_timers = self.item.endswith(".py") and "mark.timers" in (SOURCE / self.item).read_text()
-        return 1 if is_about_timers else SUITES[self.suite].at_once
+        """Some tests have the host for themselves."""
+        text = (SOURCE / self.item).read_text() if self.item.endswith(".py") else ""
+        return 1 if "mark.timers" in text or "mark.alone" in text else SUITES[self.suite].at_once
 
 
 def jobs_of(suite):
