@@ -3,11 +3,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <poll.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <time.h>
 
@@ -52,8 +52,8 @@ static void append(const char *text, size_t len)
 		kept.dropped += len;
 		return;
 	}
-	if (fstat(fd, &own) == 0 && own.st_size >= OUTPUT_FILE_BYTES && flock(fd, LOCK_EX) == 0 && stat(kept.path, &named) == 0 &&
-	    named.st_ino == own.st_ino)
+	if (fstat(fd, &own) == 0 && own.st_size >= OUTPUT_FILE_BYTES && flock(fd, LOCK_EX) == 0 &&
+	    stat(kept.path, &named) == 0 && named.st_ino == own.st_ino)
 		(void)rename(kept.path, kept.previous);
 }
 
@@ -90,17 +90,20 @@ static void write_gap(void)
 	char text[80];
 
 	if (dropped)
-		write_lines(text, (size_t)snprintf(text, sizeof text, "%s[%zu bytes of output were dropped]\n", kept.in_line ? "\n" : "", dropped));
+		write_lines(text,
+			    (size_t)snprintf(text, sizeof text, "%s[%zu bytes of output were dropped]\n",
+					     kept.in_line ? "\n" : "", dropped));
 }
 
 static void *write_all(void *unused)
 {
 	char piece[PIECE_BYTES];
 	ssize_t n;
+	int backlog;
 
 	while ((n = read(kept.pipe[0], piece, sizeof piece)) > 0) {
 		write_lines(piece, (size_t)n);
-		if (kept.dropped && poll(&(struct pollfd){kept.pipe[0], POLLIN}, 1, 0) == 0)
+		if (kept.dropped && ioctl(kept.pipe[0], FIONREAD, &backlog) == 0 && backlog == 0)
 			write_gap(); /* the backlog is written, so this is its place */
 	}
 	write_gap();
@@ -116,8 +119,8 @@ void output_log_init(const char *of)
 	const char *comma = strchr(of, ',');
 
 	if (!comma || strchr(of, '/') ||
-	    snprintf(kept.path, sizeof kept.path, "%s/%.*s/%s/" OUTPUT_FILE, path_state(PATH_RESOURCE_LOGS), (int)(comma - of), of, comma + 1) >=
-		    PATH_MAX ||
+	    snprintf(kept.path, sizeof kept.path, "%s/%.*s/%s/" OUTPUT_FILE, path_state(PATH_RESOURCE_LOGS),
+		     (int)(comma - of), of, comma + 1) >= PATH_MAX ||
 	    snprintf(kept.previous, sizeof kept.previous, "%s" PREVIOUS_FILE, kept.path) >= PATH_MAX)
 		*kept.path = '\0';
 }
