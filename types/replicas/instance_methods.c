@@ -31,7 +31,8 @@ static int start(struct instance *in, struct err *err)
 
 	if (r < 0)
 		return r;
-	while ((r = control_ask(method_str(m, "Role", ""), "ping", (end_ms - monotonic_ms()) / 1000, NULL, err)) == -ECONNREFUSED &&
+	while ((r = control_ask(method_str(m, "Role", ""), "ping", (end_ms - monotonic_ms()) / 1000, NULL,
+				err)) == -ECONNREFUSED &&
 	       monotonic_ms() < end_ms - timeout_ms / 2)
 		(void)poll(NULL, 0, LOOK_MS);
 	return r;
@@ -44,7 +45,7 @@ static int stop_probe(const struct method *m, struct err *err)
 	int r = pmf_stop(tag, SIGKILL, -1, err);
 
 	if (r == 0 && *method_str(m, "Role", ""))
-		probe_report_write(method_str(m, "Role", ""), &(struct probe_report){0});
+		probe_report_write(method_str(m, "Role", ""), &(struct probe_report){ 0 });
 	return r;
 }
 
@@ -55,14 +56,15 @@ static int stop(struct method *m, struct err *err)
 	int r = pmf_stop(tag, 0, 0, err);
 
 	if (r == 0 && method_load(m, NULL) == 0)
-		(void)control_ask(method_str(m, "Role", ""), "stop", method_int(m, "Stop_timeout", 0), NULL, NULL);
+		(void)control_ask(method_str(m, "Role", ""), "stop", method_int(m, "Stop_timeout", 0), NULL,
+				  NULL);
 	return r ?: pmf_stop(tag, SIGKILL, -1, err) ?: stop_probe(m, err) ?: archiver_stop(m, err);
 }
 
 /* The caller holds the lock of the keeper, so no server runs. */
 static int position(struct instance *in, struct err *err)
 {
-	struct keeper k = {.in = in};
+	struct keeper k = { .in = in };
 	_cleanup_free_ char *line = NULL;
 	int r;
 
@@ -79,11 +81,12 @@ static int position(struct instance *in, struct err *err)
 static int check_port(const struct instance *in, struct err *err)
 {
 	_cleanup_close_ int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	const struct sockaddr_in any = {.sin_family = AF_INET, .sin_port = htons((uint16_t)in->port)};
+	const struct sockaddr_in any = { .sin_family = AF_INET, .sin_port = htons((uint16_t)in->port) };
 
-	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
 	if (bind(fd, (const struct sockaddr *)&any, sizeof any) < 0 && errno == EADDRINUSE)
-		return err_set(err, -EADDRINUSE, "a server uses port %d already; stop it, or choose another port", in->port);
+		return err_set(err, -EADDRINUSE,
+			       "a server uses port %d already; stop it, or choose another port", in->port);
 	return 0;
 }
 
@@ -95,8 +98,11 @@ static int check_not_nested(const struct instance *in, struct err *err)
 	for (char *slash; (slash = strrchr(dir, '/')) > dir;) {
 		*slash = '\0';
 		FOR_NAMES(name, "%s", dir)
-		if (streq(name, "PG_VERSION") || streq(name, "aria_log_control"))
-			return err_set(err, -EINVAL, "%s is inside the database in %s; choose a directory outside it", in->data_dir, dir);
+			if (streq(name, "PG_VERSION") || streq(name, "aria_log_control"))
+				return err_set(
+					err, -EINVAL,
+					"%s is inside the database in %s; choose a directory outside it",
+					in->data_dir, dir);
 	}
 	return 0;
 }
@@ -105,19 +111,24 @@ static int check_new_data(struct instance *in, struct err *err)
 {
 	const char *first = method_str(in->m, "First_node", "");
 	bool adopts = method_bool(in->m, "Adopt", false) && instance_node(in, first) == in->self;
-	struct data_facts facts = {0};
+	struct data_facts facts = { 0 };
 	int r = in->db->inspect(in, &facts, err);
 
 	if (r < 0)
 		return r;
 	memory_load(in);
 	if (adopts && !*facts.identity)
-		return err_set(err, -ENOENT, "%s has no database to adopt; name its data directory", in->data_dir);
+		return err_set(err, -ENOENT, "%s has no database to adopt; name its data directory",
+			       in->data_dir);
 	if (adopts && facts.is_backup)
-		return err_set(err, -EINVAL, "%s has a backup that is not recovered; start and stop its server once", in->data_dir);
-	if (!adopts && facts.exists && (*first || !*facts.identity || !streq(facts.identity, in->memory.identity)))
+		return err_set(err, -EINVAL,
+			       "%s has a backup that is not recovered; start and stop its server once",
+			       in->data_dir);
+	if (!adopts && facts.exists &&
+	    (*first || !*facts.identity || !streq(facts.identity, in->memory.identity)))
 		return err_set(err, -EEXIST, "%s is not empty; move its data away%s", in->data_dir,
-			       method_bool(in->m, "Adopt", false) ? ", so that it can get a copy" : ", or adopt them");
+			       method_bool(in->m, "Adopt", false) ? ", so that it can get a copy"
+								  : ", or adopt them");
 	return 0;
 }
 
@@ -125,8 +136,8 @@ static bool has_record(const struct instance *in)
 {
 	_cleanup_shape_ const struct get_resource_reply *role = NULL;
 
-	return ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(in->m, "Role", "")), get_resource_reply, &role, NULL) ==
-		       SCHA_ERR_NOERR &&
+	return ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(in->m, "Role", "")),
+			get_resource_reply, &role, NULL) == SCHA_ERR_NOERR &&
 	       role->election.record.term;
 }
 
@@ -144,9 +155,11 @@ static int validate(struct instance *in, struct err *err)
 	if (*first && !instance_node(in, first))
 		return err_set(err, -EINVAL, "First_node %s is no node of the cluster", first);
 	if (strlen(in->names[in->self]) > NODE_NAME_MAX)
-		return err_set(err, -EINVAL, "the name of this node has more than %d bytes; rename it", NODE_NAME_MAX);
+		return err_set(err, -EINVAL, "the name of this node has more than %d bytes; rename it",
+			       NODE_NAME_MAX);
 	/* A restored database that gets a First_node begins like a new one. */
-	in->m->create |= *first && method_given(in->m, "First_node") && !*method_old(in->m, "First_node") && !has_record(in);
+	in->m->create |= *first && method_given(in->m, "First_node") && !*method_old(in->m, "First_node") &&
+			 !has_record(in);
 	r = shared_data_check(in, err) ?: in->db->validate(in, err) ?: backup_validate(in, err);
 	if (r < 0 || !in->m->create)
 		return r;
@@ -191,9 +204,9 @@ static int run_method(struct instance *in, const char *prefix, struct err *err)
 int replica_main(const struct database *db, int argc, char **argv)
 {
 	_cleanup_(method_done) struct method m;
-	_cleanup_(instance_done) struct instance in = {0};
+	_cleanup_(instance_done) struct instance in = { 0 };
 	_cleanup_free_ char *prefix = NULL;
-	struct err err = {0};
+	struct err err = { 0 };
 	int r = method_init(&m, argc, argv, &err);
 
 	prefix = xstrndup(m.name, strrchr(m.name, '_') ? (size_t)(strrchr(m.name, '_') + 1 - m.name) : 0);

@@ -17,7 +17,8 @@ static bool has_note(void)
 	_cleanup_free_ char *text = NULL;
 	size_t len;
 
-	return file_read(path_state(PATH_RESOURCE_LOGS "/rg/rs/" OUTPUT_FILE), 4 << 20, &text, &len, NULL) == 0 &&
+	return file_read(path_state(PATH_RESOURCE_LOGS "/rg/rs/" OUTPUT_FILE), 4 << 20, &text, &len, NULL) ==
+		       0 &&
 	       strstr(text, " bytes of output were dropped]\n");
 }
 
@@ -36,13 +37,13 @@ static void test_a_gap_is_noted_before_later_output(void **state)
 	for (int i = 0; i < 1000 && !(is_noted = has_note()); i++)
 		(void)poll(NULL, 0, 10);
 	output_log_finish();
-	assert_int_equal(program_do((const char *const[]){"rm", "-r", root, NULL}, NULL, NULL), 0);
+	assert_int_equal(program_do((const char *const[]){ "rm", "-r", root, NULL }, NULL, NULL), 0);
 	assert_true(is_noted);
 }
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(test_a_gap_is_noted_before_later_output)};
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_a_gap_is_noted_before_later_output) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
