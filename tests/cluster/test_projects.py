@@ -70,7 +70,8 @@ def test_processes_of_a_project_are_found_after_a_restart_of_pmfd(cluster, app):
     do(cluster, "clrs create -g app-rg -t TEST.leaver -p Resource_project_name=db leaver")
     do(cluster, "clrs set -p Resource_project_name=db app")
     do(cluster, "clrg online -M app-rg")
-    cluster.wait_for(lambda _: "/project-db/left-app-rg,leaver" in cgroup(cluster, 7777))    # pmfd defers the move
+    # pmfd defers the move.
+    cluster.wait_for(lambda _: "/project-db/left-app-rg,leaver" in cgroup(cluster, 7777))
     cluster.lab.sh("node2", "kill -HUP $(pgrep -o -x pmfd)")
     do(cluster, "clrs set -p Resource_project_name=default leaver")
     first = cluster.lab.sh("node2", "pgrep -f '^/bin/sleep 9999'")
