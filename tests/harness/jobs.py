@@ -46,7 +46,7 @@ class Job(NamedTuple):
 
     @property
     def at_once(self):
-        """Some tests have the host for themselves."""
+        """How many jobs may run at once: 1 for a file with the mark `timers` or `alone`."""
         text = (SOURCE / self.item).read_text() if self.item.endswith(".py") else ""
         return 1 if "mark.timers" in text or "mark.alone" in text else SUITES[self.suite].at_once
 

@@ -104,7 +104,7 @@ static void *write_all(void *unused)
 	while ((n = read(kept.pipe[0], piece, sizeof piece)) > 0) {
 		write_lines(piece, (size_t)n);
 		if (kept.dropped && ioctl(kept.pipe[0], FIONREAD, &backlog) == 0 && backlog == 0)
-			write_gap(); /* the backlog is written, so this is its place */
+			write_gap(); /* the dropped bytes came after the backlog */
 	}
 	write_gap();
 	if (kept.in_line)

@@ -1,4 +1,4 @@
-/* The output of a resource, when it comes faster than the disk takes it. */
+/* Tests the output log of a resource that writes faster than the disk. */
 #include <poll.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -22,7 +22,7 @@ static bool has_note(void)
 	       strstr(text, " bytes of output were dropped]\n");
 }
 
-/* The backlog is whole pages then, so no short read shows its end. */
+/* The burst fills the pipe with whole pages, so no short read marks the end of the backlog. */
 static void test_a_gap_is_noted_before_later_output(void **state)
 {
 	static char burst[16 << 20];

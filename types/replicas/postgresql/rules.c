@@ -14,7 +14,7 @@
 struct source {
 	const char *path; /* relative names begin in its directory */
 	bool is_property;
-	bool continues; /* in files, a backslash at the end of a line continues it */
+	bool continues; /* in files, a trailing backslash joins a line to the next */
 	int depth;
 };
 
