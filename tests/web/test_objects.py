@@ -32,7 +32,7 @@ def test_fitness_and_the_last_panic(cluster, page, inspect):
     page.go("nodes")
     page.see("<b>the lease has ended", "td")
     page.see("has no watchdog", "td")
-    page.see(f"takeover_time is {cluster.status()['takeover_time_ms']} ms")
+    page.see(f"takeover_time is {cluster.status()['takeover_time_ms'] / 1000:.2f} s")
     page.click("Check now")
     run_it(page)
     inspect("nodes")
