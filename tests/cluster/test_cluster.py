@@ -133,6 +133,7 @@ def test_crash_of_the_serving_node(cluster, client):
     gap = client.moved_after(crash, 10)
     assert gap and gap["after"] == "node2"
     assert gap["ms"] < PATIENT_TAKEOVER_MS + 1660           # test_default_timers.py has the default
+    cluster.wait_online(GROUP, "node2", "node2")
     story = cluster.cmd("node2", "cluster", "timeline", "-g", GROUP, "--since", "30", check=True).stdout
     for words in ("node1 lost", "node1 is dead", "online on node2", "Start of web", "web-rg ONLINE on node2"):
         assert words in story
