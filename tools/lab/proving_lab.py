@@ -45,12 +45,12 @@ def socket_in(pid: int) -> socket.socket:
     return made
 
 
-def drain(receiver: socket.socket) -> int:
-    for count in itertools.count():
-        try:
-            receiver.recv(1)
-        except BlockingIOError:
-            break
+def drain(receiver: socket.socket, sender: str) -> int:
+    """Sockets of two machines may have the same port, and a broadcast also reaches its own machine."""
+    count = 0
+    with contextlib.suppress(BlockingIOError):
+        while True:
+            count += receiver.recv(SMALL).rstrip() == sender.encode()
     return count
 
 
@@ -68,7 +68,7 @@ def arrivals(lab: Lab, paths: Iterable[Path], count: int, size: int, wait_s: flo
                 to = network + ".255" if to.startswith(network + ".") else to
                 for _ in range(count):
                     with contextlib.suppress(BlockingIOError):
-                        mouth.sendto(bytes(size), (to, ear.getsockname()[1]))
+                        mouth.sendto(sender.encode().ljust(size), (to, ear.getsockname()[1]))
             except (LabError, OSError):
                 if lab.status(sender).pid and lab.status(receiver).pid and wait_s == ARRIVAL_S:
                     raise
@@ -77,7 +77,7 @@ def arrivals(lab: Lab, paths: Iterable[Path], count: int, size: int, wait_s: flo
         heard, deadline = dict.fromkeys(ears, 0), time.monotonic() + wait_s
         while any(n < count for n in heard.values()) and time.monotonic() < deadline:
             time.sleep(0.002)
-            heard = {path: n + drain(ears[path]) for path, n in heard.items()}
+            heard = {path: n + drain(ears[path], path[0]) for path, n in heard.items()}
     return heard
 
 
