@@ -26,12 +26,13 @@ the host.
 
 ## The lab
 
-*up* [*-n* _NODES_] [*--clients* _N_] [*--boot-hook* _CMD_ | *--no-boot-hook*] [*--prefix-from* _DIR_] [*--setup* _SCRIPT_] [*--sites* _N,..._ [*--round-trip* _MS_]]
+*up* [*-n* _NODES_] [*--clients* _N_] [*--boot-hook* _CMD_ | *--no-boot-hook*] [*--prefix-from* _DIR_] [*--setup* _SCRIPT_ [*--patient*]] [*--sites* _N,..._ [*--round-trip* _MS_]]
 	Create a lab and boot it. *-n*, *--nodes*: 1 to 16 nodes (default 3). *--clients*: number of machines that are only on the public network
 	(default 1). The boot hook is a shell command that runs in each node at every boot. Its default is
 	/usr/cluster/lib/sc/node-boot, if it exists. *--prefix-from* mounts DIR/usr/cluster as /usr/cluster in the nodes.
 	*--setup* runs once in each node, before its boot hook. *--sites* gives the number of nodes in each site. The sites are 1, 2 ...; each has
 	subnets of its own, and so have the clients. A router joins them, with the round trip of *--round-trip*.
+	*--patient* gives the cluster a takeover\_time of 2 s, for a busy or virtual host.
 
 *down* [*--all*]
 	Remove the lab with all its files and processes; with *--all*, all labs.
