@@ -11,7 +11,7 @@ JOBS     = $(shell nproc)
 PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider
 export BUILD SUITE PARHELION_CACHE
 
-.PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
+.PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
 
@@ -137,6 +137,11 @@ rpm: deps
 # Inspects these packages, and installs, uses and removes them on simulated machines.
 rpm-check: rpm stage
 	@LONG=1 $(PYTEST) --timeout=600 tests/rpm
+
+# What clients lose in an ordinary month, relative to the peers and to the least possible.  Takes about 90 minutes.
+# bench-month [ROWS="postgresql parhelion pause"] [EACH=1]: only these services, systems and kinds of events; a line for each pause.
+bench-month: stage long-packages
+	@PYTHONPATH=bench:$(BUILD)/tools/lab $(PYTHON) -B -m month $(if $(EACH),--each) $(STAGE) $(ROWS)
 
 # How long a client gets no answer after a switch, a killed server and a lost machine, relative to the unavoidable minimum.
 # bench-failover [RUNS=5] [TAKEOVER_MS=220]

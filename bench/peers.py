@@ -117,15 +117,16 @@ WEB = primitive("heartbeat", "IPaddr2", {"ip": ADDRESS, "cidr_netmask": 24, "nic
 class Pacemaker:
     NODES = 3
 
-    def __init__(self, lab, totem):
-        self.lab, self.totem = lab, totem
+    def __init__(self, lab, totem, agent=AGENT):
+        self.lab, self.totem, self.agent = lab, totem, agent
 
     def boot(self, node):
         ring = "".join(f"  node {{\n    name: node{n}\n    nodeid: {n}\n    ring0_addr: 10.88.1.{n}\n    ring1_addr: 10.88.2.{n}\n  }}\n"
                        for n in range(1, self.NODES + 1))
         self.lab.exec(node, "sh", "-ec", "mkdir -p /run/crm /run/resource-agents; chown hacluster:haclient /run/crm; "
                       "printf %0256d 7 >/etc/corosync/authkey; cat >/etc/corosync/corosync.conf", input=COROSYNC % (self.totem, ring))
-        self.lab.exec(node, "sh", "-ec", "mkdir -p /usr/lib/ocf/resource.d/bench; cd /usr/lib/ocf/resource.d/bench; cat >web; chmod 755 web", input=AGENT)
+        self.lab.exec(node, "sh", "-ec", "mkdir -p /usr/lib/ocf/resource.d/bench; cd /usr/lib/ocf/resource.d/bench; cat >web; chmod 755 web",
+                      input=self.agent)
         self.lab.spawn(node, "sh", "-c", "corosync -f & until corosync-cpgtool >/dev/null 2>&1; do sleep 0.1; done; exec pacemakerd")
 
     def online(self, node="node1"):

@@ -8,10 +8,13 @@ from database_lab import SCHEMA, Database, until
 BIN = max(glob.glob("/usr/lib/postgresql/*/bin"))
 AS_POSTGRES = ("runuser", "-u", "postgres", "--", "env", "-C", "/")
 SETTINGS = {"shared_buffers": "32MB", "wal_keep_size": "128MB", "wal_log_hints": "on"}
+SHORTEST_TIMERS = {"ttl": 20, "loop_wait": 1, "retry_timeout": 3}
 
 
 class Patroni:
-    def __init__(self, lab: Lab, nodes: list[str] | None = None) -> None:
+    def __init__(self, lab: Lab, nodes: list[str] | None = None,
+                 timers: dict[str, int] = SHORTEST_TIMERS) -> None:
+        self.timers = timers
         self.lab, self.nodes = lab, nodes or [name for name in lab.names() if name.startswith("node")]
         for node in self.nodes:
             lab.exec(node, "sh", "-c", "cat >/etc/patroni.yml", input=json.dumps(self.configuration(node)))
@@ -19,7 +22,7 @@ class Patroni:
         lab.exec(self.settle(), *AS_POSTGRES, "psql", "-c", SCHEMA)
 
     def configuration(self, node: str) -> dict[str, object]:
-        dcs = {"ttl": 20, "loop_wait": 1, "retry_timeout": 3, "synchronous_mode": True,
+        dcs = {**self.timers, "synchronous_mode": True,
                "postgresql": {"use_pg_rewind": True, "parameters": SETTINGS}}
         return {
             "scope": "bench", "name": node,

@@ -1,0 +1,86 @@
+"""What the users of a service lose in a month, under Parhelion and under its peers.
+
+A ROW selects a service, a system or a kind of event.  Where none of a sort is given, all of it run.
+"""
+import argparse
+import collections
+import os
+import shutil
+import sys
+from collections.abc import Collection
+
+from proving_lab import ProvingLab
+
+from .events import KINDS, MONTH, SERVER
+from .losses import Loss, total
+from .play import PERSON_S, Player
+from .services import SERVICES, Service
+from .systems import SYSTEMS
+
+LINE = "  {:<28}{:>10}{:>10}{:>17}{:>17}{:>16}{}".format
+
+
+def print_loss(title: str, loss: Loss) -> None:
+    print(LINE(title, f"{loss.seconds:.2f}", f"{loss.least_seconds:.2f}", loss.failed, loss.broken,
+               loss.resets, f"  a person repaired it after {PERSON_S} s" if loss.repairs else ""), flush=True)
+
+
+def play_month(service: Service, system: str, kinds: list[str], options: argparse.Namespace) -> Loss:
+    print(f"\n{service.title}, under {system}")
+    print(LINE("", "seconds", "least", "failed requests", "broken sessions", "machines reset", ""))
+    lab, losses = ProvingLab(f"month-{os.getpid()}"), collections.defaultdict(list)
+    try:
+        player = Player(SYSTEMS[system](lab, service, os.path.abspath(options.stage)))
+        for event in (event for event in MONTH if event.kind in kinds):
+            losses[event.kind].append(player.play(event))
+            if options.each and event.seconds:
+                role = "serving" if event.node == SERVER else "idle"
+                print_loss(f"{event.kind} {event.seconds:g} s, {role}", losses[event.kind][-1])
+    finally:
+        lab.down()
+    for kind in kinds:
+        print_loss(KINDS[kind], total(losses[kind]))
+    month = total([total(of_kind) for of_kind in losses.values()])
+    print_loss("in sum", month)
+    return month
+
+
+def ratio(ours: float, theirs: float) -> str:
+    return f"{ours / theirs:.2f} x" if theirs else f"{ours:.3g} against 0 for"
+
+
+def print_ratios(ours: Loss, peers: list[Loss]) -> None:
+    print(f"\nParhelion: {ratio(ours.seconds, ours.least_seconds)} the least seconds")
+    if peers:
+        seconds = ratio(ours.seconds, min(peer.seconds for peer in peers))
+        failed = ratio(ours.failed, min(peer.failed for peer in peers))
+        print(f"Parhelion: {seconds} the seconds and {failed} the failed requests of the best peer")
+
+
+def chosen(names: Collection[str], rows: list[str]) -> list[str]:
+    return [name for name in names if name in rows] or list(names)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="month", description=__doc__)
+    parser.add_argument("--each", action="store_true", help="also print each pause and blip")
+    parser.add_argument("stage")
+    parser.add_argument("rows", metavar="ROW", nargs="*")
+    options, known = parser.parse_args(), [*SERVICES, *SYSTEMS, *KINDS]
+    for row in set(options.rows) - set(known):
+        sys.exit(f"There is no row {row}; choose from {', '.join(known)}.")
+    plan = {name: [s for s in chosen(SYSTEMS, options.rows) if s in ("parhelion", *SERVICES[name].peers)]
+            for name in chosen(SERVICES, options.rows)}
+    if not any(plan.values()):
+        sys.exit("That system does not run that service; leave one of the two out.")
+    for program in {p for systems in plan.values() for s in systems for p in SYSTEMS[s].programs}:
+        if not shutil.which(program):
+            sys.exit(f"{program} is missing; run apt-get install --no-install-recommends pacemaker "
+                     "pacemaker-cli-utils keepalived patroni etcd-server python3-etcd haproxy")
+    for name, systems in plan.items():
+        months = {s: play_month(SERVICES[name], s, chosen(KINDS, options.rows), options) for s in systems}
+        if ours := months.pop("parhelion", None):
+            print_ratios(ours, list(months.values()))
+
+
+main()
