@@ -144,7 +144,7 @@ _scsi2_
 	To change between SCSI-2 and SCSI-3, set _nofencing_ first. After an upgrade from release 0.1.0, run *scversions -c* first.
 
 _nofencing_
-	Do not fence the disk. The keys of this cluster are removed from it.
+	Do not fence the disk. The keys of this cluster are removed from it. If a node was just lost, that waits for its heartbeat\_timeout.
 
 _nofencing-noscrub_
 	Do not fence the disk. Existing keys stay on it; a SCSI-2 reservation is released.

@@ -167,6 +167,16 @@ def test_not_fenced_any_more(cluster):
     assert keys_on_the_disk(cluster) == ALL
 
 
+@pytest.mark.long
+def test_the_keys_stay_while_a_lost_node_may_write(cluster):
+    heartbeat_s, lost_at = cluster.status()["heartbeat_timeout_ms"] / 1000, time.monotonic()
+    cluster.lab.crash("node3")
+    cluster.wait_for(lambda s: s["nodes"][2]["state"] == "DOWN")
+    cluster.cmd("node1", "cldevice", "set", "-p", "default_fencing=nofencing", "d1", check=True)
+    assert time.monotonic() - lost_at > 0.9 * heartbeat_s
+    assert keys_on_the_disk(cluster) == []
+
+
 def test_keys_that_stay(cluster):
     cluster.cmd("node1", "cldevice", "set", "-p", "default_fencing=nofencing-noscrub", "d1", check=True)
     assert disk(cluster)["fencing"] == "nofencing"

@@ -275,6 +275,8 @@ static bool scrub(struct change *r, context *c, const struct target *t, struct c
 		strlist_add(&r->scrubbed, t->name);
 		return true;
 	}
+	if (cmm_membership(c->cmm)->parked)     /* until its second deadline, only the reservation keeps a lost node from writing */
+		return false;
 	if (!streq(r->asked.name, t->name) || !streq(r->asked.op, "scrub")) {
 		r->scrubbers = t->nodes;
 		text_printf(r->scrub_error, sizeof r->scrub_error, "no member is connected to it");
