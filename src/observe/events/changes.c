@@ -120,14 +120,16 @@ static void add_part_fact(json_t *facts, struct event e, const char *noun)
 	add_event(facts, e, "%s %s%s%s %s", noun, e.name, e.node ? " of " : "", e.node ? e.node : "", w->words);
 }
 
-/* The links, adapters and disks of a node that is down are left out: their state is a consequence. */
-static void add_hardware_facts(json_t *facts, const struct status_reply *head)
+/* The links, adapters and disks of a node that is down are left out: their state is a consequence.  A link keeps its known state,
+ * so that a failure that was told is followed by its end. */
+static void add_hardware_facts(json_t *facts, const struct status_reply *head, json_t *known)
 {
 	FOR_ALL(path, head->paths) {
 		_cleanup_free_ char *name = xasprintf("%s - %s", path->a, path->b);
+		const char *state = path_joins_members(head, path) ? path->status : ju_strf(known, NULL, "link  %s", name);
 
-		if (path_joins_members(head, path))
-			add_part_fact(facts, EVENT("link", NULL, .name = name, .to = path->status), "the link");
+		if (state)
+			add_part_fact(facts, EVENT("link", NULL, .name = name, .to = state), "the link");
 	}
 	FOR_ALL(a, head->ipmp) {
 		add_part_fact(facts, EVENT("adapter", NULL, .node = a->node, .name = a->adapter, .to = a->adapter_status), "public adapter");
@@ -173,7 +175,7 @@ static json_t *facts_of(const struct status_reply *head, json_t *known)
 		add_node_facts(facts, node);
 	add_event(facts, EVENT("quorum", "info", .to = votes), "%s votes are present, %d are needed", votes, (int)head->quorum.needed);
 	add_event(facts, EVENT("president", "info", .to = head->president), "%s is president", or_null(head->president) ?: "no node");
-	add_hardware_facts(facts, head);
+	add_hardware_facts(facts, head, known);
 	FOR_ALL(node, head->nodes)
 		if (node->member)
 			add_space_facts(facts, node, known);
