@@ -41,7 +41,7 @@ types_dir = prefix / 'lib/rgm/types'
 # The layers: a folder may include only from those before it.  tests/tidy/tidy.py checks that.
 layers = [
   'base',
-  'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/ops',
+  'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/patience', 'core/ops',
   'storage/mount', 'storage/devd', 'storage/cfs', 'storage/globald',
   'network/gate', 'network/net', 'network/pnm', 'network/wake',
   'api/hads', 'api/lib', 'api/dsdl',

@@ -111,6 +111,7 @@
 #define SCHA_PRIORITY                                 "PRIORITY"
 #define SCHA_TAKEOVER_AFTER                           "TAKEOVER_AFTER"
 #define SCHA_SITE                                     "SITE"
+#define SCHA_MAX_PATIENCE                             "MAX_PATIENCE"
 #define SCHA_RG_SLM_CPU_SHARES                        "RG_SLM_CPU_SHARES"
 #define SCHA_RG_SLM_PSET_MIN                          "RG_SLM_PSET_MIN"
 #define SCHA_FAILBACK                                 "FAILBACK"

@@ -16,7 +16,7 @@ from clusterlab_lib import PATIENT_TAKEOVER_MS, Lab
 # Files that take more than 30 s.  They start first: a long file that starts last would run alone at the end.
 LONGEST = ["test_story_postgresql", "test_story_move", "test_story_mariadb", "test_cluster", "test_pmf", "test_types", "test_pages", "test_applications",
            "test_pmf_trees", "test_parking", "test_filesystem", "test_lab", "test_scalable", "test_hads", "test_net", "test_quorum",
-           "test_fence", "test_restore", "test_releases", "test_release_databases", "test_true_status", "test_service_program", "test_webd"]
+           "test_fence", "test_patience", "test_restore", "test_releases", "test_release_databases", "test_true_status", "test_service_program", "test_webd"]
 
 
 def pytest_configure(config):

@@ -112,7 +112,7 @@ is fenced or quarantined, and when each of its fence devices last answered.
 @more unquarantine@
 Run this command on the quarantined node itself, because that node waits outside the cluster. A node is quarantined when it has crashed and come back five
 times within ten minutes, and then crashes again. Only crashes while the other nodes kept running count, so a power cut of all nodes does not count. To change the limits, use
-*cluster set -p quarantine\_deaths=* and _quarantine\_minutes_; with 0 deaths no node is quarantined. An orderly stop resets the count, but does not end the
+*cluster set -p quarantine\_deaths=* and _quarantine\_minutes_; with 0 deaths no node is quarantined. An orderly stop, or a panic after the node has lost its lease, resets the count, but does not end the
 quarantine.
 @subcommands clnode@
 # OPTIONS

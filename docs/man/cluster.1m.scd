@@ -325,6 +325,8 @@ required, only when it was fenced, by its agents or, if it has none, from all it
 fencing\_startup\_delay is the time that a node gets to boot when a cluster forms without it, in seconds (default 300). For quarantine\_deaths and quarantine\_minutes see *clnode unquarantine*. heartbeat\_timeout is in ms; see
 *heartbeat_timeout_ms* below. udp\_session\_timeout, loghost\_timeout, transition\_timeout and min\_probe\_timeout are in seconds. private\_netaddr is the network of
 the private host names, such as 172.16.0.0. heartbeat\_quantum follows from takeover\_time, and cannot be set.
+max\_patience is the longest wait for a silent node whose takeover would be dear, in ms: 3000 in new clusters; 0 switches that off. machines\_pause is yes, no,
+or auto: yes for 30 days after a pause. *timers* shows the effect of both.
 With calm\_ring=enabled, the default, the token timeout of corosync is a second longer than *timers* shows, and missing beats end a ring. With disabled, the
 token does; an idle node then needs more processor time.
 

@@ -56,4 +56,5 @@ void daemon_ready(void);
 #define PREVIOUS_FILE       ".1"                /* the ending of the file before */
 #define OUTPUT_FILE_BYTES   (1 << 20)           /* then a new OUTPUT_FILE begins */
 #define PATH_PANIC_LOG      PATH_LOGS "/failfast.log"
+#define PATH_STARTS         "/var/cluster/cmm/starts"
 #define PATH_REJOIN_LOG     PATH_LOGS "/rejoin.log"

@@ -17,7 +17,7 @@ command_sources = files(command_files, 'commands.c', '../node/clusterd/disk/bund
 # The files that commands.inc does not name.
 foreach room, names : {
   'agents': ['builder', 'builder_import', 'template'],
-  'cluster': ['cluster_manager', 'cluster_timers', 'measured_delays'],
+  'cluster': ['cluster_manager', 'cluster_timers', 'measured_delays', 'patience_table'],
   'common': ['by_name', 'cl_print', 'client', 'dialogue', 'edits', 'objects', 'options', 'output', 'print', 'props', 'view'],
   'config': ['apply', 'change', 'config_text', 'converge', 'converge_cluster', 'converge_devices', 'converge_groups', 'converge_wanted',
     'export_file', 'history', 'import', 'piecemeal', 'show_schema', 'submit', 'tables', 'xml_devices', 'xml_export', 'xml_input', 'xml_tables'],

@@ -19,6 +19,7 @@ def made(make_cluster):
     cluster.lab.disk_add("data", "32M", kind="scsi", wwid=WWID)
     for line in ("cldevice populate", f"mkfs.ext4 -q -L data {D1}", "clrt register SUNW.HAStoragePlus"):
         do(cluster, line)
+    do(cluster, "cluster set -p max_patience=0")        # these tests are about nodes that were given up
     stranger.install(cluster)
     return cluster
 

@@ -111,6 +111,13 @@ def test_one_setting_for_all_nodes(db):
     assert REJECT in exported and "top secret" not in exported
 
 
+def test_lines_continue_in_a_file_that_the_setting_names(db):
+    for node in db.cluster.nodes():
+        write(db, node, "wri\\\nter\n", "/srv/banned")
+    assert set_access(db, "host all @/srv/banned all reject").returncode == 0
+    assert not admits(db, db.primary)
+
+
 @pytest.mark.parametrize("options", [[], ["--dry-run"]])
 @pytest.mark.parametrize("text, says", [
     (f"{REJECT}\nhost all all 10.0.0.0/33 md5", '"host all all 10.0.0.0/33 md5": invalid CIDR mask'),

@@ -39,7 +39,7 @@ GROUP = {
     "nodes": [{"node": "alpha", "state": "ONLINE"}, {"node": "beta", "state": "PENDING_ONLINE_BLOCKED"}],
     "properties": {
         "RG_description": "the web", "Pathprefix": "/global/web", "RG_project_name": "default", "RG_slm_type": "manual",
-        "RG_slm_pset_type": "weak", "Preemption_mode": "No_cost", "Takeover_after": "Lease", "Site": "north",
+        "RG_slm_pset_type": "weak", "Preemption_mode": "No_cost", "Takeover_after": "Lease", "Site": "north", "Max_patience": "500",
         "Nodelist": "alpha,beta", "RG_dependencies": "db-rg",
         "RG_affinities": "++db-rg,-test-rg", "Global_resources_used": "*", "Load_factors": "mem@20", "Maximum_primaries": "2",
         "Desired_primaries": "1", "Pingpong_interval": "3600", "Priority": "500", "RG_slm_CPU_SHARES": "7", "RG_slm_pset_min": "50",

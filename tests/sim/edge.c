@@ -331,6 +331,7 @@ void initial_disk(json_t *disk)
 	}
 	for (uint32_t q = 1; q <= w.devices; q++)
 		put_device(infra, q);
+	put_patience(infra);
 	put_containers(disk, infra);
 	put_device_group(disk);
 	put_database(disk);

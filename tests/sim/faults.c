@@ -90,19 +90,23 @@ static uint64_t freeze_time(uint32_t id)
 	return rnd_range(times[i].lo, times[i].hi);
 }
 
-static void freeze(uint32_t id)
+void freeze_for(uint32_t id, uint64_t ms)
 {
 	struct sim_node *n = &w.node[id];
 
-	if (!n->up || n->frozen)
-		return;
 	trace("node%u freezes", id);
 	n->frozen = true;
 	n->frozen_at = w.now;
 	note_health();
-	schedule(w.now + freeze_time(id), EV_THAW, id, n->life, NULL);
+	schedule(w.now + ms, EV_THAW, id, n->life, NULL);
 	/* A freeze shorter than the token timeout is not noticed. */
 	schedule(w.now + cmm_timers(engine_cmm(n->engine))->token_ms, EV_TOKEN_LOST, id, n->life, NULL);
+}
+
+static void freeze(uint32_t id)
+{
+	if (w.node[id].up && !w.node[id].frozen)
+		freeze_for(id, freeze_time(id));
 }
 
 static void wake_too_late(uint32_t id)

@@ -37,6 +37,7 @@ static void run_method(uint32_t id, const json_t *run)
 	ju_set_new(n->running, key, json_deep_copy(run));
 	trace("node%u runs %s of %s%s", id, method, rs, ju_bool(run, "round", false) ? " in a round" : "");
 	check_service(id, run);
+	w.runs++;
 	if (ju_bool(run, "round", false) || ju_bool(run, "last", false)) {      /* it has no effect on the real state of the resource */
 		schedule(w.now + rnd_range(1, 20), EV_RAN, id, (uint64_t)ju_int(run, "run", 0), NULL);
 		return;
@@ -152,9 +153,10 @@ static void rejoin(uint32_t id, const char *why, const json_t *plan)
 		write_disk(n, json_array_get(n->queue, 0));
 	settle_bundles(n);
 	ring_leave(id);
+	say_farewell(id);
 	boots_at = kernel_begin_undo(id, plan, &in_time);
 	node_off(n);
-	n->rejoins = in_time;
+	n->rejoins = n->lease.rejoined = in_time;
 	component_changed();
 	schedule(boots_at, EV_BOOT, id, 0, NULL);
 	w.rejoins++;
@@ -229,6 +231,7 @@ void take(uint32_t id, struct engine_update *update)
 			fail("node%u: %s", id, u.panic);
 		if (strstr(u.panic, "went on without"))
 			check_end(id, u.panic);
+		say_farewell(id);
 		crash(id, u.panic);
 	} else {
 		carry_out(id, &u);
@@ -351,12 +354,14 @@ static void load_disk(struct sim_node *n, uint32_t id)
 		n->votes = *cmm_config_votes(engine_cmm(n->engine));
 }
 
+bool has_public_network(uint32_t id) { return (w.seed + id + w.node[id].net) % 5 != 0; }
+
 /* Reports the networks of a node; each report has a new adapter name.  Its cable may be out. */
 void say_net(uint32_t id)
 {
 	struct sim_node *n = &w.node[id];
 	_cleanup_free_ char *name = xasprintf("eth%u", ++n->net);
-	json_t *report = ju_pack("{s{},s[{ss,sb}]}", "links", "adapters", "name", name, "up", (w.seed + id + n->net) % 5 != 0);
+	json_t *report = ju_pack("{s{},s[{ss,sb}]}", "links", "adapters", "name", name, "up", has_public_network(id));
 	struct engine_update u;
 
 	engine_net(n->engine, clock_of(n), report, &u);
@@ -388,6 +393,7 @@ void boot(uint32_t id)
 		/* Up to 0.5 % fast or slow, in half of the cases exactly 0.5 %. */
 		n->drift_ppm = chance(50) ? (int64_t)rnd_range(0, 10000) - 5000 : chance(50) ? 5000 : -5000;
 		n->skew = (int64_t)rnd_range(1000, 100000);
+		n->silences = (struct silences) { 0 };
 		lease_init(&n->lease, node_clock(n, w.now) * NS_PER_MS);
 	}
 	n->lag = chance(10) ? 40 : 3;

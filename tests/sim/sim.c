@@ -127,7 +127,7 @@ static void handle(struct ev *e)
 	json_decref(e->json);
 }
 
-static void run_until(uint64_t end)
+void run_until(uint64_t end)
 {
 	uint64_t moment = w.now;
 	unsigned in_it = 0;
@@ -176,7 +176,7 @@ static void world_done(void)
 #define SEED_SECONDS_MAX 60u    /* of processor time; no seed needs this much */
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
-	     CHANGES, PLANS_UNDONE, HINTS, LONG_TOKENS,
+	     CHANGES, PLANS_UNDONE, HINTS, LONG_TOKENS, PAUSES,
 	     TOTALS };
 
 static void choose_timers(void)
@@ -248,12 +248,24 @@ static void confirm_if_unfenceable(void)
 		admin_confirm_absent(id);
 }
 
+bool await_recovery(void)
+{
+	unsigned well = 0;              /* successful checks in a row */
+	uint64_t end = w.now + CALM_MS;
+
+	run_until(w.now + 2 * w.takeover_ms);   /* let the effects of the last faults end */
+	while (!w.failure[0] && w.now < end && well < 2) {
+		run_until(w.now + 400);
+		well = converged(false) ? well + 1 : 0;
+	}
+	if (!w.failure[0] && well < 2)
+		(void)converged(true);
+	return !w.failure[0];
+}
+
 /* Returns true if all checks passed. */
 static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failure[600], uint64_t totals[TOTALS])
 {
-	unsigned well = 0;              /* successful checks in a row */
-	uint64_t end;
-
 	memset(&w, 0, sizeof w);
 	w.seed = seed;
 	seed_random(seed);
@@ -283,20 +295,15 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 		if (!w.failure[0])
 			check_without_absent();
 	}
-	end = w.now + CALM_MS;
-	run_until(w.now + 2 * w.takeover_ms);   /* let the effects of the last faults end */
-	while (!w.failure[0] && w.now < end && well < 2) {
-		run_until(w.now + 400);
-		well = converged(false) ? well + 1 : 0;
-	}
-	if (!w.failure[0] && well < 2)
-		(void)converged(true);
+	if (await_recovery())
+		try_pauses();
 	memcpy(failure, w.failure, sizeof w.failure);
 	totals[DELIVERIES] += w.deliveries;
 	totals[DEATHS] += w.deaths;
 	totals[ACKS] += w.acks;
 	totals[CHANGES] += w.changes;
 	totals[PLANS_UNDONE] += w.plans_undone;
+	totals[PAUSES] += w.pauses;
 	totals[HINTS] += w.hints;
 	totals[LONG_TOKENS] += w.long_tokens;
 	totals[SIMULATED_MS] += w.now;
@@ -421,6 +428,7 @@ int main(int argc, char **argv)
 	       totals[COMMITS], totals[PROMOTIONS], totals[RECORDS], totals[LOSSES]);
 	printf("changes of several tables: %" PRIu64 " made, %" PRIu64 " plans undone\n", totals[CHANGES], totals[PLANS_UNDONE]);
 	printf("calm rings: %" PRIu64 " hints, %" PRIu64 " waits for the long token\n", totals[HINTS], totals[LONG_TOKENS]);
+	printf("patience: %" PRIu64 " pauses have cost nothing\n", totals[PAUSES]);
 	printf("kernels: %" PRIu64 " undeclared disks and addresses taken, %" PRIu64 " rejoins with data\n", totals[THINGS], totals[UNDOS]);
 	printf("sim: %" PRIu64 " seeds, %.0f seeds/s, %.0f simulated hours, %" PRIu64 " deliveries, %" PRIu64 " node deaths, %" PRIu64
 	       " parkings, %" PRIu64 " rejoins, %" PRIu64

@@ -6,6 +6,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "core/cmm/hint.h"
+#include "core/lease/silence.h"
 #include "node/clusterd/engine/engine.h"
 #include "node/failfastd/core.h"
 
@@ -86,6 +87,7 @@ struct sim_node {
 	struct ff_core failfastd;
 	int      failfast_slot;
 	struct lease lease;     /* part of failfastd, too */
+	struct silences silences;
 	bool     acts;          /* the last value that clusterd sent to failfastd */
 	enum lease_load load;   /* the same */
 	bool     parked;        /* failfastd has frozen the services */
@@ -197,6 +199,7 @@ struct world {
 	json_t  *epochs;                /* epoch number -> members, as seen by the first node where it came into force */
 	int64_t  newest_epoch;          /* the highest number in epochs */
 	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone;
+	uint64_t runs, pauses;          /* of methods; pauses that patience had to cover */
 	uint64_t hints, long_tokens;    /* how many gathers a hint has started; how many the end of the long token has */
 	uint64_t commits, promotions, records, losses;  /* of the database */
 	bool     verbose;
@@ -251,6 +254,7 @@ void take(uint32_t id, struct engine_update *u);        /* releases it */
 void crash(uint32_t id, const char *why);
 void leave(uint32_t id);
 void boot(uint32_t id);
+bool has_public_network(uint32_t id);
 void node_off(struct sim_node *n);
 void say_net(uint32_t id);
 void ran(uint32_t id, uint64_t run);
@@ -273,6 +277,7 @@ bool is_past_deadline(const struct sim_node *n);
 const struct cmm_lease *lease_shown(struct sim_node *n);
 void wire_turn(uint32_t id);
 void wire_timer(uint32_t id, uint64_t due);
+void say_farewell(uint32_t id);
 void wire_thaw(uint32_t id);
 void stall(uint32_t id);                                /* failfastd hangs, the machine works */
 void unstall(uint32_t id);
@@ -337,6 +342,7 @@ void check_database_converged(void);
 /* faults.c */
 void fault(void);
 void cut_in_commit(uint32_t id);
+void freeze_for(uint32_t id, uint64_t ms);
 void thaw(uint32_t id);
 void resume(uint32_t id);
 void catch_up(uint32_t id);
@@ -358,6 +364,14 @@ bool has_last_entry(const json_t *disk, const json_t *of);
 void load_history(struct sim_node *n);
 char *check_history(void);
 uint64_t history_number(uint32_t id, int64_t group, int64_t value);    /* commit that set the description; 0: none */
+
+/* sim.c */
+void run_until(uint64_t end);
+bool await_recovery(void);                              /* false: the seed has failed */
+
+/* pauses.c */
+void put_patience(json_t *infra);
+void try_pauses(void);
 
 /* tally.c */
 struct core tally_core(uint32_t id);                   /* with a cleared state */

@@ -20,8 +20,13 @@ const struct cmm_lease *lease_shown(struct sim_node *n)
 	n->shown_lease.parks = parks(n);
 	n->shown_lease.until_ms = lease_until_ns(&n->lease) / NS_PER_MS;
 	n->shown_lease.sent_ms = lease_sent_ns(&n->lease) / NS_PER_MS;
-	for (uint32_t id = 1; id <= w.nodes; id++)
+	n->shown_lease.ended = silences_ended(&n->silences, &n->lease);
+	for (uint32_t id = 1; id <= w.nodes; id++) {
+		const struct silence *s = &n->silences.of[id];
+
 		n->shown_lease.heard_ms[id] = lease_heard_ns(&n->lease, id) / NS_PER_MS;
+		n->shown_lease.pause[id] = (struct cmm_pause) { s->back_ns, s->back_ns / NS_PER_MS, s->pause_ns / NS_PER_MS };
+	}
 	return &n->shown_lease;
 }
 
@@ -58,6 +63,16 @@ static void send_beats(struct sim_node *n)
 	lease_begin_beat(&n->lease, now_ns(n));
 	FOR_EACH_NODE(to, n->lease.setting.nodes)
 		send_beat(n, to);
+}
+
+void say_farewell(uint32_t id)
+{
+	FOR_EACH_NODE(to, w.node[id].stalled ? 0 : w.node[id].lease.setting.nodes) {
+		struct lease_beat beat = silence_farewell(&w.node[id].lease, to);
+
+		if (to <= w.nodes && nodeset_has(w.hears[to], id))
+			post(&beat);
+	}
 }
 
 /* ---- one turn of failfastd ---- */
@@ -138,6 +153,7 @@ void wire_turn(uint32_t id)
 		send_beats(n);
 	} else if (verdict == LEASE_OVER) {
 		check_end(id, reason);
+		say_farewell(id);
 		crash(id, reason);
 		return;
 	}
@@ -159,7 +175,9 @@ void wire_timer(uint32_t id, uint64_t due)
 
 static void receive(struct sim_node *n, const struct lease_beat *beat)
 {
-	n->hints.heard_ms[beat->from] = node_clock(n, w.now);
+	silences_hear(&n->silences, &n->lease, now_ns(n), beat);
+	if (beat->incarnation)
+		n->hints.heard_ms[beat->from] = node_clock(n, w.now);
 	if (lease_receive(&n->lease, now_ns(n), beat))
 		send_beat(n, beat->from);
 }

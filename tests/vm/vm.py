@@ -153,7 +153,7 @@ class Machines:
     def __exit__(self, *_):
         for machine in self.all.values():
             machine.crash()
-        for pattern in "*.disk*", "*.agent", "vmlinux", "initrd":
+        for pattern in "*.disk*", "*.agent", "*.monitor", "vmlinux", "initrd":
             for file in self.directory.glob(pattern):
                 file.unlink()
         _run("ip", "netns", "del", self.netns)
@@ -217,6 +217,7 @@ class Machine:
         self.log = self.console.with_suffix(".log")                                         # and those of the cluster, after follow_logs()
         socket = machines.directory / f"{name}.agent"
         socket.unlink(missing_ok=True)
+        self.monitor = machines.directory / f"{name}.monitor"
         storage = []
         for index, disk in enumerate(disks):
             device, file = disk.rsplit(":", 1)
@@ -231,6 +232,7 @@ class Machine:
              "-device", "i6300esb", "-serial", f"file:{self.console}", "-device", "virtio-serial-pci", "-device", "virtio-scsi-pci,id=scsi",
              "-chardev", f"socket,id=agent,path={socket},server=on,wait=off", "-device", "virtserialport,chardev=agent,name=agent",
              "-chardev", f"file,id=log,path={self.log}", "-device", "virtserialport,chardev=log,name=log",
+             "-monitor", f"unix:{self.monitor},server=on,wait=off",
              "-virtfs", "local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap", *network, *storage],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=open(f"{self.console}.qemu", "w", encoding="utf-8"))
         self.answers, self.changed, self.ready, self.sent = {}, threading.Condition(), False, 0
@@ -312,6 +314,16 @@ class Machine:
     def copy(self, source, path):
         """A file of the host.  The machine sees it below /host, too."""
         self.exec("cp", f"/host{pathlib.Path(source).resolve()}", path)
+
+    def tell_hypervisor(self, command):
+        """A command of the monitor of qemu.  Its second prompt says that it is done."""
+        import socket
+        with socket.socket(socket.AF_UNIX) as monitor:
+            monitor.connect(str(self.monitor))
+            monitor.sendall(f"{command}\n".encode())
+            said = b""
+            while said.count(b"(qemu)") < 2 and (more := monitor.recv(4096)):
+                said += more
 
     def is_up(self):
         return self.process.poll() is None

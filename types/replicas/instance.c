@@ -67,12 +67,12 @@ int instance_load_nodes(struct instance *in, struct err *err)
 	return 0;
 }
 
-/* A level never falls, and an instance treats all levels from 3 on alike. */
+/* A level never falls, and an instance treats all levels from 4 on alike. */
 void instance_load_level(struct instance *in)
 {
 	_cleanup_shape_ const struct get_table_reply *table = NULL;
 
-	if (in->level < 3 && ASK_READ("GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply,
+	if (in->level < 4 && ASK_READ("GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply,
 				      &table, NULL) == SCHA_ERR_NOERR)
 		in->level = infra_cluster_number(table->data, CLUSTER_LEVEL);
 }

@@ -9,6 +9,7 @@
 #include "cmd/common/client.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/cluster/measured_delays.h"
+#include "cmd/cluster/patience_table.h"
 #include "cmd/common/print.h"
 #include "core/cmm/timers.h"
 #include "observe/events/status.h"
@@ -207,6 +208,7 @@ static void print_timers_json(const struct cmm_timers *t, const struct span *spa
 	ju_set_new(out, "timeline", rows);
 	if (second_deadline_ms(status))
 		ju_set_int(out, "heartbeat_timeout_ms", second_deadline_ms(status));
+	patience_table_add(status, out);
 	measured_delays_add(status, t, out);
 	print_json(out);
 	json_decref(out);
@@ -262,6 +264,7 @@ int cluster_timers(const struct cmdline *line)
 	else if (second_deadline_ms(status))
 		(void)printf("\nGroups with unfenced data wait until the node is fenced, or for heartbeat_timeout: %" PRId64 " ms.\n",
 			     second_deadline_ms(status));
+	patience_table_print(status);
 	measured_delays_print(status, &t);
 	return EXIT_OK;
 }

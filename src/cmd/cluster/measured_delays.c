@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "core/cmm/advice.h"
+#include "observe/events/status.h"
 #include "observe/events/timer_warning.h"
 
 static struct worst_delay lease_slack(const struct node_delays *report, const struct cmm_timers *timers)
@@ -91,4 +92,6 @@ void measured_delays_print(const struct status_reply *status, const struct cmm_t
 		(void)printf("\ntakeover_time %u ms is %s. Advised for these delays: %lld ms.\n",
 			     timers->takeover_ms, enough ? "long enough" : "too short",
 			     (long long)advice->takeover_time_ms);
+	if (status->patience.max_ms && status->patience.machines_pause && status_nodes_park(status))
+		(void)printf("That leaves out pauses below max_patience.\n");
 }

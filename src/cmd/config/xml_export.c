@@ -251,9 +251,9 @@ static void add_group(xmlNode *list, const struct group_config *group)
 		add_with(resources, "resourcegroupResource", "resourceRef", rs->name);
 	props = add(one, "propertyList");
 	json_object_foreach(group->properties, key, v)
-		/* Release 0.1.0 refuses Takeover_after, and 0.2.0 refuses Site. */
+		/* Release 0.1.0 refuses Takeover_after, 0.2.0 Site, and 0.3.0 Max_patience. */
 		if (!IS_ONE_OF(key, elsewhere) && !(streq(key, "Takeover_after") && streq(json_string_value(v), "Auto")) &&
-		    !(streq(key, "Site") && !*json_string_value(v))) {
+		    !(streq(key, "Site") && !*json_string_value(v)) && !(streq(key, "Max_patience") && streq(json_string_value(v), "60000"))) {
 			xmlNode *property = add_property(props, key, json_string_value(v));
 
 			if (IS_ONE_OF(key, told_only))

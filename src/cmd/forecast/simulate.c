@@ -137,12 +137,15 @@ static nodeset set_of(const struct intlist *ids)
 static int begin_simulation(const struct cmdline *line, struct simulate *f)
 {
 	const struct snapshot_reply *s = f->snapshot;
-	const struct simulation_config config = { .wall_ms = s->at, .detect_ms = (uint32_t)s->detect_ms, .takeover_ms = (uint32_t)s->takeover_ms,
-						 .heartbeat_ms = (uint32_t)s->heartbeat_ms, .fenced = set_of(&s->fenced),
-						 .parked = set_of(&s->parked), .exposed = set_of(&s->exposed), .method = end_method, .ctx = f };
+	struct simulation_config config = { .wall_ms = s->at, .detect_ms = (uint32_t)s->detect_ms, .takeover_ms = (uint32_t)s->takeover_ms,
+					    .heartbeat_ms = (uint32_t)s->heartbeat_ms, .fenced = set_of(&s->fenced),
+					    .parked = set_of(&s->parked), .exposed = set_of(&s->exposed), .method = end_method, .ctx = f };
 	_cleanup_json_ json_t *status = NULL;
 	struct err err = { 0 };
 
+	FOR_ALL(node, f->status->nodes)
+		if (node->id >= 1 && node->id <= NODE_ID_MAX)
+			config.patience_ms[node->id] = (uint32_t)node->patience.ms;
 	f->r = simulation_new(&config);
 	load_tables(f);
 	if (simulation_continue(f->r, s->state, &err) < 0)

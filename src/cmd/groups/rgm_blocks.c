@@ -162,6 +162,8 @@ static void print_group(const struct group_config *group, const struct strlist *
 		print_other_props(group, props);
 	else if (*group_prop(group, "Site"))
 		cl_row(2, "Site", group_prop(group, "Site"));
+	if (!props->n && *group_prop(group, "Max_patience") && !streq(group_prop(group, "Max_patience"), "60000"))
+		cl_row(2, "Max_patience", group_prop(group, "Max_patience"));
 	(void)printf("\n");
 }
 

@@ -201,6 +201,7 @@ static int put_cluster(struct making *m, const struct cluster_description *descr
 	int64_t takeover_ms = description->has.takeover_time_ms ? description->takeover_time_ms :
 			      nodes == 2 ? TAKEOVER_TIME_PAIR_MS : cmm_default_takeover_ms(nodes);
 	_cleanup_free_ char *id_text = NULL, *takeover_text = NULL, *level_text = xasprintf("%d", CMM_LEVEL);
+	_cleanup_free_ char *patience_text = xasprintf("%u", MAX_PATIENCE_DEFAULT_MS);
 	struct cmm_timers timers;
 	int r;
 
@@ -227,6 +228,7 @@ static int put_cluster(struct making *m, const struct cluster_description *descr
 	infra_set_cluster(m->table, CLUSTER_LEVEL, level_text);
 	infra_set_cluster(m->table, CLUSTER_FENCING_ACTION, "reboot");
 	infra_set_cluster(m->table, CLUSTER_RESTRICT_OUTPUT, "enabled");
+	infra_set_cluster(m->table, CLUSTER_MAX_PATIENCE_MS, patience_text);
 	infra_set_cluster(m->table, CLUSTER_ID, id_text);
 	infra_set_cluster(m->table, CLUSTER_TAKEOVER_MS, takeover_text);
 	infra_set_cluster(m->table, CLUSTER_INSTALL_MODE, "disabled");

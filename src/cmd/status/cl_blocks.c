@@ -343,6 +343,8 @@ static const struct property_row { const char *label, *key, *dflt; } net_rows[] 
 	{ "fencing_startup_delay", "fencing_startup_delay", NULL },
 	{ "restrict_output",  "restrict_output", NULL },
 	{ "calm_ring",        "calm_ring", NULL },
+	{ "max_patience",     "max_patience", NULL },
+	{ "machines_pause",   "machines_pause", NULL },
 };
 
 static void print_property_rows(const struct view *view, const struct property_row *rows, size_t n)

@@ -16,6 +16,7 @@
 #include "observe/events/last_panic.h"
 #include "observe/events/problems.h"
 #include "observe/events/status.h"
+#include "observe/events/patience_text.h"
 #include "observe/events/takeover.h"
 #include "observe/events/undeclared.h"
 
@@ -165,6 +166,21 @@ static void add_undeclared(struct buf *out, const struct view *view)
 		buf_printf(out, "  %s\n", notes.v[i]);
 }
 
+/* Leaves out the waits that delay no group. */
+static void add_patience(struct buf *out, const struct status_reply *status)
+{
+	_cleanup_free_ char *advice = patience_advice(status);
+
+	FOR_ALL(node, status->nodes) {
+		_cleanup_free_ char *reason = patience_reason(&node->patience);
+
+		if (patience_delays(status, node) && node->patience.has.group && node->patience.ms <= status->patience.max_ms)
+			buf_printf(out, "  From %s not before %g s, because %s.\n", node->name, (double)node->patience.ms / 1000, reason);
+	}
+	if (advice)
+		buf_printf(out, "  %s\n", advice);
+}
+
 /* Groups without shared data have the same row. */
 static void add_takeovers(struct buf *out, const struct view *view)
 {
@@ -183,13 +199,14 @@ static void add_takeovers(struct buf *out, const struct view *view)
 		return;
 	buf_puts(out, "\nTakeover from a lost node\n");
 	FOR_ALL(group, shown) {
-		_cleanup_shape_ const struct takeover *takeover = takeover_of(view->status, group);
+		_cleanup_shape_ const struct takeover *takeover = takeover_at_earliest(view->status, group);
 		_cleanup_free_ char *text = takeover_text(takeover);
 
 		add_row(out, group != plain ? group->name : shown.n > 1 ? "other groups" : "all groups", false, PLAIN, text, "");
 		if (*takeover->cure)
 			buf_printf(out, "  %-19s to improve: %s\n", "", takeover->cure);
 	}
+	add_patience(out, view->status);
 	if (unparkable)
 		buf_printf(out, "  %s\n", unparkable);
 	if (advice)

@@ -405,6 +405,13 @@ static void tell_end(struct story *s, int64_t from, const struct journal_message
 	fact_add(s, "end", TONE_BAD, WEIGHT_PROBLEM, "", node, "%s must end: %s", node, m->why);
 }
 
+static void tell_pause(struct story *s, int64_t from, const struct journal_message *m)
+{
+	const char *node = node_name(s, m->node);
+
+	fact_add(s, "pause", TONE_PLAIN, WEIGHT_STATE, "", node, "%s was silent for %lld ms, and has gone on", node, (long long)m->ms);
+}
+
 static void tell_container(struct story *s, int64_t from, const struct journal_message *m)
 {
 	const char *node = m->name, *event = m->event;
@@ -419,7 +426,7 @@ static void tell_container(struct story *s, int64_t from, const struct journal_m
 }
 
 static const struct { const char *type; void (*tell)(struct story *s, int64_t from, const struct journal_message *m); } messages[] = {
-	{ "dead", tell_dead }, { "ready", tell_ready }, { "leave", tell_leave }, { "rgm.dec", tell_decision },
+	{ "dead", tell_dead }, { "ready", tell_ready }, { "leave", tell_leave }, { "pause", tell_pause }, { "rgm.dec", tell_decision },
 	{ "rgm.rep", tell_report }, { "rgm.status", tell_status }, { "rgm.ran", tell_ran }, { "rgm.req", tell_request },
 	{ "rgm.rsp", tell_response }, { "ccr.prep", tell_commit }, { "rgm.end", tell_end }, { "rgm.container", tell_container },
 };

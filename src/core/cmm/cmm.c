@@ -3,7 +3,7 @@
  *   VIEW ──> each node sends hello (incarnation, durable epoch, whether it is ready, how far it has read the log)
  *        ──> ready members that have read less of the log get the missing messages (meet.c)
  *        ──> the proposer asks for the quorum devices (device.take; quorum.c).  When the votes are a majority, it proposes the next
- *            epoch.  Before that it waits some time for members that the ring has lost but that still send beats
+ *            epoch.  Before that it waits some time for members that the ring has lost (waiting.c)
  *        ──> each node makes the epoch durable and sends stored
  *        ──> the last stored puts the epoch in force (activated), at the same place in the log for all nodes
  *        ──> the failfastd of each member stops confirming all other nodes, and the member sends stopped (lease.c).  When all have
@@ -317,10 +317,11 @@ static uint64_t ask_due_ms(const struct cmm *cmm)
 	return MAX(cmm->favoured ? 1 : cmm->view_ms + cmm->config.timers.head_ms, race_last_turn_ms(cmm, cmm->view, cmm->favoured));
 }
 
+/* A take removes the keys of silent members.  So it waits for them, unless the view has no majority without it. */
 static bool wants_to_ask(const struct cmm *cmm)
 {
 	return cmm->view && !cmm->leaving && quorum_wanted(cmm) && cmm_may_be_quorate(cmm, cmm->view) && leads(cmm) &&
-	       !lease_patience_ms(cmm, cmm->now_ms);
+	       !(cmm_is_quorate(cmm, cmm->view) ? waiting_due_ms(cmm) : waiting_for_living_ms(cmm));
 }
 
 static void maybe_ask(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
@@ -373,7 +374,7 @@ static bool wants_to_propose(const struct cmm *cmm, uint32_t *ret_level)
 /* When this node may propose; 0: now. */
 static uint64_t propose_due_ms(const struct cmm *cmm)
 {
-	uint64_t due = MAX(formation_due_ms(cmm), lease_patience_ms(cmm, cmm->now_ms));
+	uint64_t due = MAX(formation_due_ms(cmm), waiting_due_ms(cmm));
 
 	return due > cmm->now_ms ? due : 0;
 }
@@ -727,6 +728,7 @@ void cmm_begin_view(struct cmm *cmm, nodeset view, struct cmm_update *u)
 	FOR_EACH_NODE(id, old)
 		forget_hello(cmm, id);
 	quorum_view(cmm);
+	waiting_view(cmm, old);
 	note_view_change(cmm, old, u);
 	if (!cmm_may_be_quorate(cmm, cmm->view))
 		cmm->possible_since_ms = 0;
@@ -770,6 +772,7 @@ static void on_message(struct cmm *cmm, const struct cmm_event *event, struct cm
 		[CMM_LEAVE] = on_leave,         [CMM_TAKE] = quorum_on_take,    [CMM_TAKEN] = quorum_on_taken,
 		[CMM_KEY] = quorum_on_key,      [CMM_RACE] = race_on_race,      [CMM_WON] = race_on_won,
 		[CMM_FENCED] = fence_orders_on_fenced, [CMM_ENDED] = parking_on_ended, [CMM_STRANGER] = greeting_on_stranger,
+		[CMM_HURRY] = waiting_on_hurry,
 	};
 
 	if (nodeset_has(cmm->view, event->message->from) || event->missed)
@@ -785,7 +788,7 @@ static uint64_t next_timer_ms(const struct cmm *cmm)
 		sooner(&due, ask_due_ms(cmm));
 	if (wants_to_propose(cmm, &level))
 		sooner(&due, propose_due_ms(cmm));
-	sooner(&due, lease_patience_ms(cmm, cmm->now_ms));
+	sooner(&due, waiting_due_ms(cmm));
 	if (cmm->synced && !cmm->leaving)       /* say_ready() waits for a fresh lease */
 		sooner(&due, cmm->now_ms + cmm->config.timers.beat_ms);
 	sooner(&due, lost_due_ms(cmm));
@@ -807,6 +810,7 @@ static void go_on(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
 				    cmm->lease.parks ? "parks" : "panics");
 	}
 	quorum_work(cmm, now_ms, u);
+	waiting_work(cmm, u);
 	maybe_ask(cmm, now_ms, u);
 	maybe_propose(cmm, u);
 	maybe_send_tail(cmm, u);
@@ -838,6 +842,7 @@ void cmm_step(struct cmm *cmm, const struct cmm_event *event, struct cmm_update 
 	case CMM_EV_STORED:  on_stored_here(cmm, event, u); break;
 	case CMM_EV_REPORT:  lease_on_report(cmm, event->report, u); break;
 	case CMM_EV_LEVEL:   cmm->level = !cmm->in_force; break;
+	case CMM_EV_HURRY:   waiting_urge(cmm, u); break;
 	case CMM_EV_TIMER:   break;
 	case CMM_EV_DEVICE:  quorum_ended(cmm, event, u); break;
 	case CMM_EV_ISOLATED: lost_on_isolated(cmm, event, u); break;
@@ -928,6 +933,7 @@ void cmm_configure(struct cmm *cmm, const struct cmm_votes *votes)
 
 void cmm_set_place(struct cmm *cmm, const struct cmm_place *place) { cmm->place = *place; }
 void cmm_show_lease(struct cmm *cmm, const struct cmm_lease *lease)  { cmm->lease = *lease; }
+const struct cmm_lease *cmm_shown_lease(const struct cmm *cmm) { return &cmm->lease; }
 void cmm_set_serving(struct cmm *cmm, nodeset serving) { cmm->serving = serving; }
 void cmm_set_unable(struct cmm *cmm, nodeset unable) { cmm->unable = unable; }
 const struct cmm_votes *cmm_config_votes(const struct cmm *cmm) { return &cmm->config.votes; }

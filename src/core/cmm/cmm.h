@@ -15,7 +15,7 @@
 
 #define CMM_DEVICE_ID_MAX DEVICE_ID_MAX
 #define CMM_LEVEL_MIN 1                 /* the levels that this software can speak and write: docs/formats.md */
-#define CMM_LEVEL     3
+#define CMM_LEVEL     4
 
 struct cmm_device_config {
 	char     name[64];                              /* "": no device has this id */
@@ -55,6 +55,9 @@ struct cmm_config {
 	struct cmm_timers timers;                       /* derived from votes by cmm_new() */
 };
 
+/* The last pause of another node (src/core/lease/silence.h).  id: differs from pause to pause; 0: there was none. */
+struct cmm_pause { uint64_t id, back_ms, ms; };
+
 /* What failfastd shows of the lease of this node, on the clock of now_ms. */
 struct cmm_lease {
 	uint64_t until_ms;                              /* 0: there is none */
@@ -64,6 +67,8 @@ struct cmm_lease {
 	uint64_t heard_ms[CMM_NODE_ID_MAX + 1];         /* the last beat of each member of the last epoch; 0: none */
 	nodeset  relayed;                               /* nodes whose beats arrive only at other nodes (src/core/mesh) */
 	nodeset  outside;                               /* nodes that send beats, but stay out of the ring (src/core/mesh) */
+	nodeset  ended;                                 /* members that have said farewell, or beat with a new incarnation */
+	struct cmm_pause pause[CMM_NODE_ID_MAX + 1];
 };
 
 /* How many messages of the log this node has read in this epoch, with the hashes at the last places: hash[0] is the newest. */
@@ -100,6 +105,7 @@ enum cmm_event_type {
 	CMM_EV_LEAVE,           /* this node has to leave the cluster in order */
 	CMM_EV_REPORT,          /* failfastd has answered cmm_update.tell_members, or uses the newest cmm_update.tell_count */
 	CMM_EV_LEVEL,           /* at this position of the log all ready members of the view have read the same messages; see cmm_update.tail */
+	CMM_EV_HURRY,           /* this node needs a decision; only if cmm_can_hurry() */
 	CMM_EV_TIMER,
 	CMM_EV_COUNT
 };
@@ -190,6 +196,13 @@ void cmm_set_place(struct cmm *cmm, const struct cmm_place *place);
 
 /* Call it before an event, with the lease that failfastd shows now. */
 void cmm_show_lease(struct cmm *cmm, const struct cmm_lease *lease);
+const struct cmm_lease *cmm_shown_lease(const struct cmm *cmm);
+
+/* Patience (waiting.c).  Set it before each view: how long after its last beat that member is waited for. */
+#define CMM_HURRY_MS 250u               /* what remains of it beyond takeover_time, if a member needs a decision */
+void     cmm_set_patience(struct cmm *cmm, uint32_t id, uint32_t ms);
+uint64_t cmm_patient_until_ms(const struct cmm *cmm);   /* 0: the view waits for no silent member */
+bool     cmm_can_hurry(const struct cmm *cmm);
 
 /* Settings for failfastd: src/core/lease/lease.h. */
 struct lease_setting cmm_lease_setting(const struct cmm *cmm);

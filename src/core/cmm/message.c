@@ -62,7 +62,7 @@ static const struct record_field epoch[] = {
 
 static const struct record_field stored[] = { FIELD(struct cmm_stored, epoch), { 0 } };
 static const struct record_field ready[]  = { FIELD(struct cmm_ready, epoch), { 0 } };
-static const struct record_field leave[]  = { { 0 } };
+static const struct record_field nothing[] = { { 0 } };
 
 static const struct record_field promise[] = {
 	NODE_FIELD(struct cmm_promise, node), FIELD(struct cmm_promise, left_ms), FIELD(struct cmm_promise, held_ms, .optional = true), { 0 }
@@ -117,7 +117,7 @@ const struct message_kind cmm_messages[CMM_MESSAGE_COUNT + 1] = {
 	[CMM_STOPPED] = MESSAGE_KIND("stopped", struct cmm_stopped, stopped),
 	[CMM_READY]   = MESSAGE_KIND("ready", struct cmm_ready, ready),
 	[CMM_DEAD]    = MESSAGE_KIND("dead", struct cmm_dead, dead),
-	[CMM_LEAVE]   = MESSAGE_KIND("leave", struct cmm_leave, leave),
+	[CMM_LEAVE]   = MESSAGE_KIND("leave", struct cmm_leave, nothing),
 	[CMM_TAKE]    = MESSAGE_KIND("device.take", struct cmm_take, take),
 	[CMM_TAKEN]   = MESSAGE_KIND("device.taken", struct cmm_taken, taken),
 	[CMM_KEY]     = MESSAGE_KIND("device.key", struct cmm_key, key),
@@ -125,6 +125,7 @@ const struct message_kind cmm_messages[CMM_MESSAGE_COUNT + 1] = {
 	[CMM_WON]     = MESSAGE_KIND("device.won", struct cmm_won, won),
 	[CMM_FENCED]  = MESSAGE_KIND("fenced", struct cmm_fenced, fenced),
 	[CMM_ENDED]   = MESSAGE_KIND("ended", struct cmm_ended, ended),
+	[CMM_HURRY]   = MESSAGE_KIND("hurry", struct cmm_hurry, nothing),
 	[CMM_STRANGER] = MESSAGE_KIND("stranger", struct cmm_greeting, stranger),
 };
 

@@ -8,7 +8,7 @@
 
 enum cmm_message_type {
 	CMM_HELLO, CMM_EPOCH, CMM_STORED, CMM_STOPPED, CMM_READY, CMM_DEAD, CMM_LEAVE,
-	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON, CMM_FENCED, CMM_ENDED,
+	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON, CMM_FENCED, CMM_ENDED, CMM_HURRY,
 	CMM_STRANGER,                   /* never sent: cmm_read_stranger() */
 	CMM_MESSAGE_COUNT
 };
@@ -70,6 +70,7 @@ struct cmm_epoch {
 struct cmm_stored { uint64_t epoch; };  /* the epoch is on the disk of the sender */
 struct cmm_ready { uint64_t epoch; };   /* the sender has the state and a lease */
 struct cmm_leave { char none; };        /* the sender leaves the cluster in order, and runs no services */
+struct cmm_hurry { char none; };        /* from level 4 on: the sender needs an epoch, so the patience for silent members ends */
 
 /* Sent by each member: its failfastd does not confirm nodes outside the epoch any more. */
 /* The last promise to that node ends in left_ms; for its data in held_ms, if that is later. */

@@ -101,6 +101,12 @@ struct cmm {
 	struct cmm_hello *hello[CMM_NODE_ID_MAX + 1];   /* of this view */
 	bool     asked;                 /* this node has sent device.take in this view */
 	uint64_t ask_again_ms;
+	struct {                        /* waiting.c */
+		uint32_t patience_ms[CMM_NODE_ID_MAX + 1];
+		uint64_t missed_ms[CMM_NODE_ID_MAX + 1];        /* when the node left the view */
+		uint64_t patient_ms;    /* the last event at which a view waited for a silent member */
+		bool     hurries, has_urged;    /* a node has sent `hurry` in this view; this one has */
+	} wait;
 
 	struct cmm_proposal *proposal;  /* the proposal that the nodes are storing; NULL: none */
 	nodeset  stored;                /* nodes that have stored it */
@@ -191,7 +197,14 @@ void lease_say_stopped(struct cmm *cmm, struct cmm_update *u);  /* sends `stoppe
 void lease_on_stopped(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 bool lease_all_stopped(const struct cmm *cmm);                  /* all members of the epoch in force have sent `stopped` */
 uint64_t lease_promised_ms(const struct cmm *cmm);              /* when all promises to nodes outside the epoch are over; 0: not known yet */
-uint64_t lease_patience_ms(const struct cmm *cmm, uint64_t now_ms);     /* until when to wait for members that still send beats; 0: do not wait */
+
+/* waiting.c */
+uint64_t waiting_due_ms(const struct cmm *cmm);                 /* when to look again for the missing members; 0: do not wait */
+uint64_t waiting_for_living_ms(const struct cmm *cmm);          /* the same without patience */
+void waiting_view(struct cmm *cmm, nodeset old);
+void waiting_work(struct cmm *cmm, struct cmm_update *u);
+void waiting_urge(struct cmm *cmm, struct cmm_update *u);
+void waiting_on_hurry(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 
 /* dead_nodes.c */
 void lost_add(struct cmm *cmm, uint32_t id, uint64_t incarnation);

@@ -19,6 +19,9 @@
 #define HEARTBEAT_TIMEOUT_MAX_MS     120000u
 #define PARKING_MIN_MS               2000u
 
+#define MAX_PATIENCE_DEFAULT_MS 3000u   /* of new clusters */
+#define MAX_PATIENCE_MAX_MS     60000u
+
 struct cmm_timers {
 	uint32_t takeover_ms;   /* the setting, or TAKEOVER_TIME_DEVICE_MS */
 	uint32_t token_ms;      /* corosync: silence of the ring until it is declared lost */

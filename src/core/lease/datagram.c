@@ -8,6 +8,7 @@
 #define MAGIC     0x50484c01u
 #define MAC_AT    (LEASE_DATAGRAM_BYTES - SHA256_DIGEST_SIZE)
 #define IS_URGENT 1
+#define REJOINED  2
 
 static void put32(uint8_t *at, uint32_t value) { value = htobe32(value); memcpy(at, &value, sizeof value); }
 static void put64(uint8_t *at, uint64_t value) { value = htobe64(value); memcpy(at, &value, sizeof value); }
@@ -45,7 +46,7 @@ void lease_encode(struct lease_key *key, const struct lease_beat *beat, uint8_t 
 	put32(ret, MAGIC);
 	ret[4] = (uint8_t)beat->from;
 	ret[5] = (uint8_t)beat->to;
-	ret[6] = beat->urgent ? IS_URGENT : 0;
+	ret[6] = (beat->urgent ? IS_URGENT : 0) | (beat->rejoined ? REJOINED : 0);
 	put32(ret + 8, beat->lease_ms);
 	put32(ret + 12, beat->grace_ms);
 	put64(ret + 16, beat->incarnation);
@@ -71,7 +72,7 @@ bool lease_decode(struct lease_key *key, const uint8_t *data, size_t bytes, stru
 		return false;
 	*ret = (struct lease_beat) {
 		.from = data[4], .to = data[5], .urgent = data[6] & IS_URGENT, .lease_ms = get32(data + 8), .grace_ms = get32(data + 12),
-		.incarnation = get64(data + 16), .number = get64(data + 24),
+		.incarnation = get64(data + 16), .number = get64(data + 24), .rejoined = data[6] & REJOINED,
 		.confirms_incarnation = get64(data + 32), .confirms = get64(data + 40),
 	};
 	return ret->from >= 1 && ret->from <= NODE_ID_MAX;

@@ -2,7 +2,7 @@
  *
  *      offset 0   uint32 magic                 0x50484c01, the last byte is the version
  *             4   uint8  from, to
- *             6   uint8  flags                 1: urgent
+ *             6   uint8  flags                 1: urgent; 2: rejoined
  *             7   uint8  zero
  *             8   uint32 lease_ms
  *            12   uint32 grace_ms              0 at level 1

@@ -185,6 +185,7 @@ void lease_leave(struct lease *l)
 	begin_life(l);
 	l->setting.incarnation = 0;
 	l->setting.nodes = 0;
+	l->rejoined = false;
 }
 
 void lease_begin_undo(struct lease *l)
@@ -192,6 +193,7 @@ void lease_begin_undo(struct lease *l)
 	uint64_t end = deadline(l);
 
 	lease_leave(l);
+	l->rejoined = true;
 	l->undo_ns = end == UINT64_MAX ? l->undo_ns : MAX(end, (uint64_t)1);
 }
 
@@ -282,7 +284,7 @@ struct lease_beat lease_beat_to(const struct lease *l, uint32_t to)
 	return (struct lease_beat) {
 		.from = l->setting.self, .to = to, .incarnation = l->setting.incarnation, .number = l->beat,
 		.lease_ms = l->beat ? l->asked_ms : l->setting.lease_ms, .grace_ms = l->setting.grace_ms, .urgent = l->urgent_from || l->parked,
-		.confirms_incarnation = l->peer[to].member, .confirms = l->peer[to].confirms,
+		.confirms_incarnation = l->peer[to].member, .confirms = l->peer[to].confirms, .rejoined = l->rejoined,
 	};
 }
 

@@ -24,6 +24,7 @@ struct lease_beat {
 	uint32_t lease_ms;              /* the lease that the sender asks for */
 	uint32_t grace_ms;              /* how long after that lease the sender may still hold data */
 	bool     urgent;                /* answer at once: the lease of the sender is over, and it waits for the answer */
+	bool     rejoined;              /* the last incarnation of the sender has ended without a reboot; only for silence.h */
 	uint64_t confirms_incarnation, confirms;        /* the newest beat of the receiver that the sender confirms; 0: none */
 };
 
@@ -98,6 +99,7 @@ struct lease {
 	uint32_t grace_ms;              /* the grace that a majority has promised with this lease */
 	uint64_t grace_from;            /* the first beat that has asked for the grace of the setting */
 	uint64_t undo_ns;               /* the second deadline of the last incarnation, including slept_ns; 0: it holds nothing */
+	bool     rejoined;
 	bool     parked, told_parked;
 	uint64_t resumes, told_resumes;
 	uint64_t urgent_from;           /* the first beat sent after the time at which the node has to panic; 0: that has not come */

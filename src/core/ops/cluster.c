@@ -485,6 +485,12 @@ static void check_calm_ring(struct change *r, const char *value)
 		change_refuse(r, SCHA_ERR_INVAL, "calm_ring is enabled or disabled, not \"%s\"", value);
 }
 
+static void check_machines_pause(struct change *r, const char *value)
+{
+	if (!streq(value, "auto") && !streq(value, "yes") && !streq(value, "no"))
+		change_refuse(r, SCHA_ERR_INVAL, "machines_pause is auto, yes or no, not \"%s\"", value);
+}
+
 static void check_global_fencing(struct change *r, const char *value)
 {
 	static const char *const values[] = { "pathcount", "prefer3", "nofencing", "nofencing-noscrub" };
@@ -519,6 +525,7 @@ static void check_quarantine_minutes(struct change *r, const char *value)
 }
 
 static void check_startup_delay(struct change *r, const char *value)      { check_number(r, "fencing_startup_delay", value, 0, 86400); }
+static void check_max_patience(struct change *r, const char *value)       { check_number(r, "max_patience", value, 0, MAX_PATIENCE_MAX_MS); }
 static void check_loghost_timeout(struct change *r, const char *value)    { check_number(r, "loghost_timeout", value, 2, 86400); }
 static void check_transition_timeout(struct change *r, const char *value) { check_number(r, "transition_timeout", value, 2, 86400); }
 static void check_min_probe_timeout(struct change *r, const char *value)  { check_number(r, "min_probe_timeout", value, 1, 86400); }
@@ -551,6 +558,8 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		{ "private_netaddr",    CLUSTER_PRIVATE_NET,        check_private_net },
 		{ "restrict_output",    CLUSTER_RESTRICT_OUTPUT,    check_restrict_output },
 		{ "calm_ring",          CLUSTER_CALM_RING,          check_calm_ring },
+		{ "max_patience",       CLUSTER_MAX_PATIENCE_MS,    check_max_patience },
+		{ "machines_pause",     CLUSTER_MACHINES_PAUSE,     check_machines_pause },
 	};
 	const char *name, *heartbeat = ju_str(r->op->args.props, "heartbeat_timeout", NULL);
 	struct err err = { 0 };
@@ -570,6 +579,8 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		infra_set_cluster(goal, props[i].field, json_string_value(v));
 		if (streq(name, "takeover_time"))
 			put_highest_takeover(c, goal);
+		if ((streq(name, "max_patience") || streq(name, "machines_pause")) && ops_need_level_4(name, goal, &err) < 0)
+			change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	}
 	if (ju_str(r->op->args.props, "takeover_time", NULL) && !r->error[0])
 		check_takeover_level(r, goal);

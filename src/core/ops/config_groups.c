@@ -79,6 +79,9 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 	if (streq(info->name, "Site") && *canonical && rgm->ccr &&
 	    ops_need_level_3(info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
+	if (streq(info->name, "Max_patience") && !streq(canonical, info->dflt) && rgm->ccr &&
+	    ops_need_level_4(info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
+		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (strieq(name, "Nodelist")) {
 		_cleanup_(strlist_done) struct strlist nodes = { 0 };
 		nodeset seen = 0;

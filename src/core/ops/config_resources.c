@@ -145,7 +145,8 @@ int add_other_properties(struct op *op, const struct rt *rt, const char *rs, jso
 		const struct prop_info *info = group_prop_at(i);
 
 		/* Agents get the arguments that they have always got, unless this property is set. */
-		if ((streq(info->name, "Takeover_after") || streq(info->name, "Site")) &&
+		if ((streq(info->name, "Takeover_after") || streq(info->name, "Site") ||
+		     streq(info->name, "Max_patience")) &&
 		    !ju_strf(op->data, NULL, "rg.prop.%s", info->name))
 			continue;
 		if (!info->query_only)

@@ -27,6 +27,7 @@ int ops_need_level(const char *op, uint32_t level, struct err *err);
 /* The same for a feature of level 2.  what: its name, for the message. */
 int ops_need_level_2(const char *what, const json_t *infrastructure, struct err *err);
 int ops_need_level_3(const char *what, const json_t *infrastructure, struct err *err);
+int ops_need_level_4(const char *what, const json_t *infrastructure, struct err *err);
 bool ops_is_step(const char *op);        /* may it be a step of config_change? */
 /* Does the request change the cluster itself, not the groups that run on it? */
 bool ops_changes_cluster(const char *op);

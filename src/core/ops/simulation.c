@@ -44,6 +44,7 @@ struct simulation {
 	json_t  *facts;
 	struct due *due;
 	unsigned frozen;                /* crashes that are not detected yet */
+	uint32_t awaited_ms[CMM_NODE_ID_MAX + 1];       /* the patience at the last crash of each node */
 	nodeset  aborting;              /* nodes that panic after the present event */
 	nodeset  departing;             /* nodes that leave after the present event, because their request was granted */
 	int64_t  leave_request[CMM_NODE_ID_MAX + 1];
@@ -352,8 +353,9 @@ static void deliver(struct simulation *r, uint32_t from, const json_t *m)
 	free(seen->rs);
 }
 
-static void die(struct simulation *r, nodeset nodes)
+static void die(struct simulation *r, nodeset nodes, uint32_t patience_ms)
 {
+	uint32_t missed_ms = patience_ms > r->config.takeover_ms ? patience_ms : r->config.detect_ms;
 	nodeset members = r->members.membership.members;
 
 	end_containers(r, nodes, "dead");
@@ -367,9 +369,11 @@ static void die(struct simulation *r, nodeset nodes)
 	members_remove(&r->members, nodes);
 	r->members.membership.members = members;        /* the other nodes have not noticed the crash yet */
 	r->frozen++;
-	due_add(r, DUE_MISSED, r->config.detect_ms)->nodes = nodes;
-	FOR_EACH_NODE(id, nodes)
-		due_add(r, DUE_DEAD, MAX(r->config.takeover_ms, r->config.detect_ms))->node = id;
+	due_add(r, DUE_MISSED, missed_ms)->nodes = nodes;
+	FOR_EACH_NODE(id, nodes) {
+		r->awaited_ms[id] = patience_ms;
+		due_add(r, DUE_DEAD, MAX(r->config.takeover_ms, missed_ms))->node = id;
+	}
 }
 
 /* The nodes leave cleanly, so there is no need to wait until they are dead. */
@@ -391,7 +395,7 @@ static void pump(struct simulation *r)
 	r->pumping = true;
 	while (r->members.live) {
 		if (r->aborting) {
-			die(r, r->aborting);
+			die(r, r->aborting, 0);
 			r->aborting = 0;
 		}
 		if (r->departing) {
@@ -496,7 +500,11 @@ int simulation_continue(struct simulation *r, const json_t *snapshot, struct err
 
 void simulation_lose(struct simulation *r, nodeset nodes)
 {
-	die(r, nodes);
+	uint32_t patience_ms = UINT32_MAX;
+
+	FOR_EACH_NODE(id, nodes & r->members.live)
+		patience_ms = MIN(patience_ms, r->config.patience_ms[id]);
+	die(r, nodes, patience_ms);
 	pump(r);
 }
 
@@ -513,13 +521,15 @@ static void missed(struct simulation *r, nodeset nodes)
 
 static void dead(struct simulation *r, uint32_t node)
 {
+	uint32_t silent_ms = MAX(r->config.takeover_ms, r->awaited_ms[node]);
+
 	if (!nodeset_has(r->members.membership.lost, node))
 		return;         /* the node is back */
 	if (r->members.live)
 		node_fact(r, node, "dead", NULL);
-	if (r->config.heartbeat_ms > r->config.takeover_ms && !nodeset_has(r->config.fenced, node)) {
+	if (r->config.heartbeat_ms > silent_ms && !nodeset_has(r->config.fenced, node)) {
 		r->members.membership.parked |= node_bit(node);
-		due_add(r, DUE_ENDED, r->config.heartbeat_ms - r->config.takeover_ms)->node = node;
+		due_add(r, DUE_ENDED, r->config.heartbeat_ms - silent_ms)->node = node;
 	}
 	members_dead(&r->members, node);
 }

@@ -34,6 +34,7 @@ struct simulation_config {
 	uint32_t detect_ms;     /* from the crash of a node to its detection */
 	uint32_t takeover_ms;   /* from the crash of a node until it is declared dead */
 	uint32_t heartbeat_ms;  /* ... until it holds no data any more; 0: the same */
+	uint32_t patience_ms[NODE_ID_MAX + 1];  /* how long the others wait for that node after its crash */
 	nodeset  fenced;        /* nodes with a fence agent, which is assumed to work within takeover_ms */
 	nodeset  parked, exposed;       /* at the beginning; see struct cmm_membership */
 	/* Called when a method starts.  Sets *ret, which is zeroed before, to the result that the method will have. */

@@ -33,6 +33,11 @@ int ops_need_level_3(const char *what, const json_t *infrastructure, struct err 
 	return need_level(what, 3, infra_cluster_number(infrastructure, CLUSTER_LEVEL), err);
 }
 
+int ops_need_level_4(const char *what, const json_t *infrastructure, struct err *err)
+{
+	return need_level(what, 4, infra_cluster_number(infrastructure, CLUSTER_LEVEL), err);
+}
+
 int op_check_ascii(struct op *op, const char *what, const char *text)
 {
 	const struct ccr *ccr = op->ops->rgm->ccr;

@@ -1,6 +1,7 @@
 /* Passes each message to its handler, and handles those about whole nodes: holds, draining, networks (apply.h). */
 #include "core/rgm/apply.h"
 #include "core/rgm/decide.h"
+#include "core/rgm/costs.h"
 #include "core/rgm/draft.h"
 #include "core/rgm/election.h"
 #include "core/rgm/holdings.h"
@@ -149,6 +150,7 @@ void rgm_apply(struct rgm *rgm, const struct message *message, struct core_updat
 		[RGM_CUT_OFF] = on_cut_off,   [RGM_CONTAINER] = on_container, [RGM_FITNESS] = on_fitness,
 		[RGM_REACH] = reach_on_message, [RGM_POSITION] = election_on_position,
 		[RGM_HOLDS] = holdings_on_holds, [RGM_NOTED] = holdings_on_noted, [RGM_DRAFT] = draft_on_message,
+		[RGM_SESSIONS] = costs_on_sessions,
 	};
 
 	rgm_know(rgm, node_bit(message->from));

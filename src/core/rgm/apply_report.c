@@ -3,6 +3,7 @@
 #include "base/plain.h"
 #include "core/rgm/apply.h"
 #include "core/rgm/containers.h"
+#include "core/rgm/costs.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
 #include "core/rgm/last_wishes.h"
@@ -11,7 +12,7 @@
 #include "core/rgm/retry.h"
 #include "scha_err.h"
 
-static void apply_resource(struct rgm *rgm, struct rgm_rs *rs, uint32_t from,
+static void apply_resource(struct rgm *rgm, struct rgm_rs *rs, uint32_t from, int64_t at_ms,
 			   const struct rgm_resource_report *report, struct core_update *u)
 {
 	struct rs_node *on = &rs->all.on[from];
@@ -19,6 +20,7 @@ static void apply_resource(struct rgm *rgm, struct rgm_rs *rs, uint32_t from,
 	if (from == rgm->self && rs->here.under_way && --rs->here.under_way == 0)
 		rg_states_changed(rs->rg);
 	if (report->s != on->state) {
+		costs_state_changes(rs, from, report->s, at_ms);
 		on->state = report->s;
 		reach_state_changed(on);
 		if (on->state == RS_OFFLINE)
@@ -162,7 +164,7 @@ void on_report(struct rgm *rgm, const struct message *message, struct core_updat
 		struct rgm_resource_report of_rs = { 0 };
 
 		if (rs && record_read(rgm_resource_report_fields, MESSAGE_VERSION, v, &of_rs, NULL) == 0)
-			apply_resource(rgm, rs, from, &of_rs, u);
+			apply_resource(rgm, rs, from, report->at, &of_rs, u);
 	}
 	if (report->hard)
 		on_hard(rgm, rg, node_to_end(rgm, rg, from), report, u);

@@ -110,6 +110,7 @@ static const struct record_field holds[] = {
 	FIELD(struct rgm_holds, n), FIELD(struct rgm_holds, groups), FIELD(struct rgm_holds, seen), FIELD(struct rgm_holds, asks, .optional = true),
 	{ 0 }
 };
+static const struct record_field sessions[] = { { 0 } };
 static const struct record_field noted[] = { NODE_FIELD(struct rgm_noted, node), FIELD(struct rgm_noted, n), { 0 } };
 static const struct record_field draft[] = { FIELD(struct rgm_draft, id), FIELD(struct rgm_draft, tables), { 0 } };
 
@@ -131,5 +132,6 @@ const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_POSITION] = MESSAGE_KIND("rgm.position", struct rgm_position, position),
 	[RGM_HOLDS]    = MESSAGE_KIND("rgm.holds", struct rgm_holds, holds),
 	[RGM_NOTED]    = MESSAGE_KIND("rgm.noted", struct rgm_noted, noted),
+	[RGM_SESSIONS] = MESSAGE_KIND("rgm.sessions", struct rgm_sessions, sessions),
 	[RGM_DRAFT]    = MESSAGE_KIND("rgm.draft", struct rgm_draft, draft),
 };

@@ -6,7 +6,7 @@
 
 enum rgm_message_type {
 	RGM_DECISION, RGM_DRAIN, RGM_HOLD, RGM_REPORT, RGM_PREPARED, RGM_STATUS, RGM_RUN, RGM_RAN, RGM_END, RGM_RECONFIGURE, RGM_CUT_OFF,
-	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_POSITION, RGM_HOLDS, RGM_NOTED, RGM_DRAFT, RGM_MESSAGE_COUNT
+	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_POSITION, RGM_HOLDS, RGM_NOTED, RGM_DRAFT, RGM_SESSIONS, RGM_MESSAGE_COUNT
 };
 extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 
@@ -102,6 +102,7 @@ struct rgm_position { const char *rg, *text; uint64_t asked, major, minor; bool 
 struct rgm_holds { uint64_t n; const json_t *groups, *seen; bool asks; };
 struct rgm_noted { uint32_t node; uint64_t n; };
 
+struct rgm_sessions { char none; };                     /* from a machine, at level 4: its clients keep their connections */
 struct rgm_end { uint32_t node; const char *why; };     /* from the president: this node must end itself */
 struct rgm_cut_off { nodeset nodes; };                  /* from the president: these nodes have no public network, and others have one */
 struct rgm_reconfigure { const char *op; };             /* from the president: all 2.x services are called again on all nodes */

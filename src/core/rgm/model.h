@@ -50,6 +50,7 @@ struct rs_node {
 	json_t        *values;                  /* in a scalable group: as the instance has published them; NULL: none.  Not in the digest */
 	char          *unreached;               /* why clients do not reach this instance; NULL: not known.  See reach.h */
 	json_t        *restarts, *rg_restarts;  /* times in ms, newest first; never changed in place; NULL: none */
+	int64_t        starting_ms;             /* when its start began; 0: not known.  Not in the snapshot */
 };
 
 /* Local state of a resource on this node.  It is ahead of the replicated state by the reports that are still on their way. */
@@ -100,6 +101,7 @@ struct rgm_rs {
 	struct rs_replicated {                  /* the same on all members */
 		struct rs_node *on;             /* by node id, up to the highest of rgm.known */
 		char    *found;                 /* what the agent has looked up at the last start; NULL: nothing */
+		uint32_t start_ms;              /* how long its last starts took; costs.h */
 		uint32_t found_on;              /* the node of that start */
 		json_t  *seen;                  /* the things that its last start was seen to take; NULL: no start with these properties was seen */
 		json_t  *values;                /* name -> text, as the agent has published them last; NULL: none.  Not in the digest */
@@ -168,6 +170,7 @@ struct rgm_rg {
 		uint64_t       moved;                   /* the value of rgm.moves when the group last came to a node or left it */
 		int64_t        moved_ms;                /* and when */
 		uint32_t       ran_on;                  /* the node where it last came online; 0: none.  Not in the digest */
+		bool           has_sessions;            /* clients were seen to keep their connections; costs.h */
 		bool           quiesced;                /* does not move by itself until the next request, or until a node joins or leaves */
 		enum intent    intent;
 		nodeset        intent_nodes;

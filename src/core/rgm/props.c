@@ -218,6 +218,8 @@ static const struct prop_info group_props[] = {
 	{ .name = "Takeover_after", .type = PROP_ENUM, .dflt = "Auto", .enums = "Auto,Lease,Heartbeat_timeout", .always = true, ANY,
 	  .help = "The deadline of a lost node that the group waits for; Auto: by its resources" },
 	{ .name = "Site", .type = PROP_STRING, .dflt = "", .always = true, ANY, .help = "The group runs only on nodes of this site; empty: on any" },
+	{ .name = "Max_patience", .type = PROP_INT, .dflt = "60000", .min = 0, .max = 60000, .always = true, ANY,
+	  .help = "Longest wait, in ms, for a silent node that runs the group" },
 	{ .name = "RG_project_name", .type = PROP_STRING, .dflt = "default", .always = true, ANY, .help = "Project of /etc/project" },
 	{ .name = "RG_slm_type", .type = PROP_ENUM, .dflt = "manual", .enums = "automated,manual", .always = true, ANY,
 	  .help = "automated: the other RG_slm properties apply" },

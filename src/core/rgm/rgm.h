@@ -67,6 +67,8 @@ void rgm_set_spare(struct rgm *rgm, bool spare);
 void rgm_set_parked(struct rgm *rgm, nodeset parked, nodeset exposed);
 /* The machines whose fencing would let a group start sooner, if they are absent. */
 nodeset rgm_awaited(const struct rgm *rgm);
+/* Says that clients of this machine keep their connections.  NULL: the members know that of all its groups.  Caller decrefs. */
+json_t *rgm_sessions_message(const struct rgm *rgm);
 /* What this node runs, or has begun to start. */
 enum lease_load rgm_lease_load(const struct rgm *rgm);
 /* How this node can give that up without a reboot: an UndoPlan; caller decrefs.  NULL: it cannot. */

@@ -124,6 +124,8 @@ static json_t *group_snapshot(const struct rgm_rg *rg, bool with_codes)
 		ju_set_new(group, "reason", json_incref(rg->all.reason));
 	if (with_codes && rg->all.ran_on)
 		ju_set_int(group, "ran_on", rg->all.ran_on);
+	if (with_codes && rg->all.has_sessions)
+		ju_set_bool(group, "has_sessions", true);
 	if (with_codes && rg->all.findings)
 		ju_set_new(group, "findings", json_incref(rg->all.findings));
 	write_by_node(group, rg_node_fields, rg->rgm->known, rg->all.on, sizeof rg->all.on[0]);
@@ -135,6 +137,8 @@ static json_t *group_snapshot(const struct rgm_rg *rg, bool with_codes)
 			ju_set_new(rs, "seen", json_incref(rg->rs[i]->all.seen));
 		if (with_codes && rg->rs[i]->all.values)
 			ju_set_new(rs, "values", json_incref(rg->rs[i]->all.values));
+		if (with_codes && rg->rs[i]->all.start_ms)
+			ju_set_int(rs, "start_ms", rg->rs[i]->all.start_ms);
 		if (with_codes)
 			write_instance_values(rs, rg->rs[i]);
 		write_by_node(rs, rs_node_fields, rg->rgm->known, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0]);
@@ -180,6 +184,7 @@ static int restore_resource(struct rgm_rs *rs, const json_t *o, struct err *err)
 	rs->all.values = json_deep_copy(ju_obj(o, "values"));
 	json_decref(rs->all.seen);
 	rs->all.seen = json_deep_copy(ju_obj(o, "seen"));
+	rs->all.start_ms = (uint32_t)ju_int(o, "start_ms", 0);
 	read_instance_values(o, rs);
 	r = record_read(rs_fields, MESSAGE_VERSION, o, &rs->all, err) ?:
 	    read_by_node(o, rs_node_fields, rgm->known, rs->all.on, sizeof rs->all.on[0], err);
@@ -196,6 +201,7 @@ static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
 
 	rgm_know(rg->rgm, nodes_of(o));
 	rg->all.ran_on = (uint32_t)MIN((uint64_t)ju_int(o, "ran_on", 0), (uint64_t)CMM_NODE_ID_MAX);
+	rg->all.has_sessions = ju_bool(o, "has_sessions", false);
 	rg_set_findings(rg, ju_arr(o, "findings"));
 	json_decref(rg->all.reason);
 	rg->all.reason = reason_or_old(ju_obj(o, "reason"), rg->all.why);

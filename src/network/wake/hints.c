@@ -18,7 +18,7 @@ struct entry {
 	struct connection connection;
 	uint32_t next;	  /* in its bucket, or in the list of unused entries */
 	uint32_t network; /* as in struct hint, if this node is the holder */
-	uint64_t orphaned_ms, wake_ms;
+	uint64_t opened_ms, orphaned_ms, wake_ms;
 	uint8_t holder;		/* NOBODY: it is an orphan */
 	uint8_t missed;		/* lists of the holder that have begun since it last named the connection */
 	uint8_t rounds;		/* of waking so far */
@@ -134,11 +134,12 @@ static void orphan(struct hints *h, struct entry *e, uint64_t now_ms)
 	e->orphaned_ms = h->orphaned_ms = now_ms;
 }
 
-static void open_at(struct hints *h, struct entry *e, uint32_t node, uint32_t network)
+static void open_at(struct hints *h, struct entry *e, uint32_t node, uint32_t network, uint64_t now_ms)
 {
 	if (e->holder != node || e->network != network) {
 		e->holder = (uint8_t)node;
 		e->network = network;
+		e->opened_ms = now_ms;
 		e->told = false;
 		e->rounds = 0;
 	}
@@ -163,7 +164,7 @@ void hints_take(struct hints *h, uint32_t node, const struct hint *hint, uint64_
 	if (!e || (!own && lives_here(h, e)))
 		return;
 	if (hint->kind == HINT_OPEN) {
-		open_at(h, e, node, hint->network);
+		open_at(h, e, node, hint->network, now_ms);
 	} else if (hint->kind == HINT_WOKEN) {
 		forget(h, e);
 	} else if (!is_new && (e->holder != node || e->network != hint->network)) {
@@ -199,6 +200,15 @@ void hints_nodes_died(struct hints *h, nodeset nodes, uint64_t now_ms)
 	if (nodeset_has(nodes, e->holder))
 		orphan(h, e, now_ms);
 	h->due_ms = 0;
+}
+
+bool hints_have_lasted(struct hints *h, uint64_t since_ms)
+{
+	FOR_ENTRIES(e, h)
+	if (e->holder == h->config.self && !e->missed && e->opened_ms <= since_ms &&
+	    !h->config.is_scalable(&e->connection))
+		return true;
+	return false;
 }
 
 void hints_list_begins(struct hints *h, uint32_t node, uint64_t now_ms)

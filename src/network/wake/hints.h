@@ -37,6 +37,8 @@ void hints_nodes_died(struct hints *hints, nodeset nodes, uint64_t now_ms);
 void hints_list_begins(struct hints *hints, uint32_t node, uint64_t now_ms);
 /* Tells up to `limit` connections of this node.  *position: 0 at first.  False: the list is complete. */
 bool hints_tell_list(struct hints *hints, size_t *position, bool with_orphans, size_t limit);
+/* Does the last list of this node have a connection that was open at since_ms?  Not of a scalable service. */
+bool hints_have_lasted(struct hints *hints, uint64_t since_ms);
 
 /* network_of() or is_scalable() may have new answers. */
 void hints_look_again(struct hints *hints);

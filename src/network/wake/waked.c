@@ -1,5 +1,5 @@
 /* waked: wakes the clients that wait on a dead connection.  clusterd starts it, and tells it which nodes live
- * and which services are scalable. */
+ * and which services are scalable.  Its request "await_session" is answered when a connection has lasted. */
 #include <errno.h>
 #include <sched.h>
 #include <sys/stat.h>
@@ -17,6 +17,7 @@
 #define GATHER_MS    10
 #define BURST	     200   /* reports that may follow each other at once, after a quiet time */
 #define LIST_MS	     10000 /* the interval at which all connections are sent again */
+#define SESSION_MS   5000  /* a connection of this age is a session */
 #define LIST_STEP_MS 10
 #define LIST_STEP    256 /* connections */
 #define WAKE_STEP_MS 1
@@ -39,6 +40,7 @@ static struct {
 	int64_t paid_ms;
 	bool lists, with_orphans, orphans_wanted;
 	size_t list_position;
+	int64_t session_request; /* its id; 0: none is open */
 } w;
 
 static uint64_t now_ms(void)
@@ -135,6 +137,10 @@ static void begin_list(void)
 	hints_look_again(w.hints);
 	hints_list_begins(w.hints, w.self, now_ms());
 	places_list_sockets(w.places, on_socket);
+	if (w.session_request && hints_have_lasted(w.hints, now_ms() - SESSION_MS)) {
+		control_say(ju_pack("{sI,ss}", "id", (json_int_t)w.session_request, "result", "ok"));
+		w.session_request = 0;
+	}
 }
 
 static void list(void)
@@ -277,6 +283,10 @@ static void on_request(const json_t *json)
 	_cleanup_shape_ const struct waked_request *config = waked_request_read(json);
 	bool is_first = !w.self;
 
+	if (streq(config->op, "await_session")) {
+		w.session_request = config->id;
+		return;
+	}
 	w.self = (uint32_t)config->self;
 	if (is_first ? !start() : !w.hints)
 		return;

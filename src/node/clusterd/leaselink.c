@@ -68,8 +68,13 @@ static void read_shown(struct leaselink *l)
 	l->lease.sent_ms = to_monotonic_ms(atomic_load(&l->shown->sent_ns), raw_ms, now_ms);
 	l->lease.watchdog_lead_ms = l->shown->watchdog_lead_ms;
 	l->lease.relayed = atomic_load(&l->shown->hearing.relayed);
-	FOR_EACH_NODE(id, l->nodes)
+	l->lease.ended = atomic_load(&l->shown->ended);
+	FOR_EACH_NODE(id, l->nodes) {
+		uint64_t back_ns = atomic_load(&l->shown->back_ns[id]);
+
 		l->lease.heard_ms[id] = to_monotonic_ms(atomic_load(&l->shown->heard_ns[id]), raw_ms, now_ms);
+		l->lease.pause[id] = (struct cmm_pause) { back_ns, to_monotonic_ms(back_ns, raw_ms, now_ms), atomic_load(&l->shown->pause_ms[id]) };
+	}
 }
 
 /* The lease of this node expired over_ms ago, and failfastd should panic the node.  This function does it if failfastd fails to: after

@@ -2,12 +2,13 @@ engine = static_library('engine',
   'api/output_filter.c', 'api/stale.c', 'api/tracker.c',
   'disk/migration.c', 'disk/quarantine.c', 'disk/space.c',
   'engine/engine.c', 'engine/engine_fence.c', 'engine/engine_log.c', 'engine/engine_members.c', 'engine/engine_net.c',
-  'engine/engine_park.c', 'engine/engine_president.c', 'engine/engine_requests.c', 'engine/engine_status.c', 'engine/joining.c',
+  'engine/engine_park.c', 'engine/engine_patience.c',
+  'engine/engine_president.c', 'engine/engine_requests.c', 'engine/engine_status.c', 'engine/joining.c',
   'engine/message.c', 'engine/netview.c', 'engine/readlog.c', 'engine/status.c',
   'ring/delay_meter.c', 'ring/delay_status.c', 'ring/delay_week.c',
   'jobs/check_schedule.c', 'jobs/methodqueue.c',
-  include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
-engine_dep = declare_dependency(link_with: engine, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
+  include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, patience_dep, ops_dep, events_dep])
+engine_dep = declare_dependency(link_with: engine, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, patience_dep, ops_dep, events_dep])
 
 cluster_varlink = custom_target('cluster_varlink.h',
   input: meson.project_source_root() / 'docs/api/org.parhelion.Cluster.varlink', output: 'cluster_varlink.h',

@@ -104,5 +104,9 @@ struct failfast_shown {
 	uint32_t         watchdog_lead_ms;              /* see struct cmm_lease */
 	struct failfast_keying keying;
 	_Atomic uint64_t beat_ns[NODE_ID_MAX + 1];      /* the last beat of each node, member or not; 0: none */
+	_Atomic nodeset  ended;                         /* these three: src/core/lease/silence.h */
+	_Atomic uint32_t pause_ms[NODE_ID_MAX + 1];
+	_Atomic uint64_t back_ns[NODE_ID_MAX + 1];
 };
+_Static_assert(sizeof(struct failfast_shown) <= 4096, "an older failfastd shares one page, and its rest reads as zeros");
 int failfast_show(int fd, const struct failfast_shown **ret, struct err *err);

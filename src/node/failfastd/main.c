@@ -25,6 +25,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "core/lease/silence.h"
 #include "node/failfastd/core.h"
 #include "node/failfastd/panic.h"
 #include "node/failfastd/parking.h"
@@ -48,6 +49,7 @@ struct daemon {
 	int             slots[FF_CLIENTS_MAX];  /* slot of core for each client, -1: connected but not registered */
 	uint64_t        due_ns;                 /* when the timer fires; 0: not set */
 	struct lease    lease;
+	struct silences silences;
 	struct wire     wire;
 	int             holder;                 /* the client that controls the lease: clusterd; -1: none */
 	int             shown_fd;
@@ -62,9 +64,18 @@ struct daemon {
 
 static uint64_t now_ns(void) { return clock_ns(CLOCK_MONOTONIC); }
 
+/* A node that has lost its lease was only paused or cut off. */
+static void begin_panic(struct daemon *d)
+{
+	if (d->rejoin_ns || (d->acts && lease_until_ns(&d->lease) <= clock_ns(CLOCK_MONOTONIC_RAW)))
+		node_panic_excuse();
+	parking_slam(&d->parking);
+	wire_say_farewell(&d->wire, &d->lease);
+}
+
 static _Noreturn void end_node(struct daemon *d, const char *reason)
 {
-	parking_slam(&d->parking);
+	begin_panic(d);
 	(void)snprintf(d->shown->why, sizeof d->shown->why, "%s", reason);
 	atomic_store(&d->shown->ends, true);
 	node_panic(reason);
@@ -121,6 +132,7 @@ static int begin_rejoin(struct daemon *d, int client)
 		return -EBUSY;
 	need_freezer(d, parking_hold(&d->parking));
 	lease_set_load(&d->lease, d->load);
+	wire_say_farewell(&d->wire, &d->lease);
 	lease_begin_undo(&d->lease);
 	d->acts = false;
 	d->load = LEASE_LOAD_UNPARKABLE;
@@ -160,6 +172,9 @@ static void receive_beats(struct daemon *d, size_t link)
 	struct lease_beat beat;
 
 	while (wire_receive(&d->wire, link, lease_now_ns(), &d->shown->keying, &beat)) {
+		silences_hear(&d->silences, &d->lease, lease_now_ns(), &beat);
+		if (!beat.incarnation)
+			continue;       /* a farewell */
 		atomic_store(&d->shown->beat_ns[beat.from], lease_now_ns());
 		if (!nodeset_has(d->lease.setting.nodes, beat.from))
 			atomic_store(&d->shown->stranger_ns[beat.from], lease_now_ns());
@@ -176,8 +191,12 @@ static void show_lease(struct daemon *d)
 	atomic_store(&d->shown->openings, d->parking.openings);
 	atomic_store(&d->shown->until_ns, lease_until_ns(&d->lease));
 	atomic_store(&d->shown->sent_ns, lease_sent_ns(&d->lease));
-	FOR_EACH_NODE(id, d->lease.setting.nodes)
+	atomic_store(&d->shown->ended, silences_ended(&d->silences, &d->lease));
+	FOR_EACH_NODE(id, d->lease.setting.nodes) {
 		atomic_store(&d->shown->heard_ns[id], lease_heard_ns(&d->lease, id));
+		atomic_store(&d->shown->pause_ms[id], (uint32_t)(d->silences.of[id].pause_ns / NS_PER_MS));
+		atomic_store(&d->shown->back_ns[id], d->silences.of[id].back_ns);
+	}
 }
 
 /* If clusterd does not read its reports, it hangs; its own deadline detects that. */
@@ -254,6 +273,7 @@ static void lease_client_gone(struct daemon *d, int client)
 	d->holder = -1;
 	d->acts = false;
 	d->load = LEASE_LOAD_UNPARKABLE;
+	wire_say_farewell(&d->wire, &d->lease);
 	lease_leave(&d->lease);
 }
 
@@ -380,7 +400,7 @@ static void client_message(struct daemon *d, size_t i, const struct ff_message *
 	} else if (m->type == FF_PANIC && *slot >= 0) {
 		(void)snprintf(reason, sizeof reason, "Failfast: Aborting because \"%s\" asked for it: %s",
 			       d->core.clients[*slot].name, m->text);
-		parking_slam(&d->parking);
+		begin_panic(d);
 		node_panic(reason);
 	} else {
 		say(LOG_ERR, "message %u from a client in the wrong state; its connection is closed", m->type);

@@ -36,6 +36,8 @@ static struct {
 	int                    go_fd, done_fd;  /* eventfds to and from the writer */
 	int                    wait_ms;         /* longest wait for the reason to reach the logs */
 	char                   reason[256];
+	const char            *starts_path;
+	bool                   is_excused;
 } panic_state = { .wait_ms = PANIC_WRITE_MS, .sysrq_fd = -1, .kmsg_fd = -1, .log_fd = -1, .go_fd = -1, .done_fd = -1 };
 
 static void fire_reboot(void)
@@ -117,6 +119,8 @@ static void *writer(void *arg)
 	(void)snprintf(line, sizeof line, "<2>%s\n", panic_state.reason);
 	(void)!write(panic_state.kmsg_fd, line, strlen(line));  /* first, because the kernel log cannot hang */
 	log_tagged(NULL, LOG_CRIT, "%s", panic_state.reason);
+	if (panic_state.is_excused)
+		(void)unlink(panic_state.starts_path);  /* as at an orderly stop.  The next write commits the journal of the file system */
 	write_log_file();
 	one = 1;
 	(void)!write(panic_state.done_fd, &one, sizeof one);
@@ -155,6 +159,7 @@ static int start_writer(struct err *err)
 	if (panic_state.log_fd < 0)
 		return err_set(err, -errno, "cannot open %s: %s", path, strerror(errno));
 	panic_state.kmsg_fd = open("/dev/kmsg", O_WRONLY | O_CLOEXEC);          /* may fail: some containers do not have it */
+	panic_state.starts_path = path_state(PATH_STARTS);
 	panic_state.go_fd = eventfd(0, EFD_CLOEXEC);
 	panic_state.done_fd = eventfd(0, EFD_CLOEXEC);
 	if (panic_state.go_fd < 0 || panic_state.done_fd < 0)
@@ -194,6 +199,8 @@ int node_panic_init(const char *name, struct err *err)
 	}
 	return start_writer(err);
 }
+
+void node_panic_excuse(void) { panic_state.is_excused = true; }
 
 _Noreturn void node_panic(const char *reason)
 {

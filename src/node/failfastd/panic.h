@@ -12,6 +12,8 @@ struct err;
 /* back_end: "sysrq", "crash", "reboot", or "log" (for tests: the process exits with status 3); NULL: sysrq, but reboot in a container.  Opens all
  * files that a panic needs.  -EINVAL: no such back end; other errors: it cannot work here.  Call it once at start. */
 int node_panic_init(const char *back_end, struct err *err);
+/* The coming panic is no crash, and does not count towards a quarantine. */
+void node_panic_excuse(void);
 /* Tries the chosen back end, then reboot(2), then kills every process. */
 _Noreturn void node_panic(const char *reason);
 

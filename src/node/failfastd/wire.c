@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 
 #include "base/macros.h"
+#include "core/lease/silence.h"
 
 #define LONG_EVERY  16u         /* one of this many beats is a long datagram */
 #define LONG_LOST_NS 10000000000ull     /* no long datagram for this time: the path loses them */
@@ -135,6 +136,17 @@ void wire_send_beats(struct wire *w, const struct lease *lease)
 }
 
 void wire_answer(struct wire *w, const struct lease *lease, uint32_t to) { send_beat(w, lease, to, all_links(w, to)); }
+
+void wire_say_farewell(struct wire *w, const struct lease *lease)
+{
+	FOR_EACH_NODE(id, lease->setting.nodes) {
+		struct lease_beat beat = silence_farewell(lease, id);
+		uint8_t data[LEASE_DATAGRAM_BYTES];
+
+		lease_encode(&w->key, &beat, data);
+		send_on(w, all_links(w, id), id, data, sizeof data);
+	}
+}
 
 /* The nodes of the setting from which one of the last beats has arrived. */
 static nodeset heard_within(const struct wire *w, const struct lease_setting *setting, uint64_t now_ns, unsigned beats)

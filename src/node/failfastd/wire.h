@@ -28,6 +28,8 @@ void wire_set_keys(struct wire *wire, const uint8_t own[LEASE_KEY_BYTES], const 
 void wire_send_beats(struct wire *wire, const struct lease *lease);
 /* Sends the last beat again, on every link. */
 void wire_answer(struct wire *wire, const struct lease *lease, uint32_t to);
+/* Tells all nodes that this incarnation ends, so that they do not wait for it. */
+void wire_say_farewell(struct wire *wire, const struct lease *lease);
 /* Call it after each round of beats.  Publishes the reports of src/core/mesh, and sends them to all nodes when they are due. */
 void wire_send_hearing(struct wire *wire, const struct lease *lease, uint64_t now_ns, unsigned watchdog_s, struct failfast_hearing *shown);
 /* The next beat that waits on a link; false: there is none.  Reports are kept.  Datagrams that are not of this cluster are skipped. */

@@ -243,6 +243,14 @@ json_t *changes_of_formation(void)
 	return events;
 }
 
+json_t *changes_of_pause(const char *node, int64_t ms)
+{
+	json_t *events = json_array();
+
+	add_event(events, EVENT("pause", "info", .node = node, .ms = ms, .has.ms = true), "%s was silent for %.2f s", node, (double)ms / 1000);
+	return events;
+}
+
 /* ---- groups ---- */
 
 /* Remembers a warning.  True: this is the first good status after one; other states may have come between them.

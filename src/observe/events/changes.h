@@ -19,5 +19,6 @@ void changes_forget_group(struct changes *changes, const char *name);
 void changes_node_fell_silent(struct changes *changes, const char *node, uint64_t heard_ms);
 
 json_t *changes_of_formation(void);
+json_t *changes_of_pause(const char *node, int64_t ms);
 json_t *changes_of_methods(const char *node, const json_t *report);     /* report: struct rgm_report as JSON */
 json_t *changes_of_commit(const json_t *commit);                        /* an entry of History */

@@ -55,7 +55,7 @@ enum family {
 	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
 	DATABASE_PEER,
 	DATABASE_SLOTS, DATABASE_SLOTS_UNSAFE, DATABASE_SLOT_BYTES, DATABASE_SLOT_LIMIT,
-	DATABASE_UPGRADE,
+	DATABASE_UPGRADE, NODE_PAUSES, NODE_PAUSED, NODE_PATIENCE,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -71,6 +71,9 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[NODE_UP]         = { "parhelion_node_up", "1 if the machine or container is a member." },
 	[NODE_VOTES]      = { "parhelion_node_votes", "Configured votes of the node." },
 	[NODE_CLOCK]      = { "parhelion_node_clock_offset_seconds", "How far the clock of the node is ahead of the clock of this node." },
+	[NODE_PAUSES]     = { "parhelion_node_pauses_total", "Times that the node was silent, and went on.", "counter" },
+	[NODE_PAUSED]     = { "parhelion_node_pause_seconds_total", "The length of these pauses.", "counter" },
+	[NODE_PATIENCE]   = { "parhelion_node_patience_seconds", "How long the others would wait for the node after its last beat." },
 	[DEVICE_UP]       = { "parhelion_quorum_device_up", "1 if the enabled quorum device works." },
 	[LINK_UP]         = { "parhelion_link_up", "1 if the path of the interconnect between two members works." },
 	[LINK_RTT]        = { "parhelion_link_round_trip_seconds", "Average round trip on the path." },
@@ -166,6 +169,12 @@ static void add_node(struct page *p, const struct node_status *node)
 	SAMPLE(p, NODE_VOTES, (double)node->votes, "node", name);
 	for (size_t i = 0; i < ARRAY_SIZE(flags); i++)
 		SAMPLE(p, HA_NODES, flags[i].on, "node", name, "status", flags[i].name, "type", "member");
+	if (node->has.pauses) {
+		SAMPLE(p, NODE_PAUSES, (double)node->pauses.count, "node", name);
+		SAMPLE(p, NODE_PAUSED, (double)node->pauses.total_ms / 1000, "node", name);
+	}
+	if (node->has.patience)
+		SAMPLE(p, NODE_PATIENCE, (double)MAX(node->patience.ms, p->status->takeover_time_ms) / 1000, "node", name);
 	if (!member)
 		return;
 	FOR_ALL(low, node->low_space)

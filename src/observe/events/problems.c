@@ -4,6 +4,7 @@
 
 #include "base/nodeset.h"
 #include "observe/events/checks.h"
+#include "observe/events/patience_text.h"
 #include "observe/events/status.h"
 #include "observe/events/timer_warning.h"
 
@@ -491,6 +492,15 @@ static void add_down_node(struct search *s, const struct node_status *node)
 	add(s, stranded->n ? DOWN : RISK, p);
 }
 
+static void add_awaited_node(struct search *s, const struct node_status *node)
+{
+	_cleanup_free_ char *reason = patience_reason(&node->patience);
+
+	add(s, MOTION, (struct draft) { text(s, "%s does not answer", node->name),
+					  text(s, "It may be pausing. The others wait up to %g s for it, because %s.",
+					       (double)node->patience.ms / 1000, reason), NO_ACTION, .node = node->name });
+}
+
 static void check_node(struct search *s, const struct node_status *node)
 {
 	const char *name = node->name;
@@ -521,6 +531,8 @@ static void check_node(struct search *s, const struct node_status *node)
 						  NO_ACTION, .node = name });
 	} else if (streq(node->state, "DOWN")) {
 		add_down_node(s, node);
+	} else if (s->status->patience.waits && patience_delays(s->status, node)) {
+		add_awaited_node(s, node);
 	} else if (streq(node->fencing, "DELAYED") && s->status->fencing_required) {
 		add(s, DOWN, (struct draft) { text(s, "%s has not joined since the cluster started", name),
 						"It may still run services, so they do not start here. It is fenced after fencing_startup_delay.",

@@ -2,6 +2,7 @@
 
 #include "base/buf.h"
 #include "base/plain.h"
+#include "observe/events/patience_text.h"
 #include "observe/events/status.h"
 
 #define HEARTBEAT_ADVISED_MS 10000
@@ -117,7 +118,8 @@ static bool has_local_files(const struct group_status *group)
 	return false;
 }
 
-const struct takeover *takeover_of(const struct status_reply *status, const struct group_status *group)
+const struct takeover *takeover_at_earliest(const struct status_reply *status,
+					    const struct group_status *group)
 {
 	_cleanup_shape_ const struct group_data *data =
 		group_data_read(ju_obj(status->group_data, group->name));
@@ -141,7 +143,43 @@ const struct takeover *takeover_of(const struct status_reply *status, const stru
 		      cure);
 }
 
+/* Of the machines that run the group. */
+static const struct node_status *longest_awaited(const struct status_reply *status,
+						 const struct group_status *group)
+{
+	const struct node_status *found = &no_node_status;
+
+	FOR_ALL(on, group->nodes) {
+		const struct node_status *machine = status_machine(status, on->node);
+
+		if (strstr(on->state, "ONLINE") && machine->patience.ms > found->patience.ms)
+			found = machine;
+	}
+	return found;
+}
+
+const struct takeover *takeover_of(const struct status_reply *status, const struct group_status *group)
+{
+	_cleanup_shape_ const struct takeover *earliest = takeover_at_earliest(status, group);
+	const struct node_status *node = longest_awaited(status, group);
+	bool is_later = earliest->after_ms && node->patience.ms > earliest->after_ms;
+	_cleanup_free_ char *reason = patience_reason(&node->patience);
+	_cleanup_json_ json_t *json = json_copy(earliest->json);
+	double seconds = (double)node->patience.ms / 1000;
+
+	if (is_later) {
+		ju_set_int(json, "after_ms", node->patience.ms);
+		ju_set_new(json, "when", json_sprintf("after %g s", seconds));
+	}
+	if (is_later || (patience_delays(status, node) && !lacks_agent(node)))
+		ju_set_new(
+			json, "patience",
+			json_sprintf("the others wait %g s for %s, because %s", seconds, node->name, reason));
+	return takeover_read(json);
+}
+
 char *takeover_text(const struct takeover *takeover)
 {
-	return xasprintf("%s; %s", takeover->when, takeover->protection);
+	return xasprintf("%s; %s%s%s", takeover->when, takeover->protection,
+			 takeover->has.patience ? "; " : "", takeover->patience);
 }

@@ -4,6 +4,9 @@
 
 /* The caller calls shape_free(). */
 const struct takeover *takeover_of(const struct status_reply *status, const struct group_status *group);
+/* The same without the patience for its node. */
+const struct takeover *takeover_at_earliest(const struct status_reply *status,
+					    const struct group_status *group);
 /* "after 0.34 s; it has no shared data"; caller frees. */
 char *takeover_text(const struct takeover *takeover);
 /* Advice for a cluster whose nodes do not park; NULL: they do.  Caller frees. */

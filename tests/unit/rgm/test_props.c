@@ -172,6 +172,7 @@ static void test_group_facts(void **state)
 		{ "Suspend_automatic_recovery",    PROP_BOOLEAN,     "FALSE",     TUNE_NONE, true  },
 		{ "Takeover_after",                PROP_ENUM,        "Auto",      TUNE_ANYTIME     },
 		{ "Site",                          PROP_STRING,      "",          TUNE_ANYTIME     },
+		{ "Max_patience",                  PROP_INT,         "60000",     TUNE_ANYTIME     },
 	};
 
 	assert_int_equal(group_prop_count(), ARRAY_SIZE(rows));

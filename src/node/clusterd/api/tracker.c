@@ -3,6 +3,7 @@
 #include "base/shapes/cluster.h"
 #include "base/shapes/daemons.h"
 #include "core/ccr/history.h"
+#include "core/patience/pauses.h"
 #include "node/clusterd/engine/message.h"
 #include "observe/events/changes.h"
 #include "core/rgm/message.h"
@@ -111,6 +112,11 @@ static void work_on_silence(struct tracker *t, struct copy *copy)
 static void work_on_methods(struct tracker *t, struct copy *copy)
 {
 	publish(t, copy, changes_of_methods(copy->name, copy->data));
+}
+
+static void work_on_pause(struct tracker *t, struct copy *copy)
+{
+	publish(t, copy, changes_of_pause(copy->name, json_integer_value(copy->data)));
 }
 
 static void work_on_formation(struct tracker *t, struct copy *copy) { publish(t, copy, changes_of_formation()); }
@@ -268,6 +274,8 @@ static void look_at_entry(struct tracker *t, const struct rgm *rgm, const json_t
 		return;                 /* the message was ignored, and is sent again */
 	if (streq(m->t, rgm_messages[RGM_REPORT].name) && m->runs)
 		add_copy(t, work_on_methods, rgm_node_name(rgm, (uint32_t)(m->has.as ? m->as : entry->from)), json_incref(m->json));
+	if (streq(m->t, pauses_core.messages->name))
+		add_copy(t, work_on_pause, rgm_node_name(rgm, (uint32_t)m->node), json_integer(m->ms));
 	if (streq(m->t, engine_messages[ENGINE_RECEIPT].name) && entry->from != rgm_self(rgm))
 		add_copy(t, work_on_receipt, "", receipt_json(&(struct receipt) { .program = m->program, .key = m->key }));
 }

@@ -9,21 +9,20 @@
 #include "node/clusterd/node.h"
 
 #define STARTS_DIR  "/var/cluster/cmm"
-#define STARTS_FILE "/var/cluster/cmm/starts"
 #define TEXT_MAX    8192                /* more than the longest list needs */
 
 /* The list only protects the other nodes from disturbances, so a damaged one does not keep this node out. */
 static void read_starts(struct quarantine *q)
 {
-	_cleanup_free_ char *text = NULL, *copy = xasprintf("%s.damaged", path_state(STARTS_FILE));
+	_cleanup_free_ char *text = NULL, *copy = xasprintf("%s.damaged", path_state(PATH_STARTS));
 	size_t len = 0;
-	int r = file_read(path_state(STARTS_FILE), TEXT_MAX, &text, &len, NULL);
+	int r = file_read(path_state(PATH_STARTS), TEXT_MAX, &text, &len, NULL);
 
 	if (quarantine_read(q, r == -ENOENT ? NULL : r < 0 ? "" : text))
 		return;
-	(void)rename(path_state(STARTS_FILE), copy);    /* only for analysis */
+	(void)rename(path_state(PATH_STARTS), copy);    /* only for analysis */
 	log_err("%s is damaged, and was renamed to %s; earlier crashes of this node may not count towards its quarantine",
-		path_state(STARTS_FILE), copy);
+		path_state(PATH_STARTS), copy);
 }
 
 static int sync_dir(void)
@@ -33,7 +32,7 @@ static int sync_dir(void)
 	return fd < 0 || fsync(fd) < 0 ? -errno : 0;
 }
 
-static int write_text(const char *text) { return file_write(path_state(STARTS_FILE), text, strlen(text), 0644, true, NULL); }
+static int write_text(const char *text) { return file_write(path_state(PATH_STARTS), text, strlen(text), 0644, true, NULL); }
 
 static int write_starts(const struct quarantine *q)
 {
@@ -57,7 +56,7 @@ void quarantine_file_begin(struct node *node)
 	(void)quarantine_started(q, rule_of(node), node_now().wall_ms);
 	r = write_starts(q);
 	if (r < 0)
-		log_warn("cannot record the start of this node in %s: %s", path_state(STARTS_FILE), strerror(-r));
+		log_warn("cannot record the start of this node in %s: %s", path_state(PATH_STARTS), strerror(-r));
 	waiting = quarantine_file_waiting_for(node);
 	if (waiting)
 		log_err("%s", waiting);
@@ -81,7 +80,7 @@ static void on_written(uv_work_t *work, int status)
 	struct writing *w = work->data;
 
 	if (status < 0 || w->result < 0)
-		log_warn("cannot record in %s that this node came back: %s", path_state(STARTS_FILE), strerror(-MIN(status, w->result)));
+		log_warn("cannot record in %s that this node came back: %s", path_state(PATH_STARTS), strerror(-MIN(status, w->result)));
 	free(w->text);
 	free(w);
 }
@@ -102,7 +101,7 @@ void quarantine_file_end(struct node *node)
 {
 	if (node->starts.on)            /* only an administrator ends a quarantine */
 		return;
-	(void)unlink(path_state(STARTS_FILE));
+	(void)unlink(path_state(PATH_STARTS));
 	(void)sync_dir();               /* if this fails, a power cut may restore the file, and one start too many is counted */
 }
 

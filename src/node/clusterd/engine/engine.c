@@ -92,6 +92,7 @@ struct engine *engine_new(const struct engine_config *config)
 	add_core(e, &inventory_core, e->inventory);
 	add_core(e, &ops_core, e->ops);
 	add_core(e, &rgm_core, e->rgm);
+	add_core(e, &pauses_core, &e->pauses);
 	if (config->more.ops)
 		add_core(e, config->more.ops, config->more.state);
 	e->context = (struct core_context) { .self = e->self, .ccr = e->ccr };
@@ -244,6 +245,7 @@ static void work(struct engine *e, struct engine_time now, struct engine_update 
 	engine_preside(e, now, u);
 	engine_confirm(e, now, u);
 	engine_park_await(e, now, u);
+	engine_hurry(e, now, u);
 	engine_send_outbox(e, u);
 	engine_check(e, false);
 }
@@ -278,6 +280,8 @@ void engine_view(struct engine *e, struct engine_time now, nodeset view, uint64_
 {
 	engine_begin_event(e, now, u);
 	prepare_race(e);
+	if (engine_is_ready(e))
+		engine_set_patience(e);
 	engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_VIEW, .view = view, .ring = ring }, u);
 	engine_finish_event(e, now, u);
 }

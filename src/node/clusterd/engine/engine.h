@@ -59,6 +59,7 @@ void engine_has_amnesia(struct engine *engine);
 void engine_load_stand_in(struct engine *engine, const json_t *infrastructure);
 void engine_load(struct engine *engine, const char *table, uint64_t gen, const json_t *data);
 void engine_load_history(struct engine *engine, const json_t *entry, size_t bytes);     /* as ccr_load_history() */
+void engine_load_last_pause(struct engine *engine, int64_t at_ms);      /* engine_last_pause_ms() of an earlier life */
 int engine_start(struct engine *engine, struct err *err);
 struct engine *engine_free(struct engine *engine);
 
@@ -96,6 +97,8 @@ void engine_net(struct engine *e, struct engine_time now, const json_t *report, 
 void engine_reach(struct engine *e, struct engine_time now, json_t *message, struct engine_update *u);
 /* Tells all members that an alert program has delivered an event.  The receipt appears in their update.journal. */
 void engine_receipt(struct engine *e, struct engine_time now, const char *program, const char *key, struct engine_update *u);
+/* Clients of this machine keep their connections. */
+void engine_sessions_last(struct engine *e, struct engine_time now, struct engine_update *u);
 void engine_timer(struct engine *e, struct engine_time now, struct engine_update *u);
 /* Leaves the cluster.  All groups must be offline on this node.  Sets update.left when done. */
 void engine_leave(struct engine *e, struct engine_time now, struct engine_update *u);
@@ -110,6 +113,7 @@ const struct inventory *engine_inventory(const struct engine *e);
  * Joiners take it over, and the president sends it again from time to time.  The rgm measures all durations with it, so a wrong or corrected
  * wall clock does not change them. */
 int64_t engine_clock(const struct engine *e, struct engine_time now);
+int64_t engine_last_pause_ms(const struct engine *e);   /* of any node, by that clock; 0: none */
 bool engine_is_ready(const struct engine *e);
 uint64_t engine_digest(const struct engine *e);
 /* Asserts what must be true between two events.  Every event runs the cheap checks; all: also the slow ones, for tests. */

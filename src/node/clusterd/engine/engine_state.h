@@ -1,5 +1,6 @@
 /* The state of an engine, for the files engine*.c and joining.c. */
 #pragma once
+#include "core/patience/pauses.h"
 #include "node/clusterd/engine/engine.h"
 #include "node/clusterd/engine/message.h"
 #include "node/clusterd/engine/netview.h"
@@ -18,6 +19,7 @@ struct engine {
 	struct fencing *fencing;
 	struct inventory *inventory;
 	struct netview *net;
+	struct pauses pauses;
 	struct core core[CORES_MAX];    /* ccr, ops, rgm ...: the replicated parts, in the order in which they get events */
 	size_t   core_count;
 	struct core_context context;    /* of the current event */
@@ -128,6 +130,11 @@ void engine_fence_status(const struct engine *e, uint32_t id, json_t *node);    
 void engine_park_await(struct engine *e, struct engine_time now, struct engine_update *u);      /* tells cmm whose data groups wait for */
 void engine_park_worked(struct engine *e, const struct device_work *request);    /* a request of update.device has ended */
 void engine_park_finish(struct engine *e, struct engine_time now, struct engine_update *u);     /* last, after each event */
+
+/* engine_patience.c */
+void engine_set_patience(struct engine *e);             /* before each view */
+void engine_hurry(struct engine *e, struct engine_time now, struct engine_update *u);   /* ends the patience if the outbox cannot wait */
+void engine_patience_status(const struct engine *e, json_t *status);    /* adds to the status */
 
 /* joining.c */
 /* Resets all cores to a snapshot (NULL: to the tables of this node).  -EBADMSG: a core cannot read its part. */

@@ -67,6 +67,7 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 		ju_set_new(status, "mastered", mastered);
 	ju_set_bool(status, "parked", e->park.parked);
 	ju_set_bool(status, "device_race", cmm_has_race(cmm_config_votes(e->cmm)));
+	engine_patience_status(e, status);
 	return status;
 }
 

@@ -11,6 +11,7 @@
 
 struct waker {
 	struct child *child;
+	bool awaits_session;
 	/* the values in the last message to waked */
 	nodeset alive;
 	uint64_t table_gen;
@@ -52,6 +53,27 @@ static json_t *configuration(const struct node *node, const struct waker *w)
 		       peers, "services", w->services);
 }
 
+static void on_session(void *ctx, const json_t *request, const json_t *json)
+{
+	_cleanup_shape_ const struct device_result *result = device_result_read(json);
+	struct node *node = ctx;
+	struct engine_update u;
+
+	node->waker->awaits_session = false;
+	if (node->off || !streq(result->result, "ok"))
+		return;
+	engine_sessions_last(node->engine, node_time(node), &u);
+	node_take(node, &u);
+}
+
+static void await_session(struct waker *w)
+{
+	if (w->awaits_session || !child_is_needed(w->child))
+		return;
+	w->awaits_session = true;
+	child_request(w->child, json_null(), ju_pack("{ss}", "op", "await_session"));
+}
+
 void waker_look(struct node *node)
 {
 	const struct cmm_membership *membership = cmm_membership(engine_cmm(node->engine));
@@ -65,12 +87,14 @@ void waker_look(struct node *node)
 		return;
 	if (!w) {
 		w = node->waker = xcalloc(1, sizeof *w);
-		w->child = child_new(node->loop, PREFIX_SC "/waked", NULL, NULL); /* it gets no requests */
+		w->child = child_new(node->loop, PREFIX_SC "/waked", on_session, node);
 	}
+	await_session(w);
 	if (now.alive == w->alive && now.table_gen == w->table_gen && now.level == w->level &&
 	    json_equal(now.services, w->services))
 		return;
 	now.child = w->child;
+	now.awaits_session = w->awaits_session;
 	json_incref(now.services);
 	json_decref(w->services);
 	*w = now;

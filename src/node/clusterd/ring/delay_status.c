@@ -20,6 +20,14 @@ static uint32_t counted_ms(const struct node_delays *report, enum delay_kind kin
 	return ms_of(ms[kind]);
 }
 
+/* A longer takeover_time would slow down every failover, and patience only those that are dear. */
+static bool patience_covers(const struct status_reply *status, const struct node_delays *report,
+			    enum delay_kind kind)
+{
+	return kind != DELAY_ROUND_TRIP && status->patience.machines_pause && status_nodes_park(status) &&
+	       counted_ms(report, kind) < status->patience.max_ms;
+}
+
 /* The rotation is an estimate, and too long if only some nodes are far away.  So it needs a second sign.
  * A ring that is a minority is one, because the beats may still give the node a lease. */
 static bool has_no_ring(const struct status_reply *status, const struct node_delays *own,
@@ -53,7 +61,8 @@ static json_t *advice_json(const struct status_reply *status, const struct node_
 
 	FOR_ALL(report, reports)
 		for (enum delay_kind kind = 0; kind < DELAY_COUNT; kind++)
-			if (counted_ms(report, kind) > input.delay_ms[kind]) {
+			if (counted_ms(report, kind) > input.delay_ms[kind] &&
+			    !patience_covers(status, report, kind)) {
 				input.delay_ms[kind] = counted_ms(report, kind);
 				worst_node[kind] = report->node;
 			}

@@ -122,6 +122,8 @@ static void on_written(uv_work_t *work, int status)
 
 static void begin_writing(struct delay_watch *w)
 {
+	w->meter.changed |= w->meter.week.last_pause_ms != engine_last_pause_ms(w->node->engine);
+	w->meter.week.last_pause_ms = engine_last_pause_ms(w->node->engine);
 	if (w->writer.text || !w->meter.changed)
 		return;
 	w->meter.changed = false;
@@ -207,6 +209,7 @@ struct delay_watch *delay_watch_new(struct node *node)
 	w->writer.path = path_state(DELAYS_FILE);
 	w->meter.last.hour = node_now().wall_ms / HOUR_MS;
 	load_file(w);
+	engine_load_last_pause(node->engine, w->meter.week.last_pause_ms);
 	w->report = make_report(w);
 	(void)uv_timer_init(node->loop, &w->timer);
 	(void)uv_timer_start(&w->timer, on_tick, DELAY_TICK_MS, DELAY_TICK_MS);

@@ -84,6 +84,8 @@ char *delay_week_format(const struct delay_week *week)
 			ju_push(hours,
 				ju_pack("{sI, so, so}", "hour", (json_int_t)h->hour, "worst",
 					delays_json(h->worst_ms), "ordinary", delays_json(h->ordinary_ms)));
+	if (week->last_pause_ms)
+		ju_set_int(all, "last_pause", week->last_pause_ms);
 	return ju_dump(all);
 }
 
@@ -104,7 +106,7 @@ int delay_week_parse(const char *text, size_t len, struct delay_week *ret, struc
 {
 	_cleanup_json_ json_t *json = json_loadb(text, len, 0, NULL);
 	_cleanup_shape_ const struct delay_file *all = delay_file_read(json);
-	struct delay_week week = { 0 };
+	struct delay_week week = { .last_pause_ms = all->last_pause };
 
 	if (all->version > VERSION)
 		return err_set(err, -EBADMSG, "a newer release has written it");

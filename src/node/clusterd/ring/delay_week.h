@@ -22,6 +22,7 @@ struct delay_hour {
 
 struct delay_week {
 	struct delay_hour hours[WEEK_HOURS]; /* by hour modulo WEEK_HOURS */
+	int64_t last_pause_ms; /* engine_last_pause_ms(); "last_pause" in the JSON, unless it is 0 */
 };
 
 struct delay {

@@ -11,7 +11,8 @@ import { commandForm, eachLine, option } from '../parts/form.js';
 import { badge, loaded, output, section, table } from '../parts/widgets.js';
 
 const SERVER = 'quorum_server';
-const SETTINGS = ['fencing_policy', 'fencing_action', 'global_fencing', 'takeover_time', 'heartbeat_timeout', 'restrict_output'];
+const SETTINGS = ['fencing_policy', 'fencing_action', 'global_fencing', 'takeover_time', 'heartbeat_timeout', 'restrict_output',
+  'max_patience', 'machines_pause'];
 
 function headline({ nodes }) {
   const absent = nodes.filter((node) => !node.member).map((node) => node.name);
@@ -127,7 +128,7 @@ function settings() {
     title: 'Change a setting',
     fields: [
       { name: 'name', label: 'Setting', required: true, suggestions: SETTINGS },
-      { name: 'value', label: 'Value', required: true, help: 'takeover_time and heartbeat_timeout are in milliseconds.' },
+      { name: 'value', label: 'Value', required: true, help: 'takeover_time, heartbeat_timeout and max_patience are in milliseconds.' },
     ],
     argv: ({ name, value }) => ['cluster', 'set', '-p', `${name || 'NAME'}=${value}`],
   }));

@@ -1,0 +1,2 @@
+patience = static_library('patience', 'patience.c', 'pauses.c', 'rule.c', include_directories: inc, dependencies: [rgm_dep])
+patience_dep = declare_dependency(link_with: patience, dependencies: [rgm_dep])

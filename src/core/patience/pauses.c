@@ -1,0 +1,122 @@
+#include "core/patience/pauses.h"
+
+#include <inttypes.h>
+
+#include "core/cmm/cmm.h"
+
+#define MEMORY_MS (PAUSE_MEMORY_DAYS * INT64_C(86400000))
+
+static const struct record_field pause_fields[] = { NODE_FIELD(struct pause_message, node),
+						    FIELD(struct pause_message, ms),
+						    { 0 } };
+static const struct message_kind messages[] = { MESSAGE_KIND("pause", struct pause_message, pause_fields),
+						{ 0 } };
+
+/* The clock may have been wrong when the pause was noted. */
+bool pauses_are_recent(const struct pauses *p, int64_t clock_ms)
+{
+	return p->last_ms && p->last_ms > clock_ms - MEMORY_MS && p->last_ms < clock_ms + MEMORY_MS;
+}
+
+/* Several nodes hear the end of a pause.  The lowest one that has beaten all the time reports it. */
+static bool is_first_witness(const struct core_context *c, uint32_t paused)
+{
+	const struct cmm_lease *shown = cmm_shown_lease(c->cmm);
+	const struct cmm_pause *pause = &shown->pause[paused];
+	uint64_t silence_ms = (uint64_t)LEASE_SILENT_BEATS * cmm_timers(c->cmm)->beat_ms;
+
+	FOR_EACH_NODE(id, cmm_membership(c->cmm)->ready & (node_bit(c->self) - 1) & ~node_bit(paused))
+		if (shown->heard_ms[id] + silence_ms > pause->back_ms &&
+		    shown->pause[id].back_ms + pause->ms < pause->back_ms)
+			return false;
+	return true;
+}
+
+static void on_work(void *core, const struct core_context *c, struct core_update *u)
+{
+	struct pauses *p = core;
+
+	FOR_EACH_NODE(id, cmm_config_votes(c->cmm)->configured) {
+		const struct cmm_pause *pause = &cmm_shown_lease(c->cmm)->pause[id];
+
+		if (pause->id == p->handled[id])
+			continue;
+		p->handled[id] = pause->id;
+		if (!cmm_is_ready(c->cmm) || cmm_level(c->cmm) < PATIENCE_LEVEL)
+			continue;
+		p->last_ms = c->clock_ms; /* the next pause may come before the next epoch */
+		if (is_first_witness(c, id))
+			core_send(u, &messages[0], &(struct pause_message){ id, pause->ms });
+	}
+}
+
+static void on_message(void *core, const struct core_context *c, const struct message *message,
+		       struct core_update *u)
+{
+	const struct pause_message *pause = message_body(message);
+	struct pauses *p = core;
+	struct node_pauses *of;
+
+	if (message->kind != &messages[0])
+		return;
+	of = &p->of[pause->node];
+	*of = (struct node_pauses){ pause->node, of->count + 1, of->total_ms + pause->ms,
+				    MAX(of->longest_ms, pause->ms) };
+	p->last_ms = c->clock_ms;
+	core_note(u, "notice", "CMM: Node %u was silent for %" PRIu64 " ms.", pause->node, pause->ms);
+}
+
+/* ---- snapshot ---- */
+
+struct snapshot {
+	int64_t last_ms;
+	struct node_pauses nodes[NODE_ID_MAX];
+	size_t nodes_count;
+};
+static const struct record_field node_fields[] = { NODE_FIELD(struct node_pauses, node),
+						   FIELD(struct node_pauses, count),
+						   FIELD(struct node_pauses, total_ms),
+						   FIELD(struct node_pauses, longest_ms),
+						   { 0 } };
+static const struct record_field snapshot_fields[] = { FIELD(struct snapshot, last_ms),
+						       LIST_FIELD(struct snapshot, nodes, node_fields),
+						       { 0 } };
+
+static json_t *snapshot(const void *core)
+{
+	const struct pauses *p = core;
+	struct snapshot s = { .last_ms = p->last_ms };
+	json_t *json = json_object();
+
+	for (uint32_t id = 1; id <= NODE_ID_MAX; id++)
+		if (p->of[id].count)
+			s.nodes[s.nodes_count++] = p->of[id];
+	record_write(snapshot_fields, &s, json);
+	return json;
+}
+
+/* The snapshot of a release before level 4 lacks this part. */
+static int restore(void *core, const struct core_context *c, const json_t *json, struct core_update *u,
+		   struct err *err)
+{
+	struct pauses *p = core;
+	struct snapshot s = { 0 };
+	int r = json ? record_read(snapshot_fields, MESSAGE_VERSION, json, &s, err) : 0;
+
+	if (r < 0)
+		return r;
+	p->last_ms = MAX(p->last_ms, s.last_ms);
+	for (size_t i = 0; i < s.nodes_count; i++)
+		p->of[s.nodes[i].node] = s.nodes[i];
+	return 0;
+}
+
+const struct core_ops pauses_core = {
+	.name = "pauses",
+	.tag = "Cluster.CMM",
+	.messages = messages,
+	.message = on_message,
+	.work = on_work,
+	.snapshot = snapshot,
+	.restore = restore,
+};
