@@ -74,12 +74,12 @@ static void maybe_formed(struct rgm *rgm, struct core_update *u)
 
 void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, struct core_update *u)
 {
+	bool has_same_members = rgm->level >= 4; /* as after a pause */
+
 	rgm_know(rgm, m->members | m->ready | m->lost);
 	rgm->epoch = m->epoch;
 	rgm->moves++;
 	rgm->forming |= m->formed;
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		rgm->rgs[g]->all.quiesced = rgm->rgs[g]->all.fewer = false;
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
 		enum node_state old = rgm->node[id].state, state;
 
@@ -99,11 +99,14 @@ void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, struct core
 			rgm->node[id].incarnation = 0; /* no member knows what the node runs */
 		else if (nodeset_has(m->members, id))
 			rgm->node[id].incarnation = m->member[id].incarnation;
+		has_same_members &= state == old;
 		rgm->node[id].state = state;
 		rgm->node[id].draining &= state == NODE_UP;
 		if (state != NODE_LOST && (state != NODE_UP || old != NODE_UP))
 			set_text(&rgm->node[id].end_why, NULL);
 	}
+	for (size_t g = 0; g < rgm->rg_count && !has_same_members; g++)
+		rgm->rgs[g]->all.quiesced = rgm->rgs[g]->all.fewer = false;
 	containers_follow_machines(rgm);
 	holdings_new_epoch(rgm);
 	raise_all_versions(rgm);
