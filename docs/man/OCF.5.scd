@@ -78,6 +78,9 @@ You can change these properties at any time:
 A resource of IPaddr, IPaddr2 or IPv6addr is the address of a resource that depends on it, for the types of *data_services*(5), SUNW.gds and other agents on the DSDL.
 If that resource also has a logical host name, in its group or among its dependencies, name the address in Network_resources_used, too.
 
+The address of an IPaddr2 falls silent with the lease of its node, so its group does not wait for heartbeat_timeout. That does not hold in a scalable group, or
+with network_namespace, lvs_support or lvs_ipv6_addrlabel.
+
 # ENVIRONMENT
 
 The agent gets OCF_ROOT, OCF_RA_VERSION_MAJOR, OCF_RA_VERSION_MINOR, OCF_RESOURCE_INSTANCE, OCF_RESOURCE_PROVIDER, OCF_RESOURCE_TYPE,

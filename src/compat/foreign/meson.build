@@ -7,8 +7,9 @@ foreign = static_library('foreign', 'ocf_rtr.c', 'rtr_text.c', include_directori
 foreign_dep = declare_dependency(link_with: foreign, dependencies: foreign_deps)
 
 dir = types_dir / 'foreign'
-executable('ocf', 'ocf_main.c', 'ocf_probe.c', 'ocf_resource.c', 'clone_instance.c', 'clone_notify.c', 'promoted.c', include_directories: inc,
-  link_with: foreign_methods, dependencies: [dsdl_static_dep], install: true, install_dir: dir)
+executable('ocf', 'ocf_main.c', 'ocf_address.c', 'ocf_probe.c', 'ocf_resource.c', 'clone_instance.c', 'clone_notify.c', 'promoted.c',
+  include_directories: inc, link_with: foreign_methods, dependencies: [dsdl_static_dep, net_guard_dep, wake_notify_dep],
+  install: true, install_dir: dir)
 executable('crm', 'crm_main.c', 'crm_attribute.c', 'crm_status.c', include_directories: inc, link_with: foreign_methods,
   dependencies: [dsdl_static_dep], install: true, install_dir: dir)
 # The second line only refuses, so that the status shows the call.

@@ -13,6 +13,7 @@
 #include "compat/foreign/clone_attributes.h"
 #include "compat/foreign/clone_instance.h"
 #include "compat/foreign/clone_notify.h"
+#include "compat/foreign/ocf_address.h"
 #include "compat/foreign/promoted.h"
 
 #define ORDERLY_PCT   75                /* share of Stop_timeout before the processes are killed */
@@ -145,6 +146,8 @@ static int ocf_stop(struct scds *s, struct err *err)
 		clone_before_stop(&rs, end);
 	if (r == 0)
 		r = ocf_stop_service(&rs, end, err);
+	if (r == 0)
+		ocf_address_stopped(&rs);
 	if (r == 0 && rs.promoted_by)
 		clone_after_stop(&rs, end);
 	return r;
@@ -255,7 +258,9 @@ static int ocf_start(struct scds *s, struct err *err)
 	if (r == 0 && rs.promoted_by)
 		r = clone_before_start(&rs, end, err);
 	if (r == 0)
-		r = start_service(&rs, s, end, err);
+		r = ocf_address_guard(&rs, err) ?: start_service(&rs, s, end, err);
+	if (r == 0)
+		ocf_address_started(&rs);
 	return r == 0 && rs.promoted_by ? clone_after_start(&rs, end, err) : r;
 }
 

@@ -27,6 +27,7 @@ static struct rgm *at(void *core, const struct core_context *c)
 	if (level != rgm->level) {
 		rgm->level = level;
 		rgm->data.indexed = false;
+		holdings_touch(rgm, NULL);
 	}
 	if (c->cmm) {
 		rgm_set_spare(rgm, cmm_can_spare(c->cmm, c->self));

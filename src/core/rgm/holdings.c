@@ -13,6 +13,7 @@
 #include "core/rgm/data.h"
 #include "core/rgm/method_exec.h"
 #include "core/rgm/method_order.h"
+#include "core/rgm/ocf_holds.h"
 #include "core/rgm/things.h"
 
 #define STRAYS	       ""   /* in footprints: the things that no method has made */
@@ -161,7 +162,7 @@ static void acquit(struct claims *c, const struct rgm_rs *rs)
 /* Instances of a scalable resource may differ, so each speaks only when its own things have changed. */
 static void note_seen(struct claims *c, const struct rgm_rs *rs, json_t *seen, bool has_changed)
 {
-	if (seen && is_up(rs) && (rs_is_watched(rs) || rs->rt->holds.mounts) &&
+	if (seen && is_up(rs) && (rs_is_watched(rs) || rs_holds(rs)->mounts) &&
 	    (!rs->all.seen || (has_changed && !json_equal(seen, rs->all.seen))))
 		json_object_set(c->seen, rs->name, seen);
 }

@@ -7,6 +7,7 @@
 #include "core/dev/identity.h"
 #include "core/rgm/links.h"
 #include "core/rgm/method_exec.h"
+#include "core/rgm/ocf_holds.h"
 
 #define DISK_KEY "disk "
 
@@ -143,7 +144,7 @@ static const char *prop(const struct rgm_rs *rs, const char *name)
 
 static const char *disks_of(const struct rgm_rs *rs)
 {
-	const struct strlist *names = &rs->rt->holds.disks;
+	const struct strlist *names = &rs_holds(rs)->disks;
 
 	for (size_t i = 0; i < names->n; i++)
 		if (*prop(rs, names->v[i]))
@@ -153,14 +154,14 @@ static const char *disks_of(const struct rgm_rs *rs)
 
 bool rs_is_watched(const struct rgm_rs *rs)
 {
-	return !rs->rt->holds.only || rs->rt->holds.kernel;
+	return !rs_holds(rs)->only || rs_holds(rs)->kernel;
 }
 
 /* The property is a list of mount points, or has lines in the form of /etc/vfstab. */
 void rs_mount_points(const struct rgm_rs *rs, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist items = { 0 };
-	const char *text = prop(rs, rs->rt->holds.mounts);
+	const char *text = prop(rs, rs_holds(rs)->mounts);
 	bool is_table = rs->rt->is_loghost;
 
 	strlist_split(&items, text, is_table ? ";\n" : ",");
@@ -204,7 +205,7 @@ static void add_path(const struct rgm_rs *rs, const char *path, bool is_mounted,
 
 static void add_volumes(const struct rgm_rs *rs, const struct strlist *disks, struct taken *taken)
 {
-	const char *manager = prop(rs, rs->rt->holds.volumes);
+	const char *manager = prop(rs, rs_holds(rs)->volumes);
 	bool is_drbd = strieq(manager, "drbd");
 
 	taken->stays |= is_drbd; /* an unmount would write to a copy that is cut off from its peer */
@@ -223,14 +224,14 @@ static void add_storage(const struct rgm_rs *rs, struct taken *taken)
 	_cleanup_(strlist_done) struct strlist disks = { 0 }, points = { 0 }, local = { 0 };
 
 	strlist_split(&disks, disks_of(rs), ",");
-	if (rs->rt->holds.volumes) {
+	if (rs_holds(rs)->volumes) {
 		add_volumes(rs, &disks, taken);
 		return;
 	}
 	rs_mount_points(rs, &local);
 	for (size_t i = 0; i < disks.n; i++)
 		add_path(rs, disks.v[i], local.n, taken);
-	strlist_split(&points, prop(rs, rs->rt->holds.mounts), ",");
+	strlist_split(&points, prop(rs, rs_holds(rs)->mounts), ",");
 	for (size_t i = 0; i < points.n; i++)
 		if (json_object_get(rs->rg->rgm->data.cluster_fs, points.v[i]))
 			add_path(rs, points.v[i], false, taken);
@@ -238,7 +239,7 @@ static void add_storage(const struct rgm_rs *rs, struct taken *taken)
 
 json_t *things_stop_command(const struct rgm_rs *rs)
 {
-	const struct rt_holds *holds = &rs->rt->holds;
+	const struct rt_holds *holds = rs_holds(rs);
 	json_t *argv;
 
 	if (!holds->volumes || !rs->rt->methods[METHOD_POSTNET_STOP] ||
@@ -257,7 +258,7 @@ json_t *things_stop_command(const struct rgm_rs *rs)
 
 void things_add_declared(const struct rgm_rs *rs, struct taken *taken)
 {
-	const struct rt_holds *holds = &rs->rt->holds;
+	const struct rt_holds *holds = rs_holds(rs);
 	bool by_hand = strieq(rg_prop(rs->rg, "Takeover_after"), "Heartbeat_timeout");
 
 	taken->stays |= by_hand || holds->kernel || holds->server;

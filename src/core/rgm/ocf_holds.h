@@ -1,0 +1,5 @@
+/* What a resource holds.  That is what its type says, except for two OCF agents whose parameters say more. */
+#pragma once
+#include "core/rgm/model.h"
+
+const struct rt_holds *rs_holds(const struct rgm_rs *rs);
