@@ -147,6 +147,7 @@ bench-month: stage long-packages
 # bench-failover [RUNS=5] [TAKEOVER_MS=220]
 bench-failover: stage
 	@$(PYTHON) bench/failover.py $(STAGE) $(RUNS)
+	@PYTHONPATH=$(BUILD)/tools/lab $(PYTHON) -B bench/second_fault.py $(STAGE) $(RUNS)
 
 # The same for Pacemaker and keepalived, relative to Parhelion.  Prints the packages that it needs.  Takes about ten minutes.
 bench-peers: stage
