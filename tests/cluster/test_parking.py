@@ -437,7 +437,7 @@ def test_nobody_else_mounts_an_unfenced_disk(cluster):
         cluster.lab.sh(node, "echo /shared/d1 /data ext4 noauto 0 0 >/etc/fstab")
     for line in ("clrt register SUNW.HAStoragePlus", "clrg create -n node3,node1,node2 disk-rg",
                  "clrs create -g disk-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/data data",
-                 "clrg online -eM disk-rg"):
+                 "clrg online -eM disk-rg", "cluster set -p max_patience=0"):
         do(cluster, line)
     service(cluster, "disk-rg", "writer", "python3 /opt/writer.py /data/numbers /shared/told",
             "Network_aware=FALSE", "Resource_dependencies=data")
