@@ -68,7 +68,7 @@ static bool plug_in_cables(void)
 /* With a quorum device, a node that is only cut off may win the race, and then the others are silent. */
 static void silence(uint32_t id, uint64_t ms)
 {
-	if (w.devices || chance(50)) {
+	if (chance(50) || cmm_has_race(cmm_config_votes(cmm_of(id)))) {
 		freeze_for(id, ms);
 	} else {
 		for (uint32_t k = 1; k <= w.nodes; k++)
