@@ -15,8 +15,7 @@ DELAYS_S = (0.2, 0.4, 1.0)
 
 
 def gap_ms(cluster: Cluster, client: Client, max_patience: int, delay_s: float) -> float:
-    cluster.lab.sh("node1", f"cluster set -p machines_pause=yes -p max_patience={max_patience} && "
-                            f"clrg restart {GROUP}")    # which forgets the earlier kills
+    cluster.lab.sh("node1", f"cluster set -p machines_pause=yes -p max_patience={max_patience}")
     time.sleep(1)
     waits = cluster.log("node1").count("may be pausing")
     kill_at = time.monotonic() + delay_s
@@ -33,6 +32,7 @@ def main(stage: str, runs: str = "5") -> None:
     try:
         cluster.up()
         cluster.web(GROUP, "app1")
+        cluster.lab.sh("node1", "clrs set -p Retry_interval=1 web")     # so that each kill is the first
         client = served_client(cluster.lab, "app1:80")
         for delay_s in DELAYS_S:
             pairs = [[gap_ms(cluster, client, ms, delay_s) for ms in (0, 3000)] for _ in range(int(runs))]
