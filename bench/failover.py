@@ -7,7 +7,7 @@ Then the crash is repeated with two nodes and a quorum device, and with a shared
 TAKEOVER_MS in the environment sets takeover_time of the clusters of three nodes.
 
 Prints min / median / max of each case, and the ratio of the median to the unavoidable minimum.  For a crash this is takeover_time, because
-until then the lost node may still run the service.  With an unfenced disk it is heartbeat_timeout.  A fence agent waits for max_patience.
+until then the lost node may still run the service.  With an unfenced disk it is heartbeat_timeout.
 For a switch and a restart it is the time of the agent's methods.
 """
 import os
@@ -102,9 +102,8 @@ def crash_with_disk(stage, runs, fenced):
         if fenced:
             cluster.fence_agents()
         gaps = crash_gaps(cluster, runs, lambda: cluster.cmd("node2", "mountpoint", "/data", check=True), check_takeover)
-        if fenced:
-            return gaps, cluster.status()["patience"]["max_ms"], "max_patience"
-        return gaps, cluster.status()["heartbeat_timeout_ms"], "heartbeat_timeout"
+        minimum = "takeover_time" if fenced else "heartbeat_timeout"
+        return gaps, cluster.status()[f"{minimum}_ms"], minimum
     finally:
         cluster.lab.down()
 
