@@ -18,7 +18,7 @@ bool pauses_are_recent(const struct pauses *p, int64_t clock_ms)
 	return p->last_ms && p->last_ms > clock_ms - MEMORY_MS && p->last_ms < clock_ms + MEMORY_MS;
 }
 
-/* Several nodes hear the end of a pause.  The lowest one that has beaten all the time reports it. */
+/* Several nodes hear the end of a pause.  Of those that were not silent, the lowest id reports it. */
 static bool is_first_witness(const struct core_context *c, uint32_t paused)
 {
 	const struct cmm_lease *shown = cmm_shown_lease(c->cmm);

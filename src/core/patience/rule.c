@@ -8,7 +8,7 @@ const char *const patience_cause_names[PATIENCE_CAUSE_COUNT] = {
 	[PATIENCE_LIMIT] = "limit",
 };
 
-/* After three quarters of heartbeat_timeout a parked node gives up its data, so no longer wait can help. */
+/* After three quarters of heartbeat_timeout a parked node gives up its data, so waiting longer is useless. */
 static uint32_t longest_wait_ms(const struct patience_node *node)
 {
 	return node->heartbeat_ms / 4 * 3;

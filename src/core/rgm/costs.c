@@ -2,7 +2,7 @@
 
 #include "core/rgm/containers.h"
 
-/* The last start counts half, the one before it a quarter, and so on. */
+/* start_ms is a moving average, in which the newest start has half of the weight. */
 void costs_state_changes(struct rgm_rs *rs, uint32_t node, enum rs_state to, int64_t at_ms)
 {
 	struct rs_node *on = &rs->all.on[node];

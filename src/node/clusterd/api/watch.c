@@ -127,7 +127,7 @@ void watch_look(struct watch *w, const json_t *journal)
 
 	if (!engine_is_ready(w->node->engine) || cmm_in_force(engine_cmm(w->node->engine)))
 		w->unagreed_since_ms = 0;
-	else if (!w->unagreed_since_ms || cmm_patient_until_ms(engine_cmm(w->node->engine)))    /* that wait is no fault of the ring */
+	else if (!w->unagreed_since_ms || cmm_patient_until_ms(engine_cmm(w->node->engine)))    /* patience is no fault of the ring */
 		w->unagreed_since_ms = node_now().mono_ms;
 	tracker_look(w->tracker, node_now(), journal);
 	group_watchers_look(&w->group_watchers);
