@@ -13,6 +13,7 @@
 #include "cmd/config/xml_devices.h"
 #include "cmd/config/xml_read.h"
 #include "cmd/groups/clrs.h"
+#include "core/rgm/rt.h"
 
 const struct option_info xml_export_options[2] = {
 	{ 'o', "output", "FILE", "output file (default and \"-\": standard output)" },
@@ -251,9 +252,9 @@ static void add_group(xmlNode *list, const struct group_config *group)
 		add_with(resources, "resourcegroupResource", "resourceRef", rs->name);
 	props = add(one, "propertyList");
 	json_object_foreach(group->properties, key, v)
-		/* Release 0.1.0 refuses Takeover_after, 0.2.0 Site, and 0.3.0 Max_patience. */
-		if (!IS_ONE_OF(key, elsewhere) && !(streq(key, "Takeover_after") && streq(json_string_value(v), "Auto")) &&
-		    !(streq(key, "Site") && !*json_string_value(v)) && !(streq(key, "Max_patience") && streq(json_string_value(v), "60000"))) {
+		/* Release 0.1.0 refuses Takeover_after, 0.2.0 Site, and 0.3.0 Max_patience.  So their defaults are left out. */
+		if (!IS_ONE_OF(key, elsewhere) &&
+		    !(text_has_word("Takeover_after Site Max_patience", " ", key) && streq(json_string_value(v), group_prop_find(key)->dflt))) {
 			xmlNode *property = add_property(props, key, json_string_value(v));
 
 			if (IS_ONE_OF(key, told_only))

@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/print.h"
+#include "core/rgm/rt.h"
 
 #define TABLE(name, ...) \
 	static const struct cl_column name##_columns[] = { __VA_ARGS__ }; \
@@ -162,7 +163,7 @@ static void print_group(const struct group_config *group, const struct strlist *
 		print_other_props(group, props);
 	else if (*group_prop(group, "Site"))
 		cl_row(2, "Site", group_prop(group, "Site"));
-	if (!props->n && *group_prop(group, "Max_patience") && !streq(group_prop(group, "Max_patience"), "60000"))
+	if (!props->n && *group_prop(group, "Max_patience") && !streq(group_prop(group, "Max_patience"), group_prop_find("Max_patience")->dflt))
 		cl_row(2, "Max_patience", group_prop(group, "Max_patience"));
 	(void)printf("\n");
 }

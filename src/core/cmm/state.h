@@ -200,7 +200,7 @@ uint64_t lease_promised_ms(const struct cmm *cmm);              /* when all prom
 
 /* waiting.c */
 uint64_t waiting_due_ms(const struct cmm *cmm);                 /* when to look again for the missing members; 0: do not wait */
-uint64_t waiting_for_living_ms(const struct cmm *cmm);          /* the same without patience */
+uint64_t waiting_for_living_ms(const struct cmm *cmm);          /* the same, but only for members that still send beats */
 void waiting_view(struct cmm *cmm, nodeset old);
 void waiting_work(struct cmm *cmm, struct cmm_update *u);
 void waiting_urge(struct cmm *cmm, struct cmm_update *u);

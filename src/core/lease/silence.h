@@ -23,5 +23,5 @@ void silences_hear(struct silences *silences, const struct lease *lease, uint64_
 		   const struct lease_beat *beat);
 /* Members whose last beat is a farewell, or comes from another incarnation. */
 nodeset silences_ended(const struct silences *silences, const struct lease *lease);
-/* The last beat of an incarnation.  It names none, so the lease of each release ignores it. */
+/* The beat that a node sends when it ends.  Its incarnation is 0, so it renews no lease. */
 struct lease_beat silence_farewell(const struct lease *lease, uint32_t to);

@@ -80,7 +80,7 @@ static int check_level(struct fence_tables before, struct fence_tables after, st
 
 	json_object_foreach(level_of(after) < 2 ? (json_t *)after.infrastructure : NULL, key, v)
 		if (differs(before, key, v) && needs_level_2(key))
-			return ops_need_level_2(strstr(key, "fenc"), after.infrastructure, err);
+			return ops_feature_needs_level(2, strstr(key, "fenc"), after.infrastructure, err);
 	return 0;
 }
 
@@ -149,7 +149,7 @@ static int check_scsi2(struct fence_tables before, struct fence_tables after, un
 	int nodes = node_count(after, id);
 
 	if (is_new && level_of(after) < 2)
-		return ops_need_level_2("default_fencing=scsi2", after.infrastructure, err);
+		return ops_feature_needs_level(2, "default_fencing=scsi2", after.infrastructure, err);
 	if (streq(type, "multipath"))
 		return err_set(err, -EINVAL,
 			       "%s is a multipath disk, but a SCSI-2 reservation admits only one path; use "

@@ -14,7 +14,7 @@ int heartbeat_check(const json_t *table, const char *value, struct err *err)
 	int ms;
 
 	cmm_votes_read(table, 0, &votes);
-	if (ops_need_level_2("heartbeat_timeout", table, err) < 0)
+	if (ops_feature_needs_level(2, "heartbeat_timeout", table, err) < 0)
 		return -EPROTO;
 	if (cmm_timers_derive(votes.takeover_ms, cmm_has_race(&votes), &timers, err) < 0)
 		return -EINVAL;

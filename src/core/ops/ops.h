@@ -24,10 +24,8 @@ enum op_right { OP_OPERATES, OP_CONFIGURES };
 int ops_check(const json_t *request, enum op_right *ret_right, struct err *err);
 /* -EPROTO: the request needs a higher level of the cluster; err has the cure. */
 int ops_need_level(const char *op, uint32_t level, struct err *err);
-/* The same for a feature of level 2.  what: its name, for the message. */
-int ops_need_level_2(const char *what, const json_t *infrastructure, struct err *err);
-int ops_need_level_3(const char *what, const json_t *infrastructure, struct err *err);
-int ops_need_level_4(const char *what, const json_t *infrastructure, struct err *err);
+/* The same for a feature.  what: its name, for the message. */
+int ops_feature_needs_level(uint32_t needed, const char *what, const json_t *infrastructure, struct err *err);
 bool ops_is_step(const char *op);        /* may it be a step of config_change? */
 /* Does the request change the cluster itself, not the groups that run on it? */
 bool ops_changes_cluster(const char *op);

@@ -23,19 +23,9 @@ int ops_need_level(const char *op, uint32_t level, struct err *err)
 	return kind ? need_level("this", kind->level, level, err) : 0;
 }
 
-int ops_need_level_2(const char *what, const json_t *infrastructure, struct err *err)
+int ops_feature_needs_level(uint32_t needed, const char *what, const json_t *infrastructure, struct err *err)
 {
-	return need_level(what, 2, infra_cluster_number(infrastructure, CLUSTER_LEVEL), err);
-}
-
-int ops_need_level_3(const char *what, const json_t *infrastructure, struct err *err)
-{
-	return need_level(what, 3, infra_cluster_number(infrastructure, CLUSTER_LEVEL), err);
-}
-
-int ops_need_level_4(const char *what, const json_t *infrastructure, struct err *err)
-{
-	return need_level(what, 4, infra_cluster_number(infrastructure, CLUSTER_LEVEL), err);
+	return need_level(what, needed, infra_cluster_number(infrastructure, CLUSTER_LEVEL), err);
 }
 
 int op_check_ascii(struct op *op, const char *what, const char *text)
@@ -44,7 +34,7 @@ int op_check_ascii(struct op *op, const char *what, const char *text)
 	struct err err = { 0 };
 
 	if (text_is_ascii(text) || !ccr ||
-	    ops_need_level_2("text that is not ASCII", ccr_table(ccr, "infrastructure"), &err) == 0)
+	    ops_feature_needs_level(2, "text that is not ASCII", ccr_table(ccr, "infrastructure"), &err) == 0)
 		return 0;
 	return op_fail(op, SCHA_ERR_INVAL, "%s: %s", what, err.text);
 }

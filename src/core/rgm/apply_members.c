@@ -6,6 +6,8 @@
 #include "core/rgm/holdings.h"
 #include "core/rgm/method_exec.h"
 
+#define PAUSE_LEVEL 4u /* from this level on, a new epoch with the same members is only a pause */
+
 static void clear_node(struct rgm *rgm, uint32_t id)
 {
 	rgm->all_states_changed = true;
@@ -74,7 +76,7 @@ static void maybe_formed(struct rgm *rgm, struct core_update *u)
 
 void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, struct core_update *u)
 {
-	bool has_same_members = rgm->level >= 4; /* as after a pause */
+	bool has_same_members = rgm->level >= PAUSE_LEVEL;
 
 	rgm_know(rgm, m->members | m->ready | m->lost);
 	rgm->epoch = m->epoch;
