@@ -137,9 +137,9 @@ class Pacemaker:
         leader = self.lab.exec(node, "timeout", "5", "crmadmin", "-D", check=False).stdout.split()
         return bool(leader) and "S_IDLE" in self.lab.exec(node, "timeout", "5", "crmadmin", "-S", leader[-1], check=False).stdout
 
-    def begin(self, primitives=WEB):
+    def begin(self, primitives=WEB, cib=CIB):
         wait_until(lambda: self.online() == self.NODES, "the start of Pacemaker")
-        self.lab.exec("node1", "cibadmin", "--replace", "--scope", "configuration", "--xml-text", CIB % primitives)
+        self.lab.exec("node1", "cibadmin", "--replace", "--scope", "configuration", "--xml-text", cib % primitives)
 
     def ready(self):
         wait_until(lambda: self.online() == self.NODES and self.settled(), "an idle Pacemaker")

@@ -12,6 +12,8 @@ from .services import NGINX, NGINX_CONF, OCF_ADDRESS, OCF_NGINX, URL, Service
 
 NODES = ["node1", "node2", "node3"]
 SETTLE_S = 400
+# The default threshold, so that a failed start moves the group.
+CIB = peers.CIB.replace('<nvpair id="d2" name="migration-threshold" value="0"/>', "")
 
 # For a program without an agent of its own.  Its start waits for an answer, as Pacemaker expects.
 AGENT = f"""#!/bin/sh
@@ -92,7 +94,7 @@ class Parhelion(System):
             self.database.create()
         elif self.service.is_imported:
             nodes = "".join(f'<node id="{node[-1]}" uname="{node}"/>' for node in NODES)
-            cib = peers.CIB.replace("<nodes/>", f"<nodes>{nodes}</nodes>") % (OCF_ADDRESS + OCF_NGINX)
+            cib = CIB.replace("<nodes/>", f"<nodes>{nodes}</nodes>") % (OCF_ADDRESS + OCF_NGINX)
             self.lab.sh("node1", "cat >/run/cib.xml; cluster import --from-pacemaker /run/cib.xml && "
                         "clrg online -M +", input=f"<cib>{cib}</cib>")
         else:
@@ -115,7 +117,7 @@ class Pacemaker(System):
         self.peer = peers.Pacemaker(self.lab, "  token: 3000", AGENT % self.service.command)
         self.install_on_bare_machines()
         own = peers.primitive("bench", "web", {}, 10)
-        self.peer.begin(OCF_ADDRESS + (OCF_NGINX if self.service.is_imported else own))
+        self.peer.begin(OCF_ADDRESS + (OCF_NGINX if self.service.is_imported else own), CIB)
 
     def start(self, node: str) -> None:
         self.peer.boot(node)
