@@ -25,10 +25,17 @@ def print_loss(title: str, loss: Loss) -> None:
                loss.resets, f"  a person repaired it after {PERSON_S} s" if loss.repairs else ""), flush=True)
 
 
+def processor_ticks() -> list[int]:
+    """The last one is the time that the hypervisor has given to others."""
+    with open("/proc/stat") as stat:
+        return [int(ticks) for ticks in stat.readline().split()[1:9]]
+
+
 def play_month(service: Service, system: str, kinds: list[str], options: argparse.Namespace) -> Loss:
     print(f"\n{service.title}, under {system}")
     print(LINE("", "seconds", "least", "failed requests", "broken sessions", "machines reset", ""))
     lab, losses = ProvingLab(f"month-{os.getpid()}"), collections.defaultdict(list)
+    before = processor_ticks()
     try:
         player = Player(SYSTEMS[system](lab, service, os.path.abspath(options.stage)))
         for event in (event for event in MONTH if event.kind in kinds):
@@ -42,6 +49,8 @@ def play_month(service: Service, system: str, kinds: list[str], options: argpars
         print_loss(KINDS[kind], total(losses[kind]))
     month = total([total(of_kind) for of_kind in losses.values()])
     print_loss("in sum", month)
+    spent = [now - then for now, then in zip(processor_ticks(), before)]
+    print(f"  steal time of this host: {spent[-1] / sum(spent):.0%}; its own stalls count as outages")
     return month
 
 
