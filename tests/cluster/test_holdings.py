@@ -91,6 +91,16 @@ def assert_reboots(cluster, node, reason):
     assert reason in cluster.log(node, "failfastd").splitlines()[-1]
 
 
+def start_beside(cluster, script):
+    """Other software runs the script while r starts on node3."""
+    stranger.create(cluster, "g", "r", "test $(hostname) = node3 && mkdir /run/begun || exit 0; "
+                    "until rm /run/done; do sleep 0.05; done", "")
+    cluster.lab.sh("node3", "rm -rf /run/begun")
+    with cluster.lab.popen("node1", "clrg", "online", "-eM", "g") as command:
+        cluster.lab.sh("node3", f"until test -e /run/begun; do sleep 0.05; done; {script}; touch /run/done")
+        assert command.wait() == 0
+
+
 # ---- disks ----
 
 def test_a_global_device_is_a_disk_and_is_given_up_without_a_reboot(cluster):
@@ -225,17 +235,27 @@ def test_what_an_agent_has_done_is_undone(cluster):
 
 
 @pytest.mark.long
-def test_a_link_of_other_software_is_not_removed(cluster):
-    """It appears while a start runs, so it may be the agent's.  Only a reboot is right in both cases."""
-    stranger.create(cluster, "g", "r", "touch /run/begun; until test -e /run/go; do sleep 0.05; done", "")
-    with cluster.lab.popen("node1", "clrg", "online", "-eM", "g") as command:
-        cluster.lab.sh("node3", "until test -e /run/begun; do sleep 0.05; done;"
-                       "ip link add foreign type bridge; touch /run/go")
-        assert command.wait() == 0
-    with away(cluster, "cut", ["node3"]):
-        wait_dead(cluster, "node3")
-    assert cluster.lab.wait_end("node3").state == "panicked"
-    assert "removing the link" not in cluster.log("node3")
+def test_what_other_software_makes_during_a_start_stays(cluster):
+    start_beside(cluster, "ip link add foreign type bridge; ip route add 10.77.0.0/16 via 10.88.0.101; "
+                 "nft 'add table inet f; add chain inet f c; add rule inet f c accept'")
+    until(lambda: kind(cluster) is None, "what the start has taken")
+    cut_until_rejoined(cluster, "node3")
+    cluster.lab.sh("node3", "ip link delete foreign && ip route delete 10.77.0.0/16 && "
+                   "nft delete table inet f")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("take", [
+    f"ip link add own link eth0 up type macvlan; ip address add {ADDRESS}/32 dev own",
+    f"ip address add {ADDRESS}/24 dev eth0 valid_lft 999 preferred_lft 999"], ids=["own link", "lifetime"])
+def test_an_address_after_the_end_of_start_is_undone(cluster, take):
+    stranger.create(cluster, "g", "r", f"pmfadm -c late sh -c 'until rm /run/take; do sleep 0.05; done; "
+                    f"{take}; exec sleep 999'", "pmfadm -s late -w 9 KILL")
+    do(cluster, "clrg online -eM g")
+    do(cluster, "touch /run/take", node="node3")
+    until(lambda: kind(cluster) == "kernel_state", "the late address")
+    cut_until_rejoined(cluster, "node3")
+    assert ADDRESS not in network(cluster, "node3") and "own" not in network(cluster, "node3").split()
 
 
 @pytest.mark.long
@@ -292,9 +312,36 @@ def test_a_rule_of_the_firewall_needs_a_reboot(cluster):
     assert_reboots(cluster, "node3", "")
 
 
+def test_what_stop_leaves_is_removed_before_the_group_moves(cluster):
+    stranger.create(cluster, "g", "r",
+                    f"mkdir -p /data; mount {D1} /data; ip address add {ADDRESS}/24 dev eth0", "")
+    do(cluster, "clrg online -eM g")
+    cluster.lab.sh("node3", "cd /data; echo kept >note; sleep 999 </dev/null >/dev/null 2>&1 &")
+    do(cluster, "clrg switch -n node2 g")
+    assert mounters(cluster) == ["node2"] and ADDRESS not in network(cluster, "node3")
+    assert do(cluster, "cat /data/note", node="node2") == "kept\n"
+    assert "its stop method had left" in do(cluster, "clrs status r")
+
+
 @pytest.mark.long
-def test_what_stop_leaves_is_named(cluster):
+def test_a_disk_that_another_daemon_has_mounted_fails_the_stop(cluster):
+    def await_failure(count):
+        until(lambda: cluster.log("node3").count("r has failed to stop") == count, "a failed stop")
+        until(lambda: "may belong to other software" in do(cluster, "clrs status r"), "its cause")
+        assert mounters(cluster) == ["node3"]
+    start_beside(cluster, f"mkdir -p /data; mount {D1} /data")
+    assert "failed to stop" in cluster.cmd("node1", "clrg", "switch", "-n", "node2", "g").stderr
+    await_failure(1)
+    cluster.cmd("node1", "clrs", "clear", "-n", "node3", "r")
+    await_failure(2)
+    cluster.lab.sh("node3", "umount /data; clrs clear -n node3 r")
+    cluster.wait_online("g")
+
+
+@pytest.mark.long
+def test_what_stop_may_keep_is_named(cluster):
     stranger.create(cluster, "g", "r", f"ip address add {ADDRESS}/24 dev eth0", "")
+    do(cluster, "clrg set -n node3 g")
     do(cluster, "clrg online -eM g")
     do(cluster, "clrg offline g")
     assert f"still has address {ADDRESS}" in do(cluster, "clrs status r")

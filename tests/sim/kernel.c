@@ -1,8 +1,9 @@
 /* What the kernel of each node really holds, whatever the cluster believes.
  *
  * In half of the clusters that park, the application of g1 mounts a disk or adds an address, and its type
- * does not say so.  Its first starts may take nothing.  A node that rejoins keeps all that it holds until it
+ * does not say so.  Its first starts may take nothing, and a stop may leave it.  A node that rejoins keeps all that it holds until it
  * has undone that, or until failfastd ends it. */
+#include "core/rgm/let_go.h"
 #include "sim.h"
 
 #define AGENT "g1-app"
@@ -40,8 +41,8 @@ static json_t *footprint(void)
 {
 	const struct kernel_thing disk = { .key = "disk naa.6001405000000001",
 					   .what = "mount",
-					   .point = "/data" },
-				  address = { .key = "address 10.0.0.5", .what = "address" };
+					   .point = "/data", .exclusive = true, .proven = true },
+				  address = { .key = "address 10.0.0.5", .what = "address", .exclusive = true, .proven = true };
 
 	return ju_pack("{s[o]}", AGENT, kernel_thing_json(w.seed / 6 % 2 ? &disk : &address));
 }
@@ -55,7 +56,7 @@ void kernel_method_ends(uint32_t id, const char *rs, const char *method)
 
 	if (!takes_secretly(rs))
 		return;
-	n->has_thing &= !streq(method, "Stop");
+	n->has_thing &= streq(method, "Stop") ? chance(30) : !streq(method, LET_GO);
 	footprints = n->has_thing ? footprint() : json_object();
 	engine_footprints(n->engine, clock_of(n), footprints, &u);
 	take(id, &u);

@@ -150,6 +150,7 @@ static int start_unit(struct unit *unit, const struct task *task, struct err *er
 		r = unit_prepare_parking(unit, job_mode(), task->end_ms, err);
 	if (r < 0)
 		return r;
+	unit_set_owner(unit, task->s->m.rs);
 	if (unit_check_not_enabled(unit, err) < 0)
 		log_warn("%s", err->text);      /* a refusal now would only leave the service down */
 	(void)unit_call(unit, "ResetFailedUnit", NULL, NULL, "s", unit->name);  /* clears the start limit; fails if there is nothing to clear */

@@ -1,8 +1,10 @@
 #include "compat/foreign/unit_parking.h"
 
 #include <ctype.h>
+#include <fcntl.h>
 
 #include "base/buf.h"
+#include "network/gate/cgroup_owner.h"
 #include "network/gate/cover.h"
 
 #define SLICE_NAME_MAX 255
@@ -80,6 +82,14 @@ int unit_cover(struct unit *unit, struct err *err)
 	if (!why_not && !cgroup)
 		why_not = "systemd has not put it into its slice";
 	return gate_cover(&(struct cover_request){ .name = name, .cgroup = cgroup, .why_not = why_not }, err);
+}
+
+void unit_set_owner(struct unit *unit, const char *resource)
+{
+	_cleanup_free_ char *cgroup = find_cgroup(unit), *path = xasprintf("/sys/fs/cgroup%s", cgroup ?: "");
+	_cleanup_close_ int fd = cgroup ? open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+
+	cgroup_owner_set(fd, resource);
 }
 
 static void run_slice_job(struct unit *unit, const char *method, const char *mode, int64_t end_ms)

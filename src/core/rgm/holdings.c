@@ -287,30 +287,16 @@ json_t *holdings_watch(const struct rgm_rs *rs, enum rt_method method)
 		.points = points, .any = takes && rs_is_watched(rs), .known = known });
 }
 
-void holdings_add_points(const struct rgm_rs *rs, json_t *list)
+const json_t *holdings_footprint(const struct rgm_rs *rs)
 {
-	const json_t *footprint = json_object_get(claims_of(rs->rg->rgm)->footprints, rs->name);
-
-	FOR_EACH_READ(kernel_thing, thing, is_here(rs) ? footprint : NULL)
-		if (thing->has.point)
-			ju_push(list, ju_string(thing->point));
+	return json_object_get(claims_of(rs->rg->rgm)->footprints, rs->name);
 }
 
-void holdings_note_leftovers(struct rgm_rs *rs, struct core_update *u)
+void holdings_add_points(const struct rgm_rs *rs, json_t *list)
 {
-	const json_t *footprint = json_object_get(claims_of(rs->rg->rgm)->footprints, rs->name);
-
-	FOR_EACH_READ(kernel_thing, thing, rs_is_watched(rs) && !rs->here.stop_failed ? footprint : NULL) {
-		_cleanup_free_ char *text = NULL;
-
-		if (thing->local || thing->shared)
-			continue;
-		text = xasprintf("stopped, but this node still has %.200s%s%.200s from its start", thing->key,
-				 thing->has.point && thing_has_identity(thing->key) ? " on " : "",
-				 thing_has_identity(thing->key) ? thing->point : "");
-		set_text(&rs->here.left_by, text);
-		core_note(u, "warning", "resource %s is %s; correct its stop method", rs->name, text);
-	}
+	FOR_EACH_READ(kernel_thing, thing, is_here(rs) ? holdings_footprint(rs) : NULL)
+		if (thing->has.point)
+			ju_push(list, ju_string(thing->point));
 }
 
 /* ---- claims in the log ---- */

@@ -24,7 +24,7 @@ bool holdings_allow(const struct rgm_rs *rs);
 json_t *holdings_watch(const struct rgm_rs *rs, enum rt_method method);
 /* Appends the mount points that the resource was seen to mount on this node. */
 void holdings_add_points(const struct rgm_rs *rs, json_t *list);
-void holdings_note_leftovers(struct rgm_rs *rs, struct core_update *u); /* its last stop method has ended */
+const json_t *holdings_footprint(const struct rgm_rs *rs); /* [KernelThing], as of the last look; or NULL */
 
 /* Call it after each event.  settled: see cmm_is_settled(). */
 void holdings_work(struct rgm *rgm, bool settled, struct core_update *u);

@@ -21,6 +21,7 @@
 #include "core/rgm/holdings.h"
 #include "core/rgm/index.h"
 #include "core/rgm/last_wishes.h"
+#include "core/rgm/let_go.h"
 #include "core/rgm/links.h"
 #include "core/rgm/method_order.h"
 #include "core/rgm/method_exec.h"
@@ -285,6 +286,25 @@ static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method met
 		    method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), u);
 }
 
+/* The last step of a stop.  False: nothing is left, so it is not needed. */
+static bool launch_let_go(struct rgm_rs *rs, struct core_update *u)
+{
+	_cleanup_free_ char *left = let_go_obstacle(rs), *text = NULL;
+	struct rs_local *l = &rs->here;
+
+	if (!left)
+		return false;
+	text = xasprintf("stopped, but its stop method had left %s", left);
+	set_text(&l->left_by, text);
+	core_note(u, "warning", "resource %s is %s; correct that method", rs->name, text);
+	l->running = METHOD_POSTNET_STOP;
+	l->lets_go = true;
+	l->killed = false;
+	l->run = exec_begin_run(rs->rg);
+	core_push(&u->run, let_go_run(rs));
+	return true;
+}
+
 static const enum rt_method up_method[]   = { METHOD_PRENET_START, METHOD_START, METHOD_MONITOR_START };
 static const enum rt_method down_method[] = { METHOD_COUNT, METHOD_POSTNET_STOP, METHOD_STOP, METHOD_MONITOR_STOP };
 
@@ -379,6 +399,8 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 		launch_method(rgm, rs, method, u);
 		return true;
 	}
+	if (method == METHOD_POSTNET_STOP && launch_let_go(rs, u))
+		return true;
 	l->unstarted &= goal < l->phase;
 	l->phase = goal > l->phase ? l->phase + 1 : l->phase - 1;
 	l->ran |= l->phase >= PHASE_UP;
@@ -516,7 +538,8 @@ void exec_kill(struct rgm_rg *rg, struct core_update *u)
 		if (l->running == METHOD_COUNT)
 			continue;
 		l->killed = true;
-		core_note(u, "notice", "method <%s> of resource <%s> is killed", rg->rs[i]->rt->methods[l->running], rg->rs[i]->name);
+		core_note(u, "notice", "method <%s> of resource <%s> is killed", l->lets_go ? LET_GO : rg->rs[i]->rt->methods[l->running],
+			  rg->rs[i]->name);
 		core_push(&u->kill, method_kill_json(&(struct method_kill) { .run = (int64_t)l->run }));
 	}
 }
@@ -535,13 +558,15 @@ void exec_set_proxy_state(struct rgm *rgm, struct rgm_rs *rs, bool online, struc
 
 void exec_clear_failed_stop(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 {
+	_cleanup_free_ char *left = let_go_obstacle(rs);
+
 	if (!rs->here.stop_failed)
 		return;
 	rs->here.stop_failed = false;
 	rs->here.start_failed = rs->here.monitor_failed = false;
 	/* An administrator cannot give up the disks of a device group by hand, so Postnet_stop runs again before another node gets them. */
 	if (!rs->rt->is_device_group || rs_goal_here(rs) != PHASE_OFF)
-		rs->here.phase = PHASE_OFF;
+		rs->here.phase = left && rs_goal_here(rs) == PHASE_OFF ? PHASE_PRENET : PHASE_OFF;
 	exec_run_next(rgm, rs->rg, u);
 }
 
@@ -595,6 +620,8 @@ static void method_done(struct rgm *rgm, struct rgm_rs *rs, enum rt_method metho
 			stop_failed(rs, method);
 			break;
 		}
+		if (method == METHOD_POSTNET_STOP && launch_let_go(rs, u))
+			break;
 		l->phase--;
 		l->undone = method == METHOD_STOP && rs_declares(rs, METHOD_PRENET_START) && (rs_is_elected(rs) || !rs_declares(rs, METHOD_START));
 		if (l->phase < PHASE_UP)
@@ -711,6 +738,25 @@ static struct rgm_rg *end_run(struct rgm *rgm, uint64_t run)
 	return rg;
 }
 
+/* A failure counts also if the look shows nothing: the disk may still be mounted in another namespace. */
+static void let_go_ended(struct rgm *rgm, struct rgm_rs *rs, const struct method_result *result, bool ok, struct core_update *u)
+{
+	_cleanup_free_ char *left = let_go_obstacle(rs), *cause = NULL;
+	char said[OUTPUT_IN_REPORT];
+
+	last_words(result, said);
+	if (left || !ok) {
+		cause = xasprintf("this node still has %s; remove it by hand (%s)", left ?: "a disk in use",
+				  ok ? "it may belong to other software" : failure_cause(result) ?: said);
+		core_note(u, "error", "resource %s has failed to stop: %s", rs->name, cause);
+	}
+	set_text(&rs->here.cause, cause);
+	rs->here.running = METHOD_COUNT;
+	rs->here.lets_go = rs->here.status_set = false;
+	method_done(rgm, rs, METHOD_POSTNET_STOP, !cause, u);
+	exec_run_next(rgm, rs->rg, u);
+}
+
 static void take_result(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u)
 {
 	_cleanup_free_ char *output = NULL;
@@ -726,6 +772,10 @@ static void take_result(struct rgm *rgm, uint64_t run, const struct method_resul
 
 		if (method == METHOD_COUNT || rs->here.run != run)
 			continue;
+		if (rs->here.lets_go) {
+			let_go_ended(rgm, rs, result, ok, u);
+			return;
+		}
 		if (ok && result->has.left)
 			ok = !streq(leftovers(rs, method) ? leftovers(rs, method) : "", "fail");
 		rs->here.running = METHOD_COUNT;
@@ -742,7 +792,7 @@ static void take_result(struct rgm *rgm, uint64_t run, const struct method_resul
 		}
 		method_done(rgm, rs, method, ok || gives_up_anyway(rs, method, u), u);
 		if (rs->here.phase < PHASE_UP && (method == METHOD_POSTNET_STOP || (method == METHOD_STOP && !rs_declares(rs, METHOD_POSTNET_STOP))))
-			holdings_note_leftovers(rs, u);
+			let_go_note_rest(rs, u);
 		exec_run_next(rgm, rg, u);
 		service_ended(rgm, rs->rt, u);
 		return;

@@ -94,14 +94,29 @@ static enum data_kind disk_kind(const struct rgm *rgm, unsigned id)
 		       : DATA_UNFENCED_DISK;
 }
 
+/* 0: none. */
+static unsigned disk_of_key(const json_t *disks, const char *key)
+{
+	for (unsigned id = 0; disks && thing_has_identity(key) && (id = disktable_next(disks, id));)
+		if (streq(disk_key(disks, id), key + strlen(DISK_KEY)))
+			return id;
+	return 0;
+}
+
 static enum data_kind kind_of_key(const struct rgm *rgm, const char *key, enum data_kind otherwise)
 {
 	const json_t *disks = thing_has_identity(key) ? table(rgm, DISKTABLE) : NULL;
+	unsigned id = disk_of_key(disks, key);
 
-	for (unsigned id = 0; disks && (id = disktable_next(disks, id));)
-		if (streq(disk_key(disks, id), key + strlen(DISK_KEY)))
-			return disk_kind(rgm, id);
-	return disks ? DATA_UNKNOWN_DISK : otherwise;
+	return id ? disk_kind(rgm, id) : disks ? DATA_UNKNOWN_DISK : otherwise;
+}
+
+bool thing_is_local_disk(const struct rgm *rgm, const char *key)
+{
+	const json_t *disks = table(rgm, DISKTABLE);
+	unsigned id = disk_of_key(disks, key);
+
+	return id && nodeset_count(disktable_nodes(disks, table(rgm, "infrastructure"), id)) == 1;
 }
 
 enum data_kind thing_kind_now(const struct rgm *rgm, const char *key, const json_t *kind)

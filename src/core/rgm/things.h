@@ -39,4 +39,5 @@ enum data_kind thing_kind(const json_t *kind);
 enum data_kind thing_kind_now(const struct rgm *rgm, const char *key, const json_t *kind);
 bool thing_is_disk(enum data_kind kind);
 bool thing_has_identity(const char *key);
+bool thing_is_local_disk(const struct rgm *rgm, const char *key); /* only one node has a path to it */
 bool things_include(const json_t *things, const json_t *part);

@@ -60,9 +60,13 @@ static bool is_ip(int family)
 	return family == AF_INET || family == AF_INET6;
 }
 
-static bool is_lasting(const struct ifaddrmsg *a)
+static bool is_autoconfigured(struct nlmsghdr *h)
 {
-	return is_ip(a->ifa_family) && (a->ifa_flags & IFA_F_PERMANENT) && a->ifa_scope != RT_SCOPE_LINK;
+	const struct ifaddrmsg *a = nlmsg_data(h);
+	uint32_t flags = number(attribute(h, sizeof *a, IFA_FLAGS), a->ifa_flags);
+
+	return a->ifa_scope == RT_SCOPE_LINK || (a->ifa_family == AF_INET6 && !(flags & IFA_F_PERMANENT) &&
+						 (flags & (IFA_F_MANAGETEMPADDR | IFA_F_TEMPORARY)));
 }
 
 static bool read_address(const struct dump *all, struct nlmsghdr *h, struct net_object *ret)
@@ -70,8 +74,10 @@ static bool read_address(const struct dump *all, struct nlmsghdr *h, struct net_
 	const struct ifaddrmsg *a = nlmsg_data(h);
 	char text[NET_IP_TEXT];
 
-	if (!is_lasting(a))
+	if (!is_ip(a->ifa_family) || is_autoconfigured(h))
 		return false;
+	ret->expires = !(a->ifa_flags & IFA_F_PERMANENT);
+	ret->link = (int)a->ifa_index;
 	ret->ip = ip_in(attribute(h, sizeof *a, IFA_LOCAL) ?: attribute(h, sizeof *a, IFA_ADDRESS),
 			a->ifa_family);
 	text_printf(ret->key, sizeof ret->key, "address %s", net_ip_text(&ret->ip, text));
@@ -126,11 +132,14 @@ static bool read_link(const struct dump *all, struct nlmsghdr *h, struct net_obj
 {
 	struct nlattr *name = attribute(h, sizeof(struct ifinfomsg), IFLA_IFNAME);
 	struct nlattr *info = attribute(h, sizeof(struct ifinfomsg), IFLA_LINKINFO);
+	struct nlattr *kind = info ? nla_find(nla_data(info), nla_len(info), IFLA_INFO_KIND) : NULL;
 
-	if (!name || !info || !nla_find(nla_data(info), nla_len(info), IFLA_INFO_KIND) ||
+	if (!name || !kind ||
 	    strncmp(nla_get_string(name), TUNNEL_PREFIX, strlen(TUNNEL_PREFIX)) == 0)
 		return false;
 	text_printf(ret->key, sizeof ret->key, "link %s", nla_get_string(name));
+	ret->is_for_guests = text_has_word("bridge veth tun", " ", nla_get_string(kind));
+	ret->link = ((const struct ifinfomsg *)nlmsg_data(h))->ifi_index;
 	return true;
 }
 
@@ -150,36 +159,36 @@ static bool read_filter(const struct dump *all, struct nlmsghdr *h, struct net_o
 }
 
 static const struct {
-	int protocol, get, remove;
+	int protocol, get, add, remove;
 	size_t head;
 	unsigned groups[2];
 	bool (*read)(const struct dump *all, struct nlmsghdr *h, struct net_object *ret);
 } kinds[NET_OBJECT_KIND_COUNT] = {
 	[NET_FILTER] = { NETLINK_NETFILTER,
 			 NFT_MESSAGE(NFT_MSG_GETRULE),
-			 0,
+ NFT_MESSAGE(NFT_MSG_NEWRULE), NFT_MESSAGE(NFT_MSG_DELRULE),
 			 sizeof(struct nfgenmsg),
 			 { NFNLGRP_NFTABLES },
 			 read_filter },
 	[NET_RULE] = { NETLINK_ROUTE,
-		       RTM_GETRULE,
+		       RTM_GETRULE, RTM_NEWRULE,
 		       RTM_DELRULE,
 		       sizeof(struct fib_rule_hdr),
 		       { RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE },
 		       read_rule },
 	[NET_ROUTE] = { NETLINK_ROUTE,
-			RTM_GETROUTE,
+			RTM_GETROUTE, RTM_NEWROUTE,
 			RTM_DELROUTE,
 			sizeof(struct rtmsg),
 			{ RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE },
 			read_route },
 	[NET_ADDRESS] = { NETLINK_ROUTE,
-			  RTM_GETADDR,
+			  RTM_GETADDR, RTM_NEWADDR,
 			  RTM_DELADDR,
 			  sizeof(struct ifaddrmsg),
 			  { RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR },
 			  read_address },
-	[NET_LINK] = { NETLINK_ROUTE, RTM_GETLINK, 0, sizeof(struct ifinfomsg), { RTNLGRP_LINK }, read_link },
+	[NET_LINK] = { NETLINK_ROUTE, RTM_GETLINK, RTM_NEWLINK, RTM_DELLINK, sizeof(struct ifinfomsg), { RTNLGRP_LINK }, read_link },
 };
 
 /* ---- all kinds ---- */
@@ -226,7 +235,7 @@ static int remove_object(enum net_object_kind kind, struct nlmsghdr *h)
 	int r = socket ? nl_connect(socket, NETLINK_ROUTE) : -NLE_NOMEM;
 
 	if (r == 0)
-		r = nl_send_simple(socket, kinds[kind].remove, 0, nlmsg_data(h), (size_t)nlmsg_datalen(h));
+		r = nl_send_simple(socket, kinds[kind].remove, 0, nlmsg_data(h), kind == NET_LINK ? kinds[kind].head : (size_t)nlmsg_datalen(h));
 	if (r >= 0)
 		r = nl_wait_for_ack(socket);
 	return r == -NLE_OBJ_NOTFOUND || r == -NLE_NODEV || r == -NLE_NOADDR ? 0 : r;
@@ -255,7 +264,7 @@ int net_objects_each(enum net_object_kind kind, bool (*found)(void *ctx, const s
 		struct nlmsghdr *h = nlmsg_hdr(dump.v[i]);
 		struct net_object object = { .kind = kind };
 
-		if (!kinds[kind].read(&dump, h, &object) || !found(ctx, &object) || !kinds[kind].remove)
+		if (!kinds[kind].read(&dump, h, &object) || !found(ctx, &object) || kind == NET_FILTER)
 			continue;
 		r = remove_object(kind, h);
 		if (r < 0)
@@ -285,4 +294,30 @@ bool net_objects_changed(int fd)
 	while (count < EVENTS_MAX && (recv(fd, &byte, 1, MSG_DONTWAIT) >= 0 || errno == ENOBUFS))
 		count++;
 	return count;
+}
+
+/* Each change of a link is announced as a new link, but only its creation changes all flags. */
+static bool creates(enum net_object_kind kind, const struct nlmsghdr *h)
+{
+	return h->nlmsg_type == kinds[kind].add &&
+	       (kind != NET_LINK || ((const struct ifinfomsg *)nlmsg_data(h))->ifi_change == UINT32_MAX);
+}
+
+void net_objects_in_event(const void *messages, size_t size,
+			  void (*found)(void *ctx, const struct net_object *object, bool is_removed), void *ctx)
+{
+	_cleanup_free_ struct nlmsghdr *first = memcpy(xcalloc(1, size), messages, size);
+	int left = (int)size;
+
+	if (size >= sizeof *first)
+		first->nlmsg_len = MIN(first->nlmsg_len, (uint32_t)size);
+	for (struct nlmsghdr *h = first; nlmsg_ok(h, left); h = nlmsg_next(h, &left))
+		for (enum net_object_kind kind = 0; kind < NET_OBJECT_KIND_COUNT; kind++) {
+			struct net_object object = { .kind = kind };
+			bool is_removed = h->nlmsg_type == kinds[kind].remove;
+
+			if (nlmsg_valid_hdr(h, (int)kinds[kind].head) && (is_removed || creates(kind, h)) &&
+			    kinds[kind].read(&(struct dump){ 0 }, h, &object))
+				found(ctx, &object, is_removed);
+		}
 }

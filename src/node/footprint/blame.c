@@ -1,10 +1,12 @@
 /* A new thing belongs to the first of these that exists:
  *
  *   1. the resources that name its mount point, if one of their methods is open
- *   2. the resources with an open watched method that had the same thing at their last start
- *   3. all resources with an open watched method
- *   4. BLAME_STRAY, if it is a disk that is mounted for writing, or a further address of an adapter
+ *   2. the watched resource that the witness has seen to make it
+ *   3. the resources with an open watched method that had the same thing at their last start
+ *   4. all resources with an open watched method.  That is only a suspicion, so it is never removed
+ *   5. BLAME_STRAY, if it is a disk that is mounted for writing, or a further address of an adapter
  *
+ * 3 and 4 do not apply if the witness has seen other software make it.
  * Other new things are the business of the administrator and of other software. */
 #include "node/footprint/blame.h"
 
@@ -13,24 +15,40 @@
 
 #define REMOVAL "removal of "
 
-/* The parts of the state.  All but "windows" have the id of a thing as key. */
+/* How the owner of a thing is known. */
+enum evidence {
+	SUSPECTED,
+	PROVEN,
+	PROVEN_LATE, /* after its start, so the other nodes may not have its claim */
+};
+
+/* The parts of the state. */
 #define FIRST(blame)   ju_obj(blame, "first")	/* the first look */
 #define LAST(blame)    ju_obj(blame, "last")	/* the last one */
-#define OWNERS(blame)  ju_obj(blame, "owners")	/* {resource: true} */
+#define OWNERS(blame)  ju_obj(blame, "owners")	/* by id: {resource: evidence} */
 #define WINDOWS(blame) ju_obj(blame, "windows") /* by run: {"rs", "watch"} */
+#define WATCHED(blame) ju_obj(blame, "watched") /* the resources that have had a watched method */
+#define MAKERS(blame)  ju_obj(blame, "makers")	/* by id or device: a resource, or FOREIGN */
+#define OLDER(blame)   ju_obj(blame, "older")	/* the same from before the last look */
+#define FOREIGN	       ""
 
 json_t *blame_new(const json_t *first_look)
 {
-	return ju_pack("{sO,sO,s{},s{}}", "first", first_look, "last", first_look, "owners", "windows");
+	return ju_pack("{sO,sO,s{},s{},s{},s{},s{}}", "first", first_look, "last", first_look, "owners",
+		       "windows", "watched", "makers", "older");
 }
+
+static void compare(json_t *blame, const json_t *look);
 
 void blame_open(json_t *blame, int64_t run, const char *resource, const json_t *watch)
 {
 	_cleanup_free_ char *key = xasprintf("%" PRId64, run);
 
 	ju_set_new(WINDOWS(blame), key, ju_pack("{ss,sO}", "rs", resource, "watch", watch));
+	if (ju_bool(watch, "any", false))
+		ju_set_bool(WATCHED(blame), resource, true);
 	if (json_array_size(ju_arr(watch, "points"))) /* they may be mounted already */
-		blame_look(blame, LAST(blame));
+		compare(blame, LAST(blame));
 }
 
 void blame_close(json_t *blame, int64_t run)
@@ -38,6 +56,26 @@ void blame_close(json_t *blame, int64_t run)
 	_cleanup_free_ char *key = xasprintf("%" PRId64, run);
 
 	json_object_del(WINDOWS(blame), key);
+}
+
+/* NULL: not known. */
+static const char *maker_of(const json_t *blame, const char *what)
+{
+	return ju_str(MAKERS(blame), what, NULL) ?: ju_str(OLDER(blame), what, NULL);
+}
+
+void blame_witness(json_t *blame, const char *what, bool is_removed, const char *resource)
+{
+	_cleanup_free_ char *removal = xasprintf(REMOVAL "%s", what);
+	const char *done = is_removed ? removal : what, *undone = is_removed ? what : removal;
+	const char *earlier = maker_of(blame, done);
+	bool is_watched = resource && json_object_get(WATCHED(blame), resource);
+
+	json_object_del(MAKERS(blame), undone);
+	json_object_del(OLDER(blame), undone);
+	/* Who replaces an object has not made it.  But a disk is mounted by the last one who has opened it. */
+	if (!earlier || text_after(what, "device "))
+		ju_set_str(MAKERS(blame), done, is_watched ? resource : FOREIGN);
 }
 
 /* ---- owners ---- */
@@ -65,7 +103,7 @@ static bool blame_methods(json_t *blame, const char *id, const struct kernel_thi
 			continue;
 		if (!ju_obj(OWNERS(blame), id) || json_object_get(ju_obj(OWNERS(blame), id), BLAME_STRAY))
 			ju_set_new(OWNERS(blame), id, json_object());
-		ju_set_bool(ju_obj(OWNERS(blame), id), ju_str(window, "rs", ""), true);
+		ju_set_int(ju_obj(OWNERS(blame), id), ju_str(window, "rs", ""), reason == IS_OPEN ? SUSPECTED : PROVEN);
 		found = true;
 	}
 	return found;
@@ -89,19 +127,49 @@ static bool is_stray(const json_t *blame, const char *id, const struct kernel_th
 	if (ju_obj(FIRST(blame), id))
 		return false;
 	return is_mount(thing) ? !thing->local && !thing->network && !is_of_own_disk(blame, id, thing)
-			       : thing->alias;
+			       : thing->alias && !thing->expires;
+}
+
+static bool has_window(const json_t *blame, const char *resource)
+{
+	const char *run;
+	json_t *window;
+
+	json_object_foreach(WINDOWS(blame), run, window)
+		if (streq(ju_str(window, "rs", ""), resource) && ju_bool(ju_obj(window, "watch"), "any", false))
+			return true;
+	return false;
+}
+
+/* A daemon may change its routes and rules all day.  They are not worth a claim each. */
+static void blame_maker(json_t *blame, const char *id, const struct kernel_thing *thing, const char *maker)
+{
+	bool is_late = !has_window(blame, maker);
+
+	if (!is_late || thing->exclusive || (streq(thing->what, "link") && !thing->stays))
+		ju_set_new(OWNERS(blame), id, ju_pack("{si}", maker, is_late ? PROVEN_LATE : PROVEN));
+}
+
+/* The witness misses some mounts, and an IPv6 address that the kernel announces later.  An address with a
+ * lifetime mostly comes from DHCP. */
+static bool blame_by_time(json_t *blame, const char *id, const struct kernel_thing *thing)
+{
+	return ((is_mount(thing) || thing->alias) && blame_methods(blame, id, thing, HAD_IT)) ||
+	       (!thing->expires && blame_methods(blame, id, thing, IS_OPEN));
 }
 
 static void find_owners(json_t *blame, const char *id, const json_t *json, bool is_new)
 {
 	_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(json);
+	const char *maker = maker_of(blame, is_mount(thing) ? thing->device : id);
 
 	if ((is_mount(thing) && blame_methods(blame, id, thing, NAMES_POINT)) || !is_new ||
 	    (is_mount(thing) && !thing->has.source))
 		return;
-	if (!blame_methods(blame, id, thing, HAD_IT) && !blame_methods(blame, id, thing, IS_OPEN) &&
-	    is_stray(blame, id, thing))
-		ju_set_new(OWNERS(blame), id, ju_pack("{sb}", BLAME_STRAY, true));
+	if (maker && !streq(maker, FOREIGN))
+		blame_maker(blame, id, thing, maker);
+	else if (((maker && !is_mount(thing)) || !blame_by_time(blame, id, thing)) && is_stray(blame, id, thing))
+		ju_set_new(OWNERS(blame), id, ju_pack("{si}", BLAME_STRAY, SUSPECTED));
 }
 
 /* What a method has removed cannot be put back. */
@@ -109,12 +177,14 @@ static void note_removal(json_t *blame, const char *id, const json_t *json)
 {
 	_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(json);
 	_cleanup_free_ char *removal = xasprintf(REMOVAL "%s", id);
+	const char *maker = maker_of(blame, removal);
 
-	if (json_object_del(OWNERS(blame), id) < 0 && !is_mount(thing) && !thing->stays)
+	if (json_object_del(OWNERS(blame), id) < 0 && !is_mount(thing) && !thing->expires &&
+	    !streq(thing->what, "filter") && (!maker || has_window(blame, maker)))
 		(void)blame_methods(blame, removal, thing, IS_OPEN);
 }
 
-void blame_look(json_t *blame, const json_t *look)
+static void compare(json_t *blame, const json_t *look)
 {
 	_cleanup_json_ json_t *before = json_incref(LAST(blame));
 	const char *id;
@@ -133,13 +203,24 @@ void blame_look(json_t *blame, const json_t *look)
 			json_object_del(OWNERS(blame), id);
 }
 
+void blame_look(json_t *blame, const json_t *look)
+{
+	compare(blame, look);
+	json_object_set(blame, "older", MAKERS(blame));
+	ju_set_new(blame, "makers", json_object());
+}
+
 /* ---- results ---- */
 
-/* Other software makes links, and gives adapters their address, also while a method runs.  It would not put
- * them back after a rejoin; after a reboot it does. */
-static bool may_be_foreign(const struct kernel_thing *thing)
+static enum evidence evidence_of(const json_t *owners)
 {
-	return streq(thing->what, "link") || (streq(thing->what, "address") && !thing->alias);
+	enum evidence found = SUSPECTED;
+	const char *resource;
+	json_t *v;
+
+	json_object_foreach((json_t *)owners, resource, v)
+		found = MAX(found, (enum evidence)json_integer_value(v));
+	return found;
 }
 
 /* A thing that the machine had at the start may be its own, even if it came back while a method ran. */
@@ -154,8 +235,10 @@ static json_t *owned_thing(const json_t *blame, const char *id)
 		thing = (struct kernel_thing){ .key = id, .what = "removal", .local = true, .stays = true };
 	thing.shared = json_object_size(owners) > 1;
 	thing.local |= is_mount(&thing) && is_of_own_disk(blame, id, &thing);
-	thing.stays |= json_object_get(owners, BLAME_STRAY) || may_be_foreign(&thing) ||
-		       (!is_mount(&thing) && ju_obj(FIRST(blame), id));
+	thing.local |= evidence_of(owners) == PROVEN_LATE && !thing.exclusive;
+	thing.exclusive &= is_mount(&thing) || !ju_obj(FIRST(blame), id);
+	thing.proven = evidence_of(owners) != SUSPECTED && (is_mount(&thing) || !ju_obj(FIRST(blame), id));
+	thing.stays |= !thing.proven || (is_mount(&thing) && evidence_of(owners) == PROVEN_LATE);
 	return kernel_thing_json(&thing);
 }
 
@@ -192,6 +275,8 @@ static int judge_owned(const char *id, const json_t *owners, const struct kernel
 		return err_set(err, -EBUSY, "%s is mounted for writing", id);
 	if (is_stray)
 		return plan->agents ? err_set(err, -EBUSY, "a service may have added the %s", id) : 0;
+	if (thing->stays && !thing->exclusive && !has_running_owner(owners, plan))
+		return 0;
 	return thing->stays ? err_set(err, -EBUSY, "only a reboot undoes the %s", id) : 1;
 }
 

@@ -3,11 +3,13 @@
 #include <errno.h>
 #include <fnmatch.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 
 #include "base/shapes/effects.h"
 #include "network/net/guard.h"
 #include "network/net/objects.h"
 #include "network/net/private.h"
+#include "node/footprint/witness.h"
 #include "storage/devd/scan.h"
 #include "storage/mount/mountinfo.h"
 
@@ -36,11 +38,18 @@ static bool is_device(const char *path, dev_t number)
 	return stat(path, &st) == 0 && S_ISBLK(st.st_mode) && st.st_rdev == number;
 }
 
-/* "": the disk has no strong identity, or the source is a volume.  btrfs has a device number of its own. */
-static const char *identity_of(const struct mount_entry *m, struct scan *disks)
+/* btrfs has a device number of its own. */
+static dev_t device_of(const struct mount_entry *m)
 {
 	struct stat st;
-	dev_t number = stat(m->source, &st) == 0 && S_ISBLK(st.st_mode) ? st.st_rdev : m->device;
+
+	return stat(m->source, &st) == 0 && S_ISBLK(st.st_mode) ? st.st_rdev : m->device;
+}
+
+/* "": the disk has no strong identity, or the source is a volume. */
+static const char *identity_of(const struct mount_entry *m, struct scan *disks)
+{
+	dev_t number = device_of(m);
 
 	if (!disks->empty)
 		scan_disks(disks);
@@ -58,6 +67,9 @@ static const char *identity_of(const struct mount_entry *m, struct scan *disks)
 static void add_mount(const struct mount_entry *m, const char *identity, json_t *things)
 {
 	bool network = is_network(m), lasts = network || is_on_disk(m);
+	bool exclusive = is_on_disk(m) && m->writable && !text_has_word("gfs2 ocfs2", " ", m->type);
+	dev_t number = streq(m->type, "btrfs") ? device_of(m) : m->device;
+	_cleanup_free_ char *device = xasprintf(WITNESS_DEVICE, major(number), minor(number));
 	_cleanup_free_ char *id = xasprintf("%s on %s", m->source, m->point);
 	_cleanup_json_ json_t *id_text = ju_string(id);
 	_cleanup_free_ char *key = *identity ? xasprintf("disk %s", identity)
@@ -69,7 +81,7 @@ static void add_mount(const struct mount_entry *m, const char *identity, json_t 
 							     .what = "mount",
 							     .point = m->point,
 							     .source = lasts ? m->source : NULL,
-							     .network = network,
+							     .device = device, .exclusive = exclusive, .network = network,
 							     .local = !lasts || !m->writable }));
 }
 
@@ -100,19 +112,27 @@ static int add_mounts(json_t *known_disks, json_t *things, struct err *err)
 struct listing {
 	uint32_t private_network;
 	json_t *things;
+	json_t *for_guests; /* the indexes of such links */
 };
 
+/* A network for guests may be the same on each node, and other software may have guests on it. */
 static bool add_object(void *ctx, const struct net_object *object)
 {
 	const struct listing *l = ctx;
 	_cleanup_json_ json_t *id = ju_string(object->key);
+	_cleanup_free_ char *link = xasprintf("%d", object->link);
+	bool is_for_guests = object->is_for_guests || (!object->is_alias && json_object_get(l->for_guests, link));
+	const struct kernel_thing thing = { .key = object->key,
+					    .what = net_object_names[object->kind],
+					    .alias = object->is_alias,
+					    .expires = object->expires,
+					    .exclusive = object->kind == NET_ADDRESS && !is_for_guests,
+					    .stays = object->kind == NET_FILTER || is_for_guests };
 
+	if (object->is_for_guests)
+		ju_set_bool(l->for_guests, link, true);
 	if (!private_has(l->private_network, &object->ip))
-		ju_set_new(l->things, json_string_value(id),
-			   kernel_thing_json(&(struct kernel_thing){ .key = object->key,
-								     .what = net_object_names[object->kind],
-								     .alias = object->is_alias,
-								     .stays = object->kind == NET_FILTER }));
+		ju_set_new(l->things, json_string_value(id), kernel_thing_json(&thing));
 	return false;
 }
 
@@ -121,12 +141,13 @@ static bool add_object(void *ctx, const struct net_object *object)
 static int add_network(uint32_t private_network, json_t *things, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist guarded = { 0 };
-	struct listing listing = { private_network, things };
+	_cleanup_json_ json_t *for_guests = json_object();
+	struct listing listing = { private_network, things, for_guests };
 	int r = 0;
 
 	if (net_guarded_list(&guarded) < 0)
 		return 0;
-	for (enum net_object_kind kind = 0; kind < NET_OBJECT_KIND_COUNT && r == 0; kind++)
+	for (enum net_object_kind kind = NET_OBJECT_KIND_COUNT; kind-- > 0 && r == 0;) /* links first */
 		r = net_objects_each(kind, add_object, &listing, err);
 	(void)net_guarded_list(&guarded); /* without it, too much is blamed on services */
 	FOR_ALL(address, guarded) {

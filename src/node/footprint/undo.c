@@ -64,6 +64,34 @@ static bool is_to_remove(void *things, const struct net_object *object)
 	return true;
 }
 
+/* Mounts first: a file server may be behind one of the routes. */
+static int remove_all(json_t *things, struct err *err)
+{
+	int r = unmount_all(things, err);
+
+	for (enum net_object_kind kind = 0;
+	     kind < NET_OBJECT_KIND_COUNT && r == 0 && json_object_size(things); kind++)
+		r = net_objects_each(kind, is_to_remove, things, err);
+	return r;
+}
+
+int footprint_remove(const struct strlist *names, struct err *err)
+{
+	_cleanup_json_ json_t *things = NULL, *disks = json_object();
+	int r = look(&(struct look_settings){ .disks = disks }, &things, err);
+	const char *id;
+	void *next;
+	json_t *v;
+
+	json_object_foreach_safe(things, next, id, v) {
+		_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(v);
+
+		if (!thing->exclusive || !strlist_has(names, thing->has.point ? thing->point : thing->key))
+			json_object_del(things, id);
+	}
+	return r < 0 ? r : remove_all(things, err);
+}
+
 /* The kernel refuses O_EXCL while anything is mounted from the disk, in whatever namespace.  If the writes
  * fail, the disk is fenced or gone, and the kernel drops them. */
 static int release_device(const char *path, struct err *err)
@@ -105,12 +133,8 @@ int footprint_undo(json_t *blame, const struct look_settings *settings, const st
 	_cleanup_json_ json_t *things = NULL, *left = NULL;
 	int r = things_to_undo(blame, settings, plan, &things, err);
 
-	/* Mounts first: a file server may be behind one of the routes. */
 	if (r == 0)
-		r = unmount_all(things, err);
-	for (enum net_object_kind kind = 0;
-	     kind < NET_OBJECT_KIND_COUNT && r == 0 && json_object_size(things); kind++)
-		r = net_objects_each(kind, is_to_remove, things, err);
+		r = remove_all(things, err);
 	for (size_t i = 0; i < plan->commands.n && r == 0; i++)
 		r = program_do((const char *const *)plan->commands.v[i]->argv.v, NULL, err);
 	if (r == 0)

@@ -9,3 +9,5 @@ int footprint_check_undo(json_t *blame, const struct look_settings *settings, co
 /* No process of a service may be left.  Waits for the disks without a limit: failfastd has the deadline. */
 int footprint_undo(json_t *blame, const struct look_settings *settings, const struct undo_plan *plan,
 		   struct err *err);
+/* Only these things: mount points, and keys of addresses. */
+int footprint_remove(const struct strlist *names, struct err *err);

@@ -10,8 +10,10 @@
 #include "network/net/objects.h"
 #include "node/footprint/blame.h"
 #include "node/footprint/look.h"
+#include "node/footprint/witness.h"
 
 #define MOUNTINFO "/proc/self/mountinfo"
+#define TIDY_MS 600000 /* between two clean-ups of what the witness has seen */
 
 /* The kernel reports a change of the mounts once for each open file, so the loop needs one of its own. */
 enum source { MOUNTS, MOUNTS_OF_LOOP, ADDRESSES, ROUTES, FILTERS, SOURCE_COUNT };
@@ -19,7 +21,9 @@ enum source { MOUNTS, MOUNTS_OF_LOOP, ADDRESSES, ROUTES, FILTERS, SOURCE_COUNT }
 struct footprint_watch {
 	struct footprint_config config;
 	int fd[SOURCE_COUNT]; /* FILTERS: negative if the kernel has none */
-	uv_poll_t mounts, addresses;
+	uv_poll_t mounts, addresses, witnessed;
+	uv_timer_t tidy;
+	struct witness *witness; /* NULL: the kernel has none */
 	json_t *blame;
 	uint64_t begun, ended; /* numbers of looks */
 	bool is_stale;	       /* the kernel has changed since the last look began */
@@ -68,6 +72,8 @@ static void on_looked(uv_work_t *request, int status)
 	if (!result && !w->has_failed)
 		log_err("%s; what services do to the kernel cannot be watched", w->err.text);
 	w->has_failed = !result;
+	if (w->witness)
+		witness_read(w->witness);
 	if (result)
 		blame_look(w->blame, result);
 	w->config.looked(w->config.ctx);
@@ -124,6 +130,40 @@ const json_t *footprint_blame(const struct footprint_watch *w)
 	return w->blame;
 }
 
+static void on_change(void *ctx, const char *what, bool is_removed, const char *resource)
+{
+	blame_witness(((struct footprint_watch *)ctx)->blame, what, is_removed, resource);
+}
+
+static void on_witnessed(uv_poll_t *poll, int status, int events)
+{
+	witness_read(((struct footprint_watch *)poll->data)->witness);
+}
+
+static void on_tidy(uv_timer_t *timer)
+{
+	struct footprint_watch *w = timer->data;
+
+	witness_tidy(w->witness);
+	read_events(w);
+	begin_look(w);
+}
+
+static void call_witness(struct footprint_watch *w)
+{
+	struct err err = { 0 };
+
+	if (witness_new(on_change, w, &w->witness, &err) < 0) {
+		log_warn("%s; so less of what services leave can be undone", err.text);
+		return;
+	}
+	w->witnessed.data = w->tidy.data = w;
+	(void)uv_poll_init(w->config.loop, &w->witnessed, witness_fd(w->witness)); /* these cannot fail */
+	(void)uv_poll_start(&w->witnessed, UV_READABLE, on_witnessed);
+	(void)uv_timer_init(w->config.loop, &w->tidy);
+	(void)uv_timer_start(&w->tidy, on_tidy, TIDY_MS, TIDY_MS);
+}
+
 static int open_sources(int fd[SOURCE_COUNT], struct err *err)
 {
 	fd[MOUNTS] = open(MOUNTINFO, O_RDONLY | O_CLOEXEC);
@@ -164,6 +204,7 @@ int footprint_watch_new(const struct footprint_config *config, struct footprint_
 	(void)uv_poll_init(config->loop, &w->addresses, w->fd[ADDRESSES]);
 	(void)uv_poll_start(&w->mounts, UV_PRIORITIZED, on_event);
 	(void)uv_poll_start(&w->addresses, UV_READABLE, on_event);
+	call_witness(w);
 	*ret = TAKE_PTR(w);
 	return 0;
 }

@@ -386,7 +386,7 @@ static int run_start(struct run *run, struct spawn *spawn, int64_t timeout_ms, c
 	run->out_fd = out[0];
 	run->report_fd = report[0];
 	run->status_fd = -1;
-	tree_new(&run->tree, project);
+	tree_new(&run->tree, project, run->of);
 	spawn->cgroup_fd = run->tree.fd;
 	run->started_ms = (int64_t)(clock_ns(CLOCK_REALTIME) / 1000000);
 	run->begun_ns = clock_ns(CLOCK_MONOTONIC);

@@ -354,7 +354,7 @@ int tag_fork(struct tag *tag, const char *project)
 	spec.listen_fd = keep_listen(tag->id);
 	if (spec.listen_fd < 0)
 		return spec.listen_fd;
-	tree_new(&tag->tree, project);
+	tree_new(&tag->tree, project, tag->of);
 	spec.tree = tag->tree;
 	r = super_fork(&spec, &tag->ctl_fd, &tag->super_fd);
 	close(spec.listen_fd);

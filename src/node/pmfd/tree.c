@@ -10,6 +10,7 @@
 
 #include "base/macros.h"
 #include "base/scan.h"
+#include "network/gate/cgroup_owner.h"
 #include "node/pmfd/cgroup.h"
 #include "storage/mount/mountinfo.h"
 
@@ -135,7 +136,7 @@ const char *tree_project(const char *name, char project[TREE_NAME_MAX])
 	return project;
 }
 
-void tree_new(struct tree *tree, const char *project)
+void tree_new(struct tree *tree, const char *project, const char *owner)
 {
 	_cleanup_free_ char *dir = xasprintf("%s%s", *project ? TREE_PROJECT : "", project);
 
@@ -150,6 +151,7 @@ void tree_new(struct tree *tree, const char *project)
 		(void)snprintf(tree->name, sizeof tree->name, "%s%st%u", dir, *dir ? "/" : "", place.next++);
 	while (!make_cgroup(tree->name));       /* made by the previous pmfd */
 	tree->fd = openat(place.fd, tree->name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	cgroup_owner_set(tree->fd, owner);
 }
 
 void tree_adopt(struct tree *tree, const char *name)
@@ -226,6 +228,7 @@ static void make_left(struct tree *left, const struct tree *beside, const char *
 	text_printf(name, sizeof name, "%.*s" LEFT_BY "%s", project_part(beside->name), beside->name, owner);
 	(void)make_cgroup(name);
 	tree_adopt(left, name);
+	cgroup_owner_set(left->fd, owner);
 }
 
 static void leave_root(const struct tree *left, pid_t root)

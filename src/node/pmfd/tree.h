@@ -28,8 +28,8 @@ struct tree {
 	char name[TREE_NAME_MAX];       /* "t7", or "project-db/t7" */
 };
 
-/* Never fails: without a cgroup fd is -1.  project "": none. */
-void tree_new(struct tree *tree, const char *project);
+/* Never fails: without a cgroup fd is -1.  project "", owner NULL: none. */
+void tree_new(struct tree *tree, const char *project, const char *owner);
 /* The project of the tree with this name; "": none.  Returns `project`. */
 const char *tree_project(const char *name, char project[TREE_NAME_MAX]);
 /* fn is called with the name of each cgroup that is made in tree_place(), before it has processes. */

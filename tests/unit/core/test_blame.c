@@ -10,21 +10,24 @@
 
 /* Words of a script.  "(a" and ")a": a watched method of the resource a begins and ends.  "(s" is a resource
  * that names the mount point /data; "(k" had the address at its last start.  "+NAME", "-NAME": a look shows
- * that a thing has come or gone.  The machine begins with the things "root" and "own". */
+ * that a thing has come or gone.  "@a" behind it: the witness has seen a do that; "@x" is other software.
+ * The machine begins with the things "root" and "own". */
 static const struct {
 	const char *name;
 	struct kernel_thing thing;
 } things[] = {
 	{ "root", { .key = "mount /", .what = "mount", .point = "/", .source = "/dev/vda" } },
 	{ "own", { .key = "address 10.0.0.1", .what = "address" } },
-	{ "disk", { .key = "disk naa.1", .what = "mount", .point = "/data", .source = "/dev/sda" } },
+	{ "disk", { .key = "disk naa.1", .what = "mount", .point = "/data", .source = "/dev/sda", .device = "disk", .exclusive = true } },
 	{ "bind", { .key = "mount /b", .what = "mount", .point = "/b", .source = "/dev/vda" } },
 	{ "nfs",
 	  { .key = "file system f:/x", .what = "mount", .point = "/x", .source = "f:/x", .network = true } },
 	{ "tmpfs", { .key = "mount /run/user/0", .what = "mount", .point = "/run/user/0", .local = true } },
-	{ "alias", { .key = "address 10.0.0.5", .what = "address", .alias = true } },
-	{ "link", { .key = "link br0", .what = "link" } },
-	{ "sole", { .key = "address 10.2.0.1", .what = "address" } },
+	{ "alias", { .key = "address 10.0.0.5", .what = "address", .alias = true, .exclusive = true } },
+	{ "leased", { .key = "address 10.0.0.6", .what = "address", .alias = true, .exclusive = true, .expires = true } },
+	{ "macvlan", { .key = "link vrrp", .what = "link" } },
+	{ "link", { .key = "link br0", .what = "link", .stays = true } },
+	{ "sole", { .key = "address 10.2.0.1", .what = "address", .exclusive = true } },
 	{ "route", { .key = "route 10.1.0.0/16", .what = "route" } },
 	{ "filter", { .key = "filter rule 4", .what = "filter", .stays = true } },
 };
@@ -35,14 +38,25 @@ static const struct {
 	const char *running; /* the resources of the plan */
 	const char *undone;  /* NULL: the node must reboot */
 } rows[] = {
-	{ "an address", "(a +alias )a", "a=address 10.0.0.5;", "a", "alias" },
-	{ "the method still runs", "(a +disk +route", "a=disk naa.1;a=route 10.1.0.0/16;", "a",
+	{ "an address", "(a +alias@a )a", "a=address 10.0.0.5;", "a", "alias" },
+	{ "the method still runs", "(a +disk@a +route@a", "a=disk naa.1;a=route 10.1.0.0/16;", "a",
 	  "disk route" },
 	{ "Stop removes it", "(a +alias )a -alias", "", "", "" },
-	{ "Stop has left the address", "(a +alias )a", "a=address 10.0.0.5;", "", "alias" },
-	{ "Stop has left the disk", "(a +disk )a", "a=disk naa.1;", "", NULL },
-	{ "two starts share the blame", "(a (b +alias", "a=address 10.0.0.5;b=address 10.0.0.5;", "a,b",
-	  "alias" },
+	{ "Stop has left the address", "(a +alias@a )a", "a=address 10.0.0.5;", "", "alias" },
+	{ "Stop has left the disk", "(a +disk@a )a", "a=disk naa.1;", "", NULL },
+	{ "two starts share the blame", "(a (b +alias", "a=address 10.0.0.5;b=address 10.0.0.5;", "a,b", NULL },
+	{ "the witness tells them apart", "(a (b +alias@b", "b=address 10.0.0.5;", "a,b", "alias" },
+	{ "time is no evidence", "(a +route )a", "a=route 10.1.0.0/16;", "a", NULL },
+	{ "nor after the stop", "(a +route )a", "a=route 10.1.0.0/16;", "", "" },
+	{ "a route of other software during a start", "(a +route@x )a", "", "a", "" },
+	{ "a container engine during a start", "(a +link@x +filter@x +sole@x -link@x )a", "", "a", "" },
+	{ "the service has run that engine", "(a +link@a )a", "a=link br0;", "", "" },
+	{ "a daemon adds an address, perhaps for it", "(a +alias@x )a", "=address 10.0.0.5;", "a", NULL },
+	{ "a late address on its own link", "(a )a +macvlan@a +sole@a", "a=link vrrp;a=address 10.2.0.1;", "a", "macvlan sole" },
+	{ "an address with a lifetime", "(a )a +leased@a", "a=address 10.0.0.6;", "a", "leased" },
+	{ "DHCP during a start", "(a +leased )a", "", "a", "" },
+	{ "a late mount may not be claimed yet", "(a )a +disk@a", "a=disk naa.1;", "a", NULL },
+	{ "a late route", "(a )a +route@a", "", "a", "" },
 	{ "one of them had it before", "(a (k +alias", "k=address 10.0.0.5;", "a,k", "alias" },
 	{ "one of them names the point", "(a (s +disk", "s=disk naa.1;", "a,s", "disk" },
 	{ "it was mounted by hand", "+disk (s )s", "s=disk naa.1;", "s", "disk" },
@@ -92,7 +106,11 @@ static json_t *play(const char *script)
 		} else if (*word == ')') {
 			blame_close(blame, word[1]);
 		} else {
-			look = changed(look, word);
+			_cleanup_free_ char *change = xstrndup(word, strcspn(word, "@"));
+
+			if (strchr(word, '@'))
+				blame_witness(blame, change + 1, *word == '-', strchr(word, '@') + 1);
+			look = changed(look, change);
 			blame_look(blame, look);
 		}
 	}
@@ -144,7 +162,7 @@ static void test_rows(void **state)
 
 static void test_no_unmount_if_the_others_do_not_wait(void **state)
 {
-	_cleanup_json_ json_t *blame = play("(a +disk )a");
+	_cleanup_json_ json_t *blame = play("(a +disk@a )a");
 	_cleanup_free_ char *undone = undone_by(blame, "a", false);
 
 	assert_null(undone);

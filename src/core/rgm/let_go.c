@@ -1,0 +1,82 @@
+#include "core/rgm/let_go.h"
+
+#include "base/paths.h"
+#include "core/rgm/data.h"
+#include "core/rgm/holdings.h"
+#include "core/rgm/services.h"
+#include "core/rgm/things.h"
+
+#define LET_GO_TIMEOUT_S 300 /* an unmount writes the cache */
+
+/* The instances of a scalable group hold their things together.  A 2.x service cannot keep a logical host on
+ * a node. */
+static bool must_let_go(const struct rgm_rs *rs)
+{
+	return rs->rg->node_count > 1 && !rg_is_scalable(rs->rg) && !rt_is_service(rs->rt) &&
+	       !strieq(rs_prop(rs, "Stop_leftovers") ?: "", "KEEP");
+}
+
+static bool has_running_partner(const struct rgm_rs *rs, const struct kernel_thing *thing)
+{
+	const struct rgm *rgm = rs->rg->rgm;
+
+	for (size_t i = 0; thing->shared && i < rgm->resource_count; i++) {
+		const struct rgm_rs *other = rgm->resources[i];
+
+		FOR_EACH_READ(kernel_thing, its, holdings_footprint(other))
+			if (other != rs && other->here.phase != PHASE_OFF && streq(its->key, thing->key))
+				return true;
+	}
+	return false;
+}
+
+static bool is_obstacle(const struct rgm_rs *rs, const struct kernel_thing *thing)
+{
+	const struct rgm *rgm = rs->rg->rgm;
+
+	data_index(rgm);
+	return thing->exclusive && !thing->local && rs_is_watched(rs) && must_let_go(rs) &&
+	       !json_object_get(rgm->data.cluster_fs, thing->point) && !thing_is_local_disk(rgm, thing->key) &&
+	       !has_running_partner(rs, thing);
+}
+
+static char *name_of(const struct kernel_thing *thing)
+{
+	return thing_has_identity(thing->key) ? xasprintf("%.200s on %.200s", thing->key, thing->point)
+					      : xasprintf("%.200s", thing->key);
+}
+
+char *let_go_obstacle(const struct rgm_rs *rs)
+{
+	FOR_EACH_READ(kernel_thing, thing, holdings_footprint(rs))
+		if (is_obstacle(rs, thing))
+			return name_of(thing);
+	return NULL;
+}
+
+json_t *let_go_run(const struct rgm_rs *rs)
+{
+	_cleanup_json_ json_t *watch = holdings_watch(rs, METHOD_POSTNET_STOP);
+	_cleanup_(strlist_done) struct strlist argv = { 0 };
+
+	strlist_add(&argv, PREFIX_SC "/let_go");
+	FOR_EACH_READ(kernel_thing, thing, holdings_footprint(rs))
+		if (thing->proven && is_obstacle(rs, thing))
+			strlist_add(&argv, thing->has.point ? thing->point : thing->key);
+	return method_run_json(&(struct method_run){ .run = (int64_t)rs->here.run, .rg = rs->rg->name, .rs = rs->name,
+		.method = LET_GO, .argv = argv, .timeout = LET_GO_TIMEOUT_S, .watch = watch });
+}
+
+void let_go_note_rest(struct rgm_rs *rs, struct core_update *u)
+{
+	FOR_EACH_READ(kernel_thing, thing, holdings_footprint(rs)) {
+		_cleanup_free_ char *name = name_of(thing);
+		_cleanup_free_ char *text = xasprintf("stopped, but this node still has %s from its start", name);
+
+		if (!rs_is_watched(rs) || rs->here.stop_failed || thing->local || thing->shared ||
+		    is_obstacle(rs, thing))
+			continue;
+		set_text(&rs->here.left_by, text);
+		core_note(u, "warning", "resource %s is %s; correct its stop method", rs->name, text);
+	}
+}
