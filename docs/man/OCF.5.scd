@@ -162,7 +162,8 @@ about 240 bytes. Every user can read attributes, so a value that contains a secr
 
 The actions reload, migrate_to and migrate_from are never run. Agents that need the tools of Pacemaker work only as promotable clones, and only with the tools above.
 
-The cluster does not probe nodes where the resource is offline. Make sure that the system does not start the service at boot.
+A node where the resource is offline is probed only when it joins, and by *cluster check*. At a join it stops an active or failed resource, unless that is disabled or
+its group is suspended. The check reports a resource that is active beside its owner. Groups that are scalable or have one node are not probed. Make sure that the system does not start the service at boot.
 
 The type keeps the parameters that the agent had at the registration. To use new ones, delete its resources, unregister it, and register it again.
 

@@ -14,6 +14,7 @@
 #include "compat/foreign/clone_instance.h"
 #include "compat/foreign/clone_notify.h"
 #include "compat/foreign/ocf_address.h"
+#include "compat/foreign/ocf_offline.h"
 #include "compat/foreign/promoted.h"
 
 #define ORDERLY_PCT   75                /* share of Stop_timeout before the processes are killed */
@@ -86,6 +87,8 @@ static int ocf_validate(struct scds *s, struct err *err)
 	struct ocf_result result;
 	int r = init_checked(&rs, s, err);
 
+	if (r == 0 && method_is_check(&s->m))
+		r = ocf_check_off(&rs, s, err);
 	if (r < 0 || !method_bool(&s->m, "Validate_all", true))
 		return r;
 	result = run_until(&rs, "validate-all", end);
@@ -269,7 +272,7 @@ int main(int argc, char **argv)
 	static const struct foreign_method methods[] = {
 		{ "start", ocf_start }, { "launch", ocf_launch }, { "stop", ocf_stop }, { "validate", ocf_validate }, { "probe", ocf_probe },
 		{ "listen", clone_listen }, { "fini", ocf_fini }, { "promote", promoted_start }, { "demote", promoted_stop },
-		{ "position", promoted_position }, { "check_role", promoted_validate },
+		{ "position", promoted_position }, { "check_role", promoted_validate }, { "boot", ocf_boot },
 	};
 
 	return foreign_main(argc, argv, methods, ARRAY_SIZE(methods));

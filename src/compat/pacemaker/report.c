@@ -21,7 +21,7 @@ static const struct { const char *names; bool lost; const char *why; } reasons[]
 	{ "stonith-max-attempts fencing-max-attempts", false, "a fence agent is repeated until it works" },
 	{ "fence-reaction fencing-reaction", false, "a node that the others have excluded stops its services by itself" },
 	{ "pcmk_delay_max pcmk_delay_base priority-fencing-delay", false, "only the side with quorum fences, so no delay is needed" },
-	{ "resource-discovery multiple-active", false, "the cluster does not probe nodes where a resource is offline" },
+	{ "resource-discovery multiple-active", false, "each node probes its resources when it joins, and stops those that are active" },
 	{ "start-delay interval-origin", false, "actions run without delay, and probes begin after the start" },
 	{ "requires", false, "every start waits for quorum, and until lost nodes are dead" },
 	{ "stop-orphan-resources stop-orphan-actions stop-removed-resources cancel-removed-actions", false,

@@ -15,6 +15,8 @@
 
 #include <stdio.h>
 
+#define OCF_PROBE_LEVEL 4u
+
 struct rg_job {
 	enum rt_method method;
 	char          *rs;
@@ -100,6 +102,22 @@ void boot_forget(struct rgm_rg *rg)
 	rg->here.jobs = NULL;
 }
 
+/* The type of an OCF agent has a Boot that it does not declare, so that types which an older release has registered get it, too. */
+static bool is_ocf_probe(const struct rgm *rgm, const struct rt *rt, enum rt_method method)
+{
+	return method == METHOD_BOOT && !rt->methods[method] && rgm->level >= OCF_PROBE_LEVEL && streq(rt->methods[METHOD_START] ?: "", "ocf_start");
+}
+
+static json_t *job_argv(const struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_method method)
+{
+	bool probes = is_ocf_probe(rg->rgm, rt, method);
+	json_t *argv = method_argv(rg->rgm, rt, probes ? METHOD_START : method, rs, rg->name);
+
+	if (probes)
+		json_array_set_new(argv, 0, json_sprintf("%s/ocf_boot", rt->basedir));
+	return argv;
+}
+
 static void add_job(struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_method method, int64_t timeout,
 		    const struct managed *was)
 {
@@ -107,7 +125,7 @@ static void add_job(struct rgm_rg *rg, const struct rt *rt, const char *rs, enum
 
 	rg->here.jobs = xrealloc(rg->here.jobs, (rg->here.job_count + 1) * sizeof *rg->here.jobs);
 	rg->here.jobs[rg->here.job_count++] = (struct rg_job) { .method = method, .rs = xstrdup(rs),
-						      .argv = method_argv(rg->rgm, rt, method, rs, rg->name), .timeout = timeout,
+						      .argv = job_argv(rg, rt, rs, method), .timeout = timeout,
 						      .answer = was ? json_incref(was->answer) : NULL, .batch = rg->here.job_batch,
 						      .on_machine = on_machine };
 }
@@ -117,7 +135,7 @@ static void owe(struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_
 		const struct managed *was, nodeset *owing)
 {
 	nodes &= rgm_running_nodes(rg->rgm);
-	if (!rt->methods[method] || !nodes)
+	if (!(rt->methods[method] || is_ocf_probe(rg->rgm, rt, method)) || !nodes)
 		return;
 	*owing |= nodes;
 	if (nodeset_has(nodes, rg->rgm->self))
