@@ -16,6 +16,7 @@ void on_decision(struct rgm *rgm, const struct message *message, struct core_upd
 /* As the decisions "auto" and "off" of this user. */
 void rg_switch_with_commit(struct rgm_rg *rg, bool online, const char *by);
 void clear_failures(struct rgm_rg *rg);
+void end_quiesce_if_online(struct rgm_rg *rg); /* it must not prevent the recovery from a later fault */
 
 /* apply_report.c */
 void on_report(struct rgm *rgm, const struct message *message, struct core_update *u);

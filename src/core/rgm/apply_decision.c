@@ -8,6 +8,7 @@
 #include "core/rgm/placement.h"
 
 #define RESTARTS_KEPT 32 /* restart times remembered per resource and node */
+#define QUIESCE_ENDS_LEVEL 4u
 
 static void add_restart(json_t **times, int64_t at)
 {
@@ -195,6 +196,27 @@ static void do_no_failback(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_
 	rg->all.failback_due = false;
 }
 
+static bool is_steady_online(const struct rgm_rg *rg)
+{
+	nodeset online = rg_nodes_in(rg, IN(RG_ONLINE));
+
+	for (size_t i = 0; i < rg->rs_count; i++)
+		FOR_EACH_NODE(id, online)
+			if (IN(rg->rs[i]->all.on[id].state) & (IN(RS_STARTING) | IN(RS_STOPPING)))
+				return false;
+	return online && online == rg_nodes_in(rg, ~IN(RG_OFFLINE)) &&
+	       (rg->all.fewer || nodeset_count(online) >= rg_prop_int(rg, "Desired_primaries"));
+}
+
+void end_quiesce_if_online(struct rgm_rg *rg)
+{
+	if (!rg->all.quiesced || rg->rgm->level < QUIESCE_ENDS_LEVEL ||
+	    rg_prop_bool(rg, "Suspend_automatic_recovery") || !is_steady_online(rg))
+		return;
+	rg->all.quiesced = false;
+	rg_raise_version(rg);
+}
+
 /* Running methods may end, or are killed.  Whatever their result, the group is neither restarted nor moved.
  */
 static void do_quiesce(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
@@ -208,6 +230,7 @@ static void do_quiesce(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_deci
 	rg->all.restart = 0;
 	rg->all.failback_due = false;
 	rg->all.quiesced = true;
+	end_quiesce_if_online(rg);
 }
 
 /* The group makes room for one of higher Priority, so it stays off that node for a while. */

@@ -192,6 +192,7 @@ void on_report(struct rgm *rgm, const struct message *message, struct core_updat
 			  rgm_node_name(rgm, from), rg_state_names[report->state]);
 	}
 	intent_progress(rg, from, report->failed != NULL);
+	end_quiesce_if_online(rg);
 }
 
 void on_prepared(struct rgm *rgm, const struct message *message, struct core_update *u)
