@@ -69,7 +69,7 @@ static void find_facts(const char *name, struct facts *facts)
 		add_database(resource, facts);
 	else if (facts->is_member)
 		facts->runs = facts->is_primary =
-			state_is_online(here->state) && !streq(here->status, "FAULTED");
+			serving_of(here->state, here->status) != SERVING_NO;
 }
 
 void facts_serve(const struct method *m, int channel)

@@ -46,8 +46,12 @@ static scha_err_t restart(struct scds *s, const char *optag)
 {
 	scha_err_t e;
 
-	status_send(&s->status, &s->m, SCHA_RSSTATUS_DEGRADED, "Service is degraded.");
+	if (!s->restart_refused)
+		status_send(&s->status, &s->m, SCHA_RSSTATUS_DEGRADED, "Service is degraded.");
 	e = ask_rgm(s, optag, "restart");
+	s->restart_refused = e == SCHA_ERR_CHECKS;
+	if (s->restart_refused)
+		status_send(&s->status, &s->m, SCHA_RSSTATUS_FAULTED, "Service has failed.");
 	if (e != SCHA_ERR_NOERR)
 		return SCHA_ERR_INTERNAL;
 	fm_restarted(&s->fm);

@@ -20,6 +20,7 @@ struct scds {
 	struct fm      deaths;          /* deaths of trees during Start: each counts 1, so the sum is their number */
 	uint64_t       parked_ns;       /* service_clock_parked_ns() before the probe that is under way */
 	struct status_sender status;
+	bool           restart_refused; /* the last one, as in a suspended group */
 	struct tree   *trees;           /* trees.h */
 	size_t         tree_count;
 };

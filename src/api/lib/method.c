@@ -194,11 +194,6 @@ static const struct resource_instance *on_this_node(const struct get_resource_re
 int64_t method_restarts(const struct method *m)       { return on_this_node(m->resource)->num_resource_restarts; }
 int64_t method_group_restarts(const struct method *m) { return on_this_node(m->resource)->num_rg_restarts; }
 
-bool state_is_online(const char *state)
-{
-	return streq(state, "ONLINE") || streq(state, "ONLINE_NOT_MONITORED") || streq(state, "MONITOR_FAILED");
-}
-
 bool method_is_online(const struct method *m) { return state_is_online(on_this_node(m->resource)->state); }
 
 const char *method_old(const struct method *m, const char *name) { return optag_property(m->resource, name)->value; }

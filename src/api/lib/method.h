@@ -3,6 +3,7 @@
 #include <scha_types.h>
 
 #include "base/err.h"
+#include "base/serving.h"
 #include "base/shapes/cluster.h"
 
 struct method {
@@ -39,8 +40,6 @@ const char *method_old(const struct method *m, const char *name);
 int64_t     method_restarts(const struct method *m);
 int64_t     method_group_restarts(const struct method *m);
 bool        method_is_online(const struct method *m);
-/* Does a resource in this state run, with or without its fault monitor? */
-bool        state_is_online(const char *state);
 
 /* An address resource and its host names. */
 struct network { char *resource; struct strlist hosts; bool enabled; /* on this node */ };

@@ -154,6 +154,7 @@ static void do_rs_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_d
 		return;
 	}
 	rs->all.on[d->node].state = RS_STOPPING; /* else the restart would look done before it has begun */
+	rs->all.on[d->node].since_ms = d->at;
 	if (d->node == rgm->self)
 		exec_restart(rgm, rs, u);
 }

@@ -8,12 +8,12 @@ void costs_state_changes(struct rgm_rs *rs, uint32_t node, enum rs_state to, int
 	struct rs_node *on = &rs->all.on[node];
 	bool has_started = on->state == RS_STARTING && (to == RS_ONLINE || to == RS_ONLINE_NOT_MONITORED);
 
-	if (has_started && on->starting_ms && at_ms >= on->starting_ms) {
-		uint32_t ms = (uint32_t)MIN(at_ms - on->starting_ms, (int64_t)INT32_MAX);
+	if (has_started && on->since_ms && at_ms >= on->since_ms) {
+		uint32_t ms = (uint32_t)MIN(at_ms - on->since_ms, (int64_t)INT32_MAX);
 
 		rs->all.start_ms = rs->all.start_ms ? (rs->all.start_ms + ms) / 2 : ms;
 	}
-	on->starting_ms = to == RS_STARTING ? at_ms : 0;
+	on->since_ms = at_ms;
 }
 
 /* The address of a session may be in another group than its server, so all groups of the machine count. */

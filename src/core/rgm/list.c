@@ -33,6 +33,19 @@ static void add_switches(json_t *o, const struct rgm_rs *rs)
 static enum rs_status shown_status(const struct rs_node *on) { return on->unreached ? STATUS_FAULTED : on->status; }
 static const char *shown_message(const struct rs_node *on) { return on->unreached ?: on->message ?: ""; }
 
+static int64_t timeout_ms(const struct rgm_rs *rs, enum rt_method method)
+{
+	return rs->rt->methods[method] ? rs_method_timeout(rs, method) * 1000 : 0;
+}
+
+/* 0: it neither starts nor stops, or this node has joined since that began. */
+static int64_t timeouts_end(const struct rgm_rs *rs, const struct rs_node *on)
+{
+	if (on->since_ms && on->state == RS_STARTING)
+		return on->since_ms + timeout_ms(rs, METHOD_PRENET_START) + timeout_ms(rs, METHOD_START);
+	return on->since_ms && on->state == RS_STOPPING ? on->since_ms + timeout_ms(rs, METHOD_STOP) + timeout_ms(rs, METHOD_POSTNET_STOP) : 0;
+}
+
 static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 {
 	json_t *nodes = json_array(), *json;
@@ -43,6 +56,8 @@ static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 
 		ju_push(nodes, ju_pack("{ss,ss,ss,ss,sO*}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
 				       "status", rs_status_names[shown_status(on)], "message", shown_message(on), "values", on->values));
+		if (timeouts_end(rs, on))
+			ju_set_int(json_array_get(nodes, i), "until", timeouts_end(rs, on));
 	}
 	json = ju_pack("{ss,ss,so,sO*,so*}", "name", rs->name, "type", rs->rt->name, "nodes", nodes, "values", rs->all.values, "election",
 		       election_status(rs));
@@ -194,7 +209,7 @@ static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 			const struct rs_node *on = &rg->rs[i]->all.on[id];
 
 			hash = hash_text(hash_number(hash_number(hash, on->state), shown_status(on)), shown_message(on));
-			hash = hash_json(hash, on->values);
+			hash = hash_json(hash_number(hash, (uint64_t)timeouts_end(rg->rs[i], on)), on->values);
 		}
 	}
 	for (size_t i = 0; i < rg->rs_count; i++) {

@@ -50,7 +50,7 @@ struct rs_node {
 	json_t        *values;                  /* in a scalable group: as the instance has published them; NULL: none.  Not in the digest */
 	char          *unreached;               /* why clients do not reach this instance; NULL: not known.  See reach.h */
 	json_t        *restarts, *rg_restarts;  /* times in ms, newest first; never changed in place; NULL: none */
-	int64_t        starting_ms;             /* when its start began; 0: not known.  Not in the snapshot */
+	int64_t        since_ms;                /* when its state began; 0: not known.  Not in the snapshot */
 };
 
 /* Local state of a resource on this node.  It is ahead of the replicated state by the reports that are still on their way. */

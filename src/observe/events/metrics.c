@@ -55,7 +55,7 @@ enum family {
 	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
 	DATABASE_PEER,
 	DATABASE_SLOTS, DATABASE_SLOTS_UNSAFE, DATABASE_SLOT_BYTES, DATABASE_SLOT_LIMIT,
-	DATABASE_UPGRADE, NODE_PAUSES, NODE_PAUSED, NODE_PATIENCE,
+	DATABASE_UPGRADE, NODE_PAUSES, NODE_PAUSED, NODE_PATIENCE, RESOURCE_SERVES,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -87,6 +87,7 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[GROUP_STATE]     = { "parhelion_group_state", "1 for the state of the group on each node where it is not offline." },
 	[GROUP_GAP]       = { "parhelion_group_last_gap_seconds", "Length of the last interruption of the group." },
 	[RESOURCE_STATE]  = { "parhelion_resource_state", "1 for the state and status of the resource on each node where it is not offline." },
+	[RESOURCE_SERVES] = { "parhelion_resource_serves", "1 for whether the resource serves its clients there: yes, no or unknown." },
 	[GAPS]            = { "parhelion_failover_gap_seconds", "Time for which a group was online nowhere, or restarted a resource.", "histogram" },
 	[DURATIONS]       = { "parhelion_method_duration_seconds", "Run time of start and stop methods on all nodes.", "histogram" },
 	[FAILURES]        = { "parhelion_method_failures_total", "Start and stop methods that failed or timed out, on all nodes.", "counter" },
@@ -279,6 +280,8 @@ static void add_resource(struct page *p, const struct group_status *group, const
 			continue;
 		SAMPLE(p, RESOURCE_STATE, 1, "group", group->name, "node", on->node, "resource", resource->name, "state",
 		       on->state, "status", on->status);
+		SAMPLE(p, RESOURCE_SERVES, 1, "answer", serving_names[serving_of(on->state, on->status)], "group", group->name, "node", on->node,
+		       "resource", resource->name);
 		add_pacemaker_resource(p, group, resource, on);
 		add_instance(p, resource->name, on);
 		somewhere = true;

@@ -17,7 +17,12 @@ static const char *const level_names[LEVEL_COUNT] = { [DOWN] = "down", [RISK] = 
 
 /* A problem.  command: words with blanks between them.
  * of_many: the title after the names, if many groups have this problem; NULL: each is listed. */
-struct draft { const char *title, *detail, *cure, *output, *command, *node, *group, *of_many; struct strlist groups; enum level level; };
+struct draft {
+	const char *title, *detail, *cure, *output, *command, *node, *group, *of_many;
+	struct strlist groups;
+	enum level level;
+	int64_t until;
+};
 
 struct search {
 	const struct status_reply *status;
@@ -161,7 +166,19 @@ static bool check_resource(struct search *s, const struct group_status *group, c
 		p.detail = text(s, "Clients may reach that machine instead of %s.", node);
 		p.cure = text(s, "Find the machine with the MAC address %s, and remove %s from it.", ju_str(resource->values, "claimed_by", ""),
 			      address);
-	} else if (settled && resource_runs_on(on)) {
+	} else if (settled && (streq(on->state, "STARTING") || streq(on->state, "STOPPING"))) {
+		level = MOTION;
+		p.title = text(s, "%s of %s does not serve on %s", r, g, node);
+		p.detail = text(s, "The cluster waits for its %s.", streq(on->state, "STARTING") ? "start" : "stop");
+		p.output = streq(on->status, "UNKNOWN") ? NULL : on->message;
+		p.cure = p.output ? "If this lasts, look at its output." : NO_ACTION;
+		p.until = on->until;
+	} else if (settled && streq(on->state, "ONLINE") && serving_of(on->state, on->status) == SERVING_UNKNOWN) {
+		level = RISK;
+		p.title = text(s, "It is not known whether %s of %s serves", r, g);
+		p.detail = text(s, "Its monitor on %s cannot tell. The cluster leaves it running.", node);
+		p.cure = "Remove the cause. The next probe then tells.";
+	} else if (settled && resource_runs_on(on) && (streq(on->status, "FAULTED") || streq(on->status, "DEGRADED"))) {
 		level = streq(on->status, "FAULTED") ? level : RISK;
 		p.title = text(s, "%s of %s is %s", r, g, streq(on->status, "FAULTED") ? "faulted" : "degraded");
 		p.detail = text(s, "Its monitor on %s reports this.", node);
@@ -184,7 +201,7 @@ static bool check_resources(struct search *s, const struct group_status *group)
 
 	FOR_ALL(resource, group->resources)
 		FOR_ALL(on, resource->nodes)
-			if ((streq(on->status, "FAULTED") || streq(on->status, "DEGRADED") || strstr(on->state, "_FAILED")) &&
+			if (!streq(on->state, "OFFLINE") && (serving_of(on->state, on->status) != SERVING_YES || streq(on->status, "DEGRADED")) &&
 			    status_machine(s->status, on->node)->member)
 				found |= check_resource(s, group, resource, on);
 	return found;
@@ -198,6 +215,16 @@ static const char *complaint_of_start(const struct group_status *group, const ch
 			if (streq(on->node, node) && streq(on->state, "STARTING") && streq(on->status, "DEGRADED"))
 				return on->message;
 	return NULL;
+}
+
+/* When the last method of the group on that node times out; 0: not known. */
+static int64_t timeouts_end(const struct group_status *group, const char *node)
+{
+	int64_t until = 0;
+
+	FOR_ALL(resource, group->resources)
+		until = MAX(until, resource_on(resource, node)->until);
+	return until;
 }
 
 /* True: the group is on its way, or waits for something. */
@@ -218,7 +245,7 @@ static bool check_motion(struct search *s, const struct group_status *group)
 	if (on)
 		add(s, MOTION, (struct draft) { text(s, "%s is %s on %s", name, starts ? "starting" : "stopping", on->node),
 						  sentence(s, group->why), complaint ? "If this lasts, look at its output." : NO_ACTION,
-						  complaint, .node = on->node, .group = name,
+						  complaint, .node = on->node, .group = name, .until = timeouts_end(group, on->node),
 						  .of_many = starts ? "are starting" : "are stopping" });
 	else if (blocked)
 		add(s, RISK, (struct draft) { text(s, "%s runs only in part", name),
@@ -771,7 +798,7 @@ static json_t *finish(struct search *s, struct draft *p)
 	strlist_split(&words, p->command ?: "", " ");
 	return problem_json(&(struct problem) { .level = level_names[p->level], .title = p->title, .detail = p->detail, .cure = p->cure,
 						.output = p->output && *p->output ? p->output : NULL, .command = words, .node = p->node,
-						.group = p->group, .groups = p->groups });
+						.group = p->group, .groups = p->groups, .until = p->until });
 }
 
 static json_t *search_end(struct search *s)

@@ -56,7 +56,7 @@ bool group_runs_on(const struct status_reply *status, const struct group_on_node
 
 bool resource_runs_on(const struct resource_on_node *on)
 {
-	return streq(on->state, "ONLINE") || streq(on->state, "ONLINE_NOT_MONITORED") || streq(on->state, "MONITOR_FAILED");
+	return state_is_online(on->state);
 }
 
 unsigned group_primaries(const struct status_reply *status, const struct group_status *group)

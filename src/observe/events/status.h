@@ -1,6 +1,7 @@
 /* Questions about a reply of Status that the modules of this folder share.  Pure.  Results are borrowed. */
 #pragma once
 #include "base/old_texts.h"
+#include "base/serving.h"
 
 /* Why the state is not current; code is "" if it is.  It also works for an older clusterd.  The caller calls shape_free(). */
 const struct stale *status_stale(const struct status_reply *status);

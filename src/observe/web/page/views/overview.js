@@ -34,13 +34,14 @@ function cure({ title, cure: advice, command, group }) {
     </div>`;
 }
 
+const detail = (problem) => problem.detail + (problem.until ? ` That times out at ${new Date(problem.until).toLocaleTimeString()}.` : '');
 const ownWords = (problem) => (problem.output ? html`<pre class="refusal">${problem.output}</pre>` : '');
 
 function problemRow(problem) {
   return html`
     <li class="problem">
       ${badge([problem.level, LEVELS[problem.level]])}
-      <div><strong>${problem.title}</strong><p class="dim">${problem.detail}</p>${ownWords(problem)}</div>
+      <div><strong>${problem.title}</strong><p class="dim">${detail(problem)}</p>${ownWords(problem)}</div>
       ${cure(problem)}
     </li>`;
 }
@@ -62,7 +63,7 @@ function summary(state) {
   if (!first) return html`<h1>${headline(state)}</h1>${calmSummary(state.status)}`;
   return html`
     <h1 class=${first.level}>${first.title}</h1>
-    <p class="lead">${first.detail}</p>
+    <p class="lead">${detail(first)}</p>
     ${ownWords(first)}
     ${cure(first)}
     ${others.length ? html`<ul aria-label="Other problems">${others.slice(0, PROBLEMS_OPEN).map(problemRow)}</ul>` : ''}
