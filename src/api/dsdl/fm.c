@@ -144,6 +144,7 @@ static scha_err_t act(struct scds *s, int status, struct tree *tree)
 	config = fm_config_of(&s->m);
 	action = fm_probe(&s->fm, &config, &(struct fm_event) { .now_ms = (uint64_t)clock_ms(), .status = status,
 								.restarts = method_restarts(&s->m) });
+	outage_note(&s->m, action != FM_NOTHING);
 	if (status == 0 && is_inspected(s))
 		inspect_and_report(s);
 	else if (status == 0)
@@ -152,25 +153,6 @@ static scha_err_t act(struct scds *s, int status, struct tree *tree)
 		log_notice("Probe status %d; action: %s.", status, fm_action_names[action]);
 	return action == FM_RESTART && tree && s->tree_count > 1 ? do_restart_tree(s, tree) : actions[action](s);
 }
-
-/* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure does not count. */
-scha_err_t scds_fm_action(scds_handle_t handle, int probe_status, long elapsed_milliseconds)
-{
-	struct scds *s = scds_of(handle);
-	uint64_t parked_ns = service_clock_parked_ns();
-	bool was_parked;
-
-	if (!s)
-		return SCHA_ERR_INVAL;
-	was_parked = parked_ns != s->parked_ns;
-	s->parked_ns = parked_ns;
-	if (probe_status == 0 || !was_parked)
-		return act(s, probe_status, NULL);
-	log_notice("Probe status %d is ignored: this node was parked during the probe.", probe_status);
-	return SCHA_ERR_NOERR;
-}
-
-/* ---- waiting ---- */
 
 /* No other node can run the application, so restart it here: at first at once, then after 1, 2, 4 ... seconds. */
 static scha_err_t restart_alone(struct scds *s)
@@ -186,6 +168,36 @@ static scha_err_t restart_alone(struct scds *s)
 	}
 	return do_restart(s);
 }
+
+/* With Outage_limit there is no time for a second probe, or for a restart on a node that may be the cause. */
+static scha_err_t act_on_probe(struct scds *s, int status)
+{
+	scha_err_t e;
+
+	if (!outage_is_limited(&s->m) || status < FM_COMPLETE / 2)
+		return act(s, status, NULL);
+	e = act(s, FM_IMMEDIATE, NULL);
+	return e == SCHA_ERR_FAIL ? restart_alone(s) : e;
+}
+
+/* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure does not count. */
+scha_err_t scds_fm_action(scds_handle_t handle, int probe_status, long elapsed_milliseconds)
+{
+	struct scds *s = scds_of(handle);
+	uint64_t parked_ns = service_clock_parked_ns();
+	bool was_parked;
+
+	if (!s)
+		return SCHA_ERR_INVAL;
+	was_parked = parked_ns != s->parked_ns;
+	s->parked_ns = parked_ns;
+	if (probe_status == 0 || !was_parked)
+		return act_on_probe(s, probe_status);
+	log_notice("Probe status %d is ignored: this node was parked during the probe.", probe_status);
+	return SCHA_ERR_NOERR;
+}
+
+/* ---- waiting ---- */
 
 static scha_err_t act_on_death(struct scds *s, struct tree *tree)
 {
@@ -226,6 +238,16 @@ static bool too_many_deaths(struct scds *s)
 	return config.retry_count >= 0 && fm_sum(&s->deaths) >= MIN(config.retry_count, (int64_t)DEATHS_MAX);
 }
 
+static scha_err_t give_up_start(struct scds *s)
+{
+	static const char text[] = "The application neither answers nor works, and Outage_limit is over";
+
+	log_err("%s.", text);
+	method_status(&s->m, SCHA_RSSTATUS_FAULTED, text);
+	outage_note(&s->m, true);
+	return SCHA_ERR_FAIL;
+}
+
 scha_err_t scds_svc_wait(scds_handle_t handle, time_t timeout)
 {
 	struct scds *s = scds_of(handle);
@@ -243,7 +265,7 @@ scha_err_t scds_svc_wait(scds_handle_t handle, time_t timeout)
 		if (!tree)
 			tree = trees_wait(s, (int64_t)timeout * 1000);
 		if (!tree)
-			return SCHA_ERR_NOERR;
+			return outage_start_stalls(&s->m, &s->progress) ? give_up_start(s) : SCHA_ERR_NOERR;
 		_cleanup_free_ char *words = tree_last_words(tree);
 
 		log_err("The application died during its start%s", words);

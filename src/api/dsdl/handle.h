@@ -2,6 +2,7 @@
 #pragma once
 #include <rgm/libdsdev.h>
 
+#include "api/dsdl/outage.h"
 #include "api/dsdl/props.h"
 #include "api/lib/ask.h"
 #include "api/dsdl/fault_monitor.h"
@@ -18,6 +19,7 @@ struct scds {
 
 	struct fm      fm;              /* results of probes */
 	struct fm      deaths;          /* deaths of trees during Start: each counts 1, so the sum is their number */
+	struct start_progress progress;
 	uint64_t       parked_ns;       /* service_clock_parked_ns() before the probe that is under way */
 	struct status_sender status;
 	bool           restart_refused; /* the last one, as in a suspended group */

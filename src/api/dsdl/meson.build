@@ -1,6 +1,6 @@
 # libdsdev: the library for agents in C.  It contains the parts of libscha that it needs, so agents can link with -ldsdev alone.
 dsdl_static = static_library('dsdl_static', 'command.c', 'election.c', 'fault_monitor.c', 'fm.c', 'fm_action.c', 'handle.c', 'hasp.c', 'inspect.c',
-  'message.c', 'net.c', 'pmf.c', 'pmf_client.c', 'program.c', 'props.c', 'svc_check.c', 'tcp.c', 'trees.c',
+  'message.c', 'net.c', 'outage.c', 'pmf.c', 'pmf_client.c', 'program.c', 'props.c', 'svc_check.c', 'tcp.c', 'trees.c',
   include_directories: inc, dependencies: [method_dep], pic: true)
 dsdl_static_dep = declare_dependency(link_with: dsdl_static, dependencies: [method_dep])
 

@@ -128,13 +128,13 @@ static int part_ms(time_t timeout, int percent)
 	return (int)(MIN(seconds, (time_t)WAIT_MAX_S) * 10 * percent);
 }
 
-static int stop_tag(const char *tag, int signal, time_t timeout, struct err *err)
+static int stop_tag(const struct method *m, const char *tag, int signal, time_t timeout, struct err *err)
 {
 	int r;
 
 	if (timeout < 0)
 		return pmf_stop(tag, signal, -1, err);
-	r = pmf_stop(tag, signal, part_ms(timeout, 80), err);
+	r = pmf_stop(tag, signal, outage_grace_ms(m, part_ms(timeout, 80)), err);
 	return r == -ETIMEDOUT ? pmf_stop(tag, SIGKILL, part_ms(timeout, 15), err) : r;
 }
 
@@ -145,7 +145,7 @@ scha_err_t scds_pmf_stop(scds_handle_t handle, scds_pmf_type_t program_type, int
 
 	if (!tag || !signal_ok(signal) || timeout < -1)
 		return SCHA_ERR_INVAL;
-	return told(stop_tag(tag, signal, timeout, &err), tag, &err);
+	return told(stop_tag(&scds_of(handle)->m, tag, signal, timeout, &err), tag, &err);
 }
 
 scha_err_t scds_pmf_stop_monitoring(scds_handle_t handle, scds_pmf_type_t program_type, int instance)

@@ -107,5 +107,6 @@ scha_err_t scds_svc_check_trees(scds_handle_t handle)
 		log_err("Cannot monitor the application: %s", err.text);
 		return scds_code(r);
 	}
+	outage_note(&s->m, trees_dead(s));
 	return trees_dead(s) ? SCHA_ERR_STATE : SCHA_ERR_NOERR;
 }

@@ -93,7 +93,7 @@ static int make_shared_address(const struct cmdline *line, const struct service 
 	return step_run(line, &words);
 }
 
-static int make_application(const struct cmdline *line, const struct service *s)
+static int make_application(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
 	_cleanup_free_ char *ports = cmdline_has(line, OPT_PORT) ? port_list(line) : NULL;
 	const struct strlist *more = &line->values['p'];
@@ -115,7 +115,7 @@ static int make_application(const struct cmdline *line, const struct service *s)
 		step_property(&words, "Resource_dependencies_offline_restart", s->storage);
 	else if (s->data.directory && is_unit(s))
 		step_property(&words, "Local_files", s->data.directory);
-	service_program_words(line, s->is_trial ? s->data.directory : NULL, &words);
+	service_program_words(line, objects->status->level, s->is_trial ? s->data.directory : NULL, &words);
 	for (size_t i = 0; i < more->n; i++) {
 		strlist_add(&words, "-p");
 		strlist_add(&words, more->v[i]);
@@ -189,7 +189,7 @@ static int collect_steps(const struct cmdline *line, const struct objects *objec
 	code = code ?: make_group(line, s) ?: (has_clients && !s->scalable ? step_address(line, objects, s->name, s->group) : 0);
 	if (s->data.directory && !s->is_trial)
 		code = code ?: step_storage(line, objects, &s->data, s->group, s->storage);
-	code = code ?: make_application(line, s);
+	code = code ?: make_application(line, objects, s);
 	if (!code)
 		step_online(line, s->group);
 	return code ?: make_health_checks(line, objects, s);

@@ -12,6 +12,8 @@
 #include "storage/mount/table.h"
 
 #define PROBE_S "10" /* interval and timeout of --probe */
+#define OUTAGE_LIMIT_S "45"
+#define OUTAGE_LIMIT_LEVEL 4
 
 static bool is_url(const char *probe)
 {
@@ -104,7 +106,7 @@ static void add_default(const struct cmdline *line, struct strlist *words, const
 	step_property(words, name, value);
 }
 
-void service_program_words(const struct cmdline *line, const char *absent, struct strlist *words)
+void service_program_words(const struct cmdline *line, int64_t level, const char *absent, struct strlist *words)
 {
 	static const struct {
 		char option;
@@ -129,6 +131,8 @@ void service_program_words(const struct cmdline *line, const char *absent, struc
 	step_property(words, "Probe_command", probing);
 	add_default(line, words, "Thorough_probe_interval", PROBE_S);
 	add_default(line, words, "Probe_timeout", PROBE_S);
+	if (run && !cmdline_has(line, 't') && level >= OUTAGE_LIMIT_LEVEL)
+		add_default(line, words, "Outage_limit", OUTAGE_LIMIT_S);
 }
 
 int service_refresh_unit_type(const struct cmdline *line, const struct objects *objects, const char *type)

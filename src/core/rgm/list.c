@@ -529,6 +529,8 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 	ju_set_int(o, "type_seq", type_gen(rgm, rs->rt));
 	if (rs->all.values)
 		ju_set_new(o, "values", json_incref(rs->all.values));
+	if (rs->all.start_ms)
+		ju_set_int(o, "start_ms", rs->all.start_ms);
 	if (rs_is_elected(rs))
 		ju_set_new(o, "election", election_status(rs));
 	ju_set_str(o, "self", rgm_node_name(rgm, rgm->self));

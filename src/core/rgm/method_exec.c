@@ -475,8 +475,21 @@ void exec_wake_waiting(struct rgm *rgm, struct core_update *u)
 	}
 }
 
+static void kill_method(struct rgm_rs *rs, struct core_update *u)
+{
+	struct rs_local *l = &rs->here;
+
+	l->killed = true;
+	core_note(u, "notice", "method <%s> of resource <%s> is killed", l->lets_go ? LET_GO : rs->rt->methods[l->running], rs->name);
+	core_push(&u->kill, method_kill_json(&(struct method_kill) { .run = (int64_t)l->run }));
+}
+
+/* A group that must leave does not wait for the restart of a resource with Outage_limit. */
 void exec_direct(struct rgm *rgm, struct rgm_rg *rg, enum directive directive, struct core_update *u)
 {
+	for (size_t i = 0; directive == DIRECTIVE_OFFLINE && i < rg->rs_count; i++)
+		if (rg->rs[i]->here.running == METHOD_START && !streq(rs_prop(rg->rs[i], "Outage_limit") ?: "0", "0"))
+			kill_method(rg->rs[i], u);
 	rg->here.directive = rgm->container_ended ? DIRECTIVE_OFFLINE : directive;
 	rg->here.abandoned = false;
 	rg->here.told_state = directive == DIRECTIVE_ONLINE ? RG_PENDING_ONLINE : RG_PENDING_OFFLINE;
@@ -532,16 +545,9 @@ void exec_follow_restart(struct rgm *rgm, struct rgm_rs *rs, uint32_t node, stru
 /* Kills start, stop and monitor methods.  Validate, Update, Init and the like go on. */
 void exec_kill(struct rgm_rg *rg, struct core_update *u)
 {
-	for (size_t i = 0; i < rg->rs_count; i++) {
-		struct rs_local *l = &rg->rs[i]->here;
-
-		if (l->running == METHOD_COUNT)
-			continue;
-		l->killed = true;
-		core_note(u, "notice", "method <%s> of resource <%s> is killed", l->lets_go ? LET_GO : rg->rs[i]->rt->methods[l->running],
-			  rg->rs[i]->name);
-		core_push(&u->kill, method_kill_json(&(struct method_kill) { .run = (int64_t)l->run }));
-	}
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if (rg->rs[i]->here.running != METHOD_COUNT)
+			kill_method(rg->rs[i], u);
 }
 
 void exec_ignore_failed_start(struct rgm_rs *rs)
