@@ -32,6 +32,8 @@ scha_err_t gds_run(scds_handle_t h, const char *line, int timeout, int *ret_code
 int  gds_check_user(scds_handle_t h);
 /* Whether the first word of a command line can be executed on this node. */
 int  gds_check_program(scds_handle_t h, const char *property, const char *line);
+/* The same for Probe_command.  Always false for a resource that has only Sun's properties. */
+bool gds_cannot_run(scds_handle_t h, const char *line);
 void gds_print_same(scds_handle_t h);           /* for Validate */
 
 /* ---- methods ---- */
@@ -53,6 +55,7 @@ struct probe {
 	char                *command;           /* Probe_command; "": connect to the addresses */
 	scds_netaddr_list_t *addresses;         /* NULL: no address to connect to */
 	int                  timeout_s;
+	bool                 is_blind;          /* the status says that it cannot run */
 };
 int  probe_init(scds_handle_t h, struct probe *probe);
 void probe_done(struct probe *probe);

@@ -150,21 +150,34 @@ bool probe_explain(scds_handle_t h, const struct probe *probe)
 
 /* ---- the fault monitor ---- */
 
-static scha_err_t look(scds_handle_t h, const struct probe *probe)
-{
-	hrtime_t began = gethrtime();
-	int status = probe_run(h, probe);
-
-	gds_log(h, GDS_LOG_PROBE, status != 0, "The probe result is %d", status);
-	return scds_fm_action(h, status, (long)((gethrtime() - began) / 1000000));
-}
-
 static bool is_running(scds_handle_t h)
 {
 	scds_pmf_status_t status;
 
 	return scds_pmf_get_status(h, SCDS_PMF_TYPE_SVC, SCDS_PMF_SINGLE_INSTANCE, &status) == SCHA_ERR_NOERR &&
 	       status == SCDS_PMF_MONITORED;
+}
+
+/* A probe that cannot run says nothing about the application, and a restart would fail for the same reason. */
+static bool cannot_tell(scds_handle_t h, struct probe *probe, int status)
+{
+	bool is_blind = status == SCDS_PROBE_COMPLETE_FAILURE && *probe->command && gds_cannot_run(h, probe->command) && is_running(h);
+
+	if (is_blind != probe->is_blind && (is_blind || status == 0))
+		(void)scha_resource_setstatus(scds_get_resource_name(h), scds_get_resource_group_name(h),
+					      is_blind ? SCHA_RSSTATUS_UNKNOWN : SCHA_RSSTATUS_OK,
+					      is_blind ? "The probe cannot run; cluster check says why." : "Service is online.");
+	probe->is_blind = is_blind || (probe->is_blind && status != 0);
+	return is_blind;
+}
+
+static scha_err_t look(scds_handle_t h, struct probe *probe)
+{
+	hrtime_t began = gethrtime();
+	int status = probe_run(h, probe);
+
+	gds_log(h, GDS_LOG_PROBE, status != 0, "The probe result is %d", status);
+	return cannot_tell(h, probe, status) ? SCHA_ERR_NOERR : scds_fm_action(h, status, (long)((gethrtime() - began) / 1000000));
 }
 
 /* After a refused restart or failover, the pause before the next try is short at first. */

@@ -97,6 +97,15 @@ int gds_check_program(scds_handle_t h, const char *name, const char *line)
 	return 1;
 }
 
+bool gds_cannot_run(scds_handle_t h, const char *line)
+{
+	char *command = wrapped(h, "check", line);
+
+	if (command)
+		return run_check(h, command);
+	return gds_number(h, "Outage_limit", 0) && gds_check_program(h, "Probe_command", line);
+}
+
 /* The cluster compares these lines between nodes.  An older release ignores the properties and prints none,
  * so the change is refused. */
 void gds_print_same(scds_handle_t h)
