@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "health_check/facts.h"
 #include "health_check/http.h"
+#include "health_check/monitor.h"
 
 #define LISTEN_AGAIN_MS 1000
 
@@ -71,16 +72,16 @@ static int server(struct method *m, struct err *err)
 
 static int start(struct method *m, struct err *err)
 {
-	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc");
+	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc"), *monitor = pmf_tag_of(m->rg, m->rs, 0, "mon");
 
-	return pmf_start_program(m, tag, "server", err);
+	return pmf_start_program(m, tag, "server", err) ?: pmf_start_program(m, monitor, "monitor", err);
 }
 
 static int stop(struct method *m, struct err *err)
 {
-	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc");
+	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc"), *monitor = pmf_tag_of(m->rg, m->rs, 0, "mon");
 
-	return pmf_stop(tag, SIGKILL, -1, err);
+	return pmf_stop(monitor, SIGKILL, -1, err) ?: pmf_stop(tag, SIGKILL, -1, err);
 }
 
 static int check_port(const struct method *m, const struct get_resource_reply *subject, struct err *err)
@@ -125,6 +126,7 @@ int main(int argc, char **argv)
 		{ "health_check_stop", stop },
 		{ "health_check_validate", validate },
 		{ "health_check_server", server },
+		{ "health_check_monitor", health_monitor },
 	};
 
 	return method_main(argc, argv, methods, ARRAY_SIZE(methods));

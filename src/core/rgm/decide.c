@@ -11,6 +11,7 @@
 #include "core/rgm/load.h"
 #include "core/rgm/moves.h"
 #include "core/rgm/placement.h"
+#include "core/rgm/responders.h"
 #include "core/rgm/retry.h"
 
 #include <stdio.h>
@@ -586,6 +587,8 @@ static void decide_group(struct rgm *rgm, struct rgm_rg *rg, struct core_update 
 	if (goal != rg->president.goal)
 		reconsider_neighbours(rg);
 	rg->president.goal = goal;
+	if (!rg_is_responder(rg))
+		responders_reconsider(rg);
 	if (rg->president.decided_ver == rg->all.ver || target_moves(rg))
 		return;
 	rg_next_action(rgm, rg, &a);

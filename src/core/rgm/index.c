@@ -3,6 +3,7 @@
 #include "core/rgm/data.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/method_exec.h"
+#include "core/rgm/responders.h"
 
 /* For arrays of pointers of any type. */
 #define INSERT(array, n, at, item)                                                            \
@@ -145,7 +146,7 @@ static bool is_special(const struct rgm_rg *rg)
 		if (rg->rs[i]->rt->is_filesystem || rg->rs[i]->rt->is_device_group ||
 		    rg->rs[i]->rt->is_loghost)
 			return true;
-	return rg->balances;
+	return rg->balances || rg_is_responder(rg);
 }
 
 /* The data of any group may depend on a special one. */

@@ -14,6 +14,7 @@
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
 #include "core/rgm/placement.h"
+#include "core/rgm/responders.h"
 #include "core/rgm/sites.h"
 
 #include <stdio.h>
@@ -157,7 +158,7 @@ static enum reason_kind is_unfit(const struct rgm *rgm, const struct rgm_rg *rg,
 	if (unable)
 		return unable;
 	until = kept_free(rgm, rg, id, &strictly);
-	if (!until || (!strictly && may_come_all_the_same(rgm, rg, id, until, LINK_DEPTH)))
+	if (!until || (!strictly && (responder_is_needed(rg, id) || may_come_all_the_same(rgm, rg, id, until, LINK_DEPTH))))
 		return REASON_NONE;
 	return because(why, rgm->node[id].standby ? REASON_STANDBY : REASON_HELD, NULL);
 }
@@ -339,6 +340,11 @@ static int by_checks(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a,
 	return failed_checks(rg, b) - failed_checks(rg, a);
 }
 
+static int by_responder(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
+{
+	return (int)responder_has_failed(rg, b) - (int)responder_has_failed(rg, a);
+}
+
 static int by_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
 	(void)c;
@@ -415,6 +421,7 @@ static const struct {
 	{ by_place,        "the group already runs there" },
 	{ by_network,      "the other node has no public network" },
 	{ by_checks,       "cluster check has found that the other node is not fit" },
+	{ by_responder,    "the other node does not answer its health checks" },
 	{ by_failures,     "fewer failed starts there within Pingpong_interval" },
 	{ by_last_failure, "the last failed start was on the other node" },
 	{ by_liking,       "it fits the weak affinities of the group better" },
@@ -588,7 +595,7 @@ uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint
 		uint32_t id = rg->nodelist[i];
 
 		if (id != from && rg->all.on[id].state == RG_OFFLINE && !why_not_go(rgm, rg, id, &refused, why) &&
-		    (!best || (by_checks(rgm, rg, id, best, &c) ?: by_home(rgm, rg, id, best, &c)) > 0))
+		    (!best || (by_checks(rgm, rg, id, best, &c) ?: by_responder(rgm, rg, id, best, &c) ?: by_home(rgm, rg, id, best, &c)) > 0))
 			best = id;
 	}
 	return best;
