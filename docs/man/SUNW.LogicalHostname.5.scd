@@ -64,7 +64,8 @@ After each property, the parentheses show its default and when you can change it
 
 *CheckRoute* (TRUE; anytime)
 	With Routed: each second the monitor gives the default gateway a ping for the address. If three in a row do not come back to this node, the resource is degraded.
-	With a Route_command that happens only after a ping has come back.
+	With a Route_command that happens only after a ping has come back. If the pings have worked before, on any node, the group moves after 15 s. The routers
+	may be at fault, so it tries each node only once within Pingpong_interval.
 
 *Route_command* (empty; when disabled)
 	Full path of a program. It gets the arguments *up* and an address after the address is added; if it fails, so does the start. It gets *down* and the

@@ -133,6 +133,16 @@ class TestDaemons:
         wait_status(cluster, "LogicalHostname online")
         assert metrics(bgp) == before
 
+    def test_a_lost_route_moves_the_group(self, cluster, bgp):
+        do(cluster, "clrg switch -n node2 far")
+        wait_route(bgp, "node2")
+        bgp.stop_node("node2")
+        cluster.wait_online("far", "node1")
+        wait_route(bgp, "node1")
+        assert "given over from here" in do(cluster, "clrg explain far")
+        bgp.start_node("node2")
+        bgp.wait_sessions("node2")
+
     def test_a_missing_route_of_ipv6_is_noticed(self, cluster, bgp):
         bgp.lab.router("birdc", "-s", bgp.socket, 'disable "node*_6"')
         wait_status(cluster, f"the routers do not send {ADDRESS6} ")

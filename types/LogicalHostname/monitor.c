@@ -27,6 +27,7 @@
 #define LACKING_MS   1000               /* between two looks for the interface of an address that Start could not add */
 #define PATIENCE_MS  2000               /* after this time, ask another node to take over the group */
 #define FLICKER_MS   500                /* a network that is down for a shorter time does not move the group */
+#define UNROUTED_MS  15000              /* a routing daemon has this time to restart */
 #define ASK_AGAIN_MS 10000              /* if no node could, ask again after this time */
 
 struct guard {
@@ -40,6 +41,7 @@ struct guard {
 	int64_t           lost_ms, asked_ms;                    /* since when something is wrong; when another node was last asked; or 0 */
 	bool              lacks;                                /* an address has had no interface since the start */
 	struct route_watch routes;
+	int64_t           unrouted_ms;                          /* since when they have a fault, or since the last giveover; or 0 */
 	struct err        route_told;                           /* the fault of the routes that the status has; code 0: none */
 	struct vl_conn   *cluster;                              /* reports the state of the public networks */
 	const struct public_networks_reply *networks;           /* the last report; NULL: none yet */
@@ -253,7 +255,20 @@ static void recover(struct guard *g)
 	g->lost_ms = g->asked_ms = 0;
 }
 
-/* The group stays: the fault may be in the routers, and no other node can test its own route. */
+/* No other node can test its own route, and the fault may be in the routers.  So the status is only DEGRADED, and with that status the group
+ * tries each node once within Pingpong_interval. */
+static void try_other_node(struct guard *g)
+{
+	int64_t now = service_clock_ms();
+
+	g->unrouted_ms = g->routes.fault.code && g->routes.has_worked ? g->unrouted_ms ?: now : 0;
+	if (!g->unrouted_ms || now - g->unrouted_ms < UNROUTED_MS)
+		return;
+	g->unrouted_ms = now;
+	if (route_may_move())
+		(void)scha_control(SCHA_GIVEOVER, g->m->rg, g->m->rs);          /* the status has the fault */
+}
+
 static void look_at_routes(struct guard *g)
 {
 	const struct err *fault = &g->routes.fault;
@@ -267,6 +282,7 @@ static void look_at_routes(struct guard *g)
 	} else if (!fault->code && g->route_told.code && !g->lacks) {
 		tell_online(g);
 	}
+	try_other_node(g);
 }
 
 static int watch_routes(struct guard *g, struct err *err)

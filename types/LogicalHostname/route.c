@@ -11,6 +11,8 @@
 #include "network/net/route_table.h"
 
 #define METRIC_VALUE	 "route_metric"
+#define WORKED_VALUE "route_has_worked"
+#define MOVE_LEVEL 4
 #define METRIC_MAX	 0xffffff /* FRR reads the highest byte as a distance */
 #define METRIC_PER_EPOCH 16
 #define REPEAT_MARK	 "#$repeat" /* a line of a script */
@@ -35,6 +37,8 @@ int route_choose_metric(const struct method *m, struct lh_record *record, json_t
 	record->metric = metric > 0 ? (uint32_t)metric : 1;
 	text_printf(text, sizeof text, "%u", record->metric);
 	ju_set_str(values, METRIC_VALUE, text);
+	if (json_object_get(m->resource->values, WORKED_VALUE))
+		ju_set_str(values, WORKED_VALUE, "yes");
 	return 0;
 }
 
@@ -107,7 +111,33 @@ int route_watch_init(struct route_watch *watch, struct method *m, const struct l
 	return watch->is_needed ? method_load(m, err) : 0;
 }
 
-void route_check(struct route_watch *watch, const struct method *m, const struct lh_record *record)
+static void note_success(struct route_watch *watch, struct method *m, const struct lh_record *record)
+{
+	_cleanup_json_ json_t *values = NULL;
+	const struct resource_instance *here;
+
+	watch->has_worked |= json_object_get(m->resource->values, WORKED_VALUE) != NULL;
+	for (size_t i = 0; i < record->n; i++)
+		if (!watch->came_back[i])
+			return;
+	if (watch->has_worked || method_load(m, NULL) < 0)
+		return;
+	here = FIND(m->resource->nodes, node, m->resource->self);
+	watch->has_worked = here && streq(here->status, "OK");
+	values = json_deep_copy(m->resource->values) ?: json_object();
+	ju_set_str(values, WORKED_VALUE, "yes");
+	if (watch->has_worked)
+		method_publish(m, SCHA_RSSTATUS_OK, here->message, NULL, values);
+}
+
+bool route_may_move(void)
+{
+	_cleanup_shape_ const struct status_reply *status = NULL;
+
+	return ASK_READ("Status", NULL, status_reply, &status, NULL) == SCHA_ERR_NOERR && status->level >= MOVE_LEVEL;
+}
+
+void route_check(struct route_watch *watch, struct method *m, const struct lh_record *record)
 {
 	if (!watch->is_needed || service_clock_ms() < watch->due_ms)
 		return;
@@ -116,5 +146,6 @@ void route_check(struct route_watch *watch, const struct method *m, const struct
 	for (size_t i = 0; i < record->n; i++)
 		if (!record->lacking[i])
 			(void)check_address(watch, m, record, i, &watch->fault);
+	note_success(watch, m, record);
 	watch->due_ms = service_clock_ms() + ROUTE_CHECK_MS;
 }

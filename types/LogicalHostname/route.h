@@ -21,6 +21,7 @@ struct route_watch {
 	int64_t due_ms;
 	unsigned lost_pings[LH_ADDRESSES_MAX]; /* in a row */
 	bool came_back[LH_ADDRESSES_MAX];      /* a ping ever has */
+	bool has_worked; /* all have, here or on an earlier node: the test is possible in this network */
 	bool has_waited;		       /* for a lost ping; one check does that only once */
 	struct err fault;		       /* of the last check; code 0: none */
 };
@@ -28,4 +29,6 @@ struct route_watch {
 int route_watch_init(struct route_watch *watch, struct method *m, const struct lh_record *record,
 		     struct err *err);
 /* For the monitor, while the node has the addresses: repairs their routes, and tests them, if that is due. */
-void route_check(struct route_watch *watch, const struct method *m, const struct lh_record *record);
+void route_check(struct route_watch *watch, struct method *m, const struct lh_record *record);
+/* False: the level of the cluster is too low to keep a group without routes from moving for ever. */
+bool route_may_move(void);

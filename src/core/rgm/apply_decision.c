@@ -8,6 +8,7 @@
 #include "core/rgm/placement.h"
 
 #define RESTARTS_KEPT 32 /* restart times remembered per resource and node */
+#define LOST_ROUTE_LEVEL 4u
 #define QUIESCE_ENDS_LEVEL 4u
 
 static void add_restart(json_t **times, int64_t at)
@@ -129,14 +130,20 @@ static void do_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_deci
 			add_restart(&rs->all.on[id].rg_restarts, d->at);
 }
 
+/* The Monitor_check of an address says when the network of a node is good again.  It cannot test a route, for
+ * whose loss the address is only DEGRADED. */
+static bool knows_when_to_return(const struct rgm_rs *rs, uint32_t node)
+{
+	return rs_is_address(rs) && (rs->rg->rgm->level < LOST_ROUTE_LEVEL || rs->all.on[node].status != STATUS_DEGRADED);
+}
+
 static void do_giveover(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
 			struct core_update *u)
 {
 	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
+
 	do_switch(rgm, rg, d, u);
-	if (!rs ||
-	    !rs_is_address(
-		    rs)) /* the Monitor_check of an address says when the network of a node is good again */
+	if (!rs || !knows_when_to_return(rs, d->node))
 		rg->all.on[d->node].gave_over = d->at;
 	if (rs)
 		json_decref(TAKE_PTR(rs->all.on[d->node].restarts));
