@@ -414,7 +414,7 @@ promotable *clone*, *master*
 	if its agent knows machines by name, as fence\_xvm does. external/ipmi becomes fence\_ipmilan. Unless fencing-enabled is false, Failover\_mode is HARD.
 	Both names of an option are known, such as stonith-enabled and fencing-enabled; the one of Pacemaker 3 wins. The devices external/sbd, fence\_sbd and
 	fence\_watchdog are not needed, because a node that loses its lease stops itself. Give each node a watchdog (*failfastd*(1m)). Nor are ssh,
-	external/ssh and suicide, or null and dummy, which fence nothing.
+	external/ssh and suicide, or null and dummy, which fence nothing. A level that mixes these with other devices is left out, and so is one that has only a heuristic.
 
 Times are read as Pacemaker does: "30 s" and "2 minutes" are valid, and "1.5m" and "1m30s" are one minute.
 

@@ -84,3 +84,5 @@ bool fence_agent_name_ok(const char *name)
 	return strncmp(name, "fence_", 6) == 0 && strlen(name) < 60 &&
 	       strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-") == strlen(name);
 }
+
+bool fence_agent_is_heuristic(const char *agent) { return text_after(agent, "fence_heuristics_"); }

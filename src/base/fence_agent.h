@@ -24,3 +24,5 @@ void fence_device_done(struct fence_device *device);
 const char *fence_key_parse(const char *key, unsigned *ret_level, unsigned *ret_number);
 bool fence_has_agent(const json_t *table, unsigned node);
 bool fence_agent_name_ok(const char *agent);
+/* Such an agent only decides whether the other devices of its level run.  It fences nothing. */
+bool fence_agent_is_heuristic(const char *agent);

@@ -80,6 +80,14 @@ def test_a_status_switches_nothing(bench, stored):
     assert set(bench.lines("calls")) <= {"status"}
 
 
+def test_a_heuristic_counts_only_beside_a_real_device(bench):
+    bench.agent()
+    bench.agent("fence_heuristics_a")
+    alone = {"1.agent": "fence_heuristics_a"}
+    assert "a heuristic alone fences nothing" in str(bench.run("fence", alone)) and not bench.lines("calls")
+    assert "fence_heuristics_a and fence_a" in str(bench.run("fence", alone | {"1.2.agent": "fence_a"}))
+
+
 @pytest.mark.parametrize("action, stored, actions, calls", [
     ("off", {}, POWER, ["off", "status"]),
     ("off", {"1.action": "monitor"}, POWER, ["off", "status"]),

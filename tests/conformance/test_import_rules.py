@@ -105,6 +105,8 @@ WHOLE = {
         'target-attribute="rack" target-value="1" index="2" devices="wti"')), "rack=1"),
         {FENCE(2, "1.agent"): "fence_apc", FENCE(2, "1.2.agent"): "fence_wti",
          FENCE(1, "2.agent"): "fence_wti", FENCE(2, "2.agent"): None, FENCE(3, "1.agent"): None}),
+    "blanks in a map": (cib(device("apc", "pcmk_host_map=MAP").replace("MAP", r"n1:VM\ one n2:VM\ two")),
+                        {FENCE(1, "1.port"): "VM one", FENCE(2, "1.port"): "VM two"}),
 }
 TICKETS = {
     "followers wait, too": (cib(ABC, TICKET + '<rsc_colocation rsc="b" with-rsc="a" score="INFINITY"/>'), {
@@ -128,6 +130,11 @@ PARTIAL = {
     "no node uses it": cib(agent("fence_ipmilan", "ip=bmc")),
     "name its nodes": cib(agent("fence_xvm", "port=vm1")),
     "all of them imported": cib(device("apc", ""), "", levels('target="n1" index="1" devices="apc,none"')),
+    "a fence level needs": cib(device("apc", "") + device("sbd", ""), "",
+                               levels('target="n1" index="1" devices="apc,sbd"')),
+    "fencing-level: a heuristic": cib(device("heuristics_ping", ""), "",
+                                      levels('target="n1" index="1" devices="heuristics_ping"')),
+    "a heuristic alone": cib(device("heuristics_ping", "pcmk_host_list=n1")),
 }
 
 

@@ -7,6 +7,7 @@
 #include "compat/pacemaker/translation.h"
 
 #define NEVER_STARTED "fence devices are not started; each member asks them for their status once a day"
+#define ONLY_HEURISTIC "a heuristic alone fences nothing; put it into one level with a real device, or remove it"
 #define SHARED_DISKS  "fence_scsi fence_mpath"
 /* These know many machines by name.  Any other agent without a list of hosts might switch off the wrong one. */
 #define BY_NAME       "fence_xvm fence_virt fence_virsh fence_vbox fence_pve fence_rhevm fence_vmware_rest fence_vmware_soap fence_gce " \
@@ -20,19 +21,22 @@ static const struct { const char *old, *name; } ipmi_options[] = {
 struct device {                         /* with the same index as in t->devices */
 	const char *id, *argument;      /* id NULL: it is not imported; argument: the option for the name of the node */
 	json_t *options, *hosts;
-	bool any_host, used;
+	bool any_host, used, is_heuristic;
 };
 
-/* Adds "node name in the file" -> "its name for the device" for a list "a b" or a map "a:1;b:2,3". */
+/* Adds "node name in the file" -> "its name for the device" for a list "a b" or a map "a:1;b:2,3".  A backslash protects the next character. */
 static void read_hosts(json_t *hosts, const char *text, const char *separators)
 {
-	_cleanup_(strlist_done) struct strlist items = { 0 };
+	while (*(text += strspn(text, separators))) {
+		_cleanup_(buf_done) struct buf node = { 0 }, port = { 0 };
 
-	strlist_split(&items, text, separators);
-	for (size_t i = 0; i < items.n; i++) {
-		size_t n = strcspn(items.v[i], ":=");
-
-		ju_set_strf(hosts, items.v[i][n] ? items.v[i] + n + 1 : items.v[i], "%.*s", (int)n, items.v[i]);
+		for (struct buf *part = &node; *text && !strchr(separators, *text); text++)
+			if (part == &node && strchr(":=", *text))
+				part = &port;
+			else
+				buf_add(part, text += *text == '\\' && text[1], 1);
+		if (node.len)
+			ju_set_str(hosts, node.s, port.len ? port.s : node.s);
 	}
 }
 
@@ -132,6 +136,7 @@ static void read_device(struct translation *t, xmlNode *e, int timeout_s, struct
 	}
 	*ret = (struct device) { .id = cib_peek(e, "id", ""), .options = ju_pack("{ss}", "agent", agent), .hosts = json_object(),
 				 .argument = pairs_text(&params, "pcmk_host_argument", pairs_find(&params, "plug") ? "plug" : "port") };
+	ret->is_heuristic = fence_agent_is_heuristic(agent);
 	read_hosts(ret->hosts, pairs_text(&params, "pcmk_host_list", ""), " \t,;");
 	read_hosts(ret->hosts, pairs_text(&params, "pcmk_host_map", ""), " \t;");
 	bool by_list = streq(pairs_text(&params, "pcmk_host_check", json_object_size(ret->hosts) ? "static-list" : ""), "static-list");
@@ -212,16 +217,21 @@ static int is_target(const struct translation *t, const xmlNode *level, const st
 static void add_level(struct translation *t, const struct cib_node *node, unsigned *level, struct device *devices, xmlNode *e)
 {
 	_cleanup_(strlist_done) struct strlist ids = { 0 };
-	size_t imported = 0, idle = 0, number = 0;
+	size_t imported = 0, idle = 0, heuristics = 0, number = 0;
 
 	strlist_split(&ids, cib_peek(e, "devices", ""), ",");
 	FOR_ALL(id, ids) {
 		imported += find_device(t, devices, id) != NULL;
+		heuristics += find_device(t, devices, id) && find_device(t, devices, id)->is_heuristic;
 		idle += !t->fencing || why_not_needed(t, cib_find(&t->cib, id));
 	}
 	cib_take_all(e);
-	if (!ids.n || imported + idle < ids.n || imported > FENCE_DEVICES_MAX) {
+	if (!ids.n || (imported ?: idle) < ids.n || imported > FENCE_DEVICES_MAX) {
 		cib_lose(&t->cib, e, "a fence level needs 1 to %u devices, all of them imported; mend or remove the others", FENCE_DEVICES_MAX);
+		return;
+	}
+	if (heuristics == ids.n) {
+		cib_lose(&t->cib, e, ONLY_HEURISTIC);
 		return;
 	}
 	if (!imported)
@@ -252,7 +262,9 @@ static bool add_topology(struct translation *t, const struct cib_node *node, str
 
 static void report_device(struct translation *t, xmlNode *e, const struct device *device)
 {
-	if (!device->used && !json_object_size(device->hosts) && !device->any_host)
+	if (!device->used && device->is_heuristic)
+		cib_lose(&t->cib, e, ONLY_HEURISTIC);
+	else if (!device->used && !json_object_size(device->hosts) && !device->any_host)
 		cib_lose(&t->cib, e, "no node uses it; name its nodes in pcmk_host_list, pcmk_host_map or a fencing level");
 	else if (!device->used)
 		cib_note(&t->cib, e, "not imported, because Pacemaker would fence no node of the file with it");
@@ -278,7 +290,7 @@ void translate_fencing(struct translation *t)
 		for (size_t i = 0; i < t->device_count; i++) {
 			struct device *device = find_device(t, devices, cib_peek(t->devices[i], "id", ""));
 
-			if (device && (device->any_host || ju_str_nocase(device->hosts, t->nodes[n].uname)))
+			if (device && !device->is_heuristic && (device->any_host || ju_str_nocase(device->hosts, t->nodes[n].uname)))
 				add_device(t, &t->nodes[n], ++level, 1, device, t->devices[i]);
 		}
 	}

@@ -48,6 +48,14 @@ static int switch_off(const struct agent *a, struct err *err)
 	return r == POWER_ON ? err_set(err, -EIO, "the agent says that the node is still on") : 0;
 }
 
+static bool has_only_heuristics(const struct level *l)
+{
+	for (size_t i = 0; i < l->count; i++)
+		if (!fence_agent_is_heuristic(l->agent[i].device.agent))
+			return false;
+	return true;
+}
+
 /* A node with two power supplies would survive if they were rebooted one after the other.  So all are
  * switched off first.  The node is fenced then, even if it cannot be switched on again. */
 static bool fence_by(struct level *l, struct buf *failures)
@@ -55,6 +63,11 @@ static bool fence_by(struct level *l, struct buf *failures)
 	bool reboots = l->agent[0].device.reboots, at_once;
 	struct err err = { 0 };
 
+	if (has_only_heuristics(l)) {
+		(void)err_set(&err, -EINVAL, "a heuristic alone fences nothing; add a real device to its level");
+		add_failure(failures, &l->agent[0], &err);
+		return false;
+	}
 	for (size_t i = 0; i < l->count; i++)
 		if (open_agent(&l->agent[i], l->node, &err) < 0) {
 			add_failure(failures, &l->agent[i], &err);

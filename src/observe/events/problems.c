@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "base/fence_agent.h"
 #include "base/nodeset.h"
 #include "observe/events/checks.h"
 #include "observe/events/patience_text.h"
@@ -583,6 +584,15 @@ static void check_node(struct search *s, const struct node_status *node)
 	}
 }
 
+/* The devices of level 1 are named "fence.1", "fence.1.2" and so on. */
+static bool level_fences(const struct node_status *node, const struct fence_device_status *member)
+{
+	FOR_ALL(device, node->fence_devices)
+		if (strncmp(device->name, member->name, strlen("fence.1")) == 0 && !fence_agent_is_heuristic(device->agent))
+			return true;
+	return false;
+}
+
 static void check_fencing(struct search *s, const struct node_status *node)
 {
 	const char *name = node->name;
@@ -594,6 +604,10 @@ static void check_fencing(struct search *s, const struct node_status *node)
 	FOR_ALL(device, node->fence_devices) {
 		const char *which = text(s, "%s (%s) of %s", device->agent, device->name, name);
 
+		if (!level_fences(node, device))
+			add(s, RISK, (struct draft) { text(s, "Fence device %s fences nothing", which),
+							"It is a heuristic, and its level has no other device. So that level always fails.",
+							"Add a real device to the level, or remove it, with clnode set.", .node = name });
 		if (device->has.unknown)
 			add(s, RISK, (struct draft) { text(s, "Fence device %s has an unknown setting", which),
 							text(s, "The agent does not declare %s, and may ignore it.", device->unknown),

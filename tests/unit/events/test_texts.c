@@ -75,6 +75,8 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	{ APP "values={\"elected_by\":\"role\",\"archive\":\"unknown\"}", "", "", "", "_database_archive_ok{database=\"app\",node=\"n1\"} 0\n" },
 	{ APP "values={\"elected_by\":\"role\",\"backup_at\":\"1900000001\"}", "", "", "",
 	  "_backup_timestamp_seconds{database=\"app\",node=\"n1\"} 1900000001\n" },
+	{ "nodes.0.fence_devices=[{\"name\":\"fence.1\",\"agent\":\"fence_heuristics_ping\"},{\"name\":\"fence.2\",\"agent\":\"fence_ilo\"}]", "",
+	  "risk: Fence device fence_heuristics_ping (fence.1) of n1 fences nothing", "always fails", "" },
 	{ "nodes.0.clock_ms=-2500", "", "risk: The clock of n1 is 2.5 s behind that of n3", "chronyc", "_offset_seconds{node=\"n1\"} -2.5\n" },
 };
 
