@@ -400,8 +400,8 @@ promotable *clone*, *master*
 	as many answers as keep the score of the rule at its best. If no node gets that many, the group keeps running.
 
 *rsc_ticket*
-	A ticket becomes the disabled resource _TICKET_-ticket, on which its resources and their followers depend. The report has the commands that grant and
-	revoke it; booth cannot. After a restart of the whole cluster you must grant it again. With loss-policy=fence, the resources are only stopped.
+	Is left out. With *--partial*, its resources and their followers are disabled. Release 0.3.0 has made a group _TICKET_-ticket-rg instead. That keeps working,
+	but each command that brings all groups online grants the ticket, so the status warns of it.
 
 *tag*, *template*
 	A constraint on one holds for each of its resources.

@@ -100,26 +100,6 @@ def running(cluster, names):
 
 @pytest.mark.long
 @needs_agents
-def test_a_ticket_is_granted_and_revoked_by_the_printed_commands(cluster):
-    said = import_anew(cluster, dummy("a") + dummy("b"), '<rsc_ticket rsc="a" ticket="t"/><rsc_ticket rsc="b" ticket="t" loss-policy="freeze"/>')
-    grant, revoke = re.search('grant it by "(.*)", revoke it by "(.*)"', said).groups()
-    running(cluster, "")
-    do(cluster, grant)
-    running(cluster, "ab")
-    born = do(cluster, "stat -c %z /run/resource-agents/Dummy-a.state")
-    do(cluster, "clrg offline -n node1 t-ticket-rg")
-    assert do(cluster, "stat -c %z /run/resource-agents/Dummy-a.state") == born
-    do(cluster, revoke)
-    running(cluster, "b")
-    cluster.lab.reboot("node3")
-    cluster.mend()
-    assert "Online" not in do(cluster, "clrg status t-ticket-rg")
-    do(cluster, grant)
-    running(cluster, "ab")
-
-
-@pytest.mark.long
-@needs_agents
 def test_a_group_moves_to_the_node_that_reaches_the_hosts(cluster):
     def block(node):
         cluster.lab.sh(node, "ip route add blackhole 10.88.0.101")

@@ -2,7 +2,6 @@
 import pytest
 
 from test_import import AB, ABC, CLUSTER, RESTART, cib, device, options, pairs, run, settings, unit
-from test_import_promotable import clone, needs_agents
 
 FENCE = "cluster.nodes.{}.fence.{}".format
 PING = ('<clone id="pings"><primitive id="p" class="ocf" provider="pacemaker" type="ping">'
@@ -108,16 +107,6 @@ WHOLE = {
     "blanks in a map": (cib(device("apc", "pcmk_host_map=MAP").replace("MAP", r"n1:VM\ one n2:VM\ two")),
                         {FENCE(1, "1.port"): "VM one", FENCE(2, "1.port"): "VM two"}),
 }
-TICKETS = {
-    "followers wait, too": (cib(ABC, TICKET + '<rsc_colocation rsc="b" with-rsc="a" score="INFINITY"/>'), {
-        f"rs.a.{RESTART}": "site-ticket{ANY_NODE}", f"rs.b.{RESTART}": "site-ticket{ANY_NODE}",
-        f"rs.c.{RESTART}": None, "rs.site-ticket.enabled": "FALSE",
-        "site-ticket-rg.Auto_start_on_new_cluster": "FALSE"}),
-    "freeze": (cib(AB, TICKET.replace("/>", ' loss-policy="freeze"/>')),
-               {"rs.a.prop.Resource_dependencies": "site-ticket{ANY_NODE}"}),
-    "demote": (cib(clone(), TICKET.replace("/>", ' rsc-role="Promoted" loss-policy="demote"/>')),
-               {f"rs.a.{RESTART}": None, f"rs.a-promoted.{RESTART}": "a,site-ticket{ANY_NODE}"}),
-}
 STATUS = f'</configuration><status><node_state>{pairs("instance", "x=2")}</node_state></status>'
 PARTIAL = {
     "can change while the cluster runs": cib(AB, rule("x lt 1")),
@@ -143,10 +132,12 @@ def test_translated(case):
     check(*WHOLE[case])
 
 
-@needs_agents
-@pytest.mark.parametrize("case", TICKETS)
-def test_ticket(case):
-    check(*TICKETS[case])
+def test_a_ticket_is_left_out_and_disables_all_that_needs_it():
+    text = cib(ABC, TICKET + '<rsc_colocation rsc="b" with-rsc="a" score="INFINITY"/>')
+    assert run(text).returncode == 37
+    said = run(text, "--partial").stdout
+    assert "there are no tickets" in said.partition("Left out:")[2]
+    assert [f'rs.{name}.enabled: (not set) -> "TRUE"' in said for name in "abc"] == [False, False, True]
 
 
 @pytest.mark.parametrize("report", PARTIAL)

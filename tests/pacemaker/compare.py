@@ -5,7 +5,7 @@ that it leaves out.  --whole-only goes on with the files of which nothing is lef
 
 Then it is imported into a lab and started, and the nodes of each resource are compared with those that crm_simulate chooses.  For that both get
 the same simplified file: all nodes are up and empty, each agent is a dummy without parameters and operations, and there are no fence devices.
-All instances have the same promotion score, and ping reaches all its hosts, which are on the loopback.  Tickets are first revoked, then granted.
+All instances have the same promotion score, and ping reaches all its hosts, which are on the loopback.
 
     same       each resource runs on the same nodes
     tie        other nodes, but Pacemaker chooses them too if they get a thousandth of a point more
@@ -129,7 +129,7 @@ def is_steady(status):
 
 
 def our_places(cluster, nodes, report):
-    """Without the resources that stand for tickets and for ping."""
+    """Without the resources that stand for ping."""
     old_names = {new: old for old, new in re.findall(r"the name (\S+) is taken or not valid, and becomes (\S+)", report)}
     return {(old_names.get(rs["name"], rs["name"]), nodes[on["node"]]) for group in cluster.wait_for(is_steady)["groups"] for rs in group["resources"]
             if rs["type"].startswith(("OCF.test", "OCF.promoted")) for on in rs["nodes"] if on["state"].startswith("ONLINE")}
@@ -142,13 +142,6 @@ def judge(cib, ours, said):
     if ours == theirs or is_tie(cib, ours):
         return "same" if ours == theirs else "tie", f"{len(ours)} running {said}"
     return "differs", f"only here: {sorted(ours - theirs)}; only in Pacemaker: {sorted(theirs - ours)} {said}"
-
-
-def grant_tickets(cluster, cib, report):
-    tickets = ET.SubElement(cib.find("status"), "tickets")
-    for ticket, command in re.findall(r'the ticket (\S+) is not granted.*grant it by "(.*?)"', report):
-        ET.SubElement(tickets, "ticket_state", id=ticket, granted="true")
-        cluster.cmd("node1", *command.split(), check=True)
 
 
 def clear(cluster):
@@ -176,9 +169,6 @@ def compare(cluster, path):
         return "partial", ""
     said = "".join(cluster.cmd("node1", *line.split()).stderr for line in re.findall(r"clresourcegroup online .*", done.stdout))
     verdict = judge(cib, our_places(cluster, nodes, done.stdout), said)
-    if verdict[0] in ("same", "tie") and "is not granted" in done.stdout:
-        grant_tickets(cluster, cib, done.stdout)
-        verdict = judge(cib, our_places(cluster, nodes, done.stdout), said)
     clear(cluster)
     return verdict
 

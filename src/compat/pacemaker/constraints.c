@@ -465,32 +465,6 @@ static void locate_by_pattern(struct translation *t, xmlNode *e, const char *tex
 	regfree(&pattern);
 }
 
-/* ---- tickets ---- */
-
-static void require_ticket(struct translation *t, xmlNode *e, const char *id, const char *role)
-{
-	const char *policy = cib_take(e, "loss-policy", "stop");
-	struct span span = find_span(t, id);
-
-	if (streq(policy, "fence") && !t->fencing)
-		policy = "stop";
-	if (!check_id(t, e, id, id, true))
-		return;
-	if (!text_has_word("stop demote fence freeze", " ", policy) || !*cib_peek(e, "ticket", "")) {
-		lose_constraint(t, e, id, true, "it has no ticket, or its loss-policy is not one of Pacemaker; correct it");
-		return;
-	}
-	/* With the policy stop, Pacemaker stops the whole clone, whatever the role. */
-	if (!streq(policy, "stop") && role_is_promoted(role) && !to_role(t, &span)) {
-		lose_constraint(t, e, id, true, WRONG_ROLE);
-		return;
-	}
-	if (streq(policy, "fence"))
-		cib_note(&t->cib, e, "loss-policy=fence: the resources are stopped; the node panics only if that fails");
-	if (!ticket_require(t, e, span.first, streq(policy, "freeze") ? "Resource_dependencies" : OFFLINE_RESTART))
-		lose_constraint(t, e, id, true, "its ticket cannot be created; mend that first");
-}
-
 /* ---- all of them ---- */
 
 static void read_location(struct translation *t, xmlNode *e)
@@ -530,19 +504,18 @@ static void read_order(struct translation *t, xmlNode *e)
 			     (struct side) { cib_take(e, "then", ""), cib_take(e, "then-action", action) });
 }
 
+/* A ticket keeps two sites from running one service.  Nothing here could keep it revoked. */
 static void read_ticket(struct translation *t, xmlNode *e)
 {
 	_cleanup_(strlist_done) struct strlist ids = { 0 };
 
 	if (cib_peek(e, "rsc", NULL))
 		add_members(t, cib_take(e, "rsc", ""), &ids);
-	FOR_ALL(id, ids)
-		require_ticket(t, e, id, cib_take(e, "rsc-role", ""));
 	CIB_EACH(set, e, "resource_set")
-		CIB_EACH(ref, set, "resource_ref") {
-			(void)is_sequential(set);       /* means nothing for a ticket */
-			require_ticket(t, e, cib_take(ref, "id", ""), cib_take(set, "role", ""));
-		}
+		CIB_EACH(ref, set, "resource_ref")
+			strlist_add(&ids, cib_peek(ref, "id", ""));
+	FOR_ALL(id, ids)
+		lose_constraint(t, e, id, true, "there are no tickets; remove the constraint, and make one cluster of both sites, as in sites.md");
 }
 
 static bool is_strict(xmlNode *e)

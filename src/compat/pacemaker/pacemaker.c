@@ -63,7 +63,7 @@ int pacemaker_translate(const struct pacemaker_input *input, json_t **ret, struc
 {
 	_cleanup_free_ struct translation *t = xcalloc(1, sizeof *t);
 	_cleanup_json_ json_t *tables = json_object(), *types = json_object(), *names = json_object();
-	_cleanup_json_ json_t *attributes = json_object(), *tickets = json_object(), *ping_resources = json_object();
+	_cleanup_json_ json_t *attributes = json_object(), *ping_resources = json_object();
 	int r;
 
 	t->input = input;
@@ -71,7 +71,6 @@ int pacemaker_translate(const struct pacemaker_input *input, json_t **ret, struc
 	t->types = types;
 	t->names = names;
 	t->used_attributes = attributes;
-	t->tickets = tickets;
 	t->ping_resources = ping_resources;
 	t->infrastructure = input->infrastructure ? json_deep_copy(input->infrastructure) : json_object();
 	ju_set_new(tables, "infrastructure", t->infrastructure);

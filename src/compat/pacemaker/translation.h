@@ -62,7 +62,6 @@ struct translation {
 	json_t         *types;          /* name -> {"rtr"} or {"error"} */
 	json_t         *names;          /* the names given so far, as keys */
 	json_t         *used_attributes;        /* of nodes, as keys */
-	json_t         *tickets;        /* name -> its resource */
 	json_t         *ping_resources; /* "GROUP ATTRIBUTE" -> its resource */
 	bool            fencing;        /* fencing-enabled */
 	struct cib_node     nodes[CIB_NODES_MAX];
@@ -118,9 +117,6 @@ void ping_add(struct translation *t, xmlNode *primitive);
 const struct cib_ping *ping_find(const struct translation *t, const char *attribute);
 /* The group leaves a node where fewer hosts answer than needed.  Returns why it cannot, or NULL. */
 const char *ping_watch(struct translation *t, xmlNode *rule, struct cib_group *group, const struct cib_ping *ping, size_t needed);
-
-/* tickets.c.  e: the constraint; list: of dependencies.  False: the report says why not. */
-bool ticket_require(struct translation *t, xmlNode *e, size_t resource, const char *list);
 
 /* promotable.c */
 bool role_is_promoted(const char *role);                /* by the new name or the old one */

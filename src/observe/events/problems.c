@@ -218,6 +218,23 @@ static const char *complaint_of_start(const struct group_status *group, const ch
 	return NULL;
 }
 
+/* Release 0.3.0 has imported a ticket of Pacemaker as such a group. */
+static bool is_ticket(const struct group_status *group)
+{
+	return group->resources.n == 1 && strstr(group->resources.v[0]->name, "-ticket") && strstr(group->name, "-ticket") &&
+	       streq(group->resources.v[0]->type, "OCF.heartbeat.Dummy");
+}
+
+static bool waits_for_ticket(const struct search *s, const struct group_status *group)
+{
+	FOR_ALL(ticket, s->status->groups)
+		if (is_ticket(ticket) && !group_primaries(s->status, ticket))
+			FOR_ALL(resource, group->resources)
+				if (json_object_get(ju_obj(s->told->dependencies, resource->name), ticket->resources.v[0]->name))
+					return true;
+	return false;
+}
+
 /* When the last method of the group on that node times out; 0: not known. */
 static int64_t timeouts_end(const struct group_status *group, const char *node)
 {
@@ -251,6 +268,7 @@ static bool check_motion(struct search *s, const struct group_status *group)
 	else if (blocked)
 		add(s, RISK, (struct draft) { text(s, "%s runs only in part", name),
 						sentence(s, first_wait(s, "a resource waits for a resource of another group")),
+						waits_for_ticket(s, group) ? "Grant its ticket only if you know that no other site has it." :
 						"Bring that resource online. The rest of the group then starts by itself.",
 						.node = blocked->node, .group = name });
 	return on || blocked;
@@ -440,6 +458,11 @@ static void check_group(struct search *s, const struct group_status *group)
 						text(s, "Its group %s was switched off. Programs that use it wait.", group->name),
 						"Bring the group online. To unmount the file system instead, disable its resource.",
 						.command = group_command(s, group, "online"), .group = group->name });
+	if (is_ticket(group))
+		add(s, RISK, (struct draft) { text(s, "Nothing keeps the ticket %s revoked", group->name),
+						"clrg online +, scswitch -z and scswitch -Z grant it, even if another site has it.",
+						"Always name the groups in these commands, or make one cluster of both sites.",
+						.group = group->name });
 	if (group_is_wanted(group))
 		check_fitness(s, group);
 	if (!group->managed || check_resources(s, group) || check_motion(s, group) || !group_is_wanted(group))

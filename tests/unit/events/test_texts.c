@@ -162,6 +162,16 @@ static void test_many_groups_give_one_problem(void **unused)
 	expect_list(problems, "level", "title", "risk: web, web, web and 7 more would not fail over");
 }
 
+static void test_an_imported_ticket_gets_a_warning(void **unused)
+{
+	_cleanup_json_ json_t *status = status_with(WEB "name=t-ticket-rg|" WEB "resources.0.name=t-ticket|"
+						    WEB "resources.0.type=OCF.heartbeat.Dummy");
+	_cleanup_shape_ const struct status_reply *read = status_reply_read(status);
+	_cleanup_json_ json_t *problems = problems_find(read, NULL);
+
+	expect_list(problems, "level", "title", "risk: Nothing keeps the ticket t-ticket-rg revoked");
+}
+
 static void test_a_problem_names_one_command(void **unused)
 {
 	static const char *const commands[] = { "clnode ", "clresource", "clquorum ", "cluster timeline" };
@@ -250,6 +260,7 @@ static void test_all_clear(void **unused)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_an_imported_ticket_gets_a_warning),
 		cmocka_unit_test(test_rows),
 		cmocka_unit_test(test_many_groups_give_one_problem),
 		cmocka_unit_test(test_gaps),
