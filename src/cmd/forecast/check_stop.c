@@ -115,7 +115,7 @@ static bool has_successor(const struct database *db, const struct strlist *stopp
 	return false;
 }
 
-/* In a simulation each running instance can win an election, also one that does not replicate. */
+/* In a simulation each member of the record can win an election, also a sick one. */
 static int check_databases(const struct cmdline *line, struct stop_verdict *v)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };

@@ -81,6 +81,18 @@ static double median_ms(const json_t *runs, uint32_t node)
 	return ms[n / 2];
 }
 
+/* A record without members says that only its holder has all commits. */
+static bool is_behind(const struct simulate *f, const struct simulation_run *run)
+{
+	FOR_ALL(group, f->status->groups) {
+		const struct election_record *record = &(FIND(group->resources, name, run->rs) ?: &no_resource_status)->election.record;
+
+		if (record->term)
+			return !record->members.n && !streq(record->holder, ju_strf(f->names, "", "%u", run->node));
+	}
+	return false;
+}
+
 static void end_method(void *ctx, const struct simulation_run *run, struct simulation_end *ret)
 {
 	struct simulate *f = ctx;
@@ -90,6 +102,7 @@ static void end_method(void *ctx, const struct simulation_run *run, struct simul
 
 	if (ms < 0)
 		ms = median_ms(runs, 0);
+	ret->position = streq(run->method, "Position") && !is_behind(f, run);
 	ret->measured = ms >= 0;
 	ret->ms = ret->measured ? (int64_t)(ms + 0.5) : 0;
 }
