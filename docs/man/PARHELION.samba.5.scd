@@ -9,7 +9,8 @@ PARHELION.samba - resource type: the file server of Samba
 Runs smbd, but not nmbd or winbindd. Validate runs testparm, and requires "netbios name" and "private dir", because the accounts must move with the server.
 The probe negotiates SMB 2. After a failover clients connect again; their open files and locks are lost.
 
-With its default settings, smbd runs once on a node. Keep several Samba groups apart with RG_affinities.
+Several servers can share a node if each has "bind interfaces only = yes" and its own address, with the prefix length, in "interfaces". All but the first
+get their own directories for PID file, locks and caches; use *smbstatus -s /run/cluster/samba/*_RESOURCE_*/smb.conf* for them.
 
 # PROPERTIES
 

@@ -25,6 +25,7 @@ static const char *const run_state[] = {
 	"/run/cluster/mariadb-starting",
 	"/run/cluster/nfs",
 	"/run/cluster/ocf",
+	"/run/cluster/samba",
 	"/run/resource-agents",
 };
 
