@@ -1,5 +1,5 @@
 /* An entry of the journal gives zero, one or several events.  For example, the report of a node has all methods since its last
- * report, with their start times.  Events are sorted by time; a gap of TIMELINE_GAP_MS ends an incident, but not during a takeover. */
+ * report, with their start times.  Events are sorted by time; a gap of TIMELINE_GAP_MS ends an incident, but not during a takeover or a method. */
 #include "cmd/timeline/timeline_story.h"
 
 #include <stdarg.h>
@@ -538,14 +538,19 @@ static size_t takeover_end(const struct story *s, size_t first)
 /* The index after the incident that begins with facts[begin]. */
 static size_t incident_end(const struct story *s, size_t begin)
 {
+	int64_t busy_until = 0;
 	size_t i = begin;
 
-	for (size_t held = begin; i <= held || (i < s->n && s->facts[i].at_ms - s->facts[i - 1].at_ms <= TIMELINE_GAP_MS); i++)
+	for (size_t held = begin; i <= held || (i < s->n && s->facts[i].at_ms - busy_until <= TIMELINE_GAP_MS); i++) {
+		int64_t ms = streq(s->facts[i].kind, "method") ? ju_int(s->facts[i].details, "ms", 0) : 0;
+
+		busy_until = MAX(busy_until, s->facts[i].at_ms + ms);
 		if (streq(s->facts[i].kind, "lost") || streq(s->facts[i].kind, "dead")) {
 			size_t last = takeover_end(s, i);
 
 			held = MAX(held, last);
 		}
+	}
 	return i;
 }
 

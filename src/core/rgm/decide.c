@@ -258,6 +258,19 @@ static bool delegated_failover(const struct rgm *rgm, const struct rgm_rg *rg, n
 	return id;
 }
 
+/* The group leaves as soon as the table has the standby.  The hold, which would give it that reason, comes later. */
+static bool leaves_for_standby(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
+{
+	return rgm->node[id].standby && !rg->all.on[id].held_until && !rg->all.admin_offline && rg->all.intent == INTENT_NONE &&
+	       !nodeset_has(rg->all.restart, id);
+}
+
+static void because_of_standby(const char *node, struct rg_action *a)
+{
+	text_printf(a->cause, sizeof a->cause, "%s was put on standby", node);
+	because(a, REASON_EVACUATED, FIELDS(.node = node, .detail = a->cause));
+}
+
 static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, const char *reason, struct rg_action *a)
 {
 	const struct rgm_rg *other = in_the_way(rgm, rg, id, false);
@@ -280,6 +293,8 @@ static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, co
 		why(a, "%s", excluded);
 	else if (rgm->node[id].draining && !rgm->node[id].stopped)
 		because(a, REASON_NODE_LEAVES, FIELDS(.node = rgm_node_name(rgm, id)));
+	else if (leaves_for_standby(rgm, rg, id))
+		because_of_standby(rgm_node_name(rgm, id), a);
 	else
 		why(a, "%s", rg->all.why ? rg->all.why : reason);
 }
