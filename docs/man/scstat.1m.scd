@@ -33,7 +33,7 @@ The output is one object with only the parts that you select by options.
 Nodes: Online, Offline. Groups: Unmanaged, Online, Offline, Pending\_online, Pending\_offline, Error\_stop\_failed,
 Online\_faulted, Pending\_online\_blocked. Resources: Online, Offline, Start\_failed, Stop\_failed, Monitor\_failed,
 Online\_not\_monitored, Starting, Stopping. The message of a resource begins with the status that its agent reports: Online,
-Offline, Faulted, Degraded, Unknown. Transport paths: Path online, Path faulted. Public network groups and their adapters:
+Offline, Faulted, Degraded, Unknown. Transport paths: Path online, Path faulted, and on a node that is no member Path unknown. Public network groups and their adapters:
 Online, Offline (no link). The groups of an unreachable node are not shown.
 
 # EXAMPLES

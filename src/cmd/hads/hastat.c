@@ -90,7 +90,8 @@ static void print_nets(const struct hads *hads)
 {
 	title("STATUS OF PRIVATE NETS IN THE CLUSTER");
 	FOR_ALL(v, hads->status->paths)
-		(void)printf("Interconnect %s - %s: %s\n", v->a, v->b, streq(v->status, "Path online") ? "UP" : "DOWN");
+		(void)printf("Interconnect %s - %s: %s\n", v->a, v->b,
+			     streq(v->status, "Path online") ? "UP" : streq(v->status, "Path unknown") ? "UNKNOWN" : "DOWN");
 	title("STATUS OF PUBLIC NETS IN THE CLUSTER");
 	FOR_ALL(v, hads->status->ipmp)
 		(void)printf("Status of Public Network on %s: %s %s\n", v->node, v->adapter,

@@ -63,6 +63,7 @@ static const struct wording node_words[] = {
 	{ "Path online",  "notice",  "works" },
 	{ "Ok",           "notice",  "works" },
 	{ "Path waiting", "info",    "is not in use" },
+	{ "Path unknown", "info",    "is not seen from this node" },
 	{ "Disabled",     "info",    "is not in use" },
 	{ "Unmonitored",  "info",    "is not monitored" },
 	{ NULL,           "warning", "has failed" },

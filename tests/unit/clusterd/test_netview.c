@@ -40,7 +40,7 @@ static json_t *parse(const char *text)
 /* "FT FT FF": the links of the paths in order, T online. */
 static char *paths(const struct netview *view, const json_t *table)
 {
-	json_t *list = netview_paths(view, table), *v;
+	json_t *list = netview_paths(view, table, 0), *v;
 	char *text = xcalloc(json_array_size(list) + 1, 1);
 	size_t i;
 
@@ -108,12 +108,12 @@ static void test_listings(void **state)
 		"\"moved\":0,\"nafo\":\"nafo3\",\"nafo_status\":\"OK\",\"node\":\"n2\",\"status\":\"Online\"},"
 		"{\"active\":false,\"adapter\":\"eth1\",\"adapter_status\":\"Offline\",\"address\":\"\",\"group\":\"sc_ipmp3\","
 		"\"moved\":0,\"nafo\":\"nafo3\",\"nafo_status\":\"OK\",\"node\":\"n2\",\"status\":\"Online\"}]");
-	list = netview_paths(view, table);
+	list = netview_paths(view, table, 0);
 	first = ju_dump(json_array_get(list, 5));
 	assert_string_equal(first, "{\"a\":\"n2:p1\",\"b\":\"n3:p1\",\"link\":2,\"status\":\"Path faulted\"}");
 	json_decref(list);
 	json_decref(ipmp);
-	list = netview_paths(view, NULL);
+	list = netview_paths(view, NULL, 0);
 	assert_int_equal(json_array_size(list), 0);
 	json_decref(list);
 	json_decref(report);

@@ -49,7 +49,7 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 	}
 	ju_set_new(status, "quorum", status_quorum(e->cmm, infrastructure, e->rgm));
 	ju_set_new(status, "disks", status_disks(e->cmm, e->ccr, e->fencing, e->inventory, e->rgm, e->self));
-	ju_set_new(status, "paths", netview_paths(e->net, infrastructure));
+	ju_set_new(status, "paths", netview_paths(e->net, infrastructure, engine_is_ready(e) ? 0 : e->self));
 	ju_set_new(status, "delays", netview_delays(e->net, infrastructure));
 	ju_set_new(status, "ipmp", netview_ipmp(e->net, infrastructure));
 	ju_set_str(status, "self", rgm_node_name(e->rgm, e->self));

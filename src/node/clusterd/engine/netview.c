@@ -174,9 +174,13 @@ static bool path_online(const struct netview *view, uint32_t a, uint32_t b, size
 }
 
 /* waiting: not all nodes have an enabled adapter on this private network. */
-static const char *path_status(const struct netview *view, unsigned used, uint32_t a, uint32_t b, size_t link)
+static const char *path_status(const struct netview *view, unsigned used, uint32_t outsider, uint32_t a, uint32_t b, size_t link)
 {
-	return !(used >> link & 1) ? "Path waiting" : path_online(view, a, b, link) ? "Path online" : "Path faulted";
+	if (!(used >> link & 1))
+		return "Path waiting";
+	if (outsider && a != outsider && b != outsider && !link_report(view, a) && !link_report(view, b))
+		return "Path unknown";
+	return path_online(view, a, b, link) ? "Path online" : "Path faulted";
 }
 
 static int64_t mtu_of(const struct net_report *report, size_t link)
@@ -198,7 +202,7 @@ static void set_measurement(json_t *path, const char *key, int64_t a, int64_t b)
 		ju_set_int(path, key, a && b ? MIN(a, b) : a + b);
 }
 
-static void add_paths(const struct netview *view, const json_t *table, unsigned used, uint32_t a, uint32_t b, json_t *paths)
+static void add_paths(const struct netview *view, const json_t *table, unsigned used, uint32_t outsider, uint32_t a, uint32_t b, json_t *paths)
 {
 	const struct net_report *of_a = netview_get(view, a), *of_b = netview_get(view, b);
 
@@ -209,7 +213,8 @@ static void add_paths(const struct netview *view, const json_t *table, unsigned 
 			continue;
 		_cleanup_free_ char *end_a = xasprintf("%s:%s", net_node_name(table, a), adapter_a);
 		_cleanup_free_ char *end_b = xasprintf("%s:%s", net_node_name(table, b), adapter_b);
-		json_t *path = ju_pack("{ss,ss,si,ss}", "a", end_a, "b", end_b, "link", (int)link + 1, "status", path_status(view, used, a, b, link));
+		json_t *path = ju_pack("{ss,ss,si,ss}", "a", end_a, "b", end_b, "link", (int)link + 1, "status",
+				       path_status(view, used, outsider, a, b, link));
 
 		set_measurement(path, "mtu", mtu_of(of_a, link), mtu_of(of_b, link));
 		if (path_online(view, a, b, link))
@@ -228,7 +233,7 @@ static nodeset configured(const json_t *table)
 	return set;
 }
 
-json_t *netview_paths(const struct netview *view, const json_t *table)
+json_t *netview_paths(const struct netview *view, const json_t *table, uint32_t outsider)
 {
 	json_t *paths = json_array();
 	nodeset nodes = configured(table);
@@ -236,7 +241,7 @@ json_t *netview_paths(const struct netview *view, const json_t *table)
 
 	for (uint32_t a = nodeset_next(nodes, 0); a; a = nodeset_next(nodes, a))
 		for (uint32_t b = nodeset_next(nodes, a); b; b = nodeset_next(nodes, b))
-			add_paths(view, table, used, a, b, paths);
+			add_paths(view, table, used, outsider, a, b, paths);
 	return paths;
 }
 

@@ -33,7 +33,7 @@ void netview_addresses(const struct netview *view, uint32_t self, struct strlist
 
 /* For Status.  One entry for each link of each pair of nodes.  A path is online if every end that has reported its links receives packets from
  * the other. */
-json_t *netview_paths(const struct netview *view, const json_t *infrastructure);
+json_t *netview_paths(const struct netview *view, const json_t *infrastructure, uint32_t outsider /* this node, if no member; else 0 */);
 json_t *netview_ipmp(const struct netview *view, const json_t *infrastructure);
 json_t *netview_delays(const struct netview *view, const json_t *infrastructure);       /* of the nodes that report them */
 
