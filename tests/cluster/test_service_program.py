@@ -107,7 +107,7 @@ def test_a_probe_that_exits_with_1_restarts_the_program(cluster):
     sh(
         cluster,
         "cluster service add app --run 'rm -f /run/sick; exec /opt/app/run' --probe 'test ! -e /run/sick' "
-        "-p Thorough_probe_interval=1",
+        "-p Thorough_probe_interval=1 -n node1",
     )
     sh(cluster, "touch /run/sick")
     until(cluster, "cluster service log app | grep -c 'runs as'", "2")

@@ -16,8 +16,8 @@ void rg_enqueue(struct rgm_rg *rg, enum rg_queue queue);
 struct rg_array rgm_take_queue(struct rgm *rgm, enum rg_queue queue);
 bool rg_dequeue(struct rgm_rg *rg, enum rg_queue queue);
 
-/* The groups that parts of the node look for: with a cluster file system, a device group, a logical host or a
- * scalable service.  By name.  Ends with NULL; valid until a table changes. */
+/* The groups that parts of the node look for: with a cluster file system, a device group, a logical host, a
+ * scalable service or a responder.  By name.  Ends with NULL; valid until a table changes. */
 struct rgm_rg *const *rgm_special_groups(const struct rgm *rgm);
 /* NOLINTBEGIN(bugprone-macro-parentheses): rg is the name of a variable */
 #define FOR_EACH_SPECIAL(rg, rgm)                                                                      \

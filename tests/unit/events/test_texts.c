@@ -77,6 +77,10 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	  "_backup_timestamp_seconds{database=\"app\",node=\"n1\"} 1900000001\n" },
 	{ "nodes.0.fence_devices=[{\"name\":\"fence.1\",\"agent\":\"fence_heuristics_ping\"},{\"name\":\"fence.2\",\"agent\":\"fence_ilo\"}]", "",
 	  "risk: Fence device fence_heuristics_ping (fence.1) of n1 fences nothing", "always fails", "" },
+	{ APP "state=STARTING|" APP "until=77", "info: resource app is starting on n1", "motion: app of web does not serve on n1", "\"until\":77",
+	  "parhelion_resource_serves{answer=\"no\",group=\"web\",node=\"n1\",resource=\"app\"} 1\n" },
+	{ APP "status=UNKNOWN", "info: resource app has an unknown status on n1", "risk: It is not known whether app of web serves", "leaves it",
+	  "answer=\"unknown\"" },
 	{ "nodes.0.clock_ms=-2500", "", "risk: The clock of n1 is 2.5 s behind that of n3", "chronyc", "_offset_seconds{node=\"n1\"} -2.5\n" },
 };
 

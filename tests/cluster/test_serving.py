@@ -1,0 +1,141 @@
+"""What stands between a client and its service breaks on one node.  The status says so, and the cluster
+acts.  The methods keep their timeouts of 300 s, so a test fails if the cluster waits for one."""
+import json
+
+import pytest
+from test_service_program import each, sh, until
+
+pytestmark = pytest.mark.long
+APP = """trap 'test -e /run/deaf || exit' TERM
+while test -e /run/recovers; do head -c 1M /dev/zero >/dev/null; sleep 0.5; done
+while :; do sleep 0.2; done
+"""
+STATUS = "cluster status --short | tr -s ' \\n' ' '"
+KILL = "pkill -KILL -f '^sh /opt/[a]pp'"
+RESPONDER = "-f 'health_check_[s]erver'"
+STALLED_S = 12      # after this time, a start without progress is given up
+
+
+@pytest.fixture(scope="module")
+def made(make_cluster):
+    cluster = make_cluster(nodes=3)
+    each(cluster, "cat >/opt/app", input=APP)
+    return cluster
+
+
+@pytest.fixture
+def cluster(made):
+    each(made, "echo A=1 >/etc/app.env")
+    sh(made, "cluster service add app --run 'exec sh /opt/app' --env-file /etc/app.env --health-port 8009 "
+             "--probe 'test ! -e /run/broken' -p Thorough_probe_interval=1")
+    yield made
+    each(made, "rm -f /run/broken /run/deaf /run/recovers")
+    sh(made, "clnode unstandby node1; cluster service remove app")
+
+
+def await_code(cluster, node, code):
+    until(cluster, f"curl -sm2 -o /dev/null -w %{{http_code}} http://{node}:8009/", str(code))
+
+
+def crash_into(cluster, files):
+    """The restart on node1 finds these files."""
+    sh(cluster, f"clrs set -p Thorough_probe_interval=3600 app; cd /run; touch {files}; {KILL}")
+    until(cluster, STATUS, "not serve on node1 The cluster waits for its start. That times out in 2")
+
+
+def stays_starting(cluster):
+    until(cluster, "ps -o etimes= -p $(pgrep -of '^sh /opt/[a]pp') | "
+                   f"awk '$1 > {STALLED_S} {{ print \"waited\" }}'", "waited")
+    sh(cluster, "rm /run/broken")
+    await_code(cluster, "node1", 200)
+
+
+@pytest.mark.quick
+def test_a_failed_probe_moves_a_program_that_ignores_sigterm(cluster):
+    sh(cluster, "touch /run/deaf /run/broken")
+    cluster.wait_online("app-rg", "node2")
+
+
+def test_a_start_that_stalls_is_given_up(cluster):
+    crash_into(cluster, "broken deaf")
+    cluster.wait_online("app-rg", "node2")
+    assert "neither answers nor works" in sh(cluster, "clrg explain app-rg")
+
+
+def test_a_recovery_keeps_its_time(cluster):
+    crash_into(cluster, "broken recovers")
+    stays_starting(cluster)
+
+
+def test_the_last_node_keeps_its_time(cluster):
+    sh(cluster, "clrg set -n node1 app-rg")
+    crash_into(cluster, "broken")
+    stays_starting(cluster)
+
+
+def test_a_switch_does_not_wait_for_a_restart(cluster):
+    crash_into(cluster, "broken deaf recovers")
+    sh(cluster, "clrg switch -n node3 app-rg")
+    await_code(cluster, "node3", 200)
+
+
+def test_a_quiesce_prevents_no_later_failover(cluster):
+    sh(cluster, f"clrg quiesce app-rg; echo nonsense >/etc/app.env; {KILL}")
+    cluster.wait_online("app-rg", "node2")
+
+
+def test_a_probe_that_cannot_run_stops_nothing(cluster):
+    pid = sh(cluster, "pgrep -of '^sh /opt/[a]pp'; echo log.level=debug >>/etc/app.env")
+    until(cluster, STATUS, "It is not known whether app of app-rg serves")
+    await_code(cluster, "node1", 200)
+    until(cluster, "cluster check", "/etc/app.env: line 2")
+    sh(cluster, "echo A=1 >/etc/app.env")
+    until(cluster, "clrs status app", "Service is online")
+    sh(cluster, f"kill -0 {pid}")
+
+
+def test_a_dead_program_of_a_suspended_group_gets_no_clients(cluster):
+    await_code(cluster, "node1", 200)
+    sh(cluster, f"clrg suspend app-rg; {KILL}")
+    await_code(cluster, "node1", 503)
+    sh(cluster, "clrg resume app-rg")
+    await_code(cluster, "node1", 200)
+
+
+def test_health_checks_stay_with_a_service_on_standby(cluster):
+    sh(cluster, "clrg set -n node1 app-rg; clnode standby node1")
+    await_code(cluster, "node1", 200)
+    sh(cluster, "clrg add-node -n node2 app-rg")
+    cluster.wait_for(lambda s: cluster.group_state(s, "app-health-rg", "node1") == "OFFLINE")
+
+
+def test_a_responder_that_hangs_is_restarted(cluster):
+    await_code(cluster, "node1", 200)
+    sh(cluster, f"pkill -STOP {RESPONDER}")
+    await_code(cluster, "node1", 200)
+    assert "the server hangs" in cluster.log("node1")
+
+
+def test_a_service_avoids_nodes_whose_responder_has_no_port(cluster):
+    for node in ("node2", "node1"):
+        sh(cluster, f"clrs disable -n {node} app-health; pmfadm -c rival python3 -m http.server 8009; "
+                    "until ss -Hltn | grep -q 8009; do sleep 0.1; done; "
+                    f"clrs enable -n {node} app-health", node)
+    await_code(cluster, "node3", 200)
+    assert "online on node2" not in sh(cluster, "clrg explain app-rg | grep 'gave over'")
+    for node in ("node2", "node1"):
+        sh(cluster, "pmfadm -s rival -w 9 KILL", node)
+
+
+def test_a_standby_is_one_incident_with_its_own_cause(cluster):
+    sh(cluster, "clrs set -p Stop_timeout=10 app; touch /run/deaf; clnode standby node1")
+    incident = json.loads(sh(cluster, "cluster timeline --short --json"))["incidents"][-1]
+    gap = [gap for gap in incident["interruptions"] if gap["group"] == "app-rg"][-1]
+    assert gap["cause"].startswith("node1 was put on standby") and gap["ms"] > 7000
+
+
+def test_an_outsider_does_not_judge_the_links_of_others(made):
+    made.lab.cut("node3")
+    made.wait_for(lambda s: {(p["b"][:5], p["status"]) for p in s["paths"]}
+                  == {("node2", "Path unknown"), ("node3", "Path faulted")}, "node3")
+    made.mend()
