@@ -134,6 +134,19 @@ def test_a_standby_is_one_incident_with_its_own_cause(cluster):
     assert gap["cause"].startswith("node1 was put on standby") and gap["ms"] > 7000
 
 
+def test_the_status_names_an_open_change(cluster):
+    sh(cluster, "touch /run/deaf; cluster export --text | sed 's/exec sh/exec  sh/' >/run/new; "
+                "! cluster apply --exact --deadline 3 /run/new")
+    until(cluster, STATUS, "root@node1 is changing app-rg")
+    cluster.lab.crash("node3")
+    until(cluster, STATUS, "node3 is down")
+    assert "is changing resource group app-rg" in sh(cluster, "! clnode remove -F node3")
+    assert cluster.status()["quorum"]["possible"] == 3
+    sh(cluster, KILL)
+    cluster.mend()
+    cluster.wait_for(lambda s: "open_change" not in s)
+
+
 def test_an_outsider_does_not_judge_the_links_of_others(made):
     made.lab.cut("node3")
     made.wait_for(lambda s: {(p["b"][:5], p["status"]) for p in s["paths"]}

@@ -159,6 +159,19 @@ static json_t *containers_json(const struct rgm *rgm)
 
 static const char *site_or_null(const struct rgm *rgm, uint32_t id) { return *rgm->node[id].site ? rgm->node[id].site : NULL; }
 
+/* NULL: there is none. */
+static json_t *open_change_of(const struct rgm *rgm)
+{
+	json_t *plan = rgm->ccr ? (json_t *)ccr_table(rgm->ccr, PLAN_TABLE) : NULL, *v;
+	_cleanup_(strlist_done) struct strlist groups = { 0 };
+	const char *table;
+
+	json_object_foreach(plan, table, v)
+		if (text_after(table, TABLE_RG))
+			strlist_add(&groups, text_after(table, TABLE_RG));
+	return plan ? open_change_json(&(struct open_change) { .by = ju_str(plan, "by", ""), .groups = groups }) : NULL;
+}
+
 json_t *rgm_status_head(const struct rgm *rgm)
 {
 	static const char *const standby_names[] = { [STANDBY_NO] = "", [STANDBY_YES] = "yes", [STANDBY_STRICT] = "strict" };
@@ -172,9 +185,9 @@ json_t *rgm_status_head(const struct rgm *rgm)
 				       node_state_names[rgm->node[id].state], "held_until", (json_int_t)until, "held_strictly", strictly, "standby",
 				       standby_names[rgm->node[id].standby], "leaving", rgm->node[id].draining, "site", site_or_null(rgm, id)));
 	}
-	return ju_pack("{ss,sI,so,so,so,so,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves,
+	return ju_pack("{ss,sI,so,so,so,so,so,so*}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves,
 		       "nodes", nodes, "device_groups", device_groups(rgm), "containers", containers_json(rgm), "group_data", data_json(rgm),
-		       "declared_paths", data_paths(rgm));
+		       "declared_paths", data_paths(rgm), "open_change", open_change_of(rgm));
 }
 
 json_t *rgm_group_status(const struct rgm *rgm, const char *name)

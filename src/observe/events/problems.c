@@ -467,12 +467,22 @@ static void check_group(struct search *s, const struct group_status *group)
 		check_fitness(s, group);
 	if (!group->managed || check_resources(s, group) || check_motion(s, group) || !group_is_wanted(group))
 		return;
-	for (size_t i = 0; i < ARRAY_SIZE(switches) && primaries; i++)
+	for (size_t i = 0; i < ARRAY_SIZE(switches) && primaries && !strlist_has(&s->status->open_change.groups, group->name); i++)
 		check_switch(s, group, &switches[i], i ? &told->switched_off.monitors : &told->switched_off.resources);
 	if (primaries == 0)
 		check_offline(s, group);
 	else if (primaries == 1)
 		check_takeover(s, group);
+}
+
+static void check_open_change(struct search *s)
+{
+	const struct open_change *change = &s->status->open_change;
+
+	if (change->groups.n)
+		add(s, MOTION, (struct draft) { text(s, "%s is changing %s", change->by, listing(s, &change->groups)),
+						  "What the change has stopped starts again when all its stops have ended. Other changes are refused.",
+						  "Wait for that. cluster history shows its steps.", .groups = change->groups });
 }
 
 /* ---- nodes and votes ---- */
@@ -920,6 +930,7 @@ json_t *problems_find(const struct status_reply *status, const json_t *explain)
 	}
 	FOR_ALL(v, status->containers)
 		check_container(&s, v);
+	check_open_change(&s);
 	check_strangers(&s);
 	check_key(&s);
 	check_quorum(&s);
