@@ -10,6 +10,18 @@ APP = """trap 'test -e /run/deaf || exit' TERM
 while test -e /run/recovers; do head -c 1M /dev/zero >/dev/null; sleep 0.5; done
 while :; do sleep 0.2; done
 """
+SMB = """[global]
+netbios name = app{0}
+private dir = /srv/smb{0}
+state directory = /srv/smb{0}
+interfaces = 10.88.0.20{0}/24
+bind interfaces only = yes
+map to guest = bad user
+load printers = no
+[share{0}]
+path = /tmp
+guest ok = yes
+"""
 STATUS = "cluster status --short | tr -s ' \\n' ' '"
 KILL = "pkill -KILL -f '^sh /opt/[a]pp'"
 RESPONDER = "-f 'health_check_[s]erver'"
@@ -145,6 +157,18 @@ def test_the_status_names_an_open_change(cluster):
     sh(cluster, KILL)
     cluster.mend()
     cluster.wait_for(lambda s: "open_change" not in s)
+
+
+def test_two_sambas_share_a_node(made):
+    sh(made, "clrt register PARHELION.samba")
+    for n in (1, 2):
+        made.lab.sh("node1", f"mkdir -m 700 /srv/smb{n}; cat >/srv/smb{n}/smb.conf", input=SMB.format(n))
+        sh(made, f"clrg create -n node1 smb{n}-rg; clrslh create -g smb{n}-rg -h 10.88.0.20{n} ip{n}; "
+                 f"clrs create -g smb{n}-rg -t PARHELION.samba -p Confdir_list=/srv/smb{n} smb{n}")
+    sh(made, "clrg online -eM smb1-rg smb2-rg")
+    for n in (1, 2):
+        assert f"share{n}" in sh(made, f"smbclient -U guest% -L //10.88.0.20{n}", "client1")
+    sh(made, "clrg delete -F smb1-rg smb2-rg")
 
 
 def test_an_outsider_does_not_judge_the_links_of_others(made):
