@@ -53,7 +53,7 @@ static __always_inline void note_cgroups(struct witness_event *event)
 	}
 }
 
-char license[] SEC("license") = "GPL"; /* the kernel lets no other program read its structs */
+char program_license[] SEC("license") = "GPL"; /* no other program may read these structs */
 #else
 static __always_inline void note_cgroups(struct witness_event *event)
 {
