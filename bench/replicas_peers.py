@@ -58,11 +58,11 @@ class Patroni:
         return {member["role"]: member["name"] for member in members
                 if member["state"] in ("running", "streaming") and len(timelines) == 1}
 
-    def settle(self) -> str:
+    def settle(self, timeout: float = 180) -> str:
         def leader() -> str | None:
             roles = self.roles()
             return roles["leader"] if set(roles) == {"leader", "sync_standby", "replica"} else None
-        return until(leader, lambda: self.ask("cluster"), 180)
+        return until(leader, lambda: self.ask("cluster"), timeout)
 
     def be_strict(self) -> None:
         answer = self.ask("config", "-XPATCH", "-d", json.dumps({"synchronous_mode_strict": True}))

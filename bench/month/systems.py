@@ -1,17 +1,19 @@
 """Parhelion and its peers as installed, each with one service on three machines."""
 import abc
+import json
 import time
 
 import peers
 import replicas_peers
 from cluster_lab import Cluster
+from clusterlab_lib import LabError
 from database_lab import Database, until
 from proving_lab import ProvingLab
 
 from .services import NGINX, NGINX_CONF, OCF_ADDRESS, OCF_NGINX, URL, Service
 
 NODES = ["node1", "node2", "node3"]
-SETTLE_S = 400
+SETTLE_S, REPLICA_S = 400, 90
 # The default threshold, so that a failed start moves the group.
 CIB = peers.CIB.replace('<nvpair id="d2" name="migration-threshold" value="0"/>', "")
 
@@ -178,7 +180,16 @@ class Patroni(System):
         self.end_process(node, "etcd")
 
     def settle(self) -> str:
-        return str(self.peer.settle())
+        """An administrator would copy a replica anew that does not come back."""
+        try:
+            return str(self.peer.settle(REPLICA_S))
+        except LabError:
+            for member in json.loads(self.peer.ask("cluster"))["members"]:
+                if member["role"] == "replica" and member.get("lag") == "unknown":
+                    print(f"  {member['name']} is {member['state']}; it gets a new copy", flush=True)
+                    self.lab.exec("client1", "curl", "-sfd", '{"force": true}',
+                                  f"http://{member['name']}:8008/reinitialize")
+            return str(self.peer.settle())
 
 
 SYSTEMS: dict[str, type[System]] = {"parhelion": Parhelion, "pacemaker": Pacemaker, "keepalived": Keepalived,
