@@ -30,12 +30,13 @@ enum evidence {
 #define WATCHED(blame) ju_obj(blame, "watched") /* the resources that have had a watched method */
 #define MAKERS(blame)  ju_obj(blame, "makers")	/* by id or device: a resource, or FOREIGN */
 #define OLDER(blame)   ju_obj(blame, "older")	/* the same from before the last look */
+#define UNSURE(blame)  ju_obj(blame, "unsure")	/* the ids of things that came without a maker */
 #define FOREIGN	       ""
 
 json_t *blame_new(const json_t *first_look)
 {
-	return ju_pack("{sO,sO,s{},s{},s{},s{},s{}}", "first", first_look, "last", first_look, "owners",
-		       "windows", "watched", "makers", "older");
+	return ju_pack("{sO,sO,s{},s{},s{},s{},s{},s{}}", "first", first_look, "last", first_look, "owners",
+		       "windows", "watched", "makers", "older", "unsure");
 }
 
 static void compare(json_t *blame, const json_t *look);
@@ -166,6 +167,8 @@ static void find_owners(json_t *blame, const char *id, const json_t *json, bool 
 	if ((is_mount(thing) && blame_methods(blame, id, thing, NAMES_POINT)) || !is_new ||
 	    (is_mount(thing) && !thing->has.source))
 		return;
+	if (!maker && !is_mount(thing))
+		ju_set_bool(UNSURE(blame), id, true);
 	if (maker && !streq(maker, FOREIGN))
 		blame_maker(blame, id, thing, maker);
 	else if (((maker && !is_mount(thing)) || !blame_by_time(blame, id, thing)) && is_stray(blame, id, thing))
@@ -179,9 +182,25 @@ static void note_removal(json_t *blame, const char *id, const json_t *json)
 	_cleanup_free_ char *removal = xasprintf(REMOVAL "%s", id);
 	const char *maker = maker_of(blame, removal);
 
+	json_object_del(UNSURE(blame), id);
 	if (json_object_del(OWNERS(blame), id) < 0 && !is_mount(thing) && !thing->expires &&
 	    !streq(thing->what, "filter") && (!maker || has_window(blame, maker)))
 		(void)blame_methods(blame, removal, thing, IS_OPEN);
+}
+
+/* A look can see a thing a moment before the kernel announces it. */
+static void hear_late_witness(json_t *blame)
+{
+	const char *id;
+	void *next;
+	json_t *v;
+
+	json_object_foreach_safe(UNSURE(blame), next, id, v)
+		if (maker_of(blame, id)) {
+			json_object_del(OWNERS(blame), id);
+			find_owners(blame, id, ju_obj(LAST(blame), id), true);
+			json_object_del(UNSURE(blame), id);
+		}
 }
 
 static void compare(json_t *blame, const json_t *look)
@@ -206,6 +225,7 @@ static void compare(json_t *blame, const json_t *look)
 void blame_look(json_t *blame, const json_t *look)
 {
 	compare(blame, look);
+	hear_late_witness(blame);
 	json_object_set(blame, "older", MAKERS(blame));
 	ju_set_new(blame, "makers", json_object());
 }

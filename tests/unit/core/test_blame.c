@@ -46,6 +46,7 @@ static const struct {
 	{ "Stop has left the disk", "(a +disk@a )a", "a=disk naa.1;", "", NULL },
 	{ "two starts share the blame", "(a (b +alias", "a=address 10.0.0.5;b=address 10.0.0.5;", "a,b", NULL },
 	{ "the witness tells them apart", "(a (b +alias@b", "b=address 10.0.0.5;", "a,b", "alias" },
+	{ "the witness comes after the look", "(a +alias +alias@a )a", "a=address 10.0.0.5;", "a", "alias" },
 	{ "time is no evidence", "(a +route )a", "a=route 10.1.0.0/16;", "a", NULL },
 	{ "nor after the stop", "(a +route )a", "a=route 10.1.0.0/16;", "", "" },
 	{ "a route of other software during a start", "(a +route@x )a", "", "a", "" },
