@@ -18,7 +18,6 @@ def test_the_only_complete_copy_must_not_be_stopped(make_cluster):
     for node in set(cluster.nodes()) - {primary}:
         cluster.lab.sh(node, CUT)
     db.sql(primary, "create table alone ()")
-    until(lambda: "would wait for it" in cluster.cmd(primary, "cluster", "status", "--short").stdout,
-          db.story)
+    until(lambda: "would wait for it" in db.story(), db.story)
     assert "No other node can take db-rg" in do(cluster, f"clnode check-stop {primary}", 9)
     assert "db-rg: online on no node" in do(cluster, f"cluster simulate --crash {primary}")

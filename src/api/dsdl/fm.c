@@ -41,6 +41,14 @@ static scha_err_t ask_rgm(struct scds *s, const char *tag, const char *what)
 	return e;
 }
 
+/* The messages and values of other agents stay as they are documented. */
+static bool is_inspected(const struct scds *s)
+{
+	static const char *const agents[] = { PREFIX_LIB "/rgm/types/gds", PREFIX_LIB "/rgm/types/servers" };
+
+	return IS_ONE_OF(s->values[PROP_rt_rt_basedir].p ?: "", agents);
+}
+
 /* optag: whether the RGM restarts the resource, or only counts the restart. */
 static scha_err_t restart(struct scds *s, const char *optag)
 {
@@ -49,7 +57,7 @@ static scha_err_t restart(struct scds *s, const char *optag)
 	if (!s->restart_refused)
 		status_send(&s->status, &s->m, SCHA_RSSTATUS_DEGRADED, "Service is degraded.");
 	e = ask_rgm(s, optag, "restart");
-	s->restart_refused = e == SCHA_ERR_CHECKS;
+	s->restart_refused = e == SCHA_ERR_CHECKS && is_inspected(s);
 	if (s->restart_refused)
 		status_send(&s->status, &s->m, SCHA_RSSTATUS_FAULTED, "Service has failed.");
 	if (e != SCHA_ERR_NOERR)
@@ -106,14 +114,6 @@ static scha_err_t do_restart_tree(struct scds *s, struct tree *tree)
 	if (r < 0)
 		log_err("%s", err.text);
 	return scds_code(r);
-}
-
-/* The messages and values of other agents stay as they are documented. */
-static bool is_inspected(const struct scds *s)
-{
-	static const char *const agents[] = { PREFIX_LIB "/rgm/types/gds", PREFIX_LIB "/rgm/types/servers" };
-
-	return IS_ONE_OF(s->values[PROP_rt_rt_basedir].p ?: "", agents);
 }
 
 /* A file may be open only for a moment, so that finding stays. */

@@ -1,10 +1,10 @@
 #include "api/dsdl/outage.h"
 
 #include <sys/stat.h>
-#include <time.h>
 
 #include "api/dsdl/pmf_client.h"
 #include "api/lib/ask.h"
+#include "base/clock.h"
 #include "base/paths.h"
 #include "base/scan.h"
 #include "base/service_clock.h"
@@ -51,11 +51,10 @@ int outage_grace_ms(const struct method *m, int usual_ms)
 static bool add_work(pid_t pid, struct start_progress *sum)
 {
 	struct process_stat process;
-	struct timespec used;
 	clockid_t clock;
 
-	if (clock_getcpuclockid(pid, &clock) == 0 && clock_gettime(clock, &used) == 0)
-		sum->cpu_ms += used.tv_sec * 1000 + used.tv_nsec / 1000000;
+	if (clock_getcpuclockid(pid, &clock) == 0)
+		sum->cpu_ms += (int64_t)clock_ms(clock);
 	FOR_LINES(line, "/proc/%d/io", (int)pid)
 		sum->bytes += strtoll(text_after(line, "rchar:") ?: text_after(line, "wchar:") ?: "0", NULL, 10);
 	return scan_process(pid, &process) && process.state == 'D';

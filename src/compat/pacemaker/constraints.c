@@ -515,7 +515,7 @@ static void read_ticket(struct translation *t, xmlNode *e)
 		CIB_EACH(ref, set, "resource_ref")
 			strlist_add(&ids, cib_peek(ref, "id", ""));
 	FOR_ALL(id, ids)
-		lose_constraint(t, e, id, true, "there are no tickets; remove the constraint, and make one cluster of both sites, as in sites.md");
+		lose_constraint(t, e, id, true, "there are no tickets; remove the constraint, and make one cluster of both sites");
 }
 
 static bool is_strict(xmlNode *e)
