@@ -56,7 +56,8 @@ void kernel_method_ends(uint32_t id, const char *rs, const char *method)
 
 	if (!takes_secretly(rs))
 		return;
-	n->has_thing &= streq(method, "Stop") ? chance(30) : !streq(method, LET_GO);
+	/* A 2.x service with several logical hosts must clean up by itself (docs/safety.md). */
+	n->has_thing &= streq(method, "Stop") ? !w.services && chance(30) : !streq(method, LET_GO);
 	footprints = n->has_thing ? footprint() : json_object();
 	engine_footprints(n->engine, clock_of(n), footprints, &u);
 	take(id, &u);

@@ -8,11 +8,21 @@
 
 #define LET_GO_TIMEOUT_S 300 /* an unmount writes the cache */
 
-/* The instances of a scalable group hold their things together.  A 2.x service cannot keep a logical host on
- * a node. */
+/* One call of a 2.x service starts it for all its logical hosts, so a thing may be that of any of them. */
+static bool serves_other_hosts(const struct rgm_rs *rs)
+{
+	const struct rgm *rgm = rs->rg->rgm;
+
+	for (size_t i = 0; rt_is_service(rs->rt) && i < rgm->resource_count; i++)
+		if (rgm->resources[i] != rs && rgm->resources[i]->rt == rs->rt && rgm->resources[i]->here.phase != PHASE_OFF)
+			return true;
+	return false;
+}
+
+/* The instances of a scalable group hold their things together. */
 static bool must_let_go(const struct rgm_rs *rs)
 {
-	return rs->rg->node_count > 1 && !rg_is_scalable(rs->rg) && !rt_is_service(rs->rt) &&
+	return rs->rg->node_count > 1 && !rg_is_scalable(rs->rg) && !serves_other_hosts(rs) &&
 	       !strieq(rs_prop(rs, "Stop_leftovers") ?: "", "KEEP");
 }
 
