@@ -10,7 +10,8 @@ const char *const serving_names[SERVING_COUNT] = {
 
 bool state_is_online(const char *state)
 {
-	return streq(state, "ONLINE") || streq(state, "ONLINE_NOT_MONITORED") || streq(state, "MONITOR_FAILED");
+	return streq(state, "ONLINE") || streq(state, "ONLINE_NOT_MONITORED") ||
+	       streq(state, "MONITOR_FAILED");
 }
 
 enum serving serving_of(const char *state, const char *status)

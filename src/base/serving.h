@@ -1,4 +1,5 @@
-/* Does a resource serve its clients on a node?  The one answer for problems, metrics and health checks.  Pure. */
+/* Does a resource serve its clients on a node?  The one answer for problems, metrics and health checks. Pure.
+ */
 #pragma once
 #include <stdbool.h>
 

@@ -1,8 +1,8 @@
 /* What the kernel of each node really holds, whatever the cluster believes.
  *
  * In half of the clusters that park, the application of g1 mounts a disk or adds an address, and its type
- * does not say so.  Its first starts may take nothing, and a stop may leave it.  A node that rejoins keeps all that it holds until it
- * has undone that, or until failfastd ends it. */
+ * does not say so.  Its first starts may take nothing, and a stop may leave it.  A node that rejoins keeps
+ * all that it holds until it has undone that, or until failfastd ends it. */
 #include "core/rgm/let_go.h"
 #include "sim.h"
 
@@ -41,8 +41,13 @@ static json_t *footprint(void)
 {
 	const struct kernel_thing disk = { .key = "disk naa.6001405000000001",
 					   .what = "mount",
-					   .point = "/data", .exclusive = true, .proven = true },
-				  address = { .key = "address 10.0.0.5", .what = "address", .exclusive = true, .proven = true };
+					   .point = "/data",
+					   .exclusive = true,
+					   .proven = true },
+				  address = { .key = "address 10.0.0.5",
+					      .what = "address",
+					      .exclusive = true,
+					      .proven = true };
 
 	return ju_pack("{s[o]}", AGENT, kernel_thing_json(w.seed / 6 % 2 ? &disk : &address));
 }

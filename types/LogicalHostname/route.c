@@ -11,8 +11,8 @@
 #include "network/net/route_table.h"
 
 #define METRIC_VALUE	 "route_metric"
-#define WORKED_VALUE "route_has_worked"
-#define MOVE_LEVEL 4
+#define WORKED_VALUE	 "route_has_worked"
+#define MOVE_LEVEL	 4
 #define METRIC_MAX	 0xffffff /* FRR reads the highest byte as a distance */
 #define METRIC_PER_EPOCH 16
 #define REPEAT_MARK	 "#$repeat" /* a line of a script */
@@ -134,7 +134,8 @@ bool route_may_move(void)
 {
 	_cleanup_shape_ const struct status_reply *status = NULL;
 
-	return ASK_READ("Status", NULL, status_reply, &status, NULL) == SCHA_ERR_NOERR && status->level >= MOVE_LEVEL;
+	return ASK_READ("Status", NULL, status_reply, &status, NULL) == SCHA_ERR_NOERR &&
+	       status->level >= MOVE_LEVEL;
 }
 
 void route_check(struct route_watch *watch, struct method *m, const struct lh_record *record)

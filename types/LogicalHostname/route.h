@@ -21,9 +21,9 @@ struct route_watch {
 	int64_t due_ms;
 	unsigned lost_pings[LH_ADDRESSES_MAX]; /* in a row */
 	bool came_back[LH_ADDRESSES_MAX];      /* a ping ever has */
-	bool has_worked; /* all have, here or on an earlier node: the test is possible in this network */
-	bool has_waited;		       /* for a lost ping; one check does that only once */
-	struct err fault;		       /* of the last check; code 0: none */
+	bool has_worked;  /* all have, here or on an earlier node: the test is possible in this network */
+	bool has_waited;  /* for a lost ping; one check does that only once */
+	struct err fault; /* of the last check; code 0: none */
 };
 
 int route_watch_init(struct route_watch *watch, struct method *m, const struct lh_record *record,

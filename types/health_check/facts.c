@@ -68,8 +68,7 @@ static void find_facts(const char *name, struct facts *facts)
 	    FIND(resource->properties, name, "Durability"))
 		add_database(resource, facts);
 	else if (facts->is_member)
-		facts->runs = facts->is_primary =
-			serving_of(here->state, here->status) != SERVING_NO;
+		facts->runs = facts->is_primary = serving_of(here->state, here->status) != SERVING_NO;
 }
 
 void facts_serve(const struct method *m, int channel)

@@ -72,14 +72,16 @@ static int server(struct method *m, struct err *err)
 
 static int start(struct method *m, struct err *err)
 {
-	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc"), *monitor = pmf_tag_of(m->rg, m->rs, 0, "mon");
+	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc"),
+			    *monitor = pmf_tag_of(m->rg, m->rs, 0, "mon");
 
 	return pmf_start_program(m, tag, "server", err) ?: pmf_start_program(m, monitor, "monitor", err);
 }
 
 static int stop(struct method *m, struct err *err)
 {
-	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc"), *monitor = pmf_tag_of(m->rg, m->rs, 0, "mon");
+	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc"),
+			    *monitor = pmf_tag_of(m->rg, m->rs, 0, "mon");
 
 	return pmf_stop(monitor, SIGKILL, -1, err) ?: pmf_stop(tag, SIGKILL, -1, err);
 }

@@ -14,7 +14,7 @@
 #define LOOK_MS	   2000
 #define IDLE_MS	   8000 /* without work, before a start counts as stalled */
 /* Less than this is only the answers to the probes. */
-#define WORK_CPU_PERCENT 5
+#define WORK_CPU_PERCENT  5
 #define WORK_BYTES_PER_MS 200
 
 static int64_t limit_ms(const struct method *m)
@@ -44,7 +44,8 @@ int outage_grace_ms(const struct method *m, int usual_ms)
 {
 	_cleanup_free_ char *mark = outage_is_limited(m) ? mark_of(m) : NULL;
 
-	return mark && access(mark, F_OK) == 0 ? (int)MIN(limit_ms(m) / STOP_SHARE, (int64_t)usual_ms) : usual_ms;
+	return mark && access(mark, F_OK) == 0 ? (int)MIN(limit_ms(m) / STOP_SHARE, (int64_t)usual_ms)
+					       : usual_ms;
 }
 
 /* True: the process waits for a disk. */
@@ -85,7 +86,8 @@ static bool has_untried_node(const struct method *m)
 
 	if (!text_has_word("SOFT HARD", " ", method_str(m, "Failover_mode", "")) ||
 	    !method_bool(m, "Failover_enabled", true) ||
-	    ASK_READ("Explain", ju_pack("{ss}", "group", m->rg), explain_reply, &told, NULL) != SCHA_ERR_NOERR ||
+	    ASK_READ("Explain", ju_pack("{ss}", "group", m->rg), explain_reply, &told, NULL) !=
+		    SCHA_ERR_NOERR ||
 	    FIND(told->waits, code, "waits_suspended") || FIND(told->waits, code, "stays_quiesced"))
 		return false;
 	FOR_ALL(on, told->nodes)

@@ -11,8 +11,8 @@
 #include "cmd/groups/steps.h"
 #include "storage/mount/table.h"
 
-#define PROBE_S "10" /* interval and timeout of --probe */
-#define OUTAGE_LIMIT_S "45"
+#define PROBE_S		   "10" /* interval and timeout of --probe */
+#define OUTAGE_LIMIT_S	   "45"
 #define OUTAGE_LIMIT_LEVEL 4
 
 static bool is_url(const char *probe)
@@ -106,7 +106,8 @@ static void add_default(const struct cmdline *line, struct strlist *words, const
 	step_property(words, name, value);
 }
 
-void service_program_words(const struct cmdline *line, int64_t level, const char *absent, struct strlist *words)
+void service_program_words(const struct cmdline *line, int64_t level, const char *absent,
+			   struct strlist *words)
 {
 	static const struct {
 		char option;

@@ -52,8 +52,10 @@ static int step(const struct removal *r, json_t *request /* taken */)
 static int set_nodelist(const struct removal *r, const char *group, const char *nodes)
 {
 	const struct open_change *change = &r->view->status->open_change;
-	_cleanup_free_ char *why = xasprintf("%s is changing resource group %s; try again when that has ended, "
-					     "and see cluster status", change->by, group);
+	_cleanup_free_ char *why =
+		xasprintf("%s is changing resource group %s; try again when that has ended, "
+			  "and see cluster status",
+			  change->by, group);
 
 	if (strlist_has(&change->groups, group))
 		return command_failed(r->line, EXIT_STATE, r->what, why);

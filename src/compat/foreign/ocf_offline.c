@@ -52,6 +52,6 @@ int ocf_check_off(const struct ocf_resource *rs, const struct scds *s, struct er
 	state = owner && should_be_off(s) ? probe(rs, s) : OCF_IS_STOPPED;
 	if (state != OCF_IS_RUNNING && state != OCF_IS_DEGRADED)
 		return 0;
-	return err_set(err, -EEXIST, "%s runs on %s, but is active on this node, too; stop it here by hand", s->m.rs,
-		       owner->node);
+	return err_set(err, -EEXIST, "%s runs on %s, but is active on this node, too; stop it here by hand",
+		       s->m.rs, owner->node);
 }

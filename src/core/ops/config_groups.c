@@ -71,7 +71,8 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 	if (op_check_ascii(op, info->name, canonical) < 0)
 		return -EINVAL;
 	if (streq(info->name, "RG_slm_type") && strieq(canonical, "automated") && rgm->ccr &&
-	    ops_feature_needs_level(3, "RG_slm_type=automated", ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
+	    ops_feature_needs_level(3, "RG_slm_type=automated", ccr_table(rgm->ccr, "infrastructure"), &err) <
+		    0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (streq(info->name, "Takeover_after") && !streq(canonical, info->dflt) && rgm->ccr &&
 	    ops_feature_needs_level(2, info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)

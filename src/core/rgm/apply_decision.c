@@ -7,8 +7,8 @@
 #include "core/rgm/method_exec.h"
 #include "core/rgm/placement.h"
 
-#define RESTARTS_KEPT 32 /* restart times remembered per resource and node */
-#define LOST_ROUTE_LEVEL 4u
+#define RESTARTS_KEPT	   32 /* restart times remembered per resource and node */
+#define LOST_ROUTE_LEVEL   4u
 #define QUIESCE_ENDS_LEVEL 4u
 
 static void add_restart(json_t **times, int64_t at)
@@ -134,7 +134,8 @@ static void do_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_deci
  * whose loss the address is only DEGRADED. */
 static bool knows_when_to_return(const struct rgm_rs *rs, uint32_t node)
 {
-	return rs_is_address(rs) && (rs->rg->rgm->level < LOST_ROUTE_LEVEL || rs->all.on[node].status != STATUS_DEGRADED);
+	return rs_is_address(rs) &&
+	       (rs->rg->rgm->level < LOST_ROUTE_LEVEL || rs->all.on[node].status != STATUS_DEGRADED);
 }
 
 static void do_giveover(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,

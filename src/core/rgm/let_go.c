@@ -14,7 +14,8 @@ static bool serves_other_hosts(const struct rgm_rs *rs)
 	const struct rgm *rgm = rs->rg->rgm;
 
 	for (size_t i = 0; rt_is_service(rs->rt) && i < rgm->resource_count; i++)
-		if (rgm->resources[i] != rs && rgm->resources[i]->rt == rs->rt && rgm->resources[i]->here.phase != PHASE_OFF)
+		if (rgm->resources[i] != rs && rgm->resources[i]->rt == rs->rt &&
+		    rgm->resources[i]->here.phase != PHASE_OFF)
 			return true;
 	return false;
 }
@@ -46,8 +47,8 @@ static bool is_obstacle(const struct rgm_rs *rs, const struct kernel_thing *thin
 
 	data_index(rgm);
 	return thing->exclusive && !thing->local && rs_is_watched(rs) && must_let_go(rs) &&
-	       !json_object_get(rgm->data.cluster_fs, thing->point) && !thing_is_local_disk(rgm, thing->key) &&
-	       !has_running_partner(rs, thing);
+	       !json_object_get(rgm->data.cluster_fs, thing->point) &&
+	       !thing_is_local_disk(rgm, thing->key) && !has_running_partner(rs, thing);
 }
 
 static char *name_of(const struct kernel_thing *thing)
@@ -73,15 +74,21 @@ json_t *let_go_run(const struct rgm_rs *rs)
 	FOR_EACH_READ(kernel_thing, thing, holdings_footprint(rs))
 		if (thing->proven && is_obstacle(rs, thing))
 			strlist_add(&argv, thing->has.point ? thing->point : thing->key);
-	return method_run_json(&(struct method_run){ .run = (int64_t)rs->here.run, .rg = rs->rg->name, .rs = rs->name,
-		.method = LET_GO, .argv = argv, .timeout = LET_GO_TIMEOUT_S, .watch = watch });
+	return method_run_json(&(struct method_run){ .run = (int64_t)rs->here.run,
+						     .rg = rs->rg->name,
+						     .rs = rs->name,
+						     .method = LET_GO,
+						     .argv = argv,
+						     .timeout = LET_GO_TIMEOUT_S,
+						     .watch = watch });
 }
 
 void let_go_note_rest(struct rgm_rs *rs, struct core_update *u)
 {
 	FOR_EACH_READ(kernel_thing, thing, holdings_footprint(rs)) {
 		_cleanup_free_ char *name = name_of(thing);
-		_cleanup_free_ char *text = xasprintf("stopped, but this node still has %s from its start", name);
+		_cleanup_free_ char *text =
+			xasprintf("stopped, but this node still has %s from its start", name);
 
 		if (!rs_is_watched(rs) || rs->here.stop_failed || thing->local || thing->shared ||
 		    is_obstacle(rs, thing))

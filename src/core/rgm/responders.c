@@ -10,7 +10,8 @@ bool rg_is_responder(const struct rgm_rg *rg)
 
 static const struct rgm_rg *service_of(const struct rgm_rg *rg)
 {
-	const struct rgm_rs *rs = rg_is_responder(rg) ? rs_find(rg->rgm, rs_prop(rg->rs[0], "Resource") ?: "") : NULL;
+	const struct rgm_rs *rs =
+		rg_is_responder(rg) ? rs_find(rg->rgm, rs_prop(rg->rs[0], "Resource") ?: "") : NULL;
 
 	return rs && rs->rg != rg ? rs->rg : NULL;
 }
@@ -25,14 +26,15 @@ bool responder_is_needed(const struct rgm_rg *rg, uint32_t node)
 bool responder_has_failed(const struct rgm_rg *service, uint32_t node)
 {
 	FOR_EACH_SPECIAL(rg, service->rgm)
-		if (rg_is_responder(rg) && rg->rs[0]->all.on[node].status == STATUS_FAULTED && service_of(rg) == service)
-			return true;
+	if (rg_is_responder(rg) && rg->rs[0]->all.on[node].status == STATUS_FAULTED &&
+	    service_of(rg) == service)
+		return true;
 	return false;
 }
 
 void responders_reconsider(const struct rgm_rg *service)
 {
 	FOR_EACH_SPECIAL(rg, service->rgm)
-		if (service_of(rg) == service)
-			rg_enqueue(rg, QUEUE_UNDECIDED);
+	if (service_of(rg) == service)
+		rg_enqueue(rg, QUEUE_UNDECIDED);
 }

@@ -134,8 +134,7 @@ static bool read_link(const struct dump *all, struct nlmsghdr *h, struct net_obj
 	struct nlattr *info = attribute(h, sizeof(struct ifinfomsg), IFLA_LINKINFO);
 	struct nlattr *kind = info ? nla_find(nla_data(info), nla_len(info), IFLA_INFO_KIND) : NULL;
 
-	if (!name || !kind ||
-	    strncmp(nla_get_string(name), TUNNEL_PREFIX, strlen(TUNNEL_PREFIX)) == 0)
+	if (!name || !kind || strncmp(nla_get_string(name), TUNNEL_PREFIX, strlen(TUNNEL_PREFIX)) == 0)
 		return false;
 	text_printf(ret->key, sizeof ret->key, "link %s", nla_get_string(name));
 	ret->is_for_guests = text_has_word("bridge veth tun", " ", nla_get_string(kind));
@@ -166,29 +165,39 @@ static const struct {
 } kinds[NET_OBJECT_KIND_COUNT] = {
 	[NET_FILTER] = { NETLINK_NETFILTER,
 			 NFT_MESSAGE(NFT_MSG_GETRULE),
- NFT_MESSAGE(NFT_MSG_NEWRULE), NFT_MESSAGE(NFT_MSG_DELRULE),
+			 NFT_MESSAGE(NFT_MSG_NEWRULE),
+			 NFT_MESSAGE(NFT_MSG_DELRULE),
 			 sizeof(struct nfgenmsg),
 			 { NFNLGRP_NFTABLES },
 			 read_filter },
 	[NET_RULE] = { NETLINK_ROUTE,
-		       RTM_GETRULE, RTM_NEWRULE,
+		       RTM_GETRULE,
+		       RTM_NEWRULE,
 		       RTM_DELRULE,
 		       sizeof(struct fib_rule_hdr),
 		       { RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE },
 		       read_rule },
 	[NET_ROUTE] = { NETLINK_ROUTE,
-			RTM_GETROUTE, RTM_NEWROUTE,
+			RTM_GETROUTE,
+			RTM_NEWROUTE,
 			RTM_DELROUTE,
 			sizeof(struct rtmsg),
 			{ RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE },
 			read_route },
 	[NET_ADDRESS] = { NETLINK_ROUTE,
-			  RTM_GETADDR, RTM_NEWADDR,
+			  RTM_GETADDR,
+			  RTM_NEWADDR,
 			  RTM_DELADDR,
 			  sizeof(struct ifaddrmsg),
 			  { RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR },
 			  read_address },
-	[NET_LINK] = { NETLINK_ROUTE, RTM_GETLINK, RTM_NEWLINK, RTM_DELLINK, sizeof(struct ifinfomsg), { RTNLGRP_LINK }, read_link },
+	[NET_LINK] = { NETLINK_ROUTE,
+		       RTM_GETLINK,
+		       RTM_NEWLINK,
+		       RTM_DELLINK,
+		       sizeof(struct ifinfomsg),
+		       { RTNLGRP_LINK },
+		       read_link },
 };
 
 /* ---- all kinds ---- */
@@ -235,7 +244,8 @@ static int remove_object(enum net_object_kind kind, struct nlmsghdr *h)
 	int r = socket ? nl_connect(socket, NETLINK_ROUTE) : -NLE_NOMEM;
 
 	if (r == 0)
-		r = nl_send_simple(socket, kinds[kind].remove, 0, nlmsg_data(h), kind == NET_LINK ? kinds[kind].head : (size_t)nlmsg_datalen(h));
+		r = nl_send_simple(socket, kinds[kind].remove, 0, nlmsg_data(h),
+				   kind == NET_LINK ? kinds[kind].head : (size_t)nlmsg_datalen(h));
 	if (r >= 0)
 		r = nl_wait_for_ack(socket);
 	return r == -NLE_OBJ_NOTFOUND || r == -NLE_NODEV || r == -NLE_NOADDR ? 0 : r;
@@ -304,7 +314,8 @@ static bool creates(enum net_object_kind kind, const struct nlmsghdr *h)
 }
 
 void net_objects_in_event(const void *messages, size_t size,
-			  void (*found)(void *ctx, const struct net_object *object, bool is_removed), void *ctx)
+			  void (*found)(void *ctx, const struct net_object *object, bool is_removed),
+			  void *ctx)
 {
 	_cleanup_free_ struct nlmsghdr *first = memcpy(xcalloc(1, size), messages, size);
 	int left = (int)size;

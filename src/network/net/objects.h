@@ -13,10 +13,10 @@ extern const char *const net_object_names[NET_OBJECT_KIND_COUNT];
 
 struct net_object {
 	enum net_object_kind kind;
-	char key[200];	  /* "address 10.0.0.5".  It names no adapter, because objects move between them */
-	struct net_ip ip; /* an address, or the host that a route leads to; family 0: none */
-	bool is_alias;	  /* an address on the loopback, or not the first of its adapter */
-	bool expires;	  /* an address with a lifetime */
+	char key[200];	    /* "address 10.0.0.5".  It names no adapter, because objects move between them */
+	struct net_ip ip;   /* an address, or the host that a route leads to; family 0: none */
+	bool is_alias;	    /* an address on the loopback, or not the first of its adapter */
+	bool expires;	    /* an address with a lifetime */
 	bool is_for_guests; /* a bridge, veth or tun: a link to containers, virtual machines or a VPN */
 	int link;	    /* its index, or that of the link of an address */
 };
@@ -33,4 +33,5 @@ bool net_objects_changed(int fd);
 /* Calls found() for each object that these messages of such a descriptor create or remove.  The last message
  * may be cut. */
 void net_objects_in_event(const void *messages, size_t size,
-			  void (*found)(void *ctx, const struct net_object *object, bool is_removed), void *ctx);
+			  void (*found)(void *ctx, const struct net_object *object, bool is_removed),
+			  void *ctx);

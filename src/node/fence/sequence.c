@@ -64,7 +64,8 @@ static bool fence_by(struct level *l, struct buf *failures)
 	struct err err = { 0 };
 
 	if (has_only_heuristics(l)) {
-		(void)err_set(&err, -EINVAL, "a heuristic alone fences nothing; add a real device to its level");
+		(void)err_set(&err, -EINVAL,
+			      "a heuristic alone fences nothing; add a real device to its level");
 		add_failure(failures, &l->agent[0], &err);
 		return false;
 	}

@@ -74,7 +74,8 @@ void blame_witness(json_t *blame, const char *what, bool is_removed, const char 
 
 	json_object_del(MAKERS(blame), undone);
 	json_object_del(OLDER(blame), undone);
-	/* Who replaces an object has not made it.  But a disk is mounted by the last one who has opened it. */
+	/* Who replaces an object has not made it.  But a disk is mounted by the last one who has opened it.
+	 */
 	if (!earlier || text_after(what, "device "))
 		ju_set_str(MAKERS(blame), done, is_watched ? resource : FOREIGN);
 }
@@ -104,7 +105,8 @@ static bool blame_methods(json_t *blame, const char *id, const struct kernel_thi
 			continue;
 		if (!ju_obj(OWNERS(blame), id) || json_object_get(ju_obj(OWNERS(blame), id), BLAME_STRAY))
 			ju_set_new(OWNERS(blame), id, json_object());
-		ju_set_int(ju_obj(OWNERS(blame), id), ju_str(window, "rs", ""), reason == IS_OPEN ? SUSPECTED : PROVEN);
+		ju_set_int(ju_obj(OWNERS(blame), id), ju_str(window, "rs", ""),
+			   reason == IS_OPEN ? SUSPECTED : PROVEN);
 		found = true;
 	}
 	return found;
@@ -137,7 +139,8 @@ static bool has_window(const json_t *blame, const char *resource)
 	json_t *window;
 
 	json_object_foreach(WINDOWS(blame), run, window)
-		if (streq(ju_str(window, "rs", ""), resource) && ju_bool(ju_obj(window, "watch"), "any", false))
+		if (streq(ju_str(window, "rs", ""), resource) &&
+		    ju_bool(ju_obj(window, "watch"), "any", false))
 			return true;
 	return false;
 }
@@ -171,7 +174,8 @@ static void find_owners(json_t *blame, const char *id, const json_t *json, bool 
 		ju_set_bool(UNSURE(blame), id, true);
 	if (maker && !streq(maker, FOREIGN))
 		blame_maker(blame, id, thing, maker);
-	else if (((maker && !is_mount(thing)) || !blame_by_time(blame, id, thing)) && is_stray(blame, id, thing))
+	else if (((maker && !is_mount(thing)) || !blame_by_time(blame, id, thing)) &&
+		 is_stray(blame, id, thing))
 		ju_set_new(OWNERS(blame), id, ju_pack("{si}", BLAME_STRAY, SUSPECTED));
 }
 

@@ -81,7 +81,9 @@ static void add_mount(const struct mount_entry *m, const char *identity, json_t 
 							     .what = "mount",
 							     .point = m->point,
 							     .source = lasts ? m->source : NULL,
-							     .device = device, .exclusive = exclusive, .network = network,
+							     .device = device,
+							     .exclusive = exclusive,
+							     .network = network,
 							     .local = !lasts || !m->writable }));
 }
 
@@ -121,7 +123,8 @@ static bool add_object(void *ctx, const struct net_object *object)
 	const struct listing *l = ctx;
 	_cleanup_json_ json_t *id = ju_string(object->key);
 	_cleanup_free_ char *link = xasprintf("%d", object->link);
-	bool is_for_guests = object->is_for_guests || (!object->is_alias && json_object_get(l->for_guests, link));
+	bool is_for_guests =
+		object->is_for_guests || (!object->is_alias && json_object_get(l->for_guests, link));
 	const struct kernel_thing thing = { .key = object->key,
 					    .what = net_object_names[object->kind],
 					    .alias = object->is_alias,

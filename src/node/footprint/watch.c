@@ -13,7 +13,7 @@
 #include "node/footprint/witness.h"
 
 #define MOUNTINFO "/proc/self/mountinfo"
-#define TIDY_MS 600000 /* between two clean-ups of what the witness has seen */
+#define TIDY_MS	  600000 /* between two clean-ups of what the witness has seen */
 
 /* The kernel reports a change of the mounts once for each open file, so the loop needs one of its own. */
 enum source { MOUNTS, MOUNTS_OF_LOOP, ADDRESSES, ROUTES, FILTERS, SOURCE_COUNT };

@@ -90,7 +90,8 @@ int witness_new(witness_fn *fn, void *ctx, struct witness **ret, struct err *err
 	r = r ?: attach_to_netlink(object, ~(1u << NET_FILTER));
 	r = r ?: attach_to_devices(object);
 	if (r == 0) {
-		w->ring = ring_buffer__new(bpf_object__find_map_fd_by_name(object, "events"), on_event, w, NULL);
+		w->ring = ring_buffer__new(bpf_object__find_map_fd_by_name(object, "events"), on_event, w,
+					   NULL);
 		r = w->ring ? 0 : -errno;
 	}
 	if (r < 0) {
