@@ -295,7 +295,7 @@ const json_t *holdings_footprint(const struct rgm_rs *rs)
 void holdings_add_points(const struct rgm_rs *rs, json_t *list)
 {
 	FOR_EACH_READ(kernel_thing, thing, is_here(rs) ? holdings_footprint(rs) : NULL)
-		if (thing->has.point)
+		if (*thing->point)
 			ju_push(list, ju_string(thing->point));
 }
 

@@ -73,7 +73,7 @@ json_t *let_go_run(const struct rgm_rs *rs)
 	strlist_add(&argv, PREFIX_SC "/let_go");
 	FOR_EACH_READ(kernel_thing, thing, holdings_footprint(rs))
 		if (thing->proven && is_obstacle(rs, thing))
-			strlist_add(&argv, thing->has.point ? thing->point : thing->key);
+			strlist_add(&argv, *thing->point ? thing->point : thing->key);
 	return method_run_json(&(struct method_run){ .run = (int64_t)rs->here.run,
 						     .rg = rs->rg->name,
 						     .rs = rs->name,

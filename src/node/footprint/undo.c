@@ -48,7 +48,7 @@ static int unmount_all(const json_t *things, struct err *err)
 		const struct mount_line line = { .device = (char *)thing->source,
 						 .point = (char *)thing->point };
 		const struct unmount_options options = { .timeout_ms = UNMOUNT_MS };
-		int r = thing->has.point ? fs_unmount(&line, thing->local, &options, err) : 0;
+		int r = *thing->point ? fs_unmount(&line, thing->local, &options, err) : 0;
 
 		if (r < 0)
 			return r;
@@ -86,7 +86,7 @@ int footprint_remove(const struct strlist *names, struct err *err)
 	json_object_foreach_safe(things, next, id, v) {
 		_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(v);
 
-		if (!thing->exclusive || !strlist_has(names, thing->has.point ? thing->point : thing->key))
+		if (!thing->exclusive || !strlist_has(names, *thing->point ? thing->point : thing->key))
 			json_object_del(things, id);
 	}
 	return r < 0 ? r : remove_all(things, err);

@@ -30,7 +30,7 @@ void footprints_tell(struct node *node)
 void footprints_log_strays(const struct node *node)
 {
 	FOR_EACH_READ(kernel_thing, thing, json_object_get(node->footprints, BLAME_STRAY))
-		if (thing->has.point)
+		if (*thing->point)
 			log_warn("%s on %s is mounted for writing, and no start method has mounted it",
 				 thing->source, thing->point);
 		else
