@@ -15,14 +15,17 @@ struct witness {
 	struct ring_buffer *ring;
 	witness_fn *fn;
 	void *ctx;
-	char *resource; /* of the event that is being read */
+	char *resource;	 /* of the event that is being read */
+	bool is_in_root; /* its process is in the root cgroup, as the threads of the kernel are */
 };
 
+/* Such a thread announces some IPv6 addresses, whoever has added them. */
 static void on_object(void *ctx, const struct net_object *object, bool is_removed)
 {
 	const struct witness *w = ctx;
 
-	w->fn(w->ctx, object->key, is_removed, w->resource);
+	if (!w->is_in_root || object->kind != NET_ADDRESS || object->ip.family != AF_INET6)
+		w->fn(w->ctx, object->key, is_removed, w->resource);
 }
 
 static int on_event(void *ctx, void *data, size_t size)
@@ -32,7 +35,8 @@ static int on_event(void *ctx, void *data, size_t size)
 
 	for (size_t i = WITNESS_LEVELS; i-- > 0 && !w->resource;)
 		w->resource = event->cgroups[i] ? cgroup_owner(event->cgroups[i]) : NULL;
-	if (event->length && event->cgroups[0]) {
+	w->is_in_root = !event->cgroups[0];
+	if (event->length) {
 		net_objects_in_event(event->message, event->length, on_object, w);
 	} else if (w->resource) {
 		_cleanup_free_ char *device = xasprintf(WITNESS_DEVICE, event->major, event->minor);

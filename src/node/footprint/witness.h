@@ -13,7 +13,7 @@ struct witness;
 /* It stays until this process ends. */
 int witness_new(witness_fn *fn, void *ctx, struct witness **ret, struct err *err);
 int witness_fd(const struct witness *witness);
-/* Calls fn for each change since the last call, except those of the kernel's own threads. */
+/* Calls fn for each change since the last call whose maker is known. */
 void witness_read(struct witness *witness);
 /* The same, and then forgets the cgroups that are gone.  Call it now and then. */
 void witness_tidy(struct witness *witness);
