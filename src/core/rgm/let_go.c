@@ -41,14 +41,18 @@ static bool has_running_partner(const struct rgm_rs *rs, const struct kernel_thi
 	return false;
 }
 
+/* A volume that other software may have mounted is most likely a local one. */
+static bool may_be_shared_disk(const struct rgm *rgm, const struct kernel_thing *mount)
+{
+	data_index(rgm);
+	return (mount->proven || thing_has_identity(mount->key)) && !thing_is_local_disk(rgm, mount->key) &&
+	       !json_object_get(rgm->data.cluster_fs, mount->point);
+}
+
 static bool is_obstacle(const struct rgm_rs *rs, const struct kernel_thing *thing)
 {
-	const struct rgm *rgm = rs->rg->rgm;
-
-	data_index(rgm);
 	return thing->exclusive && !thing->local && rs_is_watched(rs) && must_let_go(rs) &&
-	       !json_object_get(rgm->data.cluster_fs, thing->point) &&
-	       !thing_is_local_disk(rgm, thing->key) && !has_running_partner(rs, thing);
+	       (!*thing->point || may_be_shared_disk(rs->rg->rgm, thing)) && !has_running_partner(rs, thing);
 }
 
 static char *name_of(const struct kernel_thing *thing)

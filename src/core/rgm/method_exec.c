@@ -294,9 +294,9 @@ static bool launch_let_go(struct rgm_rs *rs, struct core_update *u)
 
 	if (!left)
 		return false;
-	text = xasprintf("stopped, but its stop method had left %s", left);
+	text = xasprintf("stopped; its stop method had left %s, which is removed now", left);
 	set_text(&l->left_by, text);
-	core_note(u, "warning", "resource %s is %s; correct that method", rs->name, text);
+	core_note(u, "warning", "the stop of resource %s has left %s; let its stop method or Stop_command remove that", rs->name, left);
 	l->running = METHOD_POSTNET_STOP;
 	l->lets_go = true;
 	l->killed = false;

@@ -1,12 +1,14 @@
 /* A new thing belongs to the first of these that exists:
  *
  *   1. the resources that name its mount point, if one of their methods is open
- *   2. the watched resource that the witness has seen to make it
- *   3. the resources with an open watched method that had the same thing at their last start
- *   4. all resources with an open watched method.  That is only a suspicion, so it is never removed
- *   5. BLAME_STRAY, if it is a disk that is mounted for writing, or a further address of an adapter
+ *   2. the owners of another mount of the same disk: a bind mount must go when the disk does
+ *   3. the watched resource that the witness has seen to make it
+ *   4. the resources with an open watched method that had the same thing at their last start
+ *   5. all resources with an open watched method.  That is only a suspicion, so it is never removed
+ *   6. BLAME_STRAY, if it is a disk that is mounted for writing, or a further address of an adapter
  *
- * 3 and 4 do not apply if the witness has seen other software make it.
+ * 4 and 5 do not apply if the witness has seen other software make it.  For a writable disk 4 is only a
+ * suspicion, too, because the witness would have seen the resource mount it.
  * Other new things are the business of the administrator and of other software. */
 #include "node/footprint/blame.h"
 
@@ -92,6 +94,7 @@ static bool is_mount(const struct kernel_thing *thing)
 /* False: no open method has this reason. */
 static bool blame_methods(json_t *blame, const char *id, const struct kernel_thing *thing, enum reason reason)
 {
+	bool is_proof = reason == NAMES_POINT || (reason == HAD_IT && !(is_mount(thing) && thing->exclusive));
 	bool found = false;
 	const char *run;
 	json_t *window;
@@ -106,7 +109,7 @@ static bool blame_methods(json_t *blame, const char *id, const struct kernel_thi
 		if (!ju_obj(OWNERS(blame), id) || json_object_get(ju_obj(OWNERS(blame), id), BLAME_STRAY))
 			ju_set_new(OWNERS(blame), id, json_object());
 		ju_set_int(ju_obj(OWNERS(blame), id), ju_str(window, "rs", ""),
-			   reason == IS_OPEN ? SUSPECTED : PROVEN);
+			   is_proof ? PROVEN : SUSPECTED);
 		found = true;
 	}
 	return found;
@@ -162,13 +165,27 @@ static bool blame_by_time(json_t *blame, const char *id, const struct kernel_thi
 	       (!thing->expires && blame_methods(blame, id, thing, IS_OPEN));
 }
 
+static bool blame_owners_of_disk(json_t *blame, const char *id, const struct kernel_thing *mount)
+{
+	const char *other;
+	json_t *owners;
+
+	json_object_foreach(is_mount(mount) && !mount->network ? OWNERS(blame) : NULL, other, owners)
+		if (streq(ju_str(ju_obj(LAST(blame), other), "source", ""), mount->source) &&
+		    !is_of_own_disk(blame, id, mount)) {
+			ju_set_new(OWNERS(blame), id, json_copy(owners));
+			return true;
+		}
+	return false;
+}
+
 static void find_owners(json_t *blame, const char *id, const json_t *json, bool is_new)
 {
 	_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(json);
 	const char *maker = maker_of(blame, is_mount(thing) ? thing->device : id);
 
 	if ((is_mount(thing) && blame_methods(blame, id, thing, NAMES_POINT)) || !is_new ||
-	    (is_mount(thing) && !thing->has.source))
+	    (is_mount(thing) && !thing->has.source) || blame_owners_of_disk(blame, id, thing))
 		return;
 	if (!maker && !is_mount(thing))
 		ju_set_bool(UNSURE(blame), id, true);
