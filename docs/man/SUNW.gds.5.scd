@@ -134,7 +134,7 @@ After each property, the parentheses show its default and when you can change it
 	Seconds within which an application that does not answer leaves its node. If it is not 0, a probe that times out or gives 50 or more causes a failover at once,
 	or a restart if that is refused. After a failure, SIGKILL follows Stop_signal within a fifteenth of the limit. A start may take longer than the last ones by what
 	one probe interval and Probe_timeout leave of the limit, but at least 8 s. Then it fails, if another node has no failed start, and the application has for
-	8 s used less than 5 % of a processor, moved less than 200 kB/s, and not waited for a disk.
+	8 s used less than 5 % of a processor, moved less than 200 kB/s, and not waited for a disk. After the whole limit, a node with one failed start counts, too.
 
 *Local_files* (empty; anytime)
 	Files and directories that the application may write without a warning that they do not move.

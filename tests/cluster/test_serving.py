@@ -71,7 +71,23 @@ def test_a_failed_probe_moves_a_program_that_ignores_sigterm(cluster):
 def test_a_start_that_stalls_is_given_up(cluster):
     crash_into(cluster, "broken deaf")
     cluster.wait_online("app-rg", "node2")
-    assert "neither answers nor works" in sh(cluster, "clrg explain app-rg")
+    assert "is idle and does not answer" in sh(cluster, "clrg explain app-rg")
+
+
+def test_two_broken_nodes_are_tried_once_each(cluster):
+    sh(cluster, "clrs set -p Outage_limit=15 app; touch /run/broken", "node2")
+    sh(cluster, "touch /run/broken")
+    cluster.wait_online("app-rg", "node3")
+    nodes = json.loads(sh(cluster, "clrg explain --json app-rg"))[0]["nodes"]
+    assert [node["failed_starts"] for node in nodes] == [0, 1, 0]
+
+
+def test_the_group_leaves_the_last_node_when_the_others_may_have_recovered(cluster):
+    sh(cluster, "clrs set -p Outage_limit=15 app; clrg set -n node1,node2 app-rg; touch /run/broken", "node2")
+    crash_into(cluster, "broken")
+    until(cluster, STATUS, "app-rg is starting on node2")
+    sh(cluster, "rm /run/broken")
+    cluster.wait_online("app-rg", "node1")
 
 
 def test_a_recovery_keeps_its_time(cluster):

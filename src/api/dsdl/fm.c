@@ -240,7 +240,7 @@ static bool too_many_deaths(struct scds *s)
 
 static scha_err_t give_up_start(struct scds *s)
 {
-	static const char text[] = "The application neither answers nor works, and Outage_limit is over";
+	static const char text[] = "The application is idle and does not answer; if its start needs longer, raise Outage_limit";
 
 	log_err("%s.", text);
 	method_status(&s->m, SCHA_RSSTATUS_FAULTED, text);

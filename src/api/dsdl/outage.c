@@ -79,8 +79,8 @@ static void look_at_work(const struct method *m, struct start_progress *progress
 	*progress = now;
 }
 
-/* If the cause is outside the cluster, the last node keeps the program running until it answers. */
-static bool has_untried_node(const struct method *m)
+/* If all nodes have failed, the cause is most likely outside the cluster.  So a second round is slower. */
+static bool has_other_node(const struct method *m, bool may_have_failed)
 {
 	_cleanup_shape_ const struct explain_reply *told = NULL;
 
@@ -91,7 +91,8 @@ static bool has_untried_node(const struct method *m)
 	    FIND(told->waits, code, "waits_suspended") || FIND(told->waits, code, "stays_quiesced"))
 		return false;
 	FOR_ALL(on, told->nodes)
-		if (streq(on->state, "OFFLINE") && !on->has.no_takeover && !on->failed_starts)
+		if (streq(on->state, "OFFLINE") && !on->has.no_takeover &&
+		    (may_have_failed || !on->failed_starts))
 			return true;
 	return false;
 }
@@ -108,5 +109,6 @@ bool outage_start_stalls(const struct method *m, struct start_progress *progress
 		return false;
 	look_at_work(m, progress, now_ms);
 	return now_ms >= progress->began_ms + usual_ms + MAX(spare_ms, (int64_t)IDLE_MS) &&
-	       now_ms >= progress->worked_ms + IDLE_MS && has_untried_node(m);
+	       now_ms >= progress->worked_ms + IDLE_MS &&
+	       has_other_node(m, now_ms >= progress->began_ms + usual_ms + limit_ms(m));
 }

@@ -17,5 +17,5 @@ void outage_note(const struct method *m, bool has_failed);
 /* The time between the signal of Stop and SIGKILL. */
 int outage_grace_ms(const struct method *m, int usual_ms);
 /* Call it often while the service does not answer yet.  True: the start takes too long, the application does
- * no work, and another node has not been tried. */
+ * no work, and another node can be tried. */
 bool outage_start_stalls(const struct method *m, struct start_progress *progress);

@@ -81,7 +81,8 @@ static void add_problem(struct buf *out, const struct screen *screen, const stru
 	_cleanup_free_ char *command = strlist_join(&problem->command, " ");
 	bool motion = streq(problem->level, "motion");
 	long long left_s = (problem->until - realtime_ms()) / 1000;
-	_cleanup_free_ char *detail = left_s > 0 ? xasprintf("%s That times out in %lld s.", problem->detail, left_s) : xstrdup(problem->detail);
+	_cleanup_free_ char *detail = left_s > 0 ? xasprintf("%s That times out in %lld s at the latest.", problem->detail, left_s)
+						 : xstrdup(problem->detail);
 
 	add_marked(out, screen, streq(problem->level, "down") ? RED : YELLOW, motion ? "~" : "!", problem->title);
 	add_marked(out, screen, PLAIN, " ", detail);

@@ -25,6 +25,7 @@
 #include "core/rgm/links.h"
 #include "core/rgm/method_order.h"
 #include "core/rgm/method_exec.h"
+#include "core/rgm/placement.h"
 #include "core/rgm/services.h"
 
 #include <inttypes.h>
@@ -488,7 +489,7 @@ static void kill_method(struct rgm_rs *rs, struct core_update *u)
 void exec_direct(struct rgm *rgm, struct rgm_rg *rg, enum directive directive, struct core_update *u)
 {
 	for (size_t i = 0; directive == DIRECTIVE_OFFLINE && i < rg->rs_count; i++)
-		if (rg->rs[i]->here.running == METHOD_START && !streq(rs_prop(rg->rs[i], "Outage_limit") ?: "0", "0"))
+		if (rg->rs[i]->here.running == METHOD_START && rs_has_outage_limit(rg->rs[i]))
 			kill_method(rg->rs[i], u);
 	rg->here.directive = rgm->container_ended ? DIRECTIVE_OFFLINE : directive;
 	rg->here.abandoned = false;

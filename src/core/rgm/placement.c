@@ -351,6 +351,24 @@ static int by_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t 
 	return (int)rg_recent_failures(rgm, rg, b) - (int)rg_recent_failures(rgm, rg, a);
 }
 
+bool rs_has_outage_limit(const struct rgm_rs *rs) { return !streq(rs_prop(rs, "Outage_limit") ?: "0", "0"); }
+
+static bool gave_over_lately(const struct rgm_rg *rg, uint32_t id)
+{
+	return rg->all.on[id].gave_over && rg->all.on[id].gave_over + rg_prop_int(rg, "Pingpong_interval") * 1000 > rg->rgm->now_ms;
+}
+
+/* With Outage_limit a giveover takes the place of a failed restart.  Other groups keep the order that Sun Cluster has. */
+static int by_giveover(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
+{
+	int r = (int)gave_over_lately(rg, b) - (int)gave_over_lately(rg, a);
+
+	for (size_t i = 0; r && i < rg->rs_count; i++)
+		if (rs_has_outage_limit(rg->rs[i]) && !rg_nodes_in(rg, RG_MASK_ONLINE))
+			return r;
+	return 0;
+}
+
 static int by_last_failure(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
 	(void)rgm;
@@ -423,6 +441,7 @@ static const struct {
 	{ by_checks,       "cluster check has found that the other node is not fit" },
 	{ by_responder,    "the other node does not answer its health checks" },
 	{ by_failures,     "fewer failed starts there within Pingpong_interval" },
+	{ by_giveover,     "the group has failed on the other node within Pingpong_interval" },
 	{ by_last_failure, "the last failed start was on the other node" },
 	{ by_liking,       "it fits the weak affinities of the group better" },
 	{ by_soft_limits,  "fewer soft load limits are exceeded there" },

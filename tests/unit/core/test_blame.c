@@ -9,9 +9,9 @@
 #include "node/footprint/blame.h"
 
 /* Words of a script.  "(a" and ")a": a watched method of the resource a begins and ends.  "(s" is a resource
- * that names the mount point /data; "(k" had address and disk at its last start.  "+NAME", "-NAME": a look shows
- * that a thing has come or gone.  "@a" behind it: the witness has seen a do that; "@x" is other software.
- * The machine begins with the things "root" and "own". */
+ * that names the mount point /data; "(k" had address and disk at its last start.  "+NAME", "-NAME": a look
+ * shows that a thing has come or gone.  "@a" behind it: the witness has seen a do that; "@x" is other
+ * software. The machine begins with the things "root" and "own". */
 static const struct {
 	const char *name;
 	struct kernel_thing thing;
@@ -25,7 +25,8 @@ static const struct {
 	    .source = "/dev/sda",
 	    .device = "disk",
 	    .exclusive = true } },
-	{ "part", { .key = "disk naa.1", .what = "mount", .point = "/p", .source = "/dev/sda", .exclusive = true } },
+	{ "part",
+	  { .key = "disk naa.1", .what = "mount", .point = "/p", .source = "/dev/sda", .exclusive = true } },
 	{ "bind", { .key = "mount /b", .what = "mount", .point = "/b", .source = "/dev/vda" } },
 	{ "nfs",
 	  { .key = "file system f:/x", .what = "mount", .point = "/x", .source = "f:/x", .network = true } },
@@ -60,7 +61,8 @@ static const struct {
 	  NULL },
 	{ "the witness tells them apart", "(a (b +alias@b", "b=address 10.0.0.5;", "a,b", "alias" },
 	{ "the witness comes after the look", "(a +alias +alias@a )a", "a=address 10.0.0.5;", "a", "alias" },
-	{ "a bind mount goes with its disk", "(s +disk )s (a +part )a", "s=disk naa.1;s=disk naa.1;", "a,s", "disk part" },
+	{ "a bind mount goes with its disk", "(s +disk )s (a +part )a", "s=disk naa.1;s=disk naa.1;", "a,s",
+	  "disk part" },
 	{ "a disk that came at two starts", "(k +disk )k", "k=disk naa.1;", "k", NULL },
 	{ "time is no evidence", "(a +route )a", "a=route 10.1.0.0/16;", "a", NULL },
 	{ "nor after the stop", "(a +route )a", "a=route 10.1.0.0/16;", "", "" },
@@ -116,7 +118,8 @@ static json_t *play(const char *script)
 		_cleanup_json_ json_t *watch = word[1] == 's'
 						       ? ju_pack("{s[s]}", "points", "/data")
 						       : ju_pack("{sb,s[ss]}", "any", true, "known",
-								 word[1] == 'k' ? "address 10.0.0.5" : "", word[1] == 'k' ? "disk naa.1" : "");
+								 word[1] == 'k' ? "address 10.0.0.5" : "",
+								 word[1] == 'k' ? "disk naa.1" : "");
 
 		if (*word == '(') {
 			blame_open(blame, word[1], word + 1, watch);
