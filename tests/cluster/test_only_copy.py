@@ -21,3 +21,4 @@ def test_the_only_complete_copy_must_not_be_stopped(make_cluster):
     until(lambda: "would wait for it" in db.story(), db.story)
     assert "No other node can take db-rg" in do(cluster, f"clnode check-stop {primary}", 9)
     assert "db-rg: online on no node" in do(cluster, f"cluster simulate --crash {primary}")
+    assert "db-rg: online on no node" in do(cluster, f"cluster simulate --leave {primary}")
