@@ -14,7 +14,8 @@ void silences_hear(struct silences *s, const struct lease *l, uint64_t now_ns, c
 {
 	struct silence *peer = &s->of[beat->from];
 	bool is_same_life = beat->incarnation == peer->last.incarnation;
-	bool has_gone_on = peer->last.incarnation && (is_same_life || beat->rejoined);
+	bool is_farewell = !beat->incarnation; /* after a pause it may come before the next beat */
+	bool has_gone_on = peer->last.incarnation && (is_same_life || is_farewell || beat->rejoined);
 	bool has_our_timers = peer->last.lease_ms == l->setting.lease_ms;
 
 	if (lease_until_ns(l) <= now_ns)
