@@ -18,18 +18,54 @@ bool pauses_are_recent(const struct pauses *p, int64_t clock_ms)
 	return p->last_ms && p->last_ms > clock_ms - MEMORY_MS && p->last_ms < clock_ms + MEMORY_MS;
 }
 
-/* Several nodes hear the end of a pause.  Of those that were not silent, the lowest id reports it. */
-static bool is_first_witness(const struct core_context *c, uint32_t paused)
+/* Several nodes hear the end of a pause.  Of those that were not silent, the lowest id reports it.  That one
+ * may have missed it, so the others follow in turn.  Returns how many come before this node. */
+static unsigned earlier_witnesses(const struct core_context *c, uint32_t paused)
 {
 	const struct cmm_lease *shown = cmm_shown_lease(c->cmm);
 	const struct cmm_pause *pause = &shown->pause[paused];
 	uint64_t silence_ms = (uint64_t)LEASE_SILENT_BEATS * cmm_timers(c->cmm)->beat_ms;
+	unsigned n = 0;
 
 	FOR_EACH_NODE(id, cmm_membership(c->cmm)->ready & (node_bit(c->self) - 1) & ~node_bit(paused))
 		if (shown->heard_ms[id] + silence_ms > pause->back_ms &&
 		    shown->pause[id].back_ms + pause->ms < pause->back_ms)
-			return false;
-	return true;
+			n++;
+	return n;
+}
+
+static void note_pause(struct pauses *p, const struct core_context *c, uint32_t id)
+{
+	const struct cmm_pause *pause = &cmm_shown_lease(c->cmm)->pause[id];
+	uint64_t silence_ms = (uint64_t)LEASE_SILENT_BEATS * cmm_timers(c->cmm)->beat_ms;
+	struct witnessed *seen = &p->seen[id];
+
+	if (pause->id == seen->id)
+		return;
+	seen->id = pause->id;
+	if (!cmm_is_ready(c->cmm) || cmm_level(c->cmm) < PATIENCE_LEVEL)
+		return;
+	p->last_ms = c->clock_ms; /* the next pause may come before the next epoch */
+	seen->turn = earlier_witnesses(c, id);
+	seen->due_ms = 0;
+	if (!seen->turn || seen->reported_ms + silence_ms < pause->back_ms)
+		seen->unreported_ms = pause->ms;
+}
+
+/* The report of another witness can only arrive while an epoch is in force. */
+static bool is_our_turn(struct witnessed *seen, const struct core_context *c, struct core_update *u)
+{
+	if (!seen->turn)
+		return true;
+	if (!cmm_in_force(c->cmm)) {
+		seen->due_ms = 0;
+		return false;
+	}
+	if (!seen->due_ms)
+		seen->due_ms = c->now_ms + (uint64_t)seen->turn * cmm_timers(c->cmm)->takeover_ms;
+	if (c->now_ms < seen->due_ms)
+		core_wake(u, seen->due_ms);
+	return c->now_ms >= seen->due_ms;
 }
 
 static void on_work(void *core, const struct core_context *c, struct core_update *u)
@@ -37,16 +73,13 @@ static void on_work(void *core, const struct core_context *c, struct core_update
 	struct pauses *p = core;
 
 	FOR_EACH_NODE(id, cmm_config_votes(c->cmm)->configured) {
-		const struct cmm_pause *pause = &cmm_shown_lease(c->cmm)->pause[id];
+		struct witnessed *seen = &p->seen[id];
 
-		if (pause->id == p->handled[id])
-			continue;
-		p->handled[id] = pause->id;
-		if (!cmm_is_ready(c->cmm) || cmm_level(c->cmm) < PATIENCE_LEVEL)
-			continue;
-		p->last_ms = c->clock_ms; /* the next pause may come before the next epoch */
-		if (is_first_witness(c, id))
-			core_send(u, &messages[0], &(struct pause_message){ id, pause->ms });
+		note_pause(p, c, id);
+		if (seen->unreported_ms && is_our_turn(seen, c, u)) {
+			core_send(u, &messages[0], &(struct pause_message){ id, seen->unreported_ms });
+			seen->unreported_ms = 0;
+		}
 	}
 }
 
@@ -59,6 +92,8 @@ static void on_message(void *core, const struct core_context *c, const struct me
 
 	if (message->kind != &messages[0])
 		return;
+	p->seen[pause->node].unreported_ms = 0;
+	p->seen[pause->node].reported_ms = c->now_ms;
 	of = &p->of[pause->node];
 	*of = (struct node_pauses){ pause->node, of->count + 1, of->total_ms + pause->ms,
 				    MAX(of->longest_ms, pause->ms) };

@@ -17,11 +17,20 @@ struct node_pauses {
 	uint64_t count, total_ms, longest_ms; /* since the cluster has formed */
 };
 
+/* The last pause of another node that this node has heard. */
+struct witnessed {
+	uint64_t id;		/* of the cmm_pause */
+	uint64_t unreported_ms; /* its length, until a witness reports it */
+	unsigned turn;		/* the number of witnesses that come before this one */
+	uint64_t due_ms;	/* when this node reports it; 0: not set */
+	uint64_t reported_ms;	/* when the last report has arrived */
+};
+
 /* Starts as zeros. */
 struct pauses {
 	int64_t last_ms; /* of any node, by the clock of the cluster; 0: none */
 	struct node_pauses of[NODE_ID_MAX + 1];
-	uint64_t handled[NODE_ID_MAX + 1]; /* the id of the last cmm_pause that this node has looked at */
+	struct witnessed seen[NODE_ID_MAX + 1];
 };
 
 extern const struct core_ops pauses_core; /* its only message is a struct pause_message */
