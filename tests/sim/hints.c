@@ -29,6 +29,7 @@ void note_gather(nodeset nodes)
 	FOR_EACH_NODE(id, nodes) {
 		w.node[id].hints.count++;
 		w.node[id].hints.gather_at = w.now;
+		w.node[id].hints.gathers = true;
 	}
 }
 

@@ -387,6 +387,7 @@ static void form_ring(nodeset set)
 		if (n->ring)
 			n->ring->dead = true;   /* closed: new messages go to the next ring */
 		n->hints.count++;
+		n->hints.gathers = false;
 		set_ring(&n->next, r);
 		n->along = come_along(id, set);
 		schedule(w.now + (chance(70) ? 0 : rnd_range(1, 60)), EV_SWITCH, id, ++n->switches, NULL);
@@ -459,7 +460,8 @@ void reform(void)
 		if (!awake(id) || nodeset_has(done, id))
 			continue;
 		done |= w.clique[id];
-		if (!has_ring(w.clique[id]))
+		/* A gather ends in a new ring, also if the node that caused it has gone again. */
+		if (!has_ring(w.clique[id]) || w.node[id].hints.gathers)
 			form_ring(w.clique[id]);
 	}
 }
