@@ -58,7 +58,7 @@ static void report_sessions(void)
 static bool plug_in_cables(void)
 {
 	for (uint32_t id = 1; id <= w.nodes && !w.failure[0]; id++)
-		if (!has_public_network(id)) {
+		if (!has_public_network(id) && (w.node[id].engine || await_recovery())) {
 			say_net(id);
 			(void)await_recovery();
 		}
