@@ -30,15 +30,16 @@ static bool must_let_go(const struct rgm_rs *rs)
 static bool has_running_partner(const struct rgm_rs *rs, const struct kernel_thing *thing)
 {
 	const struct rgm *rgm = rs->rg->rgm;
+	bool found = false;
 
 	for (size_t i = 0; thing->shared && i < rgm->resource_count; i++) {
 		const struct rgm_rs *other = rgm->resources[i];
 
 		FOR_EACH_READ(kernel_thing, its, holdings_footprint(other))
 			if (other != rs && other->here.phase != PHASE_OFF && streq(its->key, thing->key))
-				return true;
+				found = true;
 	}
-	return false;
+	return found;
 }
 
 /* A volume that other software may have mounted is most likely a local one. */
@@ -63,10 +64,12 @@ static char *name_of(const struct kernel_thing *thing)
 
 char *let_go_obstacle(const struct rgm_rs *rs)
 {
+	char *name = NULL;
+
 	FOR_EACH_READ(kernel_thing, thing, holdings_footprint(rs))
-		if (is_obstacle(rs, thing))
-			return name_of(thing);
-	return NULL;
+		if (!name && is_obstacle(rs, thing))
+			name = name_of(thing);
+	return name;
 }
 
 json_t *let_go_run(const struct rgm_rs *rs)
