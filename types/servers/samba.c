@@ -56,7 +56,7 @@ static int write_own_config(struct agent *a, const char **ret_quoted, struct err
 					     "ncalrpc dir = %1$s/ncalrpc\ninclude = %2$s\n", dir, agent_path(a, "Confdir_list", "smb.conf")), err);
 }
 
-/* The first server of a node stays where smbstatus and logrotate look for it. */
+/* The first Samba of a node keeps the default directories, which smbstatus and logrotate read. */
 static int prepare(struct agent *a, const char **ret_command, struct err *err)
 {
 	const char *file = config(a);

@@ -81,7 +81,7 @@ static double median_ms(const json_t *runs, uint32_t node)
 	return ms[n / 2];
 }
 
-/* A record without members says that only its holder has all commits. */
+/* If the election record has no members, each node but the last primary lacks commits. */
 static bool is_behind(const struct simulate *f, const struct simulation_run *run)
 {
 	FOR_ALL(group, f->status->groups) {

@@ -18,8 +18,8 @@ bool pauses_are_recent(const struct pauses *p, int64_t clock_ms)
 	return p->last_ms && p->last_ms > clock_ms - MEMORY_MS && p->last_ms < clock_ms + MEMORY_MS;
 }
 
-/* Several nodes hear the end of a pause.  Of those that were not silent, the lowest id reports it.  That one
- * may have missed it, so the others follow in turn.  Returns how many come before this node. */
+/* Several nodes hear the end of a pause.  These witnesses take turns by id until one has reported the pause.
+ * Returns the number of witnesses before this node; a node that was silent itself does not count. */
 static unsigned earlier_witnesses(const struct core_context *c, uint32_t paused)
 {
 	const struct cmm_lease *shown = cmm_shown_lease(c->cmm);

@@ -46,7 +46,7 @@ static dev_t device_of(const struct mount_entry *m)
 	return stat(m->source, &st) == 0 && S_ISBLK(st.st_mode) ? st.st_rdev : m->device;
 }
 
-/* "": the disk has no strong identity, or the source is a volume. */
+/* Returns "" if the mounted device is a volume, or a disk without a strong identity. */
 static const char *identity_of(const struct mount_entry *m, struct scan *disks)
 {
 	dev_t number = device_of(m);

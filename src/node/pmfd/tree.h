@@ -28,7 +28,7 @@ struct tree {
 	char name[TREE_NAME_MAX];       /* "t7", or "project-db/t7" */
 };
 
-/* Never fails: without a cgroup fd is -1.  project "", owner NULL: none. */
+/* Never fails: if there is no cgroup, tree->fd is -1.  project may be "", and owner may be NULL. */
 void tree_new(struct tree *tree, const char *project, const char *owner);
 /* The project of the tree with this name; "": none.  Returns `project`. */
 const char *tree_project(const char *name, char project[TREE_NAME_MAX]);
