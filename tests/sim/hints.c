@@ -29,6 +29,7 @@ void note_gather(nodeset nodes)
 	FOR_EACH_NODE(id, nodes) {
 		w.node[id].hints.count++;
 		w.node[id].hints.gather_at = w.now;
+		w.node[id].hints.consensus_ms = w.node[id].up ? timers_of(&w.node[id])->consensus_ms : 0;
 		w.node[id].hints.gathers = true;
 	}
 }
@@ -74,7 +75,7 @@ static void give_hint(uint32_t id)
 	const struct sim_node *n = &w.node[id];
 
 	trace("node%u gives a hint: no beats from %#" PRIx64, id, n->hints.order.suspects);
-	if (w.now < n->hints.gather_at + timers_of(n)->consensus_ms / 2)
+	if (w.now < n->hints.gather_at + n->hints.consensus_ms / 2)
 		fail("node%u gives a hint %" PRIu64 " ms after a gather has begun", id,
 		     w.now - n->hints.gather_at);
 	w.hints++;

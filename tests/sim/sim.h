@@ -51,6 +51,7 @@ struct sim_hints {
 	uint64_t timer;                 /* number of the valid EV_HINT */
 	uint64_t heard_ms[NODES_MAX + 1];       /* node clock */
 	uint64_t blind_at;              /* the last time that clusterd or failfastd did not run */
+	uint32_t consensus_ms;          /* with which the last gather has begun */
 	uint64_t count, gather_at;      /* corosync: rings begun and completed; when it has begun the last one */
 	bool gathers;                   /* that one is not complete */
 };
