@@ -98,11 +98,12 @@ static inline void shape_freep(const void *read)
 #define FOR_ALL(item, list) \
 	for (__typeof__(*(list).v) *item##_at = (list).v, item; item##_at && (item = *item##_at); item##_at++)
 
-/* Reads one item of a JSON array after the other, so an empty array costs nothing.  No break or return. */
-#define FOR_EACH_READ(type, item, array)                                                            \
-	for (size_t item##_at = 0; item##_at < json_array_size(array); item##_at++)                 \
-		for (const struct type *item = type##_read(json_array_get(array, item##_at)); item; \
-		     shape_free(item), item = NULL)
+/* Reads one item of a JSON array after the other, so an empty array costs nothing.  Do not use break. */
+#define FOR_EACH_READ(type, item, array)                                            \
+	for (size_t item##_at = 0; item##_at < json_array_size(array); item##_at++) \
+		for (_cleanup_shape_ const struct type *item =                      \
+			     type##_read(json_array_get(array, item##_at));         \
+		     item; shape_free(item), item = NULL)
 /* NOLINTEND(bugprone-macro-parentheses) */
 
 /* The first record whose text `member` has this value; NULL: none.  For chains: (FIND(...) ?: &no_NAME)->x */

@@ -30,16 +30,15 @@ static bool must_let_go(const struct rgm_rs *rs)
 static bool has_running_partner(const struct rgm_rs *rs, const struct kernel_thing *thing)
 {
 	const struct rgm *rgm = rs->rg->rgm;
-	bool found = false;
 
 	for (size_t i = 0; thing->shared && i < rgm->resource_count; i++) {
 		const struct rgm_rs *other = rgm->resources[i];
 
 		FOR_EACH_READ(kernel_thing, its, holdings_footprint(other))
 			if (other != rs && other->here.phase != PHASE_OFF && streq(its->key, thing->key))
-				found = true;
+				return true;
 	}
-	return found;
+	return false;
 }
 
 /* A volume that other software may have mounted is most likely a local one. */
@@ -64,12 +63,10 @@ static char *name_of(const struct kernel_thing *thing)
 
 char *let_go_obstacle(const struct rgm_rs *rs)
 {
-	char *name = NULL;
-
 	FOR_EACH_READ(kernel_thing, thing, holdings_footprint(rs))
-		if (!name && is_obstacle(rs, thing))
-			name = name_of(thing);
-	return name;
+		if (is_obstacle(rs, thing))
+			return name_of(thing);
+	return NULL;
 }
 
 json_t *let_go_run(const struct rgm_rs *rs)
@@ -90,17 +87,20 @@ json_t *let_go_run(const struct rgm_rs *rs)
 						     .watch = watch });
 }
 
+static void note_left(struct rgm_rs *rs, const struct kernel_thing *thing, struct core_update *u)
+{
+	_cleanup_free_ char *name = name_of(thing);
+	_cleanup_free_ char *text = xasprintf("stopped, but this node still has %s from its start", name);
+
+	set_text(&rs->here.left_by, text);
+	core_note(u, "warning", "resource %s is %s; correct its stop method", rs->name, text);
+}
+
 void let_go_note_rest(struct rgm_rs *rs, struct core_update *u)
 {
-	FOR_EACH_READ(kernel_thing, thing, holdings_footprint(rs)) {
-		_cleanup_free_ char *name = name_of(thing);
-		_cleanup_free_ char *text =
-			xasprintf("stopped, but this node still has %s from its start", name);
-
-		if (!rs_is_watched(rs) || rs->here.stop_failed || thing->local || thing->shared ||
-		    is_obstacle(rs, thing))
-			continue;
-		set_text(&rs->here.left_by, text);
-		core_note(u, "warning", "resource %s is %s; correct its stop method", rs->name, text);
-	}
+	if (!rs_is_watched(rs) || rs->here.stop_failed)
+		return;
+	FOR_EACH_READ(kernel_thing, thing, holdings_footprint(rs))
+		if (!thing->local && !thing->shared && !is_obstacle(rs, thing))
+			note_left(rs, thing, u);
 }

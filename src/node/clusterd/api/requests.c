@@ -119,11 +119,11 @@ static int refuse_ocf_secrets(struct node *node, const struct client_request *re
 {
 	json_t *const kinds[] = { request->props, request->ext, request->any }, *value;
 	const char *name;
-	bool refused = false;
 
 	FOR_EACH_READ(client_request, step, ju_arr(request->json, "steps"))
-		refused = refused || refuse_ocf_secrets(node, step, err) < 0;
-	if (refused || secret_refuse(ju_obj(request->tables, "infrastructure"), err) < 0)
+		if (refuse_ocf_secrets(node, step, err) < 0)
+			return -EPERM;
+	if (secret_refuse(ju_obj(request->tables, "infrastructure"), err) < 0)
 		return -EPERM;
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		json_object_foreach(kinds[i], name, value) {
