@@ -43,7 +43,7 @@ struct core_update {
 	json_t  *commit;                /* TableCommit: new tables */
 	json_t  *answer;                /* CoreAnswer: to requests of this node's clients */
 	json_t  *notes;                 /* LogNote */
-	uint64_t due_ms;                /* call `preside` again at this time; 0: never */
+	uint64_t due_ms;                /* call the core again at this time; 0: never */
 	bool     shutdown;              /* all members leave at this position of the log */
 	nodeset  confirmed;             /* on the president: an administrator says that these absent nodes are off */
 	/* Only from the repository, for the other cores: */

@@ -18,17 +18,21 @@ bool pauses_are_recent(const struct pauses *p, int64_t clock_ms)
 	return p->last_ms && p->last_ms > clock_ms - MEMORY_MS && p->last_ms < clock_ms + MEMORY_MS;
 }
 
+static uint64_t silence_ms(const struct core_context *c)
+{
+	return (uint64_t)LEASE_SILENT_BEATS * cmm_timers(c->cmm)->beat_ms;
+}
+
 /* Several nodes hear the end of a pause.  These witnesses take turns by id until one has reported the pause.
  * Returns the number of witnesses before this node; a node that was silent itself does not count. */
 static unsigned earlier_witnesses(const struct core_context *c, uint32_t paused)
 {
 	const struct cmm_lease *shown = cmm_shown_lease(c->cmm);
 	const struct cmm_pause *pause = &shown->pause[paused];
-	uint64_t silence_ms = (uint64_t)LEASE_SILENT_BEATS * cmm_timers(c->cmm)->beat_ms;
 	unsigned n = 0;
 
 	FOR_EACH_NODE(id, cmm_membership(c->cmm)->ready & (node_bit(c->self) - 1) & ~node_bit(paused))
-		if (shown->heard_ms[id] + silence_ms > pause->back_ms &&
+		if (shown->heard_ms[id] + silence_ms(c) > pause->back_ms &&
 		    shown->pause[id].back_ms + pause->ms < pause->back_ms)
 			n++;
 	return n;
@@ -37,7 +41,6 @@ static unsigned earlier_witnesses(const struct core_context *c, uint32_t paused)
 static void note_pause(struct pauses *p, const struct core_context *c, uint32_t id)
 {
 	const struct cmm_pause *pause = &cmm_shown_lease(c->cmm)->pause[id];
-	uint64_t silence_ms = (uint64_t)LEASE_SILENT_BEATS * cmm_timers(c->cmm)->beat_ms;
 	struct witnessed *seen = &p->seen[id];
 
 	if (pause->id == seen->id)
@@ -48,7 +51,7 @@ static void note_pause(struct pauses *p, const struct core_context *c, uint32_t 
 	p->last_ms = c->clock_ms; /* the next pause may come before the next epoch */
 	seen->turn = earlier_witnesses(c, id);
 	seen->due_ms = 0;
-	if (!seen->turn || seen->reported_ms + silence_ms < pause->back_ms)
+	if (!seen->turn || seen->reported_ms + silence_ms(c) < pause->back_ms)
 		seen->unreported_ms = pause->ms;
 }
 
