@@ -41,7 +41,8 @@ def cluster(made):
     sh(made, "cluster service add app --run 'exec sh /opt/app' --env-file /etc/app.env --health-port 8009 "
              "--probe 'test ! -e /run/broken' -p Thorough_probe_interval=1")
     yield made
-    each(made, "rm -f /run/broken /run/deaf /run/recovers")
+    for node in made.status()["nodes"]:
+        sh(made, "rm -f /run/broken /run/deaf /run/recovers", node["name"])
     sh(made, "clnode unstandby node1; cluster service remove app")
 
 
@@ -162,19 +163,6 @@ def test_a_standby_is_one_incident_with_its_own_cause(cluster):
     assert gap["cause"].startswith("node1 was put on standby") and gap["ms"] > 7000
 
 
-def test_the_status_names_an_open_change(cluster):
-    sh(cluster, "touch /run/deaf; cluster export --text | sed 's/exec sh/exec  sh/' >/run/new; "
-                "! cluster apply --exact --deadline 3 /run/new")
-    until(cluster, STATUS, "root@node1 is changing app-rg")
-    cluster.lab.crash("node3")
-    until(cluster, STATUS, "node3 is down")
-    assert "is changing resource group app-rg" in sh(cluster, "! clnode remove -F node3")
-    assert cluster.status()["quorum"]["possible"] == 3
-    sh(cluster, KILL)
-    cluster.mend()
-    cluster.wait_for(lambda s: "open_change" not in s)
-
-
 def test_two_sambas_share_a_node(made):
     sh(made, "clrt register PARHELION.samba")
     for n in (1, 2):
@@ -192,3 +180,18 @@ def test_an_outsider_does_not_judge_the_links_of_others(made):
     made.wait_for(lambda s: {(p["b"][:5], p["status"]) for p in s["paths"]}
                   == {("node2", "Path unknown"), ("node3", "Path faulted")}, "node3")
     made.mend()
+
+
+def test_a_slow_stop_in_a_change_holds_up_nothing_else(cluster):
+    """The last test, because it removes a node."""
+    sh(cluster, "cluster service add quick -n node1,node3 --run 'sleep 777'; touch /run/deaf; "
+                "cluster export --text | sed 's/exec sh/exec  sh/; s/sleep 777/sleep 778/' >/run/new; "
+                "! cluster apply --exact --deadline 3 /run/new")
+    until(cluster, "pgrep -ax sleep", "sleep 778")
+    cluster.lab.crash("node3")
+    until(cluster, STATUS, "node3 is down")
+    sh(cluster, "clnode remove -F node3")
+    assert "root@node1 is changing app-rg" in sh(cluster, STATUS)
+    sh(cluster, KILL)
+    cluster.wait_for(lambda s: "open_change" not in s)
+    assert "node3" not in sh(cluster, "cluster export --text | grep Nodelist")

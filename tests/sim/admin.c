@@ -180,7 +180,7 @@ void admin(bool again)
 	(void)snprintf(rs, sizeof rs, "g%d-app", g);
 	(void)snprintf(node, sizeof node, "node%u", (unsigned)rnd_range(1, w.nodes));
 	say_net(id);
-	if (!w.node[id].up)
+	if (!w.node[id].up || administer_slow_plan(id))
 		return;
 	body = has_device_group() ? storage_request(id, node) : has_database() ? database_request(id, node) : container_request(id);
 	if (body) {
@@ -283,6 +283,7 @@ void acknowledge(uint32_t id, const json_t *answer)
 		fail("request %s at node%u has succeeded, but had to be refused", key, id);
 	change_answered(a, answer);
 	database_answered(id, (uint64_t)ju_int(answer, "client", 0), ju_int(answer, "code", 1));
+	w.drops += ju_int(answer, "code", 1) == 0 && ju_bool(a, "drops", false);
 	w.confirmed |= ju_int(answer, "code", 1) == 0 && ju_bool(a, "confirms", false);
 	if (a && ju_int(answer, "code", 1) == SCHA_ERR_SEQID && json_object_get(a, "value"))
 		ju_push(w.denied, ju_pack("[I,I]", (json_int_t)ju_int(a, "group", 0), (json_int_t)ju_int(a, "value", 0)));

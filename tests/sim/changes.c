@@ -66,6 +66,7 @@ void check_whole(uint32_t id)
 	const struct ccr *ccr = engine_ccr(w.node[id].engine);
 	const char *mark = value_in(ccr, "g0", "rg.prop.Pathprefix");
 
+	check_slow_plans(id);
 	if (!streq(mark, value_in(ccr, "g1", "rg.prop.Pathprefix")) ||
 	    !streq(mark, value_in(ccr, "g2", "rg.prop.Pathprefix")))
 		fail("node%u has only a part of change %s", id, mark);

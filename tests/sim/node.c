@@ -56,7 +56,9 @@ static void run_method(uint32_t id, const json_t *run)
 			note_served(id, rs);
 		json_object_del(n->serving, rs);
 	}
-	schedule(w.now + (chance(5) ? rnd_range(100, 900) : rnd_range(1, 20)), EV_RAN, id, (uint64_t)ju_int(run, "run", 0), NULL);
+	uint64_t from = w.now + slow_plan_method(id, rs, method);
+
+	schedule(from + (chance(5) ? rnd_range(100, 900) : rnd_range(1, 20)), EV_RAN, id, (uint64_t)ju_int(run, "run", 0), NULL);
 }
 
 /* A killed Start fails.  A killed Stop still succeeds, because only the stops of storage can fail. */

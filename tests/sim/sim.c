@@ -176,7 +176,7 @@ static void world_done(void)
 #define SEED_SECONDS_MAX 60u    /* of processor time; no seed needs this much */
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
-	     CHANGES, PLANS_UNDONE, HINTS, LONG_TOKENS, PAUSES,
+	     CHANGES, PLANS_UNDONE, STARTS_AHEAD, DROPS, HINTS, LONG_TOKENS, PAUSES,
 	     TOTALS };
 
 static void choose_timers(void)
@@ -295,14 +295,18 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 		if (!w.failure[0])
 			check_without_absent();
 	}
-	if (await_recovery())
+	if (await_recovery()) {
+		check_dropped_node();
 		try_pauses();
+	}
 	memcpy(failure, w.failure, sizeof w.failure);
 	totals[DELIVERIES] += w.deliveries;
 	totals[DEATHS] += w.deaths;
 	totals[ACKS] += w.acks;
 	totals[CHANGES] += w.changes;
 	totals[PLANS_UNDONE] += w.plans_undone;
+	totals[STARTS_AHEAD] += w.starts_ahead;
+	totals[DROPS] += w.drops;
 	totals[PAUSES] += w.pauses;
 	totals[HINTS] += w.hints;
 	totals[LONG_TOKENS] += w.long_tokens;
@@ -426,7 +430,8 @@ int main(int argc, char **argv)
 		failed += !WIFEXITED(status) || WEXITSTATUS(status) != 0;
 	printf("databases: %" PRIu64 " commits, %" PRIu64 " promotions, %" PRIu64 " changes of the record, %" PRIu64 " accepted losses\n",
 	       totals[COMMITS], totals[PROMOTIONS], totals[RECORDS], totals[LOSSES]);
-	printf("changes of several tables: %" PRIu64 " made, %" PRIu64 " plans undone\n", totals[CHANGES], totals[PLANS_UNDONE]);
+	printf("changes of several tables: %" PRIu64 " made, %" PRIu64 " plans undone, %" PRIu64 " starts ahead of a plan, %" PRIu64
+	       " nodes dropped\n", totals[CHANGES], totals[PLANS_UNDONE], totals[STARTS_AHEAD], totals[DROPS]);
 	printf("calm rings: %" PRIu64 " hints, %" PRIu64 " waits for the long token\n", totals[HINTS], totals[LONG_TOKENS]);
 	printf("patience: %" PRIu64 " pauses have cost nothing\n", totals[PAUSES]);
 	printf("kernels: %" PRIu64 " undeclared disks and addresses taken, %" PRIu64 " rejoins with data\n", totals[THINGS], totals[UNDOS]);

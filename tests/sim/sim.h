@@ -106,6 +106,7 @@ struct sim_node {
 	uint64_t timer_due;     /* node clock */
 	int64_t  drift_ppm, skew, wall_step;
 	json_t  *running;       /* "run" -> {"rg","rs","method"} */
+	unsigned started_with[2];       /* the Mark of each resource of slow_plans.c */
 	json_t  *truth;         /* resource -> true: started and not stopped */
 	bool     has_thing;     /* a disk or address that an agent has taken; kernel.c */
 	json_t  *undoing;       /* resource -> true: the kernel has its data, although the incarnation has ended */
@@ -200,7 +201,7 @@ struct world {
 	struct { uint64_t gen; int64_t kept; char value[24]; } described_now[GROUPS];   /* kept: the last acknowledged value */
 	json_t  *epochs;                /* epoch number -> members, as seen by the first node where it came into force */
 	int64_t  newest_epoch;          /* the highest number in epochs */
-	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone;
+	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone, starts_ahead, drops;
 	uint64_t runs, pauses;          /* of methods; pauses that patience had to cover */
 	uint64_t hints, long_tokens;    /* how many gathers a hint has started; how many the end of the long token has */
 	uint64_t commits, promotions, records, losses;  /* of the database */
@@ -418,3 +419,10 @@ void check_disks(uint32_t id);
 void check_without_absent(void);
 void missing(const char *fmt, ...) _printf_(1, 2);       /* records that the cluster has not recovered yet */
 bool converged(bool complain);
+
+/* slow_plans.c */
+void put_slow_plans(json_t *disk);
+bool administer_slow_plan(uint32_t id);         /* false: it has sent no request */
+uint64_t slow_plan_method(uint32_t id, const char *rs, const char *method);     /* it begins; returns how much longer it takes */
+void check_slow_plans(uint32_t id);
+void check_dropped_node(void);                  /* after the recovery */

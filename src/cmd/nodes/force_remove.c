@@ -5,6 +5,7 @@
 #include "cmd/common/client.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/nodes/emergency.h"
+#include "core/ccr/ccr.h"
 
 struct removal {
 	const struct cmdline *line;
@@ -57,7 +58,7 @@ static int set_nodelist(const struct removal *r, const char *group, const char *
 			  "and see cluster status",
 			  change->by, group);
 
-	if (strlist_has(&change->groups, group))
+	if (r->view->status->level < PLAN_DROPS_LEVEL && strlist_has(&change->groups, group))
 		return command_failed(r->line, EXIT_STATE, r->what, why);
 	return step(r, as_emergency(r->view->status, ju_pack("{ss, ss, s{ss}}", "op", "group_change", "rg",
 							     group, "props", "Nodelist", nodes)));

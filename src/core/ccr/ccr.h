@@ -13,6 +13,7 @@
 #define CCR_TX_MAX 127
 #define CCR_TABLE_BYTES_MAX (64u << 20)
 #define CCR_BYTES_MAX (48u << 20)       /* of all tables: a node joins by one message of at most 64 MiB, which also has the states */
+#define PLAN_DROPS_LEVEL 4u             /* from this level on, a dead node can leave the groups of an open plan */
 #define PLAN_TABLE "change_plan"        /* exists between the commits of one request (core/ops/plan.h); the history leaves it out */
 
 /* ---- the file format ---- */

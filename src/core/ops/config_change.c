@@ -5,6 +5,7 @@
  *   id, machine, by, cmd, run   of the request
  *   rgm_*                       that table as JSON; "null": it did not exist
  *   online                      JSON, {group: true}: the plan takes them offline
+ *   dropped.TABLE.NODE          that dead node has left the Nodelist meanwhile, and stays out of it
  *
  * A failure undoes the plan from that table.  So does a president that finds one which it has not made. */
 #include <errno.h>
@@ -13,8 +14,9 @@
 #include "core/ccr/ccr.h"
 #include "core/ops/plan.h"
 
-#define PARALLEL  32 /* parts that run a method, or move a group, at a time */
-#define UNDOS_MAX 12 /* commits; a plan needs five */
+#define PARALLEL  32   /* parts that run a method, or move a group, at a time */
+#define AHEAD_MS  2000 /* a plan waits so long before groups go ahead of it, and between such commits */
+#define UNDOS_MAX 12   /* commits; a plan needs five */
 #define ORPHANED  "the president of the cluster changed in the middle of the change; run the command again"
 
 enum step { PROPOSE, VALIDATE, COMMIT, AWAIT_COMMIT, AWAIT_STAGE, MOVE, UPDATE, AWAIT_STARTS, AWAIT_PARTS };
@@ -33,7 +35,9 @@ struct config_change {
 	scha_err_t code;	 /* not 0: why the plan is being undone */
 	char *why;
 	unsigned undos;
-	size_t offline; /* suspended groups before the last round of starts */
+	uint64_t ahead_ms; /* of the next look for groups that can go ahead; 0: the plan has not waited yet */
+	bool goes_ahead;   /* such a commit is under way */
+	size_t offline;	   /* suspended groups before the last round of starts */
 };
 
 static json_t *stage_member(const struct config_change *c, const char *member)
@@ -90,19 +94,35 @@ static int blame(struct op *op, const struct rgm_rg *rg)
 	return -EINVAL;
 }
 
+/* The tables that are not yet as the open plan will leave them. */
+static json_t *goal_of(const struct op *op)
+{
+	const struct config_change *c = op->config;
+	const json_t *stages = ju_arr(c->p.plan, "stages");
+	json_t *tables = json_object(), *text;
+	const char *table;
+
+	if (c->code) {
+		json_object_foreach(c->undo, table, text)
+			if (text_after(table, "rgm_"))
+				ju_set_new(tables, table,
+					   json_loads(json_string_value(text), JSON_DECODE_ANY, NULL));
+	} else {
+		json_object_update(tables,
+				   ju_obj(json_array_get(stages, json_array_size(stages) - 1), "tables"));
+	}
+	plan_keep_drops(op, tables);
+	tables_drop_present(tables, op->ops->rgm->ccr);
+	return tables;
+}
+
 /* The present state decides each time, because a commit of the last president may have come between. */
 static void plan_undo(struct rgm *rgm, struct op *op)
 {
 	struct config_change *c = op->config;
-	_cleanup_json_ json_t *tables = json_object(),
+	_cleanup_json_ json_t *tables = goal_of(op),
 			      *online = json_loads(ju_str(c->undo, "online", "{}"), 0, NULL);
-	const char *table;
-	json_t *text;
 
-	json_object_foreach(c->undo, table, text)
-		if (text_after(table, "rgm_"))
-			ju_set_new(tables, table, json_loads(json_string_value(text), JSON_DECODE_ANY, NULL));
-	tables_drop_present(tables, rgm->ccr);
 	proposal_done(&c->p);
 	c->p.plan = c->undos++ < UNDOS_MAX ? plan_make(rgm, tables, online, true, NULL) : NULL;
 	c->stage = c->first_move = 0;
@@ -173,11 +193,6 @@ static bool run_methods(struct rgm *rgm, struct op *op, struct core_update *u)
 		c->at += !busy;
 	}
 	return !busy;
-}
-
-static bool is_settled_now(struct rgm *rgm, const struct rgm_rg *rg)
-{
-	return !rg || is_settled(rgm, &(struct op){ .committed = rg->gen }, rg);
 }
 
 /* A second proposal follows the methods of the first, because others may have changed the tables meanwhile.
@@ -283,11 +298,13 @@ static void commit_stage(struct rgm *rgm, struct op *op, struct core_update *u)
 					  : xasprintf("%s/after-%" PRIu64, op->id, ccr_last_commit(rgm->ccr));
 	json_t *online = stage_member(c, "online");
 
+	if (c->undo)
+		plan_keep_drops(op, tables);
 	tables_drop_present(tables, rgm->ccr);
 	if (!c->undo && !is_last_stage(c))
 		c->undo = undo_table(rgm, op);
 	if (c->undo)
-		json_object_set(tables, PLAN_TABLE, is_last_stage(c) ? json_null() : c->undo);
+		json_object_set(tables, PLAN_TABLE, is_last_stage(c) ? json_null() : (json_t *)plan_open(op) ?: c->undo);
 	if (!json_object_size(tables)) { /* groups only start */
 		_cleanup_free_ char *table =
 			xasprintf(TABLE_RG "%s", json_object_iter_key(json_object_iter(online)));
@@ -316,6 +333,10 @@ void config_change_committed(struct op *op, const struct core_commit *commit)
 	bool is_first = !c->stage && !c->code;
 
 	op->phase = OP_UPDATING;
+	if (c->goes_ahead) { /* after a failure, the last stage still has these tables */
+		c->goes_ahead = false;
+		return;
+	}
 	if (!commit->error) {
 		op->committed = commit->n;
 		return;
@@ -388,8 +409,11 @@ static bool parts_have_ended(struct rgm *rgm, struct config_change *c, size_t en
 static void await_starts(struct op *part, const struct rgm_rg *rg)
 {
 	nodeset here = rg_nodes_in(rg, RG_MASK_ONLINE);
-	json_t *names = json_array();
+	json_t *names;
 
+	if (part->was_online) /* it has gone ahead */
+		return;
+	names = json_array();
 	for (size_t i = 0; here && i < rg->rs_count; i++)
 		if (rg->rs[i]->all.on[nodeset_next(here, 0)].state != RS_START_FAILED)
 			ju_push(names, ju_string(rg->rs[i]->name));
@@ -421,6 +445,40 @@ static void finish_parts(struct rgm *rgm, struct op *op, struct core_update *u)
 		}
 	}
 	begin(c, UPDATE);
+}
+
+/* While the plan waits for some groups, others may get their last table already. */
+static void go_ahead(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct config_change *c = op->config;
+	uint64_t now_ms = op->ops->context->now_ms;
+	bool is_due = c->ahead_ms && now_ms >= c->ahead_ms;
+	_cleanup_json_ json_t *goal = NULL, *tables = NULL;
+	_cleanup_free_ char *tx = NULL;
+
+	if (!c->undo || !streq(ju_str(plan_open(op), "id", ""), op->id) || op_somebody_commits(op->ops) ||
+	    ccr_busy(rgm->ccr))
+		return;
+	if (now_ms >= c->ahead_ms)
+		c->ahead_ms = now_ms + AHEAD_MS;
+	core_wake(u, c->ahead_ms);
+	if (!is_due)
+		return;
+	goal = goal_of(op);
+	tables = plan_ahead(rgm, goal);
+	if (!json_object_size(tables))
+		return;
+	for (size_t i = 0; i < c->first_move; i++) {
+		struct op *part = c->p.parts[i];
+
+		if (part->args.table && json_object_get(tables, part->args.table))
+			await_starts(part, rg_find(rgm, text_after(part->args.table, TABLE_RG)));
+	}
+	json_object_set(tables, PLAN_TABLE,
+			(json_t *)plan_open(op)); /* the commit lapses if the plan has ended */
+	tx = xasprintf("%s/after-%" PRIu64, op->id, ccr_last_commit(rgm->ccr));
+	c->goes_ahead = true;
+	op_commit_tables(op, tx, tables, NULL, ccr_tables_gen(rgm->ccr, tables), 0, u);
 }
 
 /* ---- the driver ---- */
@@ -550,7 +608,7 @@ static void look_back(struct rgm *rgm, struct op *op)
 void config_change_step(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct config_change *c = op->config = op->config ?: xcalloc(1, sizeof *op->config);
-	bool goes_on = true;
+	bool goes_on = !c->goes_ahead;
 
 	c->is_fresh = false;
 	while (goes_on && op->phase != OP_DONE) {
@@ -563,6 +621,8 @@ void config_change_step(struct rgm *rgm, struct op *op, struct core_update *u)
 			goes_on = true;
 		}
 	}
+	if (op->phase != OP_DONE)
+		go_ahead(rgm, op, u);
 }
 
 struct op *config_change_find(struct op *op, const char *id)

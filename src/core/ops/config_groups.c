@@ -192,8 +192,7 @@ static bool only_system_prop(const struct op *op)
 	return true;
 }
 
-/* Does the request only take nodes that are down out of the Nodelist?  That changes nothing that runs. */
-static bool only_drops_dead_nodes(const struct op *op, const struct rgm_rg *rg)
+bool only_drops_dead_nodes(const struct op *op, const struct rgm_rg *rg)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	size_t kept = 0;

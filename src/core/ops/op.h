@@ -182,6 +182,8 @@ struct op *config_change_find(struct op *op, const char *id);   /* the part with
 void config_change_free(struct config_change *c);
 /* Refuses a table that an open plan changes, and a new reference to one. */
 int need_no_plan(struct op *op, const char *table, const json_t *data);
+/* If the request drops dead nodes from a group of an open plan, this commits it and returns true. */
+bool plan_lets_pass(struct op *op, struct core_update *u);
 /* May the request stop what is in its way? */
 static inline bool op_may_stop(const struct op *op) { return op->whole && op->whole->args.stop; }
 
@@ -243,6 +245,7 @@ int op_check_name(struct op *op, const char *kind, const char *name);   /* of a 
 const struct rt *need_type(struct rgm *rgm, struct op *op);
 int need_installed_nodes(const struct rgm *rgm, struct op *op);
 int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *name, const char *value);
+bool only_drops_dead_nodes(const struct op *op, const struct rgm_rg *rg);       /* that changes nothing that runs */
 bool runs_outside(const struct rgm *rgm, const struct rgm_rg *rg, const char *nodelist);
 int check_resource_prop(struct op *op, const struct rt *rt, const struct rgm_rs *existing, const char *rs, bool extension,
 			const char *name, const char *value, char **ret_canonical);

@@ -511,7 +511,7 @@ static void commit_change(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	const struct rgm_rg *rg;
 
-	if (op_somebody_commits(op->ops) || need_no_plan(op, op->table, op->data) < 0)
+	if (op_somebody_commits(op->ops) || plan_lets_pass(op, u) || need_no_plan(op, op->table, op->data) < 0)
 		return;
 	rg = rg_find(rgm, op->rg);
 	op->was_online = rg && rg_nodes_in(rg, RG_MASK_ONLINE);

@@ -68,8 +68,7 @@ static bool is_storage(const struct rgm_rs *rs)
 
 /* ---- what is in the way ---- */
 
-/* Does a property with this rule change, for all nodes or for one? */
-static bool changes(const struct rgm_rs *rs, const json_t *tables, enum tunable rule)
+bool plan_changes(const struct rgm_rs *rs, const json_t *tables, enum tunable rule)
 {
 	_cleanup_json_ json_t *set = history_difference(table_of(NULL, rs->rg), table_of(tables, rs->rg));
 	_cleanup_free_ char *prefix = xasprintf("rs.%s.", rs->name);
@@ -122,7 +121,7 @@ json_t *plan_leaving(const struct rgm *rgm, const json_t *tables)
 		    (group_in(tables, rs->rg->name) &&
 		     (group_is_replaced(rs->rg, after) ||
 		      !rt_name_matches(rs->rt->name, ju_strf(after, "", "rs.%s.type", rs->name)) ||
-		      changes(rs, tables, TUNE_AT_CREATION))))
+		      plan_changes(rs, tables, TUNE_AT_CREATION))))
 			ju_set_bool(leaving, rs->name, true);
 	}
 	return leaving;
@@ -346,7 +345,7 @@ static void make_way(struct planning *p)
 		bool is_changed = group_in(p->goal, rs->rg->name);
 
 		if (has(p->leaving, rs) || (is_changed && ((rs->rg->managed && goes_offline(p, rs->rg)) ||
-							   changes(rs, p->goal, TUNE_WHEN_DISABLED))))
+							   plan_changes(rs, p->goal, TUNE_WHEN_DISABLED))))
 			pause_resource(p, rs, false);
 	}
 	for (size_t g = 0; g < p->rgm->rg_count; g++)

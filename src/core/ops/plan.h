@@ -34,6 +34,8 @@ json_t *plan_make(struct rgm *rgm, const json_t *tables, const json_t *online, b
 		  struct rgm *draft);
 /* The resources that the tables remove, or that must be created anew for them: {resource: true}. */
 json_t *plan_leaving(const struct rgm *rgm, const json_t *tables);
+/* Does a property with this rule change, for all nodes or for one? */
+bool plan_changes(const struct rgm_rs *rs, const json_t *tables, enum tunable rule);
 /* Does the table remove the group (after NULL), or give it another RG_mode? */
 bool group_is_replaced(const struct rgm_rg *rg, const json_t *after);
 /* The entry of this group in a set of tables; NULL: it has none. */
@@ -44,7 +46,18 @@ static inline bool group_goes_offline(const struct rgm_rg *rg, const json_t *aft
 	return group_is_replaced(rg, after) || !rgm_table_is_managed(after);
 }
 
+static inline bool is_settled_now(struct rgm *rgm, const struct rgm_rg *rg /* may be NULL */)
+{
+	return !rg || is_settled(rgm, &(struct op){ .committed = rg->gen }, rg);
+}
+
+/* plan_ahead.c: those tables of the goal that can be committed now, and that start resources again.  The goal
+ * has only tables that differ from the present ones. */
+json_t *plan_ahead(struct rgm *rgm, const json_t *goal);
+
 /* plan_guard.c */
+/* Takes the nodes that were dropped during the open plan out of the Nodelists in these tables. */
+void plan_keep_drops(const struct op *op, json_t *tables);
 const json_t *plan_open(const struct op *op); /* the content of PLAN_TABLE; NULL: no plan is open */
 
 /* plan_starts.c */

@@ -271,6 +271,13 @@ json_t *things_stop_command(const struct rgm_rs *rs)
 	return ju_pack("{so}", "argv", argv);
 }
 
+bool rs_names_things(const struct rgm_rs *rs)
+{
+	const struct rt_holds *holds = &rs->rt->holds;
+
+	return rs_is_address(rs) || holds->disks.n || holds->mounts || holds->volumes || holds->kernel;
+}
+
 void things_add_declared(const struct rgm_rs *rs, struct taken *taken)
 {
 	const struct rt_holds *holds = rs_holds(rs);

@@ -18,6 +18,7 @@ void taken_done(struct taken *taken);
 
 /* Its type does not say all that its methods take. */
 bool rs_is_watched(const struct rgm_rs *rs);
+bool rs_names_things(const struct rgm_rs *rs); /* its properties name an address or storage */
 void rs_mount_points(const struct rgm_rs *rs, struct strlist *ret); /* without cluster file systems */
 
 /* Each of these adds to `taken`.  They need data_index(). */

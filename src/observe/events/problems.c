@@ -481,7 +481,7 @@ static void check_open_change(struct search *s)
 
 	if (change->groups.n)
 		add(s, MOTION, (struct draft) { text(s, "%s is changing %s", change->by, listing(s, &change->groups)),
-						  "What it has stopped starts again when all its stops have ended. Other changes are refused.",
+						  "It waits for a method of these groups. Until then, other changes of them are refused.",
 						  "Wait for that. cluster history shows its steps.", .groups = change->groups });
 }
 

@@ -44,14 +44,19 @@ static json_t *all_tables(void)
 	return tables;
 }
 
-static void begin(const char *groups)
+static void begin_at(const char *level, const char *groups)
 {
 	world_new(2, groups);
 	world_load("infrastructure",
 		   ju_pack("{ss,ss,ss}", "cluster.nodes.1.name", "node1", "cluster.nodes.2.name", "node2",
-			   "cluster.properties.level", "3"));
+			   "cluster.properties.level", level));
 	world_settle();
 	(void)world_trace();
+}
+
+static void begin(const char *groups)
+{
+	begin_at("3", groups);
 }
 
 /* says: a part of the refusal; NULL: success.  After a refusal all tables are as before. */
@@ -219,6 +224,93 @@ static void test_nothing_is_removed_while_it_runs(void **state)
 	assert_string_equal(world_resource_state("b", 1), "ONLINE");
 }
 
+#define NEW_USER(name)	 RS(name, "SIM.full") ",'rs." name ".ext.User':'x'"
+#define BOTH_USERS(more) STOP(GROUP("g", NEW_USER("a") more) "," GROUP("h", NEW_USER("b")))
+
+/* Both groups run on node2.  Then `a` has stopped, and Stop of `b` still runs.  Returns the id of the
+ * request. */
+static const char *begin_slow_plan(const char *level, const char *request)
+{
+	static char id[64];
+
+	begin_at(level, "g: a full\nh: b full");
+	assert_int_equal(world_ask_text(2, SWITCH("g", "node2")).code, 0);
+	assert_int_equal(world_ask_text(2, SWITCH("h", "node2")).code, 0);
+	world_slow("2:b.Stop");
+	text_printf(id, sizeof id, "%s", world_request(2, world_json(request)));
+	for (world_deliver(); !streq(world_resource_state("a", 2), "OFFLINE"); world_deliver())
+		assert_true(world_wave());
+	return id;
+}
+
+static const char *state_of_a_after(int64_t ms)
+{
+	world_time(ms);
+	(void)world_request(2, world_json("{'op':'cluster_notice','text':'any event'}"));
+	world_deliver();
+	assert_string_equal(world_resource_state("b", 2), "STOPPING");
+	return world_resource_state("a", 2);
+}
+
+static void test_group_goes_ahead_of_a_slow_stop(void **state)
+{
+	const char *id = begin_slow_plan("3", BOTH_USERS(""));
+
+	(void)state;
+	assert_string_equal(state_of_a_after(1000), "OFFLINE");
+	assert_string_equal(state_of_a_after(1000), "STARTING");
+	assert_string_equal(ju_str(world_table("rgm_rg_g"), "rs.a.ext.User", ""), "x");
+	(void)world_trace();
+	world_settle();
+	assert_null(strstr(world_trace(), "a.Stop"));
+	assert_int_equal(world_answer(id).code, 0);
+	assert_null(world_table(PLAN_TABLE));
+}
+
+static void test_group_that_names_another_waits(void **state)
+{
+	(void)state;
+	(void)begin_slow_plan("3", BOTH_USERS("," NEEDS("a", "b")));
+	assert_string_equal(state_of_a_after(2000), "OFFLINE");
+}
+
+static void test_what_went_ahead_is_undone(void **state)
+{
+	const char *id = begin_slow_plan("3", BOTH_USERS(""));
+
+	(void)state;
+	assert_string_equal(state_of_a_after(2000), "STARTING");
+	world_outcome("2:b.Stop", 1);
+	world_settle();
+	assert_non_null(strstr(world_answer(id).text, "h failed to stop"));
+	assert_null(json_object_get(world_table("rgm_rg_g"), "rs.a.ext.User"));
+	assert_string_equal(world_resource_state("a", 2), "ONLINE");
+}
+
+static void test_dead_president_is_dropped_during_its_plan(void **state)
+{
+	(void)state;
+	for (int is_new = 0; is_new < 2; is_new++) {
+		const char *drop;
+
+		(void)begin_slow_plan(is_new ? "4" : "3", BOTH_USERS(""));
+		world_crash(1);
+		world_dead(1);
+		drop = world_request(
+			2,
+			world_json(
+				"{'op':'group_change','rg':'h','force':true,'props':{'Nodelist':'node2'}}"));
+		world_deliver();
+		assert_int_equal(world_answer(drop).code, is_new ? 0 : SCHA_ERR_STATE);
+		assert_string_equal(state_of_a_after(2000), "STARTING");
+		assert_null(json_object_get(world_table("rgm_rg_g"), "rs.a.ext.User"));
+		world_settle();
+		assert_null(world_table(PLAN_TABLE));
+		assert_string_equal(ju_str(world_table("rgm_rg_h"), "rg.prop.Nodelist", ""),
+				    is_new ? "node2" : "");
+	}
+}
+
 /* What a Validate method reads. */
 static void test_draft(void **state)
 {
@@ -254,6 +346,10 @@ int main(void)
 		T(test_next_president_undoes_the_plan),
 		T(test_plan_keeps_its_tables),
 		T(test_nothing_is_removed_while_it_runs),
+		T(test_group_goes_ahead_of_a_slow_stop),
+		T(test_group_that_names_another_waits),
+		T(test_what_went_ahead_is_undone),
+		T(test_dead_president_is_dropped_during_its_plan),
 		T(test_draft),
 	};
 
