@@ -47,9 +47,10 @@ the unit, as after *env -i su*. The cluster does not see these.
 *Start_timeout*, *Stop_timeout* (300), *Retry_count* (2), *Retry_interval* (370), *Failover_mode* (SOFT)
 	See *r_properties*(5). The timeouts of the unit apply, too.
 
-*Probe_command*, *Probe_timeout* (30), *Thorough_probe_interval* (60), *Port_list*, *Local_files*
+*Probe_command*, *Probe_timeout* (30), *Thorough_probe_interval* (60), *Outage_limit* (0), *Port_list*, *Local_files*
 	As for *SUNW.gds*(5), but the command runs as root. Without a command the probe connects to each TCP port; without ports it does nothing.
-	A type that release 0.2.0 or an earlier one has registered has no probes until *cluster service add* uses it.
+	A type that release 0.2.0 or an earlier one has registered has no probes, and one of 0.3.0 no Outage_limit, until *cluster service add* uses it.
+	Only work in the cgroup of the unit counts as progress of a start.
 
 # FILES
 

@@ -22,6 +22,7 @@ load printers = no
 path = /tmp
 guest ok = yes
 """
+NGINX = "events {}\nhttp { access_log off; server { listen 80; return 200; } }\n"
 STATUS = "cluster status --short | tr -s ' \\n' ' '"
 KILL = "pkill -KILL -f '^sh /opt/[a]pp'"
 RESPONDER = "-f 'health_check_[s]erver'"
@@ -161,6 +162,17 @@ def test_a_standby_is_one_incident_with_its_own_cause(cluster):
     incident = json.loads(sh(cluster, "cluster timeline --short --json"))["incidents"][-1]
     gap = [gap for gap in incident["interruptions"] if gap["group"] == "app-rg"][-1]
     assert gap["cause"].startswith("node1 was put on standby") and gap["ms"] > 7000
+
+
+def test_a_server_of_a_shipped_type_that_hangs_moves(made):
+    each(made, "mkdir /etc/site; cat >/etc/site/nginx.conf", input=NGINX)
+    sh(made, "cluster service add site --address app1 --port 80 -t PARHELION.nginx -p Confdir_list=/etc/site "
+             "-n node1,node2,node3; pkill -STOP -x nginx")
+    made.wait_online("site-rg", "node2", timeout=45)
+    sh(made, "sed -i 's/listen 80/listen 81/' /etc/site/nginx.conf; pkill -KILL -x nginx", "node2")
+    made.wait_online("site-rg", "node3", timeout=45)
+    assert "is idle and does not answer" in sh(made, "clrg explain site-rg")
+    sh(made, "cluster service remove site")
 
 
 def test_two_sambas_share_a_node(made):

@@ -4,6 +4,7 @@ from manual import expect, sections, type_blocks, wait_members, wait_online
 
 PAGE = "docs/services.md"
 PACKAGES = "./parhelion_*.deb ./parhelion-agents_*.deb python3-minimal libpython3-stdlib"
+DROP_IN = "/run/systemd/system/counter.service.d/test.conf"
 SLOW_UNIT = """[Service]
 StateDirectory=slow
 ExecStart=sh -c 'sleep 3; exec python3 -m http.server 8001'
@@ -52,12 +53,38 @@ def unit(site):
         raise Failure("the status warns of files that are on the shared disk")
 
 
-def hang(site):
-    """a unit that hangs is restarted; a replaced script is told"""
+def await_move(site, holder):
+    wait(lambda: wait_online(site, "counter-rg") is not holder, "the unit has moved", 45)
+    return wait_online(site, "counter-rg")
+
+
+def await_restart(holder, signal):
+    old = holder.sh(f"systemctl show -P MainPID counter; systemctl kill -s {signal} counter")
+    wait(lambda: holder.says("systemctl show -P MainPID counter") not in (old, "0\n"), "the unit runs again")
+
+
+def outage(site):
+    """a unit that crashes is restarted; one that hangs, or whose start stalls, moves; a blind probe is told"""
     holder = wait_online(site, "counter-rg")
-    holder.sh("clrs set -p Thorough_probe_interval=1 -p Probe_timeout=2 -p Stop_timeout=8 counter")
-    hung = holder.sh("systemctl kill -s STOP counter; systemctl show -P MainPID counter")
-    wait(lambda: holder.says("systemctl show -P MainPID counter") not in (hung, "0\n"), "the unit runs again")
+    await_restart(holder, "KILL")
+    until(holder, "clrs status counter", "Service is online.")
+    holder.sh("mv /usr/bin/curl /usr/bin/curl.away")
+    until(holder, "cluster status --short", "It is not known whether counter")
+    holder.sh(f"mv /usr/bin/curl.away /usr/bin/curl; printf '[Service]\\nKillSignal=SIGCHLD' >{DROP_IN}; "
+              "systemctl daemon-reload; systemctl kill -s STOP counter")
+    holder = await_move(site, holder)
+    holder.sh(f"printf '[Service]\\nExecStartPre=sleep 999' >{DROP_IN}; "
+              "systemctl daemon-reload; systemctl kill -s KILL counter")
+    expect("is idle and does not answer", await_move(site, holder).sh("clrg explain counter-rg"))
+    each(site.nodes(), lambda node: node.sh(f"rm -f {DROP_IN}; systemctl daemon-reload"))
+
+
+def hang(site):
+    """without Outage_limit, a unit that hangs is restarted; a replaced script is told"""
+    holder = wait_online(site, "counter-rg")
+    holder.sh("clrs set -p Outage_limit=0 -p Thorough_probe_interval=1 -p Probe_timeout=2 -p Stop_timeout=8 "
+              "counter")
+    await_restart(holder, "STOP")
     until(holder, "clrs status counter", "Service is online.")
     holder.sh("cp /opt/counter.py /opt/new; mv /opt/new /opt/counter.py")
     until(holder, "cluster status --short", "counter runs a program that was replaced")
@@ -85,4 +112,4 @@ def ports(site):
     one.sh(f"cluster service remove slow; {add} --port 8001; curl -sf http://app2:8001/")
 
 
-STEPS = [program, unit, hang, crash, ports]
+STEPS = [program, unit, outage, hang, crash, ports]

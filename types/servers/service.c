@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <poll.h>
 
+#include "api/dsdl/handle.h"
 #include "api/dsdl/pmf_client.h"
 #include "base/paths.h"
 #include "servers/server.h"
@@ -83,6 +84,7 @@ static int explain_end(struct agent *a, struct err *err)
 static int wait_serving(struct agent *a, int64_t began_ms, struct err *err)
 {
 	int64_t timeout_ms = scds_get_rs_start_timeout(a->h) * INT64_C(1000), end_ms = began_ms + timeout_ms * START_PCT / 100;
+	struct scds *s = scds_of(a->h);
 	bool extended = false;
 
 	for (;;) {
@@ -98,6 +100,9 @@ static int wait_serving(struct agent *a, int64_t began_ms, struct err *err)
 			end_ms = agent_now_ms() + timeout_ms * START_PCT / 100;
 			extended = true;
 		}
+		outage_note(&s->m, true);       /* until it serves */
+		if (health != HEALTH_RECOVERING && outage_start_stalls(&s->m, "", &s->progress))
+			return err_set(err, -ETIMEDOUT, "the " OUTAGE_STALL_TEXT);
 		pause_ms = MIN(pause_ms, (int64_t)PAUSE_MAX_MS);
 		if (agent_now_ms() + 2 * pause_ms >= end_ms)
 			return err_prefix(err, -ETIMEDOUT, "the server runs, but %s within Start_timeout",
@@ -138,19 +143,22 @@ static int stop_and_hurry(struct agent *a, int signal, int timeout_s)
 int service_stop(struct agent *a, struct err *err)
 {
 	int timeout_s = scds_get_rs_stop_timeout(a->h), signal = SIGTERM;
+	const struct method *m = &scds_of(a->h)->m;
+	bool has_failed = outage_has_failed(m);         /* a look at the processes clears that note */
 
 	service_adopt(a, false);
 	if (a->server->begin_stop && agent_server_runs(a)) {
-		int share_s = MAX(timeout_s / (100 / BEGIN_STOP_PCT), 1);
+		int share_s = has_failed ? 1 : MAX(timeout_s / (100 / BEGIN_STOP_PCT), 1);
 
 		(void)scds_pmf_stop_monitoring(a->h, SCDS_PMF_TYPE_SVC, 0);     /* after an error, scds_pmf_stop() fails, too */
 		signal = a->server->begin_stop(a, share_s);
 		timeout_s -= share_s;
-		if (a->server->hurry_stop) {
+		if (a->server->hurry_stop && !has_failed) {
 			timeout_s = stop_and_hurry(a, signal, MAX(timeout_s, 1));
 			signal = SIGKILL;
 		}
 	}
+	outage_note(m, has_failed);
 	if (scds_pmf_stop(a->h, SCDS_PMF_TYPE_SVC, 0, signal, timeout_s) != SCHA_ERR_NOERR)
 		return err_set(err, -EBUSY, "processes of the server are still running");
 	return a->server->clean_up ? a->server->clean_up(a, err) : 0;

@@ -174,7 +174,7 @@ static scha_err_t act_on_probe(struct scds *s, int status)
 {
 	scha_err_t e;
 
-	if (!outage_is_limited(&s->m) || status < FM_COMPLETE / 2)
+	if (!outage_is_limited(&s->m) || s->has_ended || status < FM_COMPLETE / 2)
 		return act(s, status, NULL);
 	e = act(s, FM_IMMEDIATE, NULL);
 	return e == SCHA_ERR_FAIL ? restart_alone(s) : e;
@@ -240,7 +240,7 @@ static bool too_many_deaths(struct scds *s)
 
 static scha_err_t give_up_start(struct scds *s)
 {
-	static const char text[] = "The application is idle and does not answer; if its start needs longer, raise Outage_limit";
+	static const char text[] = "The " OUTAGE_STALL_TEXT;
 
 	log_err("%s.", text);
 	method_status(&s->m, SCHA_RSSTATUS_FAULTED, text);
@@ -265,7 +265,7 @@ scha_err_t scds_svc_wait(scds_handle_t handle, time_t timeout)
 		if (!tree)
 			tree = trees_wait(s, (int64_t)timeout * 1000);
 		if (!tree)
-			return outage_start_stalls(&s->m, &s->progress) ? give_up_start(s) : SCHA_ERR_NOERR;
+			return outage_start_stalls(&s->m, "", &s->progress) ? give_up_start(s) : SCHA_ERR_NOERR;
 		_cleanup_free_ char *words = tree_last_words(tree);
 
 		log_err("The application died during its start%s", words);

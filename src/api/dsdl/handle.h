@@ -23,6 +23,7 @@ struct scds {
 	uint64_t       parked_ns;       /* service_clock_parked_ns() before the probe that is under way */
 	struct status_sender status;
 	bool           restart_refused; /* the last one, as in a suspended group */
+	bool           has_ended;       /* the monitor of a unit reports a crash, not the result of a probe */
 	struct tree   *trees;           /* trees.h */
 	size_t         tree_count;
 };

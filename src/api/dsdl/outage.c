@@ -11,7 +11,6 @@
 
 #define FAILED_DIR "/run/cluster/failed-services"
 #define STOP_SHARE 15
-#define LOOK_MS	   2000
 #define IDLE_MS	   8000 /* without work, before a start counts as stalled */
 /* Less than this is only the answers to the probes. */
 #define WORK_CPU_PERCENT  5
@@ -40,12 +39,16 @@ void outage_note(const struct method *m, bool has_failed)
 		(void)(has_failed ? path_mkdirs(mark, 0755) : rmdir(mark));
 }
 
-int outage_grace_ms(const struct method *m, int usual_ms)
+bool outage_has_failed(const struct method *m)
 {
 	_cleanup_free_ char *mark = outage_is_limited(m) ? mark_of(m) : NULL;
 
-	return mark && access(mark, F_OK) == 0 ? (int)MIN(limit_ms(m) / STOP_SHARE, (int64_t)usual_ms)
-					       : usual_ms;
+	return mark && access(mark, F_OK) == 0;
+}
+
+int outage_grace_ms(const struct method *m, int usual_ms)
+{
+	return outage_has_failed(m) ? (int)MIN(limit_ms(m) / STOP_SHARE, (int64_t)usual_ms) : usual_ms;
 }
 
 /* True: the process waits for a disk. */
@@ -61,14 +64,28 @@ static bool add_work(pid_t pid, struct start_progress *sum)
 	return scan_process(pid, &process) && process.state == 'D';
 }
 
+/* cpu.stat also counts the cgroups below it, and processes that have ended. */
+static bool add_work_of_cgroup(const char *cgroup, struct start_progress *sum)
+{
+	bool waits = false;
+
+	FOR_LINES(pid, "/sys/fs/cgroup%s/cgroup.procs", cgroup)
+		waits |= add_work((pid_t)strtol(pid, NULL, 10), sum);
+	FOR_LINES(line, "/sys/fs/cgroup%s/cpu.stat", cgroup)
+		if (text_after(line, "usage_usec "))
+			sum->cpu_ms = strtoll(text_after(line, "usage_usec "), NULL, 10) / 1000;
+	return waits;
+}
+
 /* The sums fall when a process ends that has worked, and that is progress, too. */
-static void look_at_work(const struct method *m, struct start_progress *progress, int64_t now_ms)
+static void look_at_work(const struct method *m, const char *cgroup, struct start_progress *progress,
+			 int64_t now_ms)
 {
 	_cleanup_free_ char *prefix = xasprintf("%s,%s,", m->rg, m->rs);
 	_cleanup_shape_ const struct pmf_status_reply *status = NULL;
 	struct start_progress now = { progress->began_ms, now_ms, progress->worked_ms };
 	int64_t passed_ms = now_ms - progress->looked_ms;
-	bool works = pmf_list(prefix, false, &status, NULL) < 0;
+	bool works = *cgroup ? add_work_of_cgroup(cgroup, &now) : pmf_list(prefix, false, &status, NULL) < 0;
 
 	FOR_ALL(tag, (status ?: &no_pmf_status_reply)->tags)
 		for (size_t i = 0; i < tag->pids.n; i++)
@@ -97,17 +114,17 @@ static bool has_other_node(const struct method *m, bool may_have_failed)
 	return false;
 }
 
-bool outage_start_stalls(const struct method *m, struct start_progress *progress)
+bool outage_start_stalls(const struct method *m, const char *cgroup, struct start_progress *progress)
 {
 	int64_t now_ms = service_clock_ms(), usual_ms = m->resource->start_ms;
 	int64_t probes_s = method_int(m, "Thorough_probe_interval", 0) + method_int(m, "Probe_timeout", 0);
-	int64_t spare_ms = limit_ms(m) - limit_ms(m) / STOP_SHARE - probes_s * 1000 - LOOK_MS;
+	int64_t spare_ms = limit_ms(m) - limit_ms(m) / STOP_SHARE - probes_s * 1000 - OUTAGE_LOOK_MS;
 
 	if (!progress->began_ms)
 		*progress = (struct start_progress){ now_ms, now_ms, now_ms };
-	if (!outage_is_limited(m) || !usual_ms || now_ms < progress->looked_ms + LOOK_MS)
+	if (!outage_is_limited(m) || !usual_ms || now_ms < progress->looked_ms + OUTAGE_LOOK_MS)
 		return false;
-	look_at_work(m, progress, now_ms);
+	look_at_work(m, cgroup, progress, now_ms);
 	return now_ms >= progress->began_ms + usual_ms + MAX(spare_ms, (int64_t)IDLE_MS) &&
 	       now_ms >= progress->worked_ms + IDLE_MS &&
 	       has_other_node(m, now_ms >= progress->began_ms + usual_ms + limit_ms(m));

@@ -5,6 +5,10 @@
 #pragma once
 #include "api/lib/method.h"
 
+#define OUTAGE_LOOK_MS 2000 /* between two looks at the work of a start */
+#define OUTAGE_STALL_TEXT \
+	"application is idle and does not answer; if its start needs longer, raise Outage_limit"
+
 /* Of a Start method; it begins as { 0 }. */
 struct start_progress {
 	int64_t began_ms, looked_ms, worked_ms;
@@ -14,8 +18,9 @@ struct start_progress {
 bool outage_is_limited(const struct method *m);
 /* Tells the next Stop on this node whether the service has failed. */
 void outage_note(const struct method *m, bool has_failed);
+bool outage_has_failed(const struct method *m);
 /* The time between the signal of Stop and SIGKILL. */
 int outage_grace_ms(const struct method *m, int usual_ms);
 /* Call it often while the service does not answer yet.  True: the start takes too long, the application does
- * no work, and another node can be tried. */
-bool outage_start_stalls(const struct method *m, struct start_progress *progress);
+ * no work, and another node can be tried.  cgroup: of an application that pmfd does not run; else "". */
+bool outage_start_stalls(const struct method *m, const char *cgroup, struct start_progress *progress);

@@ -115,7 +115,8 @@ static int make_application(const struct cmdline *line, const struct objects *ob
 		step_property(&words, "Resource_dependencies_offline_restart", s->storage);
 	else if (s->data.directory && is_unit(s))
 		step_property(&words, "Local_files", s->data.directory);
-	service_program_words(line, objects->status->level, s->is_trial ? s->data.directory : NULL, &words);
+	service_program_words(line, s->is_trial ? s->data.directory : NULL, &words);
+	service_outage_words(line, objects, s->type, &words);
 	for (size_t i = 0; i < more->n; i++) {
 		strlist_add(&words, "-p");
 		strlist_add(&words, more->v[i]);

@@ -19,8 +19,10 @@
 int service_program_check(const struct cmdline *line, const struct objects *objects, const char *type);
 /* Appends the properties to the words of "clresource create".  absent: a directory that the nodes do not have
  * yet, so what needs it is left out; NULL: none. */
-void service_program_words(const struct cmdline *line, int64_t level, const char *absent,
-			   struct strlist *words);
+void service_program_words(const struct cmdline *line, const char *absent, struct strlist *words);
+/* The same for Outage_limit, if a probe asks the service for an answer.  given: its type. */
+void service_outage_words(const struct cmdline *line, const struct objects *objects, const char *given,
+			  struct strlist *words);
 /* Gives the type of a unit the properties that an earlier release has not declared. */
 int service_refresh_unit_type(const struct cmdline *line, const struct objects *objects, const char *type);
 

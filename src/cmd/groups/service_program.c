@@ -106,8 +106,7 @@ static void add_default(const struct cmdline *line, struct strlist *words, const
 	step_property(words, name, value);
 }
 
-void service_program_words(const struct cmdline *line, int64_t level, const char *absent,
-			   struct strlist *words)
+void service_program_words(const struct cmdline *line, const char *absent, struct strlist *words)
 {
 	static const struct {
 		char option;
@@ -132,18 +131,66 @@ void service_program_words(const struct cmdline *line, int64_t level, const char
 	step_property(words, "Probe_command", probing);
 	add_default(line, words, "Thorough_probe_interval", PROBE_S);
 	add_default(line, words, "Probe_timeout", PROBE_S);
-	if (run && !cmdline_has(line, 't') && level >= OUTAGE_LIMIT_LEVEL)
-		add_default(line, words, "Outage_limit", OUTAGE_LIMIT_S);
+}
+
+static const struct type_config *registered_type(const struct objects *objects, const char *type)
+{
+	const struct type_config *registered = NULL;
+
+	FOR_ALL(each, objects->config->types)
+		registered = type_fits(each->name, type) ? each : registered;
+	return registered;
+}
+
+/* A type that was registered from a user's file, or by an earlier release, may lack the property. */
+static bool can_limit_outage(const struct cmdline *line, const struct objects *objects, const char *type)
+{
+	const struct type_config *registered = registered_type(objects, type);
+	_cleanup_shape_ const struct get_type_reply *declared = NULL;
+
+	if (objects->status->level < OUTAGE_LIMIT_LEVEL)
+		return false;
+	return !registered ||
+	       (CLIENT_READ(line, "read the resource type", "GetType",
+			    ju_pack("{ss,sb,sb}", "type", registered->name, "params", true, "brief", true),
+			    get_type_reply, &declared) == EXIT_OK &&
+		FIND(declared->params, name, "Outage_limit"));
+}
+
+void service_outage_words(const struct cmdline *line, const struct objects *objects, const char *given,
+			  struct strlist *words)
+{
+	/* These probe by themselves.  A busy database may be slow to answer, so it keeps its Probe_timeout.
+	 */
+	static const struct {
+		const char *type;
+		bool is_database;
+	} servers[] = { { "PARHELION.nginx:1" },
+			{ "PARHELION.samba:1" },
+			{ "PARHELION.mariadb:1", true },
+			{ "PARHELION.postgresql:1", true } };
+	_cleanup_free_ char *type = type_name_canonical(given);
+	bool is_probed = cmdline_has(line, OPT_PROBE) &&
+			 (!cmdline_has(line, 't') || type_name_after(type, VENDOR_SYSTEMD));
+	size_t i = 0;
+
+	while (i < ARRAY_SIZE(servers) && !type_fits(servers[i].type, type))
+		i++;
+	if ((!is_probed && i == ARRAY_SIZE(servers)) || !can_limit_outage(line, objects, type))
+		return;
+	if (!is_probed)
+		add_default(line, words, "Thorough_probe_interval", PROBE_S);
+	if (!is_probed && !servers[i].is_database)
+		add_default(line, words, "Probe_timeout", PROBE_S);
+	add_default(line, words, "Outage_limit", OUTAGE_LIMIT_S);
 }
 
 int service_refresh_unit_type(const struct cmdline *line, const struct objects *objects, const char *type)
 {
-	const struct type_config *registered = NULL;
+	const struct type_config *registered = registered_type(objects, type);
 	_cleanup_free_ char *table = NULL;
 	_cleanup_json_ json_t *data = NULL;
 
-	FOR_ALL(each, objects->config->types)
-		registered = type_fits(each->name, type) ? each : registered;
 	if (!type_name_after(type, VENDOR_SYSTEMD) || !registered || *registered->path ||
 	    objects->status->level < 3 || cmdline_has(line, OPT_SHOW_ONLY) ||
 	    rtr_table(type, &table, &data, &(struct err){ 0 }) < 0)

@@ -231,6 +231,13 @@ int unit_run_job(struct unit *unit, const char *method, const char *mode, int64_
 	free(TAKE_PTR(unit->job_result));
 	free(unit->job);
 	unit->job = xstrdup(job);
+	return unit_await_job(unit, end_ms, err);
+}
+
+int unit_await_job(struct unit *unit, int64_t end_ms, struct err *err)
+{
+	int r = 0;
+
 	while (r >= 0 && !unit->job_result)
 		r = unit_wait(unit, end_ms, err);
 	return r;

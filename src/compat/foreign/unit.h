@@ -42,5 +42,7 @@ int unit_check_not_enabled(struct unit *unit, struct err *err);
 int unit_wait(struct unit *unit, int64_t end_ms, struct err *err);
 /* Calls StartUnit or StopUnit, and waits for the end of the job.  Its result is then in job_result. */
 int unit_run_job(struct unit *unit, const char *method, const char *mode, int64_t end_ms, struct err *err);
+/* Goes on waiting for that job after -ETIMEDOUT. */
+int unit_await_job(struct unit *unit, int64_t end_ms, struct err *err);
 /* Calls a method of the manager.  ret_reply may be NULL.  types and what follows: as for sd_bus_call_method(). */
 int unit_call(struct unit *unit, const char *method, sd_bus_message **ret_reply, struct err *err, const char *types, ...);

@@ -67,6 +67,23 @@ int unit_probe_once(struct scds *s, struct err *why)
 	return unit_has_probes(s) && *method_str(&s->m, "Port_list", "") ? connect_all(s, timeout_s, why) : 0;
 }
 
+bool unit_probe_is_blind(const struct scds *s)
+{
+	const char *command = method_str(&s->m, "Probe_command", "");
+	char program[SCDS_CMD_SIZE];
+
+	return outage_is_limited(&s->m) && *command &&
+	       scds_check_command(command, program, sizeof program) != SCHA_ERR_NOERR;
+}
+
+bool unit_start_stalls(struct unit *unit, struct scds *s)
+{
+	_cleanup_free_ char *cgroup =
+		outage_is_limited(&s->m) ? unit_kind_property(unit, "ControlGroup") : NULL;
+
+	return cgroup && outage_start_stalls(&s->m, cgroup, &s->progress);
+}
+
 /* The cluster compares the line "same:" between nodes.  An older release ignores Probe_command and prints
  * none, so the change is refused. */
 int unit_check_probe(const struct scds *s, struct err *err)

@@ -9,6 +9,10 @@ bool unit_has_probes(const struct scds *s);
 /* Runs Probe_command; without one, connects to each port.  Returns the result for scds_fm_action(), and
  * unless that is 0 the reason in why. */
 int unit_probe_once(struct scds *s, struct err *why);
+/* With Outage_limit, a probe whose program is missing does not count as a failure. */
+bool unit_probe_is_blind(const struct scds *s);
+/* As outage_start_stalls(). */
+bool unit_start_stalls(struct unit *unit, struct scds *s);
 int unit_check_probe(const struct scds *s, struct err *err);
 /* For Validate: warns of a StateDirectory= that would not move. */
 void unit_check_state_directory(struct unit *unit, struct scds *s);

@@ -126,8 +126,11 @@ static int wait_serving(struct unit *unit, const struct task *task, struct err *
 		if (unit_probe_once(task->s, &why) == 0) {
 			if (told)
 				method_status(&task->s->m, SCHA_RSSTATUS_OK, "");
+			outage_note(&task->s->m, false);
 			return 0;
 		}
+		if (unit_start_stalls(unit, task->s))
+			return fail_with_state(unit, "the " OUTAGE_STALL_TEXT, err);
 		if (!told && (told = clock_ms() > began_ms + TELL_AFTER_MS))
 			method_status(&task->s->m, SCHA_RSSTATUS_DEGRADED, why.text);
 		state = unit_state(unit, err);
@@ -139,6 +142,18 @@ static int wait_serving(struct unit *unit, const struct task *task, struct err *
 			return fail_with_state(unit, why.text, err);
 		(void)poll(NULL, 0, (int)pause_ms);
 	}
+}
+
+static int run_start_job(struct unit *unit, const struct task *task, struct err *err)
+{
+	int r = unit_run_job(unit, "StartUnit", job_mode(), MIN(clock_ms() + OUTAGE_LOOK_MS, task->end_ms), err);
+
+	while (r == -ETIMEDOUT && unit->job && clock_ms() < task->end_ms) {
+		if (unit_start_stalls(unit, task->s))
+			return fail_with_state(unit, "the " OUTAGE_STALL_TEXT, err);
+		r = unit_await_job(unit, MIN(clock_ms() + OUTAGE_LOOK_MS, task->end_ms), err);
+	}
+	return r;
 }
 
 static int start_unit(struct unit *unit, const struct task *task, struct err *err)
@@ -154,7 +169,8 @@ static int start_unit(struct unit *unit, const struct task *task, struct err *er
 	if (unit_check_not_enabled(unit, err) < 0)
 		log_warn("%s", err->text);      /* a refusal now would only leave the service down */
 	(void)unit_call(unit, "ResetFailedUnit", NULL, NULL, "s", unit->name);  /* clears the start limit; fails if there is nothing to clear */
-	r = unit_run_job(unit, "StartUnit", job_mode(), task->end_ms, err);
+	outage_note(&task->s->m, true);         /* until it serves */
+	r = run_start_job(unit, task, err);
 	if (r == -ETIMEDOUT)
 		return fail_with_state(unit, "the start did not end within Start_timeout", err);
 	if (r >= 0)
@@ -171,7 +187,7 @@ static int stop_unit(struct unit *unit, const struct task *task, struct err *err
 
 	if (r < 0 || r == UNIT_DOWN)
 		return MIN(r, 0);
-	r = unit_run_job(unit, "StopUnit", job_mode(), task->kill_ms, err);
+	r = unit_run_job(unit, "StopUnit", job_mode(), MIN(clock_ms() + outage_grace_ms(&task->s->m, INT32_MAX), task->kill_ms), err);
 	if (r == -ETIMEDOUT) {
 		log_warn("Unit %s has not stopped in time; killing its processes.", unit->name);
 		(void)unit_call(unit, "KillUnit", NULL, NULL, "ssi", unit->name, "all", SIGKILL);       /* the state below decides */
@@ -200,6 +216,7 @@ static void report_online(struct watch *w, struct scds *s, struct unit *unit)
 	_cleanup_json_ json_t *values = NULL;
 	_cleanup_free_ char *text = NULL;
 
+	outage_note(&s->m, false);
 	unit_inspect(unit, &s->m, &w->found);
 	text = inspection_text(&w->found);
 	values = inspection_values(&w->found, &s->m);
@@ -217,6 +234,8 @@ static void probe_and_report(struct watch *w, struct scds *s, struct unit *unit)
 
 	if (result == 0)
 		report_online(w, s, unit);
+	else if (unit_probe_is_blind(s))
+		verdict_report(&w->verdict, s, SCHA_RSSTATUS_UNKNOWN, 0, "The probe cannot run; cluster check says why.");
 	else if (unit_state(unit, NULL) == UNIT_UP)
 		verdict_report(&w->verdict, s, result < SCDS_PROBE_COMPLETE_FAILURE ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_FAULTED, result,
 			       why.text);
@@ -227,6 +246,7 @@ static void report_state(struct watch *w, struct scds *s, struct unit *unit, enu
 {
 	_cleanup_free_ char *text = NULL;
 
+	s->has_ended = state == UNIT_DOWN;
 	if (state == UNIT_UP) {
 		(is_due ? probe_and_report : report_online)(w, s, unit);
 	} else if (state == UNIT_CHANGING && !is_due) {
