@@ -55,6 +55,7 @@ def crash_into(cluster, files):
     """The restart on node1 finds these files."""
     sh(cluster, f"clrs set -p Thorough_probe_interval=3600 app; cd /run; touch {files}; {KILL}")
     until(cluster, STATUS, "not serve on node1 The cluster waits for its start. That times out in 2")
+    assert "another node is healthy, it moves within" in sh(cluster, STATUS)
 
 
 def stays_starting(cluster):

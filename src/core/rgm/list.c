@@ -61,6 +61,8 @@ static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 	}
 	json = ju_pack("{ss,ss,so,sO*,so*}", "name", rs->name, "type", rs->rt->name, "nodes", nodes, "values", rs->all.values, "election",
 		       election_status(rs));
+	if (rs_has_outage_limit(rs))
+		ju_set_int(json, "outage_limit", strtoll(rs_prop(rs, "Outage_limit"), NULL, 10));
 	add_switches(json, rs);
 	return json;
 }

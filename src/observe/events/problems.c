@@ -146,7 +146,7 @@ static bool check_resource(struct search *s, const struct group_status *group, c
 	if (streq(on->state, "STOP_FAILED")) {
 		p.title = text(s, "%s failed to stop on %s", g, node);
 		p.detail = text(s, "Resource %s may still run there, so the group cannot start elsewhere.", r);
-		p.cure = text(s, "Kill leftover processes of %s on %s by hand. Then clear the error.", r, node);
+		p.cure = text(s, "Remove what is left of %s on %s by hand: processes, mounts, addresses. Then clear the error.", r, node);
 		p.command = text(s, "clresource clear -n %s %s", node, r);
 	} else if (settled && streq(on->state, "START_FAILED")) {
 		p.title = text(s, "%s of %s is down", r, g);
@@ -174,11 +174,14 @@ static bool check_resource(struct search *s, const struct group_status *group, c
 		p.output = streq(on->status, "UNKNOWN") ? NULL : on->message;
 		p.cure = p.output ? "If this lasts, look at its output." : NO_ACTION;
 		p.until = on->until;
+		if (resource->outage_limit && streq(on->state, "STARTING") && !group->suspended)
+			p.cure = text(s, "%s If it is idle and another node is healthy, it moves within %d s after its usual start time.", p.cure,
+				      (int)resource->outage_limit);
 	} else if (settled && streq(on->state, "ONLINE") && serving_of(on->state, on->status) == SERVING_UNKNOWN) {
 		level = RISK;
 		p.title = text(s, "It is not known whether %s of %s serves", r, g);
 		p.detail = text(s, "Its monitor on %s cannot tell. The cluster leaves it running.", node);
-		p.cure = "Remove the cause. The next probe then tells.";
+		p.cure = "Repair its probe. The status then corrects itself.";
 	} else if (settled && resource_runs_on(on) && (streq(on->status, "FAULTED") || streq(on->status, "DEGRADED"))) {
 		level = streq(on->status, "FAULTED") ? level : RISK;
 		p.title = text(s, "%s of %s is %s", r, g, streq(on->status, "FAULTED") ? "faulted" : "degraded");
