@@ -29,8 +29,8 @@ The status is 200 if the node has a lease, and has the role that the path names.
 */liveness*
 	Any node with a lease.
 
-If the port is taken on a node, the status of the resource says so, and it tries again each second. Within 10 s a service moves
-to a node that answers; the primary of a database does not. A server that hangs is restarted within 20 s. On a node that is on standby, the answers go on while the
+If the port is taken on a node, the status of the resource says so, and it tries again each second. Within 10 s a service, or the primary of a database, moves
+to a node that answers. A server that hangs is restarted within 20 s. On a node that is on standby, the answers go on while the
 service runs there.
 
 # PROPERTIES

@@ -116,6 +116,19 @@ def test_the_parser_has_no_privileges_and_comes_back(db):
     await_codes(db, "/health", NODES)
 
 
+def test_a_primary_leaves_the_nodes_whose_port_is_taken(db):
+    primary = db.settle()
+    spare, last = [node for node in NODES if node != primary]
+    for node in spare, primary:
+        db.lab.sh(node, f"clrs disable -n {node} {db.name}-health; pmfadm -c rival python3 -m http.server 8008; "
+                        "until ss -Hltn | grep -q 8008; do sleep 0.1; done; "
+                        f"clrs enable -n {node} {db.name}-health")
+    await_codes(db, "/primary", [last], nodes=[last])
+    for node in spare, primary:
+        db.lab.sh(node, "pmfadm -s rival -w 9 KILL")
+    await_codes(db, "/health", NODES)
+
+
 def test_slow_clients_keep_no_check_out(db):
     primary = db.settle()
     crowd = db.lab.popen("client1", "/usr/bin/python3", "-c", SLOW_CLIENTS, primary, stdout=subprocess.PIPE,

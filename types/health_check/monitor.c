@@ -44,11 +44,15 @@ static void restart_server(const struct method *m)
 	(void)pmf_kill(tag, SIGKILL, 0, NULL); /* pmfd starts it again */
 }
 
+/* The responder of a replicated database names its instances.  What can move is the role of the primary. */
 static void give_over(const struct method *m)
 {
-	_cleanup_(method_done) struct method service = { .rs = method_str(m, "Resource", "") };
+	_cleanup_(method_done) struct method named = { .rs = method_str(m, "Resource", "") }, service = { 0 };
 	bool has_better = false;
 
+	if (method_load(&named, NULL) < 0)
+		return;
+	service.rs = method_prop(&named, "Durability") ? method_str(&named, "Role", named.rs) : named.rs;
 	if (method_load(&service, NULL) < 0 || !method_is_online(&service))
 		return;
 	FOR_ALL(on, service.resource->nodes)

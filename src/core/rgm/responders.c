@@ -23,11 +23,20 @@ bool responder_is_needed(const struct rgm_rg *rg, uint32_t node)
 	return service && (RG_MASK_HERE & IN(service->all.on[node].state));
 }
 
+/* The group that moves: for the instances of a database, that of its primary. */
+static const struct rgm_rg *mover_of(const struct rgm_rg *rg)
+{
+	const struct rgm_rs *named = rs_find(rg->rgm, rs_prop(rg->rs[0], "Resource") ?: "");
+	const struct rgm_rs *role = named ? rs_find(rg->rgm, rs_prop(named, "Role") ?: "") : NULL;
+
+	return role && role->rt->methods[METHOD_POSITION] ? role->rg : service_of(rg);
+}
+
 bool responder_has_failed(const struct rgm_rg *service, uint32_t node)
 {
 	FOR_EACH_SPECIAL(rg, service->rgm)
 	if (rg_is_responder(rg) && rg->rs[0]->all.on[node].status == STATUS_FAULTED &&
-	    service_of(rg) == service)
+	    mover_of(rg) == service)
 		return true;
 	return false;
 }
