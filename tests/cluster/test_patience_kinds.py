@@ -122,3 +122,22 @@ def test_pauses_make_no_group_give_up(cluster):
     assert '"failed_starts": 0' in json.dumps(json.loads(do(cluster, "clrg explain --json job-rg")))
     do(cluster, "touch /shared/ready")
     cluster.wait_online("job-rg", "node3", timeout=SOON_S)
+
+
+def test_a_failure_after_a_pause_is_acted_on(cluster):
+    """Only a probe during a pause is ignored.  The next regular probe comes in an hour."""
+    cluster.up(heartbeat_ms=HEARTBEAT_MS)
+    cluster.web()
+    cluster.disk("web-rg")              # so that the others wait for node1
+    be_patient(cluster, "yes")
+    cluster.lab.sh("node1", """set -e; clrt register ocf:heartbeat:anything; clrg create -n node1 g
+        cp /bin/sleep /opt/app
+        clrs create -g g -t OCF.heartbeat.anything -p binfile=/opt/app -p cmdline_options=999 \
+            -p Thorough_probe_interval=3600 app; clrg online -M -n node1 g""")
+    cluster.wait_for(lambda s: "Service is online" in do(cluster, "clrs status app"))
+    before = lives(cluster)
+    with paused(cluster, "node1"):
+        outlast_the_lease(cluster, "node2")
+    assert lives(cluster) == before
+    killed = cluster.lab.sh("node1", "pgrep -x app; pkill -KILL -x app")
+    cluster.wait_for(lambda s: cluster.lab.sh("node1", "pgrep -x app || :") not in ("", killed), why="a restart")

@@ -191,7 +191,7 @@ scha_err_t scds_fm_action(scds_handle_t handle, int probe_status, long elapsed_m
 		return SCHA_ERR_INVAL;
 	was_parked = parked_ns != s->parked_ns;
 	s->parked_ns = parked_ns;
-	if (probe_status == 0 || !was_parked)
+	if (probe_status == 0 || !was_parked || s->has_ended)
 		return act_on_probe(s, probe_status);
 	log_notice("Probe status %d is ignored: this node was parked during the probe.", probe_status);
 	return SCHA_ERR_NOERR;

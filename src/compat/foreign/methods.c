@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "base/log.h"
+#include "base/service_clock.h"
 #include "api/dsdl/command.h"
 
 #define RETRY_MIN_MS INT64_C(1000)      /* doubles after each refusal */
@@ -11,6 +12,11 @@
 int64_t foreign_deadline(const struct scds *s, const char *property, int percent)
 {
 	return clock_ms() + method_int(&s->m, property, 60) * 10 * percent;
+}
+
+void verdict_begin(struct scds *s)
+{
+	s->parked_ns = service_clock_parked_ns();
 }
 
 void verdict_report(struct verdict *verdict, struct scds *s, scha_rsstatus_t status, int failure, const char *text)

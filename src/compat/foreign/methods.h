@@ -17,5 +17,7 @@ struct verdict {
 	int64_t retry_ms;               /* the cluster has refused to act: check again after this time.  0: it has not */
 };
 
+/* Call it before each probe.  A failure is ignored if the node has been parked since. */
+void verdict_begin(struct scds *s);
 /* Shows the status if its text is new.  failure: as for scds_fm_action(), which then asks for a restart or a failover; 0: none. */
 void verdict_report(struct verdict *verdict, struct scds *s, scha_rsstatus_t status, int failure, const char *text);

@@ -71,6 +71,7 @@ int ocf_probe(struct scds *s, struct err *err)
 		daemons_watch(&daemons, rs.tag);        /* before the probe, so that no death falls between the two */
 		if (rs.promoted_by)
 			daemons.fds[daemons.n++] = (struct pollfd) { clone_open_wakeup(&rs), POLLIN };
+		verdict_begin(s);
 		result = rs.promoted_by ? clone_probe(&rs, &call, &verdict) : ocf_agent_run(&rs.agent, &call);
 		verdict_report(&verdict, s, verdicts[result.state].status, verdicts[result.state].failure,
 			       result.state == OCF_IS_RUNNING && !rs.promoted_by ? "Service is online." : result.text);

@@ -246,6 +246,7 @@ static void report_state(struct watch *w, struct scds *s, struct unit *unit, enu
 {
 	_cleanup_free_ char *text = NULL;
 
+	verdict_begin(s);
 	s->has_ended = state == UNIT_DOWN;
 	if (state == UNIT_UP) {
 		(is_due ? probe_and_report : report_online)(w, s, unit);
