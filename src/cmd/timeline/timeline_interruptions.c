@@ -128,7 +128,7 @@ static void add_phases(struct interruption *gap)
 			last_try = 0;
 		}
 	}
-	add_phase(gap, "detection", gap->noticed_at);
+	add_phase(gap, "detection", MIN(gap->noticed_at, certain));     /* a busy node may note the loss after others have acted on it */
 	add_phase(gap, "lease", certain);
 	add_phase(gap, "stop", stopped);
 	add_phase(gap, "failed", failed);
