@@ -272,6 +272,7 @@ static void test_group_that_names_another_waits(void **state)
 	(void)state;
 	(void)begin_slow_plan("3", BOTH_USERS("," NEEDS("a", "b")));
 	assert_string_equal(state_of_a_after(2000), "OFFLINE");
+	assert_null(json_object_get(world_table("rgm_rg_g"), "rs.a.ext.User"));
 }
 
 static void test_what_went_ahead_is_undone(void **state)
