@@ -95,6 +95,25 @@ def test_online_while_clients_fail(answer, online, violations):
     assert found == violations
 
 
+@pytest.mark.parametrize("fails_until, problem, violations", [
+    (19, (0, 0), 0), (22, (0, 0), 1), (40, (19, 38), 0), (40, (22, 40), 1), (40, (11, 30), 1)])
+def test_no_problem_while_clients_fail(fails_until, problem, violations):
+    check, experience, found = judge.ProblemCheck(), judge.Experience(0), 0
+    for now in (tick / 4 for tick in range(1, 240)):
+        experience = experience.after(experience.last, now, not 10 < now < fails_until)
+        if check.is_due(now, experience):
+            found += check.look(now, problem[0] < now < problem[1], experience) is not None
+    assert found == violations
+
+
+@pytest.mark.parametrize("problem, members, counts", [
+    ({"group": "db-rg"}, NODES, True), ({"groups": ["ocf-rg", "db-rg"]}, NODES, True),
+    ({"group": "ocf-rg", "node": "node1"}, NODES, False), ({"node": "node1"}, NODES, False),
+    ({"node": "node1"}, NODES[1:], True), ({"node": "node3"}, NODES[:2], False)])
+def test_which_problems_count(problem, members, counts):
+    assert view.concerns(problem, status(members), "database") == counts
+
+
 def test_a_client_is_served_after_a_calm_time():
     experience = judge.Experience(0).after(9, 10, False).after(10.9, 11, True)
     assert not experience.is_served(0, 11)

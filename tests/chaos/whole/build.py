@@ -73,8 +73,11 @@ def add_ledger(cluster):
     disk = next(d["name"] for d in cluster.status()["disks"] if d["identity"] == "naa.6001405000000777")
     cluster.lab.exec("node1", "mkfs.ext4", "-q", f"/dev/did/dsk/{disk}")
     stranger.install(cluster)
-    stranger.create(cluster, "ledger-rg", "ledger", *stranger.ledger(
-        f"/dev/did/dsk/{disk}", services.LEDGER_POINT, services.LEDGER_ADDRESS, services.LEDGER_PORT))
+    start, stop = stranger.ledger(f"/dev/did/dsk/{disk}", services.LEDGER_POINT, services.LEDGER_ADDRESS,
+                                  services.LEDGER_PORT)
+    hook = "if test -e {0}; then mv {0} {0}.used; . {0}.used; fi\n"
+    stranger.create(cluster, "ledger-rg", "ledger", hook.format(services.START_HOOK) + start,
+                    hook.format(services.STOP_HOOK) + stop)
 
 
 def build(cluster):

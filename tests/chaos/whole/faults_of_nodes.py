@@ -138,8 +138,11 @@ def isolation(scene, rng):
 
 
 def hiccup(scene, rng):
+    hiccup_of(scene, busy_node(scene, rng))
+
+
+def hiccup_of(scene, node):
     """The others go on without the node, and it is back before its second deadline."""
-    node = busy_node(scene, rng)
     boot, since = scene.lab.pid(node), time.time()
     scene.say(f"{node} is away until it is declared dead")
     for link in "priv0", "priv1":

@@ -11,9 +11,11 @@ DOUBLE = "two nodes with one disk or address"
 ENDED = "healthy nodes ended"
 PERSON = "states that need a person"
 FALSE_ONLINE = '"Online" for more than two probes while clients fail'
+NO_PROBLEM = "no problem in the status while clients fail"
+FOREIGN = "things of other software removed"
 FORECAST = "wrong forecasts"
 OTHER = "crashed daemons, errors of the test"
-COUNTS = (LOST_ROWS, LOST_LINES, DOUBLE, ENDED, PERSON, FALSE_ONLINE, FORECAST, OTHER)
+COUNTS = (LOST_ROWS, LOST_LINES, DOUBLE, ENDED, PERSON, FALSE_ONLINE, NO_PROBLEM, FOREIGN, FORECAST, OTHER)
 
 PATIENCE_S = 2.0        # a slower request counts as failed
 CALM_S = 1.5            # a client is served after this time without a failure; one broken instance of three
@@ -67,6 +69,31 @@ class OnlineCheck:
             return None
         self.reported = begin
         return begin
+
+
+class ProblemCheck:
+    """When a client has failed for two probes, the status must have a problem for its service.  The problem
+    may end before the failures do, by as long as two requests take."""
+
+    def __init__(self):
+        self.clean_from, self.reported = None, None
+
+    def is_due(self, now, experience):
+        failing_from, failing_to = experience.failing(now)
+        if now - failing_to <= PATIENCE_S and failing_to - failing_from > 2 * services.PROBE_INTERVAL_S:
+            return True
+        self.clean_from = None
+        return False
+
+    def look(self, now, has_problem, experience):
+        """The beginning of the failures of a new violation, or None."""
+        self.clean_from = None if has_problem else self.clean_from or now
+        failing_from, failing_to = experience.failing(now)
+        if has_problem or self.reported == failing_from or failing_to <= max(
+                failing_from + services.TWO_PROBES_S, self.clean_from + 2 * PATIENCE_S):
+            return None
+        self.reported = failing_from
+        return failing_from
 
 
 def lost_writes(acknowledged, stored):

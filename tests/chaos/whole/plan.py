@@ -2,7 +2,7 @@
 import random
 
 OFTEN = {"crash": 3, "switch": 3, "isolation": 2, "hiccup": 3, "kill-daemon": 2, "hang-daemon": 2,
-         "path-pulled": 2, "path-hung": 2}
+         "path-pulled": 2, "path-hung": 2, "lying-stop": 2, "foreign-network": 3}
 
 
 def faults(seed, kinds):

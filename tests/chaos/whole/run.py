@@ -8,12 +8,14 @@ import traceback
 from clusterlab_lib import LabError
 
 import verdict
-from whole import build, faults_of_nodes, faults_of_people, faults_of_software, judge, services, view
+from whole import build, faults_of_agents, faults_of_nodes, faults_of_people, faults_of_software
+from whole import judge, services, view
 from whole.clients import Client
 from whole.scene import NeedsPerson, Scene
 from whole.watcher import Watcher
 
-FAULTS = {**faults_of_nodes.FAULTS, **faults_of_software.FAULTS, **faults_of_people.FAULTS}
+FAULTS = {**faults_of_nodes.FAULTS, **faults_of_software.FAULTS, **faults_of_people.FAULTS,
+          **faults_of_agents.FAULTS}
 FILES = {"web": "/global/web/lines", "files": "/global/web/log"}
 
 
@@ -35,6 +37,7 @@ class Run:
         self.done[kind] += 1
         self.report.fault = f"{self.done.total()} {kind}"
         self.report.say(self.report.fault)
+        self.watcher.note_usual_problems()
         with self.reporting(), self.scene.repairs:
             with self.reporting():              # before the repair, while the evidence is there
                 FAULTS[kind](self.scene, rng)
@@ -127,6 +130,7 @@ class Run:
                  f"{len(self.watcher.ends)} ends of nodes",
                  f"hiccups: {self.scene.hiccups[True]} without a reboot, "
                  f"{self.scene.hiccups[False]} with one"]
+        lines.append(f"the problems were read {self.watcher.looks} times while a client failed")
         lines += [f"{what} was seen on {len(nodes)} nodes" for what, nodes in self.watcher.owners.items()]
         return lines + [f"{name}: {len(client.acknowledged)} requests served, {client.failed} failed; "
                         f'failing while "Online" for at most {self.watcher.checks[name].longest:.1f} s'

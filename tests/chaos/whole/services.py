@@ -16,6 +16,7 @@ RECOVERY_S = 120        # a cluster that has not recovered by then needs a perso
 
 # An agent that the cluster has never seen mounts this disk and adds this address.
 LEDGER_POINT, LEDGER_ADDRESS, LEDGER_PORT = "/ledger", "10.88.0.207", 7007
+START_HOOK, STOP_HOOK = "/run/ledger-start", "/run/ledger-stop"         # the next method begins with that
 # What only one node may have at a time: the file in /proc that shows it, and the text there.
 EXCLUSIVE = {"the disk of the database": ("mountinfo", " /ha "),
              "the disk of the ledger": ("mountinfo", f" {LEDGER_POINT} "),

@@ -43,6 +43,26 @@ def shows_online(status, client):
     return is_live(status) and not any(blemishes(status, group) for group in services.NEEDS[client])
 
 
+def concerns(problem, status, client):
+    """It names a group that the client needs, or a node that has such a group and cannot serve it."""
+    needed = services.NEEDS[client]
+    if "group" in problem or "groups" in problem:
+        return any(name in needed for name in [problem.get("group"), *problem.get("groups", [])])
+    holders = {on["node"].partition(":")[0] for name in needed for on in groups(status)[name]["nodes"]
+               if on["state"] != "OFFLINE"}
+    return any(not node["member"] or node.get("dispatch_fault") or node.get("network_fault")
+               for node in status["nodes"] if node["name"] == problem.get("node") and node["name"] in holders)
+
+
+def has_problem(state, client, usual):
+    """state: of cluster watch.  usual: the problems that it has while all clients are served."""
+    status = state["status"]
+    if not state["live"]:
+        return bool(state["problems"])
+    return any(groups(status)[name]["admin_offline"] for name in services.NEEDS[client]) or any(
+        concerns(problem, status, client) for problem in state["problems"] if problem not in usual)
+
+
 def motion(status):
     """What the cluster has not finished yet."""
     return [f"{node['name']} is {node['state']}" for node in status["nodes"]

@@ -1,8 +1,10 @@
-"""Asks each node for its status twice a second.  Notes ends and joins, and checks "Online" and the
-owners of disks and addresses."""
+"""Asks each node for its status twice a second.  Notes ends and joins, and checks "Online", the
+problems, and the owners of disks and addresses."""
 import json
 import pathlib
+import select
 import socket
+import subprocess
 import threading
 import time
 
@@ -30,6 +32,18 @@ def ask(pid):
     return None if "error" in reply else reply["parameters"]
 
 
+def read_state(lab, node):
+    """The status with its problems, as a user gets it; None: the node does not answer."""
+    try:
+        with lab.popen(node, "cluster", "watch", "--json", stdout=subprocess.PIPE,
+                       stderr=subprocess.DEVNULL) as watch:
+            line = watch.stdout.readline() if select.select([watch.stdout], [], [], STALE_S)[0] else ""
+            watch.terminate()
+        return json.loads(line)
+    except (LabError, OSError, ValueError):
+        return None
+
+
 class Watcher:
     def __init__(self, lab, clients, report):
         self.lab, self.clients, self.report = lab, clients, report
@@ -38,11 +52,14 @@ class Watcher:
         self.noted = set()
         self.lives = {}                 # node: (incarnation, when it was last a member)
         self.checks = {name: judge.OnlineCheck() for name in clients}
+        self.problem_checks = {name: judge.ProblemCheck() for name in clients}
+        self.usual_problems, self.looks = [], 0
         self.owners = {what: set() for what in services.EXCLUSIVE}      # all nodes that ever had it
         self.doubles = set()
         self.done, self.lock = threading.Event(), threading.Lock()
         self.threads = [threading.Thread(target=self._repeat, args=job, daemon=True) for job in
                         [(PERIOD_S, self._check_online), (OWNERS_PERIOD_S, self.check_owners),
+                         (PERIOD_S, self._check_problems),
                          *((PERIOD_S, self._look, node) for node in services.NODES)]]
         for thread in self.threads:
             thread.start()
@@ -130,3 +147,20 @@ class Watcher:
             begin = self.checks[name].look(time.time(), online, client.experience)
             if begin:
                 self.report.violation(judge.FALSE_ONLINE, f"{name}, since {verdict.clock(begin)}", live)
+
+    def note_usual_problems(self):
+        self.usual_problems = (read_state(self.lab, services.NODES[0]) or {}).get("problems", [])
+
+    def _check_problems(self):
+        """A writer on a node that is no member cannot be served."""
+        live = self.live()
+        due = [name for name, client in self.clients.items()
+               if self.problem_checks[name].is_due(time.time(), client.experience)
+               and client.is_running() and client.node in ("", *live)]
+        state = read_state(self.lab, min(live)) if due and live else None
+        self.looks += bool(state)
+        for name in due if state else ():
+            has_problem = view.has_problem(state, name, self.usual_problems)
+            begin = self.problem_checks[name].look(time.time(), has_problem, self.clients[name].experience)
+            if begin:
+                self.report.violation(judge.NO_PROBLEM, f"{name}, since {verdict.clock(begin)}", state)
