@@ -261,7 +261,7 @@ static void try_other_node(struct guard *g)
 {
 	int64_t now = service_clock_ms();
 
-	g->unrouted_ms = g->routes.fault.code && g->routes.has_worked ? g->unrouted_ms ?: now : 0;
+	g->unrouted_ms = g->routes.fault.code && (g->routes.has_worked || g->routes.no_default_ms) ? g->unrouted_ms ?: now : 0;
 	if (!g->unrouted_ms || now - g->unrouted_ms < UNROUTED_MS)
 		return;
 	g->unrouted_ms = now;
@@ -321,7 +321,7 @@ int lh_monitor(struct method *m, const char *kind, struct err *err)
 		if (r == 0) {
 			recover(&g);
 			look_at_routes(&g);
-			pause_ms = g.lacks ? LACKING_MS : g.routes.is_needed ? ROUTE_CHECK_MS : -1;
+			pause_ms = g.lacks ? LACKING_MS : g.routes.is_needed || g.routes.no_default_ms ? ROUTE_CHECK_MS : -1;
 		} else {
 			bool fresh = !g.lost_ms;
 
@@ -330,6 +330,7 @@ int lh_monitor(struct method *m, const char *kind, struct err *err)
 			pause_ms = fresh ? TRY_MS : MIN(2 * pause_ms, TRY_MAX_MS);
 		}
 		do {
+			route_note_default(&g.routes, &g.record);
 			if (lh_remind(&g.reminder, m, &g.record) && !g.asked_ms)
 				tell_unclaimed(&g);
 			(void)poll(p, ARRAY_SIZE(p), pause_ms >= 0 ? pause_ms : (int)MAX(g.reminder.due_ms - service_clock_ms(), (int64_t)0));

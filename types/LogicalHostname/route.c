@@ -9,7 +9,9 @@
 #include "base/service_clock.h"
 #include "network/net/hairpin.h"
 #include "network/net/route_table.h"
+#include "network/net/subnet_route.h"
 
+#define NO_DEFAULT_MS	 2000 /* a network service has this time to restart */
 #define METRIC_VALUE	 "route_metric"
 #define WORKED_VALUE	 "route_has_worked"
 #define MOVE_LEVEL	 4
@@ -138,10 +140,20 @@ bool route_may_move(void)
 	       status->level >= MOVE_LEVEL;
 }
 
-void route_check(struct route_watch *watch, struct method *m, const struct lh_record *record)
+void route_note_default(struct route_watch *watch, const struct lh_record *record)
 {
-	if (!watch->is_needed || service_clock_ms() < watch->due_ms)
-		return;
+	bool is_lost = false;
+
+	for (size_t i = 0; i < record->n; i++)
+		if (net_has_default_route(&record->v[i]))
+			watch->had_default[i] = true;
+		else
+			is_lost |= watch->had_default[i];
+	watch->no_default_ms = is_lost ? watch->no_default_ms ?: service_clock_ms() : 0;
+}
+
+static void check_routers(struct route_watch *watch, struct method *m, const struct lh_record *record)
+{
 	watch->fault = (struct err){ 0 };
 	watch->has_waited = false;
 	for (size_t i = 0; i < record->n; i++)
@@ -149,4 +161,15 @@ void route_check(struct route_watch *watch, struct method *m, const struct lh_re
 			(void)check_address(watch, m, record, i, &watch->fault);
 	note_success(watch, m, record);
 	watch->due_ms = service_clock_ms() + ROUTE_CHECK_MS;
+}
+
+void route_check(struct route_watch *watch, struct method *m, const struct lh_record *record)
+{
+	route_note_default(watch, record);
+	if (!watch->is_needed)
+		watch->fault = (struct err){ 0 };
+	else if (service_clock_ms() >= watch->due_ms)
+		check_routers(watch, m, record);
+	if (watch->no_default_ms && service_clock_ms() >= watch->no_default_ms + NO_DEFAULT_MS)
+		(void)err_set(&watch->fault, -ENETUNREACH, "this node has lost its default route");
 }

@@ -21,13 +21,17 @@ struct route_watch {
 	int64_t due_ms;
 	unsigned lost_pings[LH_ADDRESSES_MAX]; /* in a row */
 	bool came_back[LH_ADDRESSES_MAX];      /* a ping ever has */
-	bool has_worked;  /* all have, here or on an earlier node: the test is possible in this network */
-	bool has_waited;  /* for a lost ping; one check does that only once */
-	struct err fault; /* of the last check; code 0: none */
+	bool has_worked; /* all have, here or on an earlier node: the test is possible in this network */
+	bool has_waited; /* for a lost ping; one check does that only once */
+	bool had_default[LH_ADDRESSES_MAX]; /* this node has had a default route for the address */
+	int64_t no_default_ms;		    /* since when one of them is gone; 0: none is */
+	struct err fault;		    /* of the last check; code 0: none */
 };
 
 int route_watch_init(struct route_watch *watch, struct method *m, const struct lh_record *record,
 		     struct err *err);
+/* route_check() does this, too.  The monitor is not told when a default route appears. */
+void route_note_default(struct route_watch *watch, const struct lh_record *record);
 /* For the monitor, while the node has the addresses: repairs their routes, and tests them, if that is due. */
 void route_check(struct route_watch *watch, struct method *m, const struct lh_record *record);
 /* False: the level of the cluster is too low to keep a group without routes from moving for ever. */

@@ -22,7 +22,7 @@ static void apply_resource(struct rgm *rgm, struct rgm_rs *rs, uint32_t from, in
 	if (report->s != on->state) {
 		costs_state_changes(rs, from, report->s, at_ms);
 		on->state = report->s;
-		reach_state_changed(on);
+		reach_state_changed(rs, on);
 		if (on->state == RS_OFFLINE)
 			json_decref(TAKE_PTR(on->values));
 		rg_states_changed(rs->rg);

@@ -30,8 +30,20 @@ static void add_switches(json_t *o, const struct rgm_rs *rs)
 }
 
 /* The monitor of an instance cannot know that clients do not reach it. */
-static enum rs_status shown_status(const struct rs_node *on) { return on->unreached ? STATUS_FAULTED : on->status; }
-static const char *shown_message(const struct rs_node *on) { return on->unreached ?: on->message ?: ""; }
+static bool shows_unreached(const struct rgm_rs *rs, const struct rs_node *on)
+{
+	return on->unreached && (on->status == STATUS_OK || rg_is_scalable(rs->rg));
+}
+
+static enum rs_status shown_status(const struct rgm_rs *rs, const struct rs_node *on)
+{
+	return !shows_unreached(rs, on) ? on->status : rg_is_scalable(rs->rg) ? STATUS_FAULTED : STATUS_UNKNOWN;
+}
+
+static const char *shown_message(const struct rgm_rs *rs, const struct rs_node *on)
+{
+	return shows_unreached(rs, on) ? on->unreached : on->message ?: "";
+}
 
 static int64_t timeout_ms(const struct rgm_rs *rs, enum rt_method method)
 {
@@ -55,7 +67,7 @@ static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 		const struct rs_node *on = &rs->all.on[id];
 
 		ju_push(nodes, ju_pack("{ss,ss,ss,ss,sO*}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
-				       "status", rs_status_names[shown_status(on)], "message", shown_message(on), "values", on->values));
+				       "status", rs_status_names[shown_status(rs, on)], "message", shown_message(rs, on), "values", on->values));
 		if (timeouts_end(rs, on))
 			ju_set_int(json_array_get(nodes, i), "until", timeouts_end(rs, on));
 	}
@@ -223,7 +235,7 @@ static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 		for (size_t i = 0; i < rg->rs_count; i++) {
 			const struct rs_node *on = &rg->rs[i]->all.on[id];
 
-			hash = hash_text(hash_number(hash_number(hash, on->state), shown_status(on)), shown_message(on));
+			hash = hash_text(hash_number(hash_number(hash, on->state), shown_status(rg->rs[i], on)), shown_message(rg->rs[i], on));
 			hash = hash_json(hash_number(hash, (uint64_t)timeouts_end(rg->rs[i], on)), on->values);
 		}
 	}
@@ -458,16 +470,21 @@ json_t *rgm_known_addresses(const struct rgm *rgm, const char *host)
 	return ju_pack("{so}", "addresses", addresses);
 }
 
-void rgm_arriving_addresses(const struct rgm *rgm, const char *resource, struct strlist *ret)
+void rs_found_addresses(const struct rgm_rs *rs, struct strlist *ret)
 {
-	const struct rgm_rs *rs = rs_find(rgm, resource);
 	_cleanup_(strlist_done) struct strlist hosts = { 0 };
 
-	if (!rs || !rs_is_address(rs) || !nodeset_has(rg_goal(rgm, rs->rg), rgm->self))
-		return;
 	strlist_split(&hosts, rs_prop(rs, "HostnameList") ?: "", ",");
 	FOR_ALL(host, hosts)
 		add_found(rs, host, ret);
+}
+
+void rgm_arriving_addresses(const struct rgm *rgm, const char *resource, struct strlist *ret)
+{
+	const struct rgm_rs *rs = rs_find(rgm, resource);
+
+	if (rs && rs_is_address(rs) && nodeset_has(rg_goal(rgm, rs->rg), rgm->self))
+		rs_found_addresses(rs, ret);
 }
 
 json_t *rgm_group_config(const struct rgm *rgm, const char *name)
@@ -533,7 +550,7 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 		const struct rs_node *on = &rs->all.on[id];
 
 		ju_push(nodes, ju_pack("{ss,ss,ss,ss,sb,sb,si,si,sO*}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
-				       "status", rs_status_names[shown_status(on)], "message", shown_message(on),
+				       "status", rs_status_names[shown_status(rs, on)], "message", shown_message(rs, on),
 				       "enabled", rs_enabled(rs, id), "monitored", rs_monitored(rs, id), "num_resource_restarts",
 				       (int)counted(rs, on->restarts, now_ms), "num_rg_restarts",
 				       (int)counted(rs, on->rg_restarts, now_ms), "values", on->values));

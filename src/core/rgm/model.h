@@ -103,6 +103,7 @@ struct rgm_rs {
 		struct rs_node *on;             /* by node id, up to the highest of rgm.known */
 		char    *found;                 /* what the agent has looked up at the last start; NULL: nothing */
 		uint32_t start_ms;              /* how long its last starts took; costs.h */
+		bool     was_reached;           /* by another node; reach.h.  Not in the snapshot */
 		uint32_t found_on;              /* the node of that start */
 		json_t  *seen;                  /* the things that its last start was seen to take; NULL: no start with these properties was seen */
 		json_t  *values;                /* name -> text, as the agent has published them last; NULL: none.  Not in the digest */
@@ -404,6 +405,7 @@ int graph_check_draft(const struct rgm_rg *old, struct rgm_rg *rg, struct err *e
 
 /* list.c: the addresses that a resource uses: Network_resources_used, and all addresses that it depends on.  Caller decrefs. */
 json_t *rgm_network_resources(const struct rgm *rgm, const struct rgm_rs *rs);
+void rs_found_addresses(const struct rgm_rs *rs, struct strlist *ret);  /* of an address resource, as its last start has looked them up */
 
 /* scalable.c: can the cluster distribute the packets of this resource?  0 also if Scalable is not TRUE. */
 int scalable_check(const struct rgm_rs *rs, struct err *err);

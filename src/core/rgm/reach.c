@@ -3,6 +3,8 @@
 #include "base/plain.h"
 #include "core/rgm/message.h"
 
+#define KNOCK_LEVEL 4u
+
 uint32_t reach_probed_node(const struct rgm_rs *rs)
 {
 	const struct rgm *rgm = rs->rg->rgm;
@@ -16,9 +18,22 @@ uint32_t reach_probed_node(const struct rgm_rs *rs)
 	return nodeset_next(ring, rgm->self) ?: nodeset_next(ring, 0);
 }
 
-static bool is_news(const struct rs_node *on, const char *fault)
+static bool is_probed(const struct rgm_rs *rs, const struct rs_node *on)
 {
-	return (IN(on->state) & RS_MASK_SERVING) && !streq(on->unreached ?: "", fault);
+	return IN(on->state) & (rg_is_scalable(rs->rg) ? RS_MASK_SERVING : IN(RS_ONLINE));
+}
+
+static bool is_news(const struct rgm_rs *rs, const struct rs_node *on, const char *fault)
+{
+	return is_probed(rs, on) && !streq(on->unreached ?: "", fault);
+}
+
+/* The first success is told, too, for the nodes that probe it after a move. */
+static bool is_worth_telling(const struct rgm_rs *rs, const struct rs_node *on, const char *fault)
+{
+	if (rg_is_scalable(rs->rg) || rs->all.was_reached)
+		return is_news(rs, on, fault);
+	return !*fault && is_probed(rs, on);
 }
 
 json_t *rgm_reach_message(const struct rgm *rgm, const char *resource, uint32_t node, const char *fault)
@@ -26,7 +41,7 @@ json_t *rgm_reach_message(const struct rgm *rgm, const char *resource, uint32_t 
 	const struct rgm_rs *rs = rs_find(rgm, resource);
 	uint32_t next = rs ? reach_probed_node(rs) : 0;
 
-	if (!next || (node && node != next) || !is_news(&rs->all.on[next], fault))
+	if (!next || (node && node != next) || !is_worth_telling(rs, &rs->all.on[next], fault))
 		return NULL;
 	return message_write(
 		&rgm_messages[RGM_REACH],
@@ -40,7 +55,9 @@ void reach_on_message(struct rgm *rgm, const struct message *message, struct cor
 	struct rgm_rs *rs = rg ? rg_rs_find(rg, said->rs) : NULL;
 	struct rs_node *on = rs && nodeset_has(rgm->known, said->node) ? &rs->all.on[said->node] : NULL;
 
-	if (!on || !is_news(on, said->fault))
+	if (on && is_probed(rs, on))
+		rs->all.was_reached = true;
+	if (!on || !is_news(rs, on, said->fault))
 		return;
 	free(on->unreached);
 	on->unreached = *said->fault ? plain_text(said->fault) : NULL;
@@ -48,8 +65,67 @@ void reach_on_message(struct rgm *rgm, const struct message *message, struct cor
 		  rgm_node_name(rgm, said->node), on->unreached ?: "the fault on the way to it has ended");
 }
 
-void reach_state_changed(struct rs_node *on)
+void reach_state_changed(struct rgm_rs *rs, struct rs_node *on)
 {
-	if (!(IN(on->state) & RS_MASK_SERVING))
+	if (!is_probed(rs, on))
 		free(TAKE_PTR(on->unreached));
+	if (!switch_nodes(rs, &rs->monitored))
+		rs->all.was_reached = false;
+}
+
+/* ---- failover services ---- */
+
+/* 0: it has none.  The primary of a database has the port of its instances. */
+static int first_tcp_port(const struct rgm_rs *rs)
+{
+	const struct rgm_rs *instances = rs->rt->methods[METHOD_POSITION]
+						 ? rs_find(rs->rg->rgm, rs_prop(rs, "Instances") ?: "")
+						 : NULL;
+	_cleanup_(strlist_done) struct strlist ports = { 0 };
+
+	strlist_split(&ports, rs_prop(instances ?: rs, "Port_list") ?: "", ",");
+	FOR_ALL(port, ports)
+		if (strcasestr(port, "/tcp"))
+			return (int)strtol(port, NULL, 10);
+	return 0;
+}
+
+/* Those of the first logical host that it names, or else of the first one in its group. */
+static void add_addresses(const struct rgm_rs *rs, struct strlist *ret)
+{
+	const struct rgm *rgm = rs->rg->rgm;
+	_cleanup_json_ json_t *named = rgm_network_resources(rgm, rs);
+	const struct rgm_rs *first = rs_find(rgm, json_string_value(json_array_get(named, 0)) ?: "");
+
+	if (first)
+		rs_found_addresses(first, ret);
+	for (size_t i = 0; i < rs->rg->rs_count && !ret->n; i++)
+		rs_found_addresses(rs->rg->rs[i], ret);
+}
+
+/* A node that is left alone ends the fault that another one has reported. */
+static bool find_knock(const struct rgm_rs *rs, struct rgm_knock *ret)
+{
+	uint32_t node = rg_is_scalable(rs->rg) ? 0 : reach_probed_node(rs);
+	const struct rs_node *on = &rs->all.on[node];
+	_cleanup_(strlist_done) struct strlist addresses = { 0 };
+
+	if (!node || !is_probed(rs, on) || (node == rs->rg->rgm->self && !on->unreached))
+		return false;
+	*ret = (struct rgm_knock){ .port = first_tcp_port(rs),
+				   .node = node,
+				   .was_reached = rs->all.was_reached };
+	if (ret->port)
+		add_addresses(rs, &addresses);
+	text_printf(ret->resource, sizeof ret->resource, "%s", rs->name);
+	text_printf(ret->address, sizeof ret->address, "%s", addresses.n ? addresses.v[0] : "");
+	return addresses.n;
+}
+
+bool rgm_next_knock(const struct rgm *rgm, size_t *cursor, struct rgm_knock *ret)
+{
+	while (rgm->level >= KNOCK_LEVEL && *cursor < rgm->resource_count)
+		if (find_knock(rgm->resources[(*cursor)++], ret))
+			return true;
+	return false;
 }

@@ -1,6 +1,9 @@
 /* Do clients reach an instance of a scalable service?  The nodes of the service form a ring, and each probes
  * the instance of the next one.  So each instance has one prober, which alone sets and clears its fault.
- * The fault is only shown: a firewall may refuse the nodes and accept the clients.  Needs level 2. */
+ * The fault is only shown: a firewall may refuse the nodes and accept the clients.  Needs level 2.
+ *
+ * From level 4 on, the same ring probes failover services.  Their firewalls often refuse the nodes, so only a
+ * service that was reached before gets a fault, and its status is then UNKNOWN. */
 #pragma once
 #include "core/rgm/model.h"
 
@@ -10,4 +13,4 @@
 uint32_t reach_probed_node(const struct rgm_rs *rs);
 void reach_on_message(struct rgm *rgm, const struct message *message, struct core_update *u);
 /* The fault ends with the instance. */
-void reach_state_changed(struct rs_node *on);
+void reach_state_changed(struct rgm_rs *rs, struct rs_node *on);

@@ -107,6 +107,9 @@ json_t *rgm_scalable(const struct rgm *rgm);
 /* The result of this node's probe of a scalable service.  Returns the message that tells the members; NULL: they know it.
  * node: the "probe" of the service.  fault "": none was found. */
 json_t *rgm_reach_message(const struct rgm *rgm, const char *resource, uint32_t node, const char *fault);
+/* A failover service that this node probes.  *cursor begins as 0.  False: there is no further one. */
+struct rgm_knock { char resource[256], address[64]; int port; uint32_t node; bool was_reached; };
+bool rgm_next_knock(const struct rgm *rgm, size_t *cursor, struct rgm_knock *ret);
 /* For each group with a scalable service: the group of its shared address; of the last one, if it has several.  Caller decrefs. */
 json_t *rgm_address_groups(const struct rgm *rgm);
 /* An array of FilesystemConfig, the same on all members; caller decrefs.  Before the first server, node is 0 and found is "". */

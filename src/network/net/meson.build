@@ -2,11 +2,13 @@ net_ip = static_library('net_ip', 'ip.c', include_directories: inc)
 net_ip_dep = declare_dependency(link_with: net_ip, dependencies: [base_dep])
 announce_frame = static_library('announce_frame', 'announce_frame.c', include_directories: inc)
 announce_frame_dep = declare_dependency(link_with: announce_frame, dependencies: [net_ip_dep])
+knock = static_library('knock', 'knock.c', include_directories: inc, dependencies: base_dep)
+knock_dep = declare_dependency(link_with: knock)
 
 net = static_library('net', 'addr.c', 'announce.c', 'early_probe.c', 'hairpin.c', 'metric.c', 'move.c', 'objects.c', 'plumb.c', 'private.c', 'route_table.c',
   'segment.c', 'setting.c', 'subnet_route.c', 'tcp_sockets.c', 'tunnel.c', 'tunnel_ping.c',
   include_directories: inc, dependencies: [announce_frame_dep, nl3, nl_route])
-net_dep = declare_dependency(link_with: net, dependencies: [announce_frame_dep, nl3, nl_route])
+net_dep = declare_dependency(link_with: net, dependencies: [knock_dep, announce_frame_dep, nl3, nl_route])
 
 net_guard = static_library('net_guard', 'guard.c', include_directories: inc, dependencies: [net_dep, gate_dep])
 net_guard_dep = declare_dependency(link_with: net_guard, dependencies: [net_dep, gate_dep])

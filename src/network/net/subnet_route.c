@@ -1,5 +1,6 @@
 #include "network/net/subnet_route.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <netlink/route/route.h>
 
@@ -69,4 +70,18 @@ int net_subnet_route_add(const struct net_assigned *of, struct err *err)
 			       "the route to the subnet of %s is gone and cannot be added: %s",
 			       net_ip_text(&of->ip, text), nl_geterror(r));
 	return 0;
+}
+
+/* These addresses are reserved for documentation, so only a default route leads there. */
+bool net_has_default_route(const struct net_ip *ip)
+{
+	struct sockaddr_in far = { .sin_family = AF_INET, .sin_port = htons(9) };
+	struct sockaddr_in6 far6 = { .sin6_family = AF_INET6, .sin6_port = htons(9) };
+	_cleanup_close_ int fd = socket(ip->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+	(void)inet_pton(AF_INET, "203.0.113.254", &far.sin_addr);
+	(void)inet_pton(AF_INET6, "2001:db8:ffff::fe", &far6.sin6_addr);
+	if (ip->family == AF_INET)
+		return connect(fd, (struct sockaddr *)&far, sizeof far) == 0;
+	return connect(fd, (struct sockaddr *)&far6, sizeof far6) == 0;
 }

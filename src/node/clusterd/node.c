@@ -14,6 +14,7 @@
 #include "core/dev/unclaimed.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "node/clusterd/jobs/boot_mounts.h"
+#include "node/clusterd/network/knocker.h"
 #include "node/clusterd/network/waker.h"
 #include "node/clusterd/rejoin.h"
 #include "node/clusterd/ring/key_watch.h"
@@ -416,6 +417,7 @@ void node_connect_parts(struct node *node)
 	node->secrets = secrets_new(node->loop, node->self);
 	secrets_update(node->secrets, on_infrastructure(node));
 	node->scaler = scaler_new(node->loop, node->self, on_scaled, on_probed, node);
+	knocker_start(node, on_probed);
 	if (!node->local)
 		node->nodelist = nodelist_new(node->loop, on_infrastructure(node));
 	if (keys.own.len)

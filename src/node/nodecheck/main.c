@@ -9,8 +9,8 @@
 #include "base/program.h"
 #include "base/scan.h"
 #include "base/shapes/daemons.h"
+#include "network/net/knock.h"
 #include "network/net/private.h"
-#include "node/nodecheck/knock.h"
 #include "node/nodecheck/listener.h"
 #include "node/nodecheck/ruleset.h"
 

@@ -180,8 +180,8 @@ static bool check_resource(struct search *s, const struct group_status *group, c
 	} else if (settled && streq(on->state, "ONLINE") && serving_of(on->state, on->status) == SERVING_UNKNOWN) {
 		level = RISK;
 		p.title = text(s, "It is not known whether %s of %s serves", r, g);
-		p.detail = text(s, "Its monitor on %s cannot tell. The cluster leaves it running.", node);
-		p.cure = "Repair its probe. The status then corrects itself.";
+		p.detail = text(s, "The cluster leaves it running on %s.", node);
+		p.cure = "Remove the cause. The status then corrects itself.";
 	} else if (settled && resource_runs_on(on) && (streq(on->status, "FAULTED") || streq(on->status, "DEGRADED"))) {
 		level = streq(on->status, "FAULTED") ? level : RISK;
 		p.title = text(s, "%s of %s is %s", r, g, streq(on->status, "FAULTED") ? "faulted" : "degraded");

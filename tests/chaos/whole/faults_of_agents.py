@@ -9,11 +9,11 @@ FOREIGN = """set -e
     ip link add foreign0 up type bridge
     ip address add 192.0.2.1/24 dev foreign0
     ip address add 198.51.100.1/24 dev eth0
-    ip route add 203.0.113.0/24 via 198.51.100.2
+    ip route add 203.0.113.0/25 via 198.51.100.2
     ip rule add from 192.0.2.0/24 table 77"""
-UNDO_FOREIGN = """ip rule del table 77; ip route del 203.0.113.0/24
+UNDO_FOREIGN = """ip rule del table 77; ip route del 203.0.113.0/25
     ip link del foreign0; ip address del 198.51.100.1/24 dev eth0; true"""
-FOREIGN_THINGS = ("192.0.2.1/24", "198.51.100.1/24", "203.0.113.0/24", "lookup 77")
+FOREIGN_THINGS = ("192.0.2.1/24", "198.51.100.1/24", "203.0.113.0/25", "lookup 77")
 
 
 def source_and_target(scene: Scene, rng: random.Random) -> tuple[str, str]:

@@ -21,7 +21,7 @@ CHANGES = {
     "umount-global": (SCALABLE_GROUP, "umount -l /global/web"),
 }
 FIREWALL = """table inet chaos {
-    chain input { type filter hook input priority 0; iifname != "lo" tcp dport 7000 drop; }
+    chain input { type filter hook input priority 0; iifname != "lo" tcp dport %d drop; }
 }"""
 
 
@@ -33,11 +33,11 @@ def change(group, line, scene, rng):
     scene.wait_served()
 
 
-def firewall(scene, rng):
+def firewall(group, port, scene, rng):
     """The cluster may not remove the rule, but it must not say that all is well."""
-    node = rng.choice(scene.where(SCALABLE_GROUP))
-    scene.say(f"{node} drops the packets of the scalable service")
-    scene.lab.exec(node, "nft", "-f", "-", input=FIREWALL)
+    node = rng.choice(scene.where(group))
+    scene.say(f"{node} drops the packets of {group}")
+    scene.lab.exec(node, "nft", "-f", "-", input=FIREWALL % port)
     scene.repairs.callback(scene.lab.exec, node, "nft", "delete", "table", "inet", "chaos")
     scene.hold(OUTAGE_S[1])
 
@@ -60,7 +60,9 @@ def application_fault(application, number, scene, rng):
 
 
 FAULTS = {
-    **{name: functools.partial(change, *row) for name, row in CHANGES.items()}, "firewall": firewall,
+    **{name: functools.partial(change, *row) for name, row in CHANGES.items()},
+    "firewall": functools.partial(firewall, SCALABLE_GROUP, 7000),
+    "firewall-database": functools.partial(firewall, "db-rg", 5432),
     **{f"{verb}-{application.resource}": functools.partial(application_fault, application, number)
        for verb, number in (("kill", signal.SIGKILL), ("hang", signal.SIGSTOP))
        for application in services.APPLICATIONS},

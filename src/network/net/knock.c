@@ -1,4 +1,4 @@
-#include "node/nodecheck/knock.h"
+#include "network/net/knock.h"
 
 #include <errno.h>
 #include <netdb.h>
@@ -56,4 +56,23 @@ const char *knock(const char *host, int port)
 	fault = knock_at(found);
 	freeaddrinfo(found);
 	return fault;
+}
+
+int knock_begin(const char *address, int port)
+{
+	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM,
+					.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV };
+	_cleanup_free_ char *service = xasprintf("%d", port);
+	struct addrinfo *to;
+	int fd;
+
+	if (getaddrinfo(address, service, &hints, &to) != 0)
+		return -1;
+	fd = open_socket(to->ai_family);
+	if (fd >= 0 && connect(fd, to->ai_addr, to->ai_addrlen) < 0 && errno != EINPROGRESS) {
+		(void)close(fd);
+		fd = -1;
+	}
+	freeaddrinfo(to);
+	return fd;
 }
