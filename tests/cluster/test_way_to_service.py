@@ -12,7 +12,7 @@ while True:
     print(host, file=open("/run/clients", "a"))
     connection.close()
 """
-RULE = "nft 'table inet t { chain c { type filter hook input priority 0; iif eth0 tcp dport %d %s; }; }'"
+RULE = "nft 'table inet t { chain c { type filter hook input priority 0; iif != lo tcp dport %d %s; }; }'"
 NO_RULE = "nft delete table inet t"
 DOUBT = "It is not known whether app of app-rg serves"
 
@@ -34,7 +34,7 @@ def cluster(made):
 
 def await_knocks(cluster, node, port, count=2):
     sh(cluster, "nft 'table inet n { chain c { type filter hook input priority -1; "
-                f"iif eth0 tcp dport {port} tcp flags == syn counter; }}; }}'", node)
+                f"iif != lo tcp dport {port} tcp flags == syn counter; }}; }}'", node)
     cluster.wait_for(lambda s: int(sh(cluster, "nft list table inet n", node).split("packets")[1].split()[0])
                      >= count, why="the knocks")
     sh(cluster, "nft delete table inet n", node)
