@@ -28,7 +28,7 @@ enum evidence {
 #define FIRST(blame)   ju_obj(blame, "first")	/* the first look */
 #define LAST(blame)    ju_obj(blame, "last")	/* the last one */
 #define OWNERS(blame)  ju_obj(blame, "owners")	/* by id: {resource: evidence} */
-#define WINDOWS(blame) ju_obj(blame, "windows") /* by run: {"rs", "watch"} */
+#define WINDOWS(blame) ju_obj(blame, "windows") /* by run: {"rs", "watch", "opened": {device: true}} */
 #define WATCHED(blame) ju_obj(blame, "watched") /* the resources that have had a watched method */
 #define MAKERS(blame)  ju_obj(blame, "makers")	/* by id or device: a resource, or FOREIGN */
 #define OLDER(blame)   ju_obj(blame, "older")	/* the same from before the last look */
@@ -47,7 +47,7 @@ void blame_open(json_t *blame, int64_t run, const char *resource, const json_t *
 {
 	_cleanup_free_ char *key = xasprintf("%" PRId64, run);
 
-	ju_set_new(WINDOWS(blame), key, ju_pack("{ss,sO}", "rs", resource, "watch", watch));
+	ju_set_new(WINDOWS(blame), key, ju_pack("{ss,sO,s{}}", "rs", resource, "watch", watch, "opened"));
 	if (ju_bool(watch, "any", false))
 		ju_set_bool(WATCHED(blame), resource, true);
 	if (json_array_size(ju_arr(watch, "points"))) /* they may be mounted already */
@@ -67,6 +67,29 @@ static const char *maker_of(const json_t *blame, const char *what)
 	return ju_str(MAKERS(blame), what, NULL) ?: ju_str(OLDER(blame), what, NULL);
 }
 
+/* A mount that replays a journal appears many looks after it has opened its disk.  Meanwhile the cluster
+ * may open that disk, too, to fence it. */
+static const char *mounter_of(const json_t *blame, const char *device)
+{
+	const char *last = maker_of(blame, device), *run;
+	json_t *window;
+
+	json_object_foreach(last && !streq(last, FOREIGN) ? NULL : WINDOWS(blame), run, window)
+		if (ju_bool(ju_obj(window, "opened"), device, false))
+			return ju_str(window, "rs", "");
+	return last;
+}
+
+static void note_opened(json_t *blame, const char *resource, const char *device)
+{
+	const char *run;
+	json_t *window;
+
+	json_object_foreach(WINDOWS(blame), run, window)
+		if (streq(ju_str(window, "rs", ""), resource))
+			ju_set_bool(ju_obj(window, "opened"), device, true);
+}
+
 void blame_witness(json_t *blame, const char *what, bool is_removed, const char *resource)
 {
 	_cleanup_free_ char *removal = xasprintf(REMOVAL "%s", what);
@@ -74,6 +97,8 @@ void blame_witness(json_t *blame, const char *what, bool is_removed, const char 
 	const char *earlier = maker_of(blame, done);
 	bool is_watched = resource && json_object_get(WATCHED(blame), resource);
 
+	if (is_watched && text_after(what, "device "))
+		note_opened(blame, resource, what);
 	json_object_del(MAKERS(blame), undone);
 	json_object_del(OLDER(blame), undone);
 	/* Who replaces an object has not made it.  But a disk is mounted by the last one who has opened it.
@@ -182,7 +207,7 @@ static bool blame_owners_of_disk(json_t *blame, const char *id, const struct ker
 static void find_owners(json_t *blame, const char *id, const json_t *json, bool is_new)
 {
 	_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(json);
-	const char *maker = maker_of(blame, is_mount(thing) ? thing->device : id);
+	const char *maker = is_mount(thing) ? mounter_of(blame, thing->device) : maker_of(blame, id);
 
 	if ((is_mount(thing) && blame_methods(blame, id, thing, NAMES_POINT)) || !is_new ||
 	    (is_mount(thing) && !thing->has.source) || blame_owners_of_disk(blame, id, thing))

@@ -188,10 +188,34 @@ static void test_no_unmount_if_the_others_do_not_wait(void **state)
 	assert_null(undone);
 }
 
+static void test_a_slow_mount_belongs_to_the_start_that_opened_its_disk(void **state)
+{
+	const struct kernel_thing disk = { .key = "disk naa.1",
+					   .what = "mount",
+					   .point = "/data",
+					   .source = "/dev/sda",
+					   .device = "device 8:0",
+					   .exclusive = true };
+	_cleanup_json_ json_t *empty = json_object(), *watch = ju_pack("{sb}", "any", true),
+			      *blame = blame_new(empty);
+	_cleanup_json_ json_t *mounted = ju_pack("{so}", "disk", kernel_thing_json(&disk));
+	_cleanup_free_ char *undone = NULL;
+
+	blame_open(blame, 1, "a", watch);
+	blame_witness(blame, disk.device, false, "a");
+	blame_look(blame, empty);
+	blame_look(blame, empty);
+	blame_witness(blame, disk.device, false, NULL);
+	blame_look(blame, mounted);
+	undone = undone_by(blame, "a", true);
+	assert_string_equal(undone ?: "reboot", "disk");
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_rows),
+		cmocka_unit_test(test_a_slow_mount_belongs_to_the_start_that_opened_its_disk),
 		cmocka_unit_test(test_no_unmount_if_the_others_do_not_wait),
 	};
 
