@@ -7,7 +7,10 @@ PARHELION.mariadb - resource type: a MariaDB database on a shared disk
 # DESCRIPTION
 
 Runs mariadbd 10.11 or later on the addresses and the port of the resource. Start waits for the crash recovery. Set log-basename in my.cnf, so that the names of
-files do not depend on the node. If several resources can run on one node, give each its own socket.
+files do not depend on the node.
+
+Several resources can share a node and a port. The first one that starts gets the usual Unix socket, a later one /run/mysqld/mysqld.sock.RESOURCE. So if
+local scripts must always reach the same database, set socket in each my.cnf. Beside a replicated MariaDB, a resource needs its own port and socket.
 
 The probe tries to log in as cluster-probe, and expects a refusal. It needs no account and runs no query. The server logs each refusal, unless log_warnings is below 2.
 

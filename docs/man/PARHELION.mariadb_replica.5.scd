@@ -21,7 +21,7 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 	The server runs as this user. The keeper gives the account USER@localhost all privileges, by unix_socket. Default: mysql.
 
 *Port_list*
-	One port; the server listens on all addresses. Default: 3306/tcp. With another port, the socket is /run/mysqld/mysqld-PORT.sock. A new copy comes to this port of the replica, too.
+	One port; the server listens on all addresses, so each database of a node needs its own. Default: 3306/tcp. With another port, the socket is /run/mysqld/mysqld-PORT.sock. A new copy comes to this port of the replica, too.
 
 *Durability*
 	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC is refused, and so is a change of *Max_loss*.

@@ -11,6 +11,8 @@ Runs nginx 1.19.5 or later. Validate runs nginx -t. The configuration must not h
 The probe is an HTTP request without a host name, which the server itself answers with the status 400. So it does not depend on
 applications or back ends. Keep the file with the process id in /run, not on a shared disk.
 
+Several resources can share a node if each listens only on its own address or port. For nginx -s and logrotate, each also needs its own pid file.
+
 A listener with _http2_ counts as good when it greets. One with _proxy_protocol_ hangs up on the probe, which then asks again with the line PROXY UNKNOWN;
 nginx logs a broken header each time. *Monitor_Uri_List* needs a listener for plain HTTP/1.
 

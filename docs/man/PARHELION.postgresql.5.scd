@@ -6,7 +6,11 @@ PARHELION.postgresql - resource type: a PostgreSQL database on a shared disk
 
 # DESCRIPTION
 
-Runs postgres on the addresses and the port of the resource. If several resources can run on one node, give each its own port.
+Runs postgres on the addresses and the port of the resource.
+
+Several resources can share a node and a port. The first one that starts gets the usual Unix socket. A later one gets it in a subdirectory that is
+named after Data_dir: *psql -h /run/postgresql/ha-pg* for /ha/pg. So if local scripts must always reach the same database, give each resource its own port or
+unix_socket_directories.
 
 Stop is a fast shutdown. When the database is shut down, archive_command gets 5 more seconds. Then it is ended, and the server archives the rest after its
 next start. So the command must cope with a file that it has copied in part.

@@ -24,7 +24,7 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	The server runs as this user, who is also its superuser. Default: postgres.
 
 *Port_list*
-	One port; the server listens on all addresses. Default: 5432/tcp.
+	One port; the server listens on all addresses, so each database of a node needs its own. Default: 5432/tcp.
 
 *First_node*, *Adopt*
 	Before the first election: the node that creates the database or, with Adopt, has it already.

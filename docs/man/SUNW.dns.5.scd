@@ -9,6 +9,9 @@ SUNW.dns - resource type: the name server BIND
 Runs named. Validate runs named-checkconf. The probe asks for version.bind, and accepts every answer except SERVFAIL. It does not check zones.
 named writes its messages to the system log.
 
+Several servers can share a node if each names only its own addresses, or none, in both listen-on and listen-on-v6. The default of both is any: two such
+servers start without an error, and each answers a part of the queries for the other. For rndc, each also needs its own address or port in controls.
+
 # PROPERTIES
 
 *Confdir_list*

@@ -16,7 +16,8 @@ belong to root. Do not share that directory. The file is read at each start; aft
 The options are rw (the default), ro, rw=CLIENTS, ro=CLIENTS, root=CLIENTS, anon=UID and sec=sys. CLIENTS are host names, IPv4 addresses and networks (@192.0.2.0/24), joined
 by colons; netgroups are not supported. Only the most specific entry applies to a client: host, then network, then everyone. Clients must use a port below 1024.
 
-A node runs one NFS server. Keep several NFS groups apart with RG_affinities. /etc/exports is not used. Mask the services nfs-server, nfsdcld and nfs-ganesha.
+A node runs one NFS server. Keep several NFS groups apart with RG_affinities=--GROUP; the creation of a resource and *cluster check* warn otherwise.
+/etc/exports is not used. Mask the services nfs-server, nfsdcld and nfs-ganesha.
 
 The probe is the null procedure of NFS. Probe_timeout replaces the properties of Sun Cluster for single daemons, such as Nfsd_nullrpc_timeout.
 

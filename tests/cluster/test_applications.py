@@ -254,7 +254,7 @@ def test_nfs_clients_get_only_their_access(cluster):
 @pytest.mark.parametrize("arguments, path, command", [
     ("PARHELION.postgresql -p Bin_dir=/usr/lib/postgresql/15/bin -p Data_dir=/ha/pg", None, None),
     ("PARHELION.mariadb -p Confdir_list=/ha/mariadb -p Data_dir=/ha/mariadb/data", None, None),
-    ("PARHELION.samba -p Confdir_list=/ha/samba", None, None),
+    ("PARHELION.samba -p Confdir_list=/ha/samba", "/ha/samba/smb.conf", "sed -i /interfaces/d $F"),
     ("PARHELION.nginx -p Confdir_list=/etc/proxy", "/etc/proxy/nginx.conf", "sed -i s/10.88.0.202:// $F"),
     ("SUNW.apache -p Confdir_list=/ha/apache", "/ha/apache/ports.conf", "echo Listen 80 >$F"),
     ("SUNW.dns -p Confdir_list=/ha/dns -p Port_list=53/tcp,53/udp", "/ha/dns/named.conf", "sed -i s/10.88.0.201/any/ $F"),

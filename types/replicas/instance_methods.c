@@ -164,6 +164,8 @@ static int validate(struct instance *in, struct err *err)
 	if (r < 0 || !in->m->create)
 		return r;
 	r = check_port(in, err) ?: check_not_nested(in, err);
+	if (r == 0)
+		method_warn_of_neighbours(in->m);
 	/* Without both, the configuration is being restored, and the keepers judge the data. */
 	return r == 0 && (*first || has_record(in)) ? check_new_data(in, err) : r;
 }

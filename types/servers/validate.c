@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <pwd.h>
 
+#include "api/dsdl/handle.h"
 #include "servers/server.h"
 
 static int check_ports(struct agent *a, struct err *err)
@@ -84,6 +85,7 @@ int validate_all(struct agent *a, struct err *err)
 
 	if (r < 0)
 		return r;
+	method_warn_of_neighbours(&scds_of(a->h)->m);
 	e = scds_hasp_check(a->h, &storage);
 	if (e != SCHA_ERR_NOERR)
 		return err_set(err, -EIO, "cannot read the state of the resources that this one depends on: %s", scds_error_string(e));

@@ -7,6 +7,7 @@
 
 #include "base/dependency.h"
 #include "base/log.h"
+#include "base/neighbours.h"
 #include "api/lib/ask.h"
 #include "api/lib/optag.h"
 
@@ -354,4 +355,16 @@ int method_main(int argc, char **argv, const struct method_row *rows, size_t n)
 	if (r < 0)
 		log_err("%s", err.text);
 	return r < 0 ? 1 : 0;
+}
+
+void method_warn_of_neighbours(const struct method *m)
+{
+	const struct neighbour self = { m->rs, m->rg, m->rt, method_str(m, "Port_list", ""), method_str(m, "Confdir_list", "") };
+	_cleanup_shape_ const struct config_reply *config = NULL;
+	_cleanup_free_ char *conflict = NULL;
+
+	if (m->create && ASK_READ("Config", NULL, config_reply, &config, NULL) == SCHA_ERR_NOERR)
+		conflict = neighbour_conflict(config, &self);
+	if (conflict)
+		(void)printf("caution: %s\n", conflict);
 }

@@ -53,6 +53,9 @@ scha_err_t method_networks(const struct method *m, struct networks *ret, struct 
 /* The host names of these address resources. */
 int method_hostnames(const struct method *m, struct strlist *ret, struct err *err);
 
+/* For Validate: prints a caution if a new resource cannot share a node with that of another group. */
+void method_warn_of_neighbours(const struct method *m);
+
 /* Sets the status of the resource.  Errors are only logged, because the status is only information. */
 void method_status(const struct method *m, scha_rsstatus_t status, const char *text);
 /* The same with more; both may be NULL.  found: what a resource that has started has detected by itself.  If it differs from the last start, the

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/json.h"
+#include "base/neighbours.h"
 #include "base/type_name.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
@@ -239,6 +240,22 @@ static void tell_outcome(const struct cmdline *line, const struct service *s, in
 		command_note(line, "Files that the program writes stay on their node.  If it needs them after a failover, add it with --data");
 }
 
+/* The configuration does not say on which addresses a program listens. */
+static void warn_of_same_port(const struct cmdline *line, const struct service *s)
+{
+	_cleanup_free_ char *ports = port_list(line);
+	const struct resource_config *other = NULL;
+	struct objects now = { 0 };
+
+	if (objects_read(line, &now) == EXIT_OK)
+		other = neighbour_with_port(now.config, &(struct neighbour) { .group = s->group, .ports = ports });
+	if (other)
+		command_note(line, "%s has the same port as %s.  They can share a node only if each listens on its own address.  "
+			     "Otherwise change the port, or keep them apart: clrg set -p RG_affinities+=--%s %s",
+			     s->name, other->name, other->group, s->group);
+	objects_done(&now);
+}
+
 static int add(const struct cmdline *line, const struct objects *objects, struct service *s)
 {
 	_cleanup_free_ char *type = type_name_canonical(s->type);
@@ -254,6 +271,8 @@ static int add(const struct cmdline *line, const struct objects *objects, struct
 	}
 	code = steps_end(line, code);
 	tell_outcome(line, s, code);
+	if ((!code || line->batch->changed) && cmdline_has(line, OPT_PORT) && (cmdline_has(line, OPT_RUN) || is_unit(s)))
+		warn_of_same_port(line, s);
 	return code;
 }
 

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "api/lib/ask.h"
+#include "base/neighbours.h"
 #include "base/paths.h"
 #include "base/program.h"
 #include "base/scan.h"
@@ -176,6 +177,21 @@ static void check_ports(const struct get_resource_reply *rs)
 		check_port(rs, entry, ruleset);
 }
 
+/* The node stays fit: the other group may be elsewhere. */
+static void check_sharing(const struct get_resource_reply *rs)
+{
+	const struct neighbour self = { rs->name, rs->group, rs->type, property(rs, "Port_list"),
+					property(rs, "Confdir_list") };
+	_cleanup_shape_ const struct config_reply *config = NULL;
+	_cleanup_free_ char *conflict = NULL;
+
+	if (neighbour_is_exclusive(&self) &&
+	    ASK_READ("Config", NULL, config_reply, &config, NULL) == SCHA_ERR_NOERR)
+		conflict = neighbour_conflict(config, &self);
+	if (conflict)
+		tell("sharing", NULL, true, "%s", conflict);
+}
+
 /* 0: the resource does not replicate. */
 static int replication_port(const struct get_resource_reply *rs)
 {
@@ -240,6 +256,7 @@ int main(int argc, char **argv)
 	check_methods(type);
 	check_properties(rs);
 	check_ports(rs);
+	check_sharing(rs);
 	check_peers(rs);
 	return 0;
 }

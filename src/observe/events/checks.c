@@ -21,6 +21,8 @@ const struct check_row check_rows[] = {
 	  "Install the same version on all nodes of the group.", true },
 	{ "ports", "is each port of Port_list free where the resource does not run?",
 	  "Stop and disable that server, or let it listen on an address of its own.", true },
+	{ "sharing", "can file servers, name servers and replicated databases run beside the other groups?",
+	  "Change one of the two resources, or give their groups different nodes.", true },
 	{ "firewall", "do the rules of nftables treat each port of Port_list alike?",
 	  "Open the port on all nodes of the group.", true },
 	{ "peers",
@@ -132,6 +134,9 @@ static void add_of_group(json_t *found, const struct group_status *group)
 	FOR_ALL(f, group->findings) {
 		_cleanup_free_ char *title =
 			f->unfit ? xasprintf("%s is not fit for %s", f->node, group->name)
+			: streq(f->check, "sharing")
+				? xasprintf("%s finds a conflict between %s and another group", f->node,
+					    group->name)
 			: streq(f->check, "peers")
 				? xasprintf("%s cannot replicate %s", f->node, group->name)
 				: xasprintf("%s differs from the other nodes of %s", f->node, group->name);
