@@ -42,12 +42,13 @@ higher than the hard limit. A name begins with a letter, followed by letters, di
 run on the node stay there when you create a limit.
 @more check-stop@
 The exit status is 0 if the other members keep the quorum and can take all groups of these nodes, else 9. Nodes that are being stopped count as
-absent, and a node that is not fit for a group cannot take it. A node that is no member may always be stopped. Nothing is changed.
+absent. The groups are judged as by *cluster simulate --leave*, so a group that would wait for a dependency counts as down.
+A node that is no member may always be stopped. Nothing is changed.
 @more evacuate@
 For 60 seconds, or for the time of *-T*, and at least until the groups have left, no group returns automatically. To end this time early, run the command again with *-T 0*.
 Without *--strict*, a group that loses its last other node returns earlier. A group that has no other node at the evacuation goes offline;
-the command names it on standard error before anything stops. A group keeps running if its other nodes are not fit for it, or lack commits of its
-database. The command then fails. While a lost node may still run a group, that group keeps running, and the command waits.
+the command names it on standard error before anything stops. A group keeps running if its other nodes are up, but cannot take it: for example,
+they are not fit, have no room, or lack commits of its database. The command then fails. While a lost node may still run a group, that group keeps running, and the command waits.
 To keep a node free without a time limit, use *standby*.
 @more export@
 *add -i* reads this file. See *clconfiguration*(5cl).
@@ -104,7 +105,7 @@ This includes transport adapters and load limits; with *-v* also the state.
 @more standby@
 Use it for maintenance, or to keep a machine in reserve. Standby continues after a reboot, and each status output shows it. If no other node can run
 a group, the group still comes to the standby node, and leaves it when another node can run it. That also holds if the other nodes are not fit,
-or lack commits of a database. With *--strict* the group stays offline instead, and the command names it first. You cannot
+have no room, or lack commits of a database. With *--strict* the group stays offline instead, and the command names it first. You cannot
 switch a group to a standby node by hand.
 @more status@
 Members are Online, other nodes Offline. Containers follow as _NODE:NAME_. With *-v* a second line shows the id, the state, the incarnation, and whether the node

@@ -275,6 +275,8 @@ The command takes a copy of the cluster state from this node, and runs the decis
 
 The cluster notices a crash after the token and the consensus time. It knows that the node is dead after takeover\_time, or earlier if the node is fenced.
 All methods succeed, except that an address does not start on a node that has lost all public networks while another node has one.
+A group does not count as online again if it would wait for a dependency, or on a node that is not fit, has its resources disabled, or has no ready replica.
+Nodes that are not fit are checked again first.
 Each method takes the median time that the journal has for it on that node, or else on any node. "no history" means that there is no such
 time, and 0 is used. A method that is running now starts again from the beginning. Messages take no time. Open requests of other users are ignored.
 

@@ -52,6 +52,11 @@ REASON(UNPREPARED, "unprepared", "Init or Boot methods of the group are still ru
 REASON(FAILED_STARTS, "failed_starts", "{count} failed starts within Pingpong_interval ({seconds} s)",
        .cure = "Remove the cause of the failed starts. Then clear their count: switch the group to the node where it is. It keeps running.", "switch")
 REASON(NO_NETWORK, "no_network", "it has no public network")
+REASON(UNFIT, "unfit", "it has failed the check \"{detail}\"")
+REASON(DISABLED_THERE, "disabled_there", "resource {resource} is disabled there")
+REASON(LACKS_RESOURCE, "lacks_resource", "the group would wait there for resource {resource}")
+REASON(NO_REPLICA, "no_replica", "it has no replica that is ready")
+REASON(LACKS_COMMITS, "lacks_commits", "only {node} is known to have all commits")
 REASON(CHECK_REFUSED, "check_refused", "Monitor_check refused the node")
 REASON(GAVE_OVER_LATELY, "gave_over_lately", "a giveover moved the group off the node {count} s ago, within Pingpong_interval ({seconds} s)")
 

@@ -107,8 +107,10 @@ static bool has_other_node(const struct method *m, bool may_have_failed)
 		    SCHA_ERR_NOERR ||
 	    FIND(told->waits, code, "waits_suspended") || FIND(told->waits, code, "stays_quiesced"))
 		return false;
+	/* "lacks_resource" assumes that this node fails, but a giveover leaves its other groups running. */
 	FOR_ALL(on, told->nodes)
-		if (streq(on->state, "OFFLINE") && !on->has.no_takeover &&
+		if (streq(on->state, "OFFLINE") &&
+		    (!on->has.no_takeover || streq(on->no_takeover_code, "lacks_resource")) &&
 		    (may_have_failed || !on->failed_starts))
 			return true;
 	return false;

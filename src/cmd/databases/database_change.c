@@ -2,6 +2,7 @@
 #include <poll.h>
 #include <stdio.h>
 
+#include "api/lib/ask.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/hba.h"
@@ -134,24 +135,36 @@ bool instance_can_take_over(const struct database *db, const struct resource_on_
 	return is_replica(on) && is_ready(on) && FIND(db->role->nodes, node, on->node);
 }
 
-static bool is_better(const struct resource_on_node *on, const struct resource_on_node *best)
+static bool is_spare(const struct explain_reply *told, const struct resource_on_node *on)
 {
+	return !told || !(FIND(told->nodes, node, on->node) ?: &no_node_verdict)->has.no_takeover;
+}
+
+static bool is_better(const struct explain_reply *told, const struct resource_on_node *on,
+		      const struct resource_on_node *best)
+{
+	if (is_ready(on) == is_ready(best) && is_spare(told, on) != is_spare(told, best))
+		return is_spare(told, on);
 	if (is_ready(on) != is_ready(best))
 		return is_ready(on);
 	return strtoll(instance_value(on, "lag_bytes"), NULL, 10) <
 	       strtoll(instance_value(best, "lag_bytes"), NULL, 10);
 }
 
-/* One that is ready, and then the least lag; NULL: there is none. */
+/* One that is ready, whose node can take over, with the least lag; NULL: there is none. */
 static const struct resource_on_node *best_replica(const struct objects *objects, const struct database *db)
 {
 	const struct resource_on_node *best = NULL;
+	_cleanup_shape_ const struct explain_reply *told = NULL;
 
+	/* Without an answer, the switch itself refuses a wrong choice. */
+	(void)ASK_READ("Explain", ju_pack("{ss}", "group", db->role_config->group), explain_reply, &told,
+		       NULL);
 	FOR_ALL(on, db->instances->nodes) {
 		const struct node_status *node = node_find(&objects->status->nodes, on->node);
 
 		if (is_replica(on) && node && !*node->standby && FIND(db->role->nodes, node, on->node) &&
-		    (!best || is_better(on, best)))
+		    (!best || is_better(told, on, best)))
 			best = on;
 	}
 	return best;

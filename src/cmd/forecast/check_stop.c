@@ -8,10 +8,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
-#include "cmd/databases/database.h"
-#include "cmd/forecast/foretell.h"
 #include "cmd/forecast/simulate.h"
-#include "observe/events/checks.h"
 #include "observe/events/status.h"
 
 #define WHAT "check the stop"
@@ -72,24 +69,13 @@ static void add_unstoppable(const struct status_reply *status, const struct grou
 				add_once(&v->stranded, group->name);
 }
 
-/* A simulated start succeeds also on a node that is not fit. */
-static bool has_fit_node(const struct status_reply *status, const struct group_forecast *group)
-{
-	FOR_ALL(node, group->after)
-		if (strlist_has(&group->before, node) || !checks_unfit(status, group->group, node))
-			return true;
-	return false;
-}
-
 static int check_groups(const struct cmdline *line, const struct status_reply *status, struct stop_verdict *v)
 {
 	_cleanup_json_ json_t *json = NULL;
 	_cleanup_shape_ const struct forecast *result = NULL;
 	struct simulate *f = NULL;
-	int r;
+	int r = simulate_new(line, &f);
 
-	findings_renew(line, status);
-	r = simulate_new(line, &f);
 	if (r != EXIT_OK)
 		return r;
 	FOR_ALL(node, status->nodes)
@@ -99,36 +85,11 @@ static int check_groups(const struct cmdline *line, const struct status_reply *s
 	json = simulate_json(f);
 	result = forecast_read(json);
 	FOR_ALL(group, result->groups)
-		if (group->before.n && !has_fit_node(simulate_status(f), group))
+		if (forecast_strands(group))
 			add_once(&v->stranded, group->group);
 	simulate_free(f);
 	add_unstoppable(status, &status->device_groups, v);
 	add_unstoppable(status, &status->groups, v);
-	return EXIT_OK;
-}
-
-static bool has_successor(const struct database *db, const struct strlist *stopped)
-{
-	FOR_ALL(on, db->instances->nodes)
-		if (!strlist_has(stopped, on->node) && instance_can_take_over(db, on))
-			return true;
-	return false;
-}
-
-/* In a simulation each member of the record can win an election, also a sick one. */
-static int check_databases(const struct cmdline *line, struct stop_verdict *v)
-{
-	_cleanup_(objects_done) struct objects objects = { 0 };
-	struct database db;
-	int r = objects_read(line, &objects);
-
-	if (r != EXIT_OK)
-		return r;
-	FOR_ALL(group, objects.status->groups)
-		FOR_ALL(resource, group->resources)
-			if (database_find(&objects, resource->name, &db) && db.primary &&
-			    strlist_has(&v->nodes, db.primary) && !has_successor(&db, &v->nodes))
-				add_once(&v->stranded, db.role_config->group);
 	return EXIT_OK;
 }
 
@@ -148,7 +109,7 @@ static int judge(const struct cmdline *line, const struct status_reply *status, 
 	if (!any_member)
 		return EXIT_OK;
 	r = check_quorum(line, status, v);
-	return r ?: check_groups(line, status, v) ?: check_databases(line, v);
+	return r ?: check_groups(line, status, v);
 }
 
 static void print_quorum_causes(const struct status_reply *status, const struct stop_verdict *v)

@@ -1,50 +1,27 @@
 #include "cmd/forecast/foretell.h"
 
-#include "api/lib/ask.h"
-#include "cmd/common/view.h"
+#include "base/json.h"
 #include "cmd/forecast/simulate.h"
-#include "observe/events/checks.h"
 
 #define NAMED_MAX 10 /* groups; the others are counted */
-
-static bool has_unfit_member(const struct status_reply *status, const struct group_status_list *groups)
-{
-	FOR_ALL(group, *groups)
-		FOR_ALL(finding, group->findings)
-			if (finding->unfit && status_machine(status, finding->node)->member)
-				return true;
-	return false;
-}
-
-void findings_renew(const struct cmdline *line, const struct status_reply *status)
-{
-	if (!status_is_current(status) ||
-	    !(has_unfit_member(status, &status->groups) || has_unfit_member(status, &status->device_groups)))
-		return;
-	(void)ask_cluster(ASK_CLUSTER("Request"),
-			  ju_pack("{s{ss,sb}}", "request", "op", "cluster_check", "again", true),
-			  client_time_left(line), NULL, NULL);
-}
 
 static void tell_stranded(const struct cmdline *line, const struct forecast *forecast)
 {
 	size_t n = 0;
 
-	FOR_ALL(group, forecast->groups)
-		if (group->before.n && !group->after.n && ++n <= NAMED_MAX)
+	FOR_ALL(group, forecast->groups) {
+		if (!forecast_strands(group) || ++n > NAMED_MAX)
+			continue;
+		if (group->has.obstacle)
+			command_note(line, "%s may stay down on %s", group->group, group->obstacle);
+		else if (group->after.n)
+			command_note(line, "%s will stay down: it needs a group that stays down",
+				     group->group);
+		else
 			command_note(line, "%s will stay down: no other node can take it", group->group);
+	}
 	if (n > NAMED_MAX)
 		command_note(line, "%zu more groups will stay down; --dry-run lists them", n - NAMED_MAX);
-}
-
-static void tell_unfit(const struct cmdline *line, const struct status_reply *status,
-		       const struct forecast *forecast)
-{
-	FOR_ALL(group, forecast->groups)
-		FOR_ALL(node, group->after)
-			if (!strlist_has(&group->before, node) && checks_unfit(status, group->group, node))
-				command_note(line, "%s may stay down: %s has failed the check \"%s\"",
-					     group->group, node, checks_unfit(status, group->group, node));
 }
 
 static void tell_absent(const struct cmdline *line, const struct status_reply *status)
@@ -61,16 +38,12 @@ static void tell_absent(const struct cmdline *line, const struct status_reply *s
 /* A forecast that fails is no reason to refuse the requests, so it is silent. */
 void foretell_evacuation(const struct cmdline *line, const struct requests *requests)
 {
-	_cleanup_(view_done) struct view view = { 0 };
 	_cleanup_shape_ const struct forecast *forecast = NULL;
 	_cleanup_json_ json_t *json = NULL;
 	struct cmdline quiet = *line;
 	struct simulate *f = NULL;
 
 	quiet.quiet = true;
-	if (view_read(&quiet, false, &view) != EXIT_OK)
-		return;
-	findings_renew(line, view.status);
 	if (cmdline_has(line, OPT_DRY_RUN) || simulate_new(&quiet, &f) != EXIT_OK)
 		return;
 	for (size_t i = 0; i < requests->n; i++)
@@ -80,7 +53,6 @@ void foretell_evacuation(const struct cmdline *line, const struct requests *requ
 	forecast = forecast_read(json);
 	tell_absent(line, simulate_status(f));
 	tell_stranded(line, forecast);
-	tell_unfit(line, simulate_status(f), forecast);
 	simulate_free(f);
 }
 

@@ -3,12 +3,13 @@
 #include <pwd.h>
 #include <stdio.h>
 
+#include "api/lib/ask.h"
 #include "base/json.h"
 #include "cmd/timeline/timeline_story.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
-#include "observe/events/checks.h"
+#include "observe/events/status.h"
 #include "observe/events/takeover.h"
 #include "core/rgm/rgm.h"
 #include "core/rgm/waits.h"
@@ -102,7 +103,8 @@ static void end_method(void *ctx, const struct simulation_run *run, struct simul
 
 	if (ms < 0)
 		ms = median_ms(runs, 0);
-	ret->position = streq(run->method, "Position") && !is_behind(f, run);
+	if (streq(run->method, "Position"))
+		ret->position = is_behind(f, run) ? 0 : run->lacks_replica ? 1 : 2;
 	ret->measured = ms >= 0;
 	ret->ms = ret->measured ? (int64_t)(ms + 0.5) : 0;
 }
@@ -178,6 +180,36 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 	return EXIT_OK;
 }
 
+static int read_state(const struct cmdline *line, struct simulate *f)
+{
+	int r = CLIENT_READ(line, "read the state of the cluster", "Snapshot", NULL, snapshot_reply, &f->snapshot);
+
+	if (r == EXIT_OK)
+		r = CLIENT_READ(line, "read the status", "Status", NULL, status_reply, &f->status);
+	return r ?: client_need_current(line, "look ahead", f->status);
+}
+
+static bool has_unfit_member(const struct status_reply *status, const struct group_status_list *groups)
+{
+	FOR_ALL(group, *groups)
+		FOR_ALL(finding, group->findings)
+			if (finding->unfit && status_machine(status, finding->node)->member)
+				return true;
+	return false;
+}
+
+/* Without the right to check, the old findings stay. */
+static int renew_findings(const struct cmdline *line, struct simulate *f)
+{
+	if (!has_unfit_member(f->status, &f->status->groups) && !has_unfit_member(f->status, &f->status->device_groups))
+		return EXIT_OK;
+	(void)ask_cluster(ASK_CLUSTER("Request"), ju_pack("{s{ss,sb}}", "request", "op", "cluster_check", "again", true), client_time_left(line),
+			  NULL, NULL);
+	shape_free(TAKE_PTR(f->snapshot));
+	shape_free(TAKE_PTR(f->status));
+	return read_state(line, f);
+}
+
 static int make(const struct cmdline *line, bool timed, struct simulate **ret)
 {
 	struct simulate *f = xcalloc(1, sizeof *f);
@@ -186,11 +218,9 @@ static int make(const struct cmdline *line, bool timed, struct simulate **ret)
 
 	f->history = json_object();
 	f->names = json_object();
-	r = CLIENT_READ(line, "read the state of the cluster", "Snapshot", NULL, snapshot_reply, &f->snapshot);
-	if (r == EXIT_OK)
-		r = CLIENT_READ(line, "read the status", "Status", NULL, status_reply, &f->status);
-	if (r == EXIT_OK)
-		r = client_need_current(line, "look ahead", f->status);
+	r = read_state(line, f);
+	if (r == EXIT_OK && timed)
+		r = renew_findings(line, f);
 	if (r == EXIT_OK && timed)
 		r = CLIENT_READ(line, "read the journal", "Journal", ju_pack("{si}", "since_ms", 0), journal_reply, &journal);
 	if (r == EXIT_OK) {
@@ -394,6 +424,37 @@ static bool is_taken_over(const struct forecast_step_list *steps, const struct s
 	return false;
 }
 
+static bool gets_blocked(const struct forecast_step_list *steps, const char *group, const char *node)
+{
+	bool blocked = false;
+
+	FOR_ALL(step, *steps)
+		if (streq(step->e, "group") && streq(step->rg, group) && streq(step->node, node))
+			blocked = streq(step->state, "PENDING_ONLINE_BLOCKED");
+	return blocked;
+}
+
+/* A simulated start succeeds in spite of an obstacle.  NULL: the group would serve on one of the nodes `after`.  The caller frees. */
+static char *find_obstacle(const struct simulate *f, const struct forecast_step_list *steps, const struct group_status *group,
+			   const struct strlist *after)
+{
+	_cleanup_free_ char *first = NULL;
+
+	if (FIND(group->nodes, state, "PENDING_ONLINE_BLOCKED") && !FIND(group->nodes, state, "ONLINE"))
+		return NULL;    /* the event is not the cause */
+	FOR_ALL(node, *after) {
+		bool is_new = !is_online((FIND(group->nodes, node, node) ?: &no_group_on_node)->state);
+		_cleanup_free_ char *why = is_new ? simulation_obstacle(f->r, group->name, node) : NULL;
+
+		if (!why && !gets_blocked(steps, group->name, node))
+			return NULL;
+		first = first ?: xasprintf("%s: %s", node, why ?: "the group would wait there for a resource of another group");
+	}
+	return TAKE_PTR(first);
+}
+
+bool forecast_strands(const struct group_forecast *group) { return group->before.n && (!group->back || !group->after.n); }
+
 /* Appends a struct group_forecast, if the group is affected. */
 static void add_story(const struct simulate *f, const json_t *index, const struct group_status *group, json_t *stories)
 {
@@ -402,6 +463,7 @@ static void add_story(const struct simulate *f, const json_t *index, const struc
 	_cleanup_list_ struct forecast_step_list steps = steps_of(f, index, &needs);
 	_cleanup_free_ struct strlist *online = xcalloc(needs.n, sizeof *online);       /* of each of them */
 	_cleanup_shape_ const struct takeover *takeover = NULL;
+	_cleanup_free_ char *obstacle = NULL;
 	int64_t down_since = -1, down_ms = 0;
 	bool moved, served;
 
@@ -422,6 +484,9 @@ static void add_story(const struct simulate *f, const json_t *index, const struc
 	now = online[0];
 	for (size_t i = 1; i < needs.n; i++)
 		strlist_done(&online[i]);
+	obstacle = find_obstacle(f, &steps, group, &now);
+	if (obstacle && before.n && down_since < 0)
+		down_since = last_ms(f);
 	moved = before.n != now.n;
 	for (size_t i = 0; !moved && i < now.n; i++)
 		moved = !streq(before.v[i], now.v[i]);
@@ -432,7 +497,7 @@ static void add_story(const struct simulate *f, const json_t *index, const struc
 	ju_push(stories, group_forecast_json(&(struct group_forecast) {
 		.group = group->name, .before = before, .after = now, .interrupted = down_ms > 0 || down_since >= 0, .back = down_since < 0,
 		.interrupted_ms = down_ms + (down_since >= 0 ? last_ms(f) - down_since : 0),
-		.takeover = *(takeover ?: &no_takeover), .has.takeover = takeover != NULL }));
+		.takeover = *(takeover ?: &no_takeover), .has.takeover = takeover != NULL, .obstacle = obstacle }));
 }
 
 /* seen: the names that the list has. */
@@ -503,7 +568,7 @@ static char *step_text(const struct forecast_step *step)
 	return NULL;
 }
 
-static void print_group(const struct simulate *f, const struct group_forecast *story)
+static void print_group(const struct group_forecast *story)
 {
 	_cleanup_free_ char *before = names_text(&story->before), *after = names_text(&story->after);
 	double seconds = (double)story->interrupted_ms / 1000;
@@ -513,12 +578,12 @@ static void print_group(const struct simulate *f, const struct group_forecast *s
 		(void)printf("\n");
 	else if (story->back)
 		(void)printf("; interrupted for %.3f s\n", seconds);
+	else if (story->has.obstacle)
+		(void)printf("; interrupted\n");
 	else
 		(void)printf("; interrupted, and not online again\n");
-	FOR_ALL(node, story->after)
-		if (!strlist_has(&story->before, node) && checks_unfit(f->status, story->group, node))
-			(void)printf("    but %s has failed the check \"%s\", so the group may not start there\n", node,
-				     checks_unfit(f->status, story->group, node));
+	if (story->has.obstacle)
+		(void)printf("    but it may not serve on %s\n", story->obstacle);
 	if (story->has.takeover) {
 		_cleanup_free_ char *text = takeover_text(&story->takeover);
 
@@ -568,7 +633,7 @@ void simulate_print(const struct simulate *f)
 	if (sum->groups.n)
 		(void)printf("Groups:\n");
 	FOR_ALL(v, sum->groups)
-		print_group(f, v);
+		print_group(v);
 	print_sum(sum);
 	if (f->trouble[0])
 		(void)printf("%s\n", f->trouble);

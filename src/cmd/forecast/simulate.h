@@ -1,14 +1,14 @@
 /* Simulates requests and failures.  Starts from the state of the cluster that clusterd reports, and runs the same rgm code in this process
- * (ops/simulation.h).  Methods succeed, and take the time measured in the journal.  Nothing is sent to the cluster. */
+ * (ops/simulation.h).  Methods succeed, and take the time measured in the journal.  Nothing is changed in the cluster. */
 #pragma once
 #include "base/shapes/forecast.h"
 #include "cmd/common/options.h"
 #include "core/ops/simulation.h"
 
 struct simulate;
-/* EXIT_OK, or the exit code after an error message. */
+/* EXIT_OK, or the exit code after an error message.  The cluster first checks its unfit members again, so a mended one counts. */
 int simulate_new(const struct cmdline *line, struct simulate **ret);
-int simulate_new_untimed(const struct cmdline *line, struct simulate **ret);    /* methods take no time; it reads less */
+int simulate_new_untimed(const struct cmdline *line, struct simulate **ret);    /* methods take no time; no new check */
 struct simulate *simulate_free(struct simulate *f);
 
 /* Adds requests, which run at the same time; simulate_await() then runs the simulation until the next step can follow. */
@@ -29,5 +29,6 @@ const char *simulate_node_name(const struct simulate *f, uint32_t id);
 
 /* A struct forecast, as of the last simulate_settle(); caller decrefs. */
 json_t *simulate_json(const struct simulate *f);
+bool forecast_strands(const struct group_forecast *group);      /* it ran before, and would not serve afterwards */
 void simulate_print(const struct simulate *f);        /* NULL: nothing */
 void simulate_print_json(const struct simulate *f);   /* NULL: a forecast without steps */

@@ -3,6 +3,7 @@
 #include "base/json.h"
 #include "base/shapes/events.h"
 #include "cmd/common/client.h"
+#include "cmd/forecast/simulate.h"
 
 #define NAMES_SHOWN 5
 
@@ -34,7 +35,7 @@ static json_t *judge(const struct status_reply *status, const char *site, const 
 	bool has_members = json_array_size(ju_arr(simulated, "nodes"));
 
 	FOR_ALL(group, forecast->groups)
-		if (!group->back)
+		if (forecast_strands(group))
 			strlist_add(&stranded, group->group);
 	FOR_ALL(group, status->groups)
 		if (has_disks(status, group->name) && !strlist_has(&stranded, group->name))

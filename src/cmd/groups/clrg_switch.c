@@ -192,8 +192,6 @@ static int run_steps(const struct cmdline *line, const struct step *steps, size_
 
 	if (r != EXIT_OK)
 		return r;
-	if (cmdline_has(line, OPT_DRY_RUN))
-		findings_renew(line, objects.status);
 	r = nodes_given(line, &objects, 'n', &plan.nodes);
 	groups = groups_picked(line, &objects, &missing);
 	if (cmdline_all(line) && !cmdline_has(line, 'u') && strchr(line->form->may, 'u'))       /* "+" skips suspended groups, unless -u is given */

@@ -5,6 +5,7 @@
 #include "core/ops/op.h"
 #include "core/ops/survey.h"
 #include "core/rgm/moves.h"
+#include "core/rgm/obstacles.h"
 #include "core/rgm/placement.h"
 
 /* The nodes where `group` would start, after it has stopped on a node where it works. */
@@ -43,6 +44,16 @@ static int refuse(struct op *op, const struct rgm_rg *rg, uint32_t id)
 	return 0;
 }
 
+static void warn_of_obstacle(struct op *op, const struct rgm_rg *rg, nodeset nodes)
+{
+	char why[WHY_NOT_SIZE];
+
+	FOR_EACH_NODE(id, nodes)
+		if (!op->text && rg_obstacle(rg, id, 0, why))
+			op->text = xasprintf("Warning: resource group %s may not serve on %s: %s", rg->name,
+					     rgm_node_name(rg->rgm, id), why);
+}
+
 int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 {
 	_cleanup_list_ struct rg_list groups = rg_switched_along(rg);
@@ -60,5 +71,7 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 		FOR_EACH_NODE(id, new_nodes(group, rg, nodes) & group->all.unfit)
 			if (refuse(op, group, id) < 0)
 				return -EINVAL;
+	FOR_ALL(group, groups)
+		warn_of_obstacle(op, group, new_nodes(group, rg, nodes));
 	return 0;
 }

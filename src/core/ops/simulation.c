@@ -12,6 +12,8 @@
 #include "core/ops/members.h"
 #include "core/ops/message.h"
 #include "core/rgm/election.h"
+#include "core/rgm/obstacles.h"
+#include "core/rgm/placement.h"
 #include "core/rgm/waits.h"
 
 #include <errno.h>
@@ -102,6 +104,14 @@ const struct rgm *simulation_rgm(const struct simulation *r)
 	const struct members *m = &r->members;
 
 	return m->live ? m->rgm[nodeset_has(m->live, m->president) ? m->president : nodeset_next(m->live, 0)] : NULL;
+}
+
+char *simulation_obstacle(const struct simulation *r, const char *group, const char *node)
+{
+	const struct rgm_rg *rg = simulation_rgm(r) ? rg_find(simulation_rgm(r), group) : NULL;
+	char why[WHY_NOT_SIZE];
+
+	return rg && rg_obstacle(rg, rgm_node_id(rg->rgm, node), 0, why) ? xstrdup(why) : NULL;
 }
 
 /* ---- facts ---- */
@@ -215,9 +225,10 @@ static void launch_method(struct simulation *r, uint32_t id, const json_t *json)
 {
 	_cleanup_shape_ const struct method_run *run = method_run_read(json);
 	const struct rgm *place = rgm_for_caller(r->members.rgm[id], run->has.container ? run->container : NULL, NULL);
+	const struct rgm_rg *rg = rg_find(place, run->rg);
 	struct simulation_run what = { .node = place->self, .node_name = name_of(r, place->self),
 				      .rg = run->rg, .rs = run->rs, .method = run->method, .timeout_s = run->timeout, .argv = &run->argv,
-				      .rgm = place };
+				      .rgm = place, .lacks_replica = rg && rg_lacks_replica(rg, place->self) };
 	struct simulation_end end = { 0 };
 	struct due *due;
 	json_t *f;

@@ -18,6 +18,7 @@ struct simulation_run {
 	uint32_t    node;
 	const char *node_name, *rg, *rs, *method;
 	int64_t     timeout_s;
+	bool        lacks_replica;      /* see rg_lacks_replica() */
 	const struct strlist *argv;
 	const struct rgm     *rgm;      /* of that node */
 };
@@ -70,6 +71,8 @@ int  simulation_await(struct simulation *r, struct err *err);
 
 /* ---- what happened: an array of struct forecast_step, borrowed, in order ---- */
 const json_t *simulation_facts(const struct simulation *r);
+/* Why the group, which is online on that node, would not serve there; caller frees.  NULL: no reason is known. */
+char *simulation_obstacle(const struct simulation *r, const char *group, const char *node);
 nodeset simulation_members(const struct simulation *r);
 /* The state of one member; NULL: no member is left. */
 const struct rgm *simulation_rgm(const struct simulation *r);

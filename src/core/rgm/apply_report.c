@@ -8,6 +8,7 @@
 #include "core/rgm/election.h"
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/method_exec.h"
+#include "core/rgm/obstacles.h"
 #include "core/rgm/reach.h"
 #include "core/rgm/retry.h"
 #include "scha_err.h"
@@ -237,6 +238,8 @@ static void keep_values(struct rgm_rs *rs, uint32_t from, const struct rgm_statu
 	if (!said->values && !said->found)
 		return;
 	if (rg_is_scalable(rs->rg)) {
+		if (instance_is_ready(rs->all.on[from].values) != instance_is_ready(said->values))
+			rg_reconsider(rs->rg); /* a primary on a standby node waits for a replica */
 		json_decref(rs->all.on[from].values);
 		rs->all.on[from].values =
 			json_object_size(said->values) ? json_deep_copy(said->values) : NULL;

@@ -13,6 +13,7 @@
 #include "core/rgm/election.h"
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
+#include "core/rgm/obstacles.h"
 #include "core/rgm/placement.h"
 #include "core/rgm/responders.h"
 #include "core/rgm/sites.h"
@@ -23,7 +24,11 @@
 
 static nodeset goal_at(const struct rgm *rgm, const struct rgm_rg *rg, unsigned depth);
 
-static enum reason_kind because(char *why, enum reason_kind kind, const struct reason *fields)
+/* gone: nodes that count as failed.  only_start: the question is whether the group may start, not whether it would serve. */
+struct premise { nodeset gone; bool only_start; };
+static enum reason_kind cannot_take_over(const struct rgm_rg *rg, uint32_t id, const struct premise *premise, unsigned depth, char *why);
+
+enum reason_kind why_not(char *why, enum reason_kind kind, const struct reason *fields)
 {
 	_cleanup_free_ char *sentence = reason_sentence(kind, fields);
 
@@ -63,16 +68,16 @@ static enum reason_kind is_unable(const struct rgm *rgm, const struct rgm_rg *rg
 	enum node_state state = rgm->node[id].state;
 
 	if (state != NODE_UP)
-		return because(why, REASON_NODE_NOT_UP, FIELDS(.detail = state == NODE_JOINING ? "joining" : state == NODE_LOST ? "lost" : "down"));
+		return why_not(why, REASON_NODE_NOT_UP, FIELDS(.detail = state == NODE_JOINING ? "joining" : state == NODE_LOST ? "lost" : "down"));
 	if (rgm->node[id].stopped)
-		return because(why, REASON_NO_CONTAINER, NULL);
+		return why_not(why, REASON_NO_CONTAINER, NULL);
 	if (rgm->node[id].draining)
-		return because(why, REASON_LEAVING, NULL);
+		return why_not(why, REASON_LEAVING, NULL);
 	if (rg->all.on[id].state == RG_ERROR_STOP_FAILED)
-		return because(why, REASON_STOP_FAILED, NULL);
+		return why_not(why, REASON_STOP_FAILED, NULL);
 	if (has_disabled_disks(rg, id))
-		return because(why, REASON_DISKS_DISABLED, NULL);
-	return missing ? because(why, REASON_TYPE_MISSING, FIELDS(.detail = missing->name)) : REASON_NONE;
+		return why_not(why, REASON_DISKS_DISABLED, NULL);
+	return missing ? why_not(why, REASON_TYPE_MISSING, FIELDS(.detail = missing->name)) : REASON_NONE;
 }
 
 /* The time until which the node is kept free of groups.  0: it is not kept free; INT64_MAX: it is on standby, which only an administrator ends. */
@@ -100,15 +105,14 @@ static bool holds_only_copy(const struct rgm_rg *rg, uint32_t id)
 static bool has_no_other_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, int64_t until)
 {
 	char why[WHY_NOT_SIZE];
+	bool is_no_better = rg->all.on[id].state != RG_ONLINE && rg_obstacle(rg, id, 0, why);
 
 	for (size_t i = 0; i < rg->node_count; i++) {
 		uint32_t other = rg->nodelist[i];
+		struct premise premise = { .only_start = is_no_better || rg->all.on[other].state != RG_OFFLINE };
 		bool strictly;
 
-		if (other != id && kept_free(rgm, rg, other, &strictly) < until && !strictly && !is_unable(rgm, rg, other, why) &&
-		    !rg_is_kept_off(rg, other) &&
-		    rg_recent_failures(rgm, rg, other) < FAILURES_PER_NODE &&
-		    (!nodeset_has(rg->all.unfit, other) || nodeset_has(rg->all.unfit, id) || rg->all.on[other].state != RG_OFFLINE))
+		if (other != id && kept_free(rgm, rg, other, &strictly) < until && !cannot_take_over(rg, other, &premise, LINK_DEPTH, why))
 			return holds_only_copy(rg, id);
 	}
 	return true;
@@ -160,29 +164,29 @@ static enum reason_kind is_unfit(const struct rgm *rgm, const struct rgm_rg *rg,
 	until = kept_free(rgm, rg, id, &strictly);
 	if (!until || (!strictly && (responder_is_needed(rg, id) || may_come_all_the_same(rgm, rg, id, until, LINK_DEPTH))))
 		return REASON_NONE;
-	return because(why, rgm->node[id].standby ? REASON_STANDBY : REASON_HELD, NULL);
+	return why_not(why, rgm->node[id].standby ? REASON_STANDBY : REASON_HELD, NULL);
 }
 
 static enum reason_kind is_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
 {
 	if (rg_is_kept_off(rg, id))
-		return because(why, REASON_OTHER_SITE, FIELDS(.detail = rg_prop(rg, "Site")));
+		return why_not(why, REASON_OTHER_SITE, FIELDS(.detail = rg_prop(rg, "Site")));
 	for (size_t i = 0; i < rg->link_count && depth; i++) {
 		const struct rg_link *link = &rg->links[i];
 		nodeset goal = link->target && IN(link->kind) & LINK_STRONG ? goal_at(rgm, link->target, depth - 1) : 0;
 		uint32_t there = link_node(link->target, id);
 
 		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !nodeset_has(goal, there))
-			return because(why, REASON_MUST_SHARE, FIELDS(.group = link->name, .detail = link_prefixes[link->kind]));
+			return why_not(why, REASON_MUST_SHARE, FIELDS(.group = link->name, .detail = link_prefixes[link->kind]));
 		if (link->kind == LINK_NEGATIVE && link->target && (nodeset_has(goal, there) || link->target->all.on[there].state != RG_OFFLINE))
-			return because(why, REASON_MUST_NOT_SHARE, FIELDS(.group = link->name));
+			return why_not(why, REASON_MUST_NOT_SHARE, FIELDS(.group = link->name));
 	}
 	/* A group that must not run beside this one, and failed to stop. */
 	for (size_t i = 0; i < rg->linked_by_count && !(RG_MASK_HERE & IN(rg->all.on[id].state)); i++) {
 		const struct rgm_rg *other = rg->linked_by[i];
 
 		if (rg_has_link(other, rg, IN(LINK_NEGATIVE)) && (rg_nodes_in(other, IN(RG_ERROR_STOP_FAILED)) & link_sources(rg, id)))
-			return because(why, REASON_RIVAL_STUCK, FIELDS(.group = other->name, .detail = rg->name));
+			return why_not(why, REASON_RIVAL_STUCK, FIELDS(.group = other->name, .detail = rg->name));
 	}
 	return REASON_NONE;
 }
@@ -198,7 +202,7 @@ static enum reason_kind failed_too_often(const struct rgm *rgm, const struct rgm
 
 	if (failures < FAILURES_PER_NODE)
 		return REASON_NONE;
-	return because(why, REASON_FAILED_STARTS, FIELDS(.count = failures, .seconds = rg_prop_int(rg, "Pingpong_interval")));
+	return why_not(why, REASON_FAILED_STARTS, FIELDS(.count = failures, .seconds = rg_prop_int(rg, "Pingpong_interval")));
 }
 
 enum reason_kind rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
@@ -208,23 +212,30 @@ enum reason_kind rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint
 	if (kind || load_exceeds(rgm, rg, id, true, why))
 		return kind ?: REASON_NO_ROOM;
 	if (rg_unprepared(rg, id))
-		return because(why, REASON_UNPREPARED, NULL);
+		return why_not(why, REASON_UNPREPARED, NULL);
 	return failed_too_often(rgm, rg, id, why);
 }
 
-static enum reason_kind cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
+static bool can_come_along(const struct rgm_rg *target, uint32_t id, const struct premise *premise, unsigned depth)
 {
+	char why[WHY_NOT_SIZE];
+
+	return target && nodeset_has(rg_nodelist(target), id) && !rg_prop_bool(target, "Suspend_automatic_recovery") &&
+	       !cannot_take_over(target, id, premise, depth, why);
+}
+
+static enum reason_kind cannot_take_over(const struct rgm_rg *rg, uint32_t id, const struct premise *premise, unsigned depth, char *why)
+{
+	const struct rgm *rgm = rg->rgm;
 	enum reason_kind kind;
 	struct room room;
 	bool strictly;
 
-	/* by_network() still tries such a node last, but no client would reach the group there. */
-	if (rgm->node[id].state == NODE_UP && rgm->node[id].cut_off && rg_needs_network(rg))
-		return because(why, REASON_NO_NETWORK, NULL);
 	if (rg_is_kept_off(rg, id))
 		return is_excluded(rgm, rg, id, 0, why);
 	(void)kept_free(rgm, rg, id, &strictly);
-	kind = (strictly ? is_unfit(rgm, rg, id, why) : is_unable(rgm, rg, id, why)) ?: failed_too_often(rgm, rg, id, why);
+	kind = (strictly ? is_unfit(rgm, rg, id, why) : is_unable(rgm, rg, id, why)) ?:
+	       (premise->only_start ? REASON_NONE : rg_obstacle(rg, id, premise->gone, why)) ?: failed_too_often(rgm, rg, id, why);
 	if (kind)
 		return kind;
 	for (size_t i = 0; i < rg->link_count && depth; i++) {
@@ -233,17 +244,25 @@ static enum reason_kind cannot_take_over(const struct rgm *rgm, const struct rgm
 		bool is_there = link->target && (RG_MASK_HERE & IN(link->target->all.on[there].state));
 
 		if (link->kind == LINK_NEGATIVE && is_there)
-			return because(why, REASON_RIVAL_RUNS, FIELDS(.group = link->name));
+			return why_not(why, REASON_RIVAL_RUNS, FIELDS(.group = link->name));
 		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !is_there &&
-		    (!link->target || !nodeset_has(rg_nodelist(link->target), there) || cannot_take_over(rgm, link->target, there, depth - 1, why)))
-			return because(why, REASON_TARGET_UNABLE, FIELDS(.group = link->name));
+		    !can_come_along(link->target, there, premise, depth - 1))
+			return why_not(why, REASON_TARGET_UNABLE, FIELDS(.group = link->name));
 	}
+	if (RG_MASK_HERE & IN(rg->all.on[id].state))    /* it stays when a limit is lowered */
+		return REASON_NONE;
 	return load_exceeds(rgm, rg, id, true, why) && !load_make_room(rgm, rg, id, &room) ? REASON_NO_ROOM : REASON_NONE;
 }
 
 enum reason_kind rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
-	return cannot_take_over(rgm, rg, id, LINK_DEPTH, why);
+	nodeset here = rg_nodes_in(rg, RG_MASK_HERE);
+	struct premise premise = { .gone = rgm_with_containers(rgm, here & ~node_bit(rgm_machine_of(rgm, id))) };
+	enum reason_kind kind = cannot_take_over(rg, id, &premise, LINK_DEPTH, why);
+
+	if (!kind && here && holds_only_copy(rg, nodeset_next(here, 0)))
+		return why_not(why, REASON_LACKS_COMMITS, FIELDS(.node = rgm_node_name(rgm, nodeset_next(here, 0))));
+	return kind;
 }
 
 bool rg_only_lacks_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
@@ -598,10 +617,10 @@ static bool why_not_go(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t 
 	if (!refused)
 		return false;
 	if (nodeset_has(*refused, id))
-		return because(why, REASON_CHECK_REFUSED, NULL);
+		return why_not(why, REASON_CHECK_REFUSED, NULL);
 	if (!rg->all.on[id].gave_over || ago_ms >= interval_s * 1000)
 		return false;
-	return because(why, REASON_GAVE_OVER_LATELY, FIELDS(.count = ago_ms / 1000, .seconds = interval_s));
+	return why_not(why, REASON_GAVE_OVER_LATELY, FIELDS(.count = ago_ms / 1000, .seconds = interval_s));
 }
 
 uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, nodeset refused)

@@ -3,8 +3,9 @@
 #include "core/rgm/model.h"
 
 #define WHY_NOT_SIZE 160
+enum reason_kind why_not(char *why, enum reason_kind kind, const struct reason *fields);        /* writes the sentence; returns kind */
 /* These return REASON_NONE, or a reason with its sentence in `why`.
- * Why the group could not start there even if the nodes that run it failed.  Groups that it must run with would move, too. */
+ * Why the group could not serve there even if the nodes that run it failed.  Groups that it must run with would move, too. */
 enum reason_kind rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);
 enum reason_kind rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* it may not run there */
 enum reason_kind rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);   /* by Site or a strong affinity */

@@ -171,16 +171,3 @@ json_t *checks_find(const struct status_reply *status)
 	check_parking(found, status);
 	return found;
 }
-
-const char *checks_unfit(const struct status_reply *status, const char *group, const char *node)
-{
-	const struct group_status *found =
-		FIND(status->groups, name, group) ?: FIND(status->device_groups, name, group);
-
-	if (!found)
-		return NULL;
-	FOR_ALL(f, found->findings)
-		if (f->unfit && streq(f->node, node))
-			return f->check;
-	return NULL;
-}

@@ -15,5 +15,3 @@ const struct check_row *check_row(const char *name); /* the last row: there is n
 
 /* An array of struct finding; caller decrefs. */
 json_t *checks_find(const struct status_reply *status);
-/* The name of a check that the node has failed for this group; NULL: it is fit. */
-const char *checks_unfit(const struct status_reply *status, const char *group, const char *node);

@@ -1,0 +1,101 @@
+#include "core/rgm/obstacles.h"
+
+#include "base/shapes/cluster.h"
+#include "core/rgm/deps.h"
+#include "core/rgm/election.h"
+#include "core/rgm/placement.h"
+
+bool instance_is_ready(const json_t *values)
+{
+	static const char *const roles[] = { "replica", "primary", "standby_leader" };
+
+	return IS_ONE_OF(ju_str(values, "role", ""), roles) && !streq(ju_str(values, "ready", ""), "no");
+}
+
+static bool is_elected_by(const struct rgm_rs *instances, const struct rgm_rs *role)
+{
+	FOR_EACH_NODE(id, rg_nodelist(instances->rg))
+		if (streq(ju_str(instances->all.on[id].values, "elected_by", ""), role->name))
+			return true;
+	return false;
+}
+
+bool rg_lacks_replica(const struct rgm_rg *rg, uint32_t id)
+{
+	const struct rgm_rs *role = rg_elected_resource(rg);
+
+	for (size_t i = 0; role && i < rg->link_count; i++) {
+		const struct rgm_rg *target = rg->links[i].target;
+
+		for (size_t k = 0; target && k < target->rs_count; k++)
+			if (is_elected_by(target->rs[k], role))
+				return !instance_is_ready(target->rs[k]->all.on[id].values);
+	}
+	return false;
+}
+
+/* A group may have different resources on each node.  It needs its elected one, and more than addresses. */
+static const char *disabled_service(const struct rgm_rg *rg, uint32_t id)
+{
+	const struct rgm_rs *elected = rg_elected_resource(rg);
+	const char *disabled = NULL;
+
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		const struct rgm_rs *rs = rg->rs[i];
+
+		if (elected ? rs != elected : rs_is_address(rs))
+			continue;
+		if (rs_enabled(rs, id))
+			return NULL;
+		if (switch_nodes(rs, &rs->enabled))
+			disabled = rs->name;
+	}
+	return disabled;
+}
+
+/* A resource that `rs` needs for its start on this node, and that has no node left. */
+static const struct rgm_rs *lacking_target(const struct rgm_rs *rs, uint32_t id, nodeset gone)
+{
+	for (size_t i = 0; i < rs->dep_count && rs_enabled(rs, id); i++) {
+		const struct rs_dep *dep = &rs->deps[i];
+		const struct rgm_rs *target = dep->target;
+
+		if (target && dep->kind >= DEP_STRONG && dep_applies(rs->rg->rgm, dep, id) &&
+		    !(dep_nodes(rs, dep, id) & ~gone & rg_nodelist(target->rg) &
+		      switch_nodes(target, &target->enabled)))
+			return target;
+	}
+	return NULL;
+}
+
+static enum reason_kind failed_check(const struct rgm_rg *rg, uint32_t id, char *why)
+{
+	_cleanup_shape_ const struct group_finding_list *findings = group_finding_list_read(rg->all.findings);
+	const char *check = NULL;
+
+	FOR_ALL(finding, *findings)
+		if (finding->unfit && streq(finding->node, rgm_node_name(rg->rgm, id)))
+			check = check ?: finding->check;
+	return why_not(why, REASON_UNFIT, FIELDS(.detail = check ?: ""));
+}
+
+enum reason_kind rg_obstacle(const struct rgm_rg *rg, uint32_t id, nodeset gone, char *why)
+{
+	const char *disabled = disabled_service(rg, id);
+	const struct rgm_rs *rs;
+
+	deps_index(rg->rgm);
+	if (rg->rgm->node[id].cut_off && rg_needs_network(rg))
+		return why_not(why, REASON_NO_NETWORK, NULL);
+	if (nodeset_has(rg->all.unfit, id))
+		return failed_check(rg, id, why);
+	if (disabled)
+		return why_not(why, REASON_DISABLED_THERE, FIELDS(.resource = disabled));
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if ((rs = lacking_target(rg->rs[i], id, gone)))
+			return why_not(why, REASON_LACKS_RESOURCE, FIELDS(.resource = rs->name));
+	/* Without a primary all instances wait, and the election judges them. */
+	if (rg_nodes_in(rg, RG_MASK_ONLINE) && rg_lacks_replica(rg, id))
+		return why_not(why, REASON_NO_REPLICA, NULL);
+	return REASON_NONE;
+}
