@@ -176,7 +176,7 @@ void pg_forget_copies(struct instance *in); /* the replica does not know the pri
 void pg_forget_slots(struct instance *in);  /* the server has ended */
 void pg_end_consumers(struct instance *in); /* called often during a stop */
 
-/* ---- maintain.c, probe.c ---- */
+/* ---- maintain.c, subscriptions.c, probe.c ---- */
 
 #define PG_NOT_DURABLE	   "not in ('on', 'remote_apply', 'true', 'yes', '1')" /* of synchronous_commit */
 #define PG_COMMITS_AT_RISK "the last commits of %s, for which synchronous_commit is not on"
@@ -188,6 +188,7 @@ void pg_end_consumers(struct instance *in); /* called often during a stop */
 
 int pg_set_up_user(struct instance *in, struct err *err);
 int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err);
+int pg_check_subscriptions(struct instance *in, struct findings *ret, struct err *err); /* of a primary */
 int pg_probe(struct instance *in, bool primary, int64_t end_ms, struct findings *ret, struct err *err);
 void pg_list_dirs(struct instance *in, struct strlist *dirs);
 
