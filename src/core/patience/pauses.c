@@ -9,8 +9,16 @@
 static const struct record_field pause_fields[] = { NODE_FIELD(struct pause_message, node),
 						    FIELD(struct pause_message, ms),
 						    { 0 } };
-static const struct message_kind messages[] = { MESSAGE_KIND("pause", struct pause_message, pause_fields),
-						{ 0 } };
+struct earlier_pause {
+	int64_t at_ms;
+};
+static const struct record_field earlier_fields[] = { FIELD(struct earlier_pause, at_ms), { 0 } };
+enum { PAUSE, EARLIER };
+static const struct message_kind messages[] = {
+	[PAUSE] = MESSAGE_KIND("pause", struct pause_message, pause_fields),
+	[EARLIER] = MESSAGE_KIND("pause.earlier", struct earlier_pause, earlier_fields),
+	{ 0 }
+};
 
 /* The clock may have been wrong when the pause was noted. */
 bool pauses_are_recent(const struct pauses *p, int64_t clock_ms)
@@ -48,7 +56,7 @@ static void note_pause(struct pauses *p, const struct core_context *c, uint32_t 
 	seen->id = pause->id;
 	if (!cmm_is_ready(c->cmm) || cmm_level(c->cmm) < PATIENCE_LEVEL)
 		return;
-	p->last_ms = c->clock_ms; /* the next pause may come before the next epoch */
+	p->last_ms = p->shared_ms = c->clock_ms; /* the next pause may come before the next epoch */
 	seen->turn = earlier_witnesses(c, id);
 	seen->due_ms = 0;
 	if (!seen->turn || seen->reported_ms + silence_ms(c) < pause->back_ms)
@@ -71,16 +79,27 @@ static bool is_our_turn(struct witnessed *seen, const struct core_context *c, st
 	return c->now_ms >= seen->due_ms;
 }
 
+/* Otherwise the members would have different patience, and the shortest one would end the wait. */
+static void share_earlier_pause(struct pauses *p, const struct core_context *c, struct core_update *u)
+{
+	if (p->last_ms <= p->shared_ms || !pauses_are_recent(p, c->clock_ms) || !cmm_is_ready(c->cmm) ||
+	    cmm_level(c->cmm) < PATIENCE_LEVEL)
+		return;
+	p->shared_ms = p->last_ms;
+	core_send(u, &messages[EARLIER], &(struct earlier_pause){ p->last_ms });
+}
+
 static void on_work(void *core, const struct core_context *c, struct core_update *u)
 {
 	struct pauses *p = core;
 
+	share_earlier_pause(p, c, u);
 	FOR_EACH_NODE(id, cmm_config_votes(c->cmm)->configured) {
 		struct witnessed *seen = &p->seen[id];
 
 		note_pause(p, c, id);
 		if (seen->unreported_ms && is_our_turn(seen, c, u)) {
-			core_send(u, &messages[0], &(struct pause_message){ id, seen->unreported_ms });
+			core_send(u, &messages[PAUSE], &(struct pause_message){ id, seen->unreported_ms });
 			seen->unreported_ms = 0;
 		}
 	}
@@ -93,14 +112,19 @@ static void on_message(void *core, const struct core_context *c, const struct me
 	struct pauses *p = core;
 	struct node_pauses *of;
 
-	if (message->kind != &messages[0])
+	if (message->kind == &messages[EARLIER]) {
+		p->shared_ms =
+			MAX(p->shared_ms, ((const struct earlier_pause *)message_body(message))->at_ms);
+		p->last_ms = MAX(p->last_ms, p->shared_ms);
+	}
+	if (message->kind != &messages[PAUSE])
 		return;
 	p->seen[pause->node].unreported_ms = 0;
 	p->seen[pause->node].reported_ms = c->now_ms;
 	of = &p->of[pause->node];
 	*of = (struct node_pauses){ pause->node, of->count + 1, of->total_ms + pause->ms,
 				    MAX(of->longest_ms, pause->ms) };
-	p->last_ms = c->clock_ms;
+	p->last_ms = p->shared_ms = c->clock_ms;
 	core_note(u, "notice", "CMM: Node %u was silent for %" PRIu64 " ms.", pause->node, pause->ms);
 }
 
@@ -143,6 +167,7 @@ static int restore(void *core, const struct core_context *c, const json_t *json,
 
 	if (r < 0)
 		return r;
+	p->shared_ms = s.last_ms;
 	p->last_ms = MAX(p->last_ms, s.last_ms);
 	for (size_t i = 0; i < s.nodes_count; i++)
 		p->of[s.nodes[i].node] = s.nodes[i];

@@ -1,5 +1,5 @@
-/* The core that remembers the pauses of the machines.  Its state is not in the digest: members may differ,
- * because each also knows the last pause that its own disk has. */
+/* The core that remembers the pauses of the machines.  Its state is not in the digest: each member also knows
+ * the last pause that its own disk has, and tells the others if they do not. */
 #pragma once
 #include "base/core.h"
 
@@ -28,11 +28,12 @@ struct witnessed {
 
 /* Starts as zeros. */
 struct pauses {
-	int64_t last_ms; /* of any node, by the clock of the cluster; 0: none */
+	int64_t last_ms;   /* of any node, by the clock of the cluster; 0: none */
+	int64_t shared_ms; /* the last one that the other members know, too */
 	struct node_pauses of[NODE_ID_MAX + 1];
 	struct witnessed seen[NODE_ID_MAX + 1];
 };
 
-extern const struct core_ops pauses_core; /* its only message is a struct pause_message */
+extern const struct core_ops pauses_core; /* its first message is a struct pause_message */
 
 bool pauses_are_recent(const struct pauses *pauses, int64_t clock_ms);
