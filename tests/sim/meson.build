@@ -5,5 +5,6 @@ test('sim', sim, args: ['-n', '100', '-j', '2'], timeout: 1800, is_parallel: fal
 if has_sanitizers
   test('sim-short', sim, args: ['-n', '30', '-j', '2'], timeout: 600)
 endif
-# Only one member knows of an earlier pause.
-test('sim-13047', sim, args: ['-n', '1', '-s', '13047'], timeout: 120)
+foreach name, seed : {'one-member-remembers-a-pause': '13047', 'parked-during-a-race': '14048', 'two-witnesses-report': '14795'}
+  test('sim-' + name, sim, args: ['-n', '1', '-s', seed], timeout: 120)
+endforeach

@@ -86,12 +86,15 @@ uint64_t cmm_patient_until_ms(const struct cmm *cmm)
 	uint64_t until = UINT64_MAX, silence_ms = (uint64_t)LEASE_SILENT_BEATS * cmm->config.timers.beat_ms;
 	nodeset missing = missing_members(cmm);
 
-	if (!missing || !cmm_is_ready(cmm) || cmm->parked_ms ||
-	    (missing & (cmm->lease.ended | cmm->lease.outside)))
+	if (!missing || !cmm_is_ready(cmm) || (missing & (cmm->lease.ended | cmm->lease.outside)))
 		return 0;
 	FOR_EACH_NODE(id, missing)
 		if (cmm->lease.heard_ms[id] + silence_ms <= cmm->now_ms)
 			until = MIN(until, patience_end_ms(cmm, id));
+	/* A node that stays parked needs an epoch.  One that only awaits a quorum device soon goes on
+	 * without. */
+	if (cmm->parked_ms && until != UINT64_MAX)
+		until = MIN(until, cmm->parked_ms + cmm->config.timers.takeover_ms);
 	return until != UINT64_MAX && until > cmm->now_ms ? until : 0;
 }
 

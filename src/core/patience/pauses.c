@@ -105,6 +105,16 @@ static void on_work(void *core, const struct core_context *c, struct core_update
 	}
 }
 
+/* While the log stands still, the next witness takes its turn although the first one has sent its report. */
+static bool is_second_report(const struct pauses *p, const struct core_context *c,
+			     const struct message *message)
+{
+	const struct pause_message *pause = message_body(message);
+	const struct witnessed *seen = &p->seen[pause->node];
+
+	return seen->reporter && seen->reporter != message->from && c->now_ms < seen->reported_ms + pause->ms;
+}
+
 static void on_message(void *core, const struct core_context *c, const struct message *message,
 		       struct core_update *u)
 {
@@ -117,8 +127,9 @@ static void on_message(void *core, const struct core_context *c, const struct me
 			MAX(p->shared_ms, ((const struct earlier_pause *)message_body(message))->at_ms);
 		p->last_ms = MAX(p->last_ms, p->shared_ms);
 	}
-	if (message->kind != &messages[PAUSE])
+	if (message->kind != &messages[PAUSE] || is_second_report(p, c, message))
 		return;
+	p->seen[pause->node].reporter = message->from;
 	p->seen[pause->node].unreported_ms = 0;
 	p->seen[pause->node].reported_ms = c->now_ms;
 	of = &p->of[pause->node];

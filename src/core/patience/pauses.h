@@ -24,6 +24,7 @@ struct witnessed {
 	unsigned turn;		/* the number of witnesses that come before this one */
 	uint64_t due_ms;	/* when this node reports it; 0: not set */
 	uint64_t reported_ms;	/* when the last report has arrived */
+	uint32_t reporter;	/* and from whom */
 };
 
 /* Starts as zeros. */
