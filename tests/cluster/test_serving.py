@@ -165,6 +165,15 @@ def test_a_standby_is_one_incident_with_its_own_cause(cluster):
     assert gap["cause"].startswith("node1 was put on standby") and gap["ms"] > 7000
 
 
+@pytest.mark.parametrize("slow_change", ["", "s/sleep 666/sleep 667/"], ids=["alone", "ahead"])
+def test_an_apply_reports_a_start_that_fails(made, slow_change):
+    sh(made, "cluster service add slow --run 'sleep 666' -p 'Stop_command=sleep 8'; "
+             "cluster service add web -n node1 --port 81 --run 'python3 -m http.server 81'; "
+             f"cluster export --text | sed 's/http.server 81/nosuch/; {slow_change}' >/run/new")
+    assert "No module named nosuch" in sh(made, "! cluster apply --exact /run/new")
+    sh(made, "cluster service remove web; cluster service remove slow")
+
+
 def test_a_server_of_a_shipped_type_that_hangs_moves(made):
     each(made, "mkdir /etc/site; cat >/etc/site/nginx.conf", input=NGINX)
     sh(made, "cluster service add site --address app1 --port 80 -t PARHELION.nginx -p Confdir_list=/etc/site "

@@ -411,7 +411,7 @@ static void await_starts(struct op *part, const struct rgm_rg *rg)
 	nodeset here = rg_nodes_in(rg, RG_MASK_ONLINE);
 	json_t *names;
 
-	if (part->was_online) /* it has gone ahead */
+	if (part->args.names) /* it has gone ahead */
 		return;
 	names = json_array();
 	for (size_t i = 0; here && i < rg->rs_count; i++)
