@@ -93,6 +93,11 @@ def test_the_group_leaves_the_last_node_when_the_others_may_have_recovered(clust
     cluster.wait_online("app-rg", "node1")
 
 
+def test_a_limit_that_the_probes_cannot_keep_gets_a_warning(cluster):
+    assert "unnoticed for 11 s" in sh(cluster, "clrs set -p Outage_limit=5 app")
+    assert "unnoticed" not in sh(cluster, "clrs set -p Outage_limit=45 app")
+
+
 def test_a_recovery_keeps_its_time(cluster):
     crash_into(cluster, "broken recovers")
     stays_starting(cluster)

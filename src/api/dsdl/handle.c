@@ -179,6 +179,8 @@ scha_err_t scds_initialize(scds_handle_t *handle, int argc, char *argv[])
 	}
 	debug_level_read(s->m.rt);
 	check_window(&s->m);
+	if (s->m.create || s->m.update)
+		outage_check_limit(&s->m);
 	s->parked_ns = service_clock_parked_ns();
 	s->next = open_handles;
 	open_handles = s;

@@ -1,5 +1,6 @@
 #include "api/dsdl/outage.h"
 
+#include <stdio.h>
 #include <sys/stat.h>
 
 #include "api/dsdl/pmf_client.h"
@@ -24,6 +25,19 @@ static int64_t limit_ms(const struct method *m)
 bool outage_is_limited(const struct method *m)
 {
 	return limit_ms(m) > 0;
+}
+
+static int64_t probes_ms(const struct method *m)
+{
+	return (method_int(m, "Thorough_probe_interval", 0) + method_int(m, "Probe_timeout", 0)) * 1000;
+}
+
+void outage_check_limit(const struct method *m)
+{
+	if (outage_is_limited(m) && probes_ms(m) > limit_ms(m))
+		(void)printf("caution: a hang may go unnoticed for %d s, which is more than Outage_limit; "
+			     "lower Thorough_probe_interval or Probe_timeout\n",
+			     (int)(probes_ms(m) / 1000));
 }
 
 static char *mark_of(const struct method *m)
@@ -119,8 +133,7 @@ static bool has_other_node(const struct method *m, bool may_have_failed)
 bool outage_start_stalls(const struct method *m, const char *cgroup, struct start_progress *progress)
 {
 	int64_t now_ms = service_clock_ms(), usual_ms = m->resource->start_ms;
-	int64_t probes_s = method_int(m, "Thorough_probe_interval", 0) + method_int(m, "Probe_timeout", 0);
-	int64_t spare_ms = limit_ms(m) - limit_ms(m) / STOP_SHARE - probes_s * 1000 - OUTAGE_LOOK_MS;
+	int64_t spare_ms = limit_ms(m) - limit_ms(m) / STOP_SHARE - probes_ms(m) - OUTAGE_LOOK_MS;
 
 	if (!progress->began_ms)
 		*progress = (struct start_progress){ now_ms, now_ms, now_ms };

@@ -16,6 +16,8 @@ struct start_progress {
 };
 
 bool outage_is_limited(const struct method *m);
+/* For Validate: prints a caution if one probe alone can take longer than the limit. */
+void outage_check_limit(const struct method *m);
 /* Tells the next Stop on this node whether the service has failed. */
 void outage_note(const struct method *m, bool has_failed);
 bool outage_has_failed(const struct method *m);
