@@ -220,7 +220,7 @@ void fence_ended(uint32_t id, json_t *request)
 		w.fenced++;
 	}
 	ju_set_bool(request, "off", works);
-	if (chance(35) && !(w.calm && target == id)) {
+	if (chance(35)) {
 		uint64_t late = w.now + rnd_range(200, 6000);
 
 		if (target != id)

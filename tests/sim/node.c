@@ -233,6 +233,10 @@ void take(uint32_t id, struct engine_update *update)
 			fail("node%u: %s", id, u.panic);
 		if (strstr(u.panic, "went on without"))
 			check_end(id, u.panic);
+		if (w.calm && !has_public_network(id) && !n->cable_struck && strstr(u.panic, "lost all public networks")) {
+			n->cable_struck = true;
+			w.cable_struck_at = w.now;
+		}
 		say_farewell(id);
 		crash(id, u.panic);
 	} else {

@@ -254,7 +254,7 @@ bool await_recovery(void)
 	uint64_t end = w.now + CALM_MS;
 
 	run_until(w.now + 2 * w.takeover_ms);   /* let the effects of the last faults end */
-	while (!w.failure[0] && w.now < end && well < 2) {
+	while (!w.failure[0] && w.now < MAX(end, w.cable_struck_at + CALM_MS) && well < 2) {
 		run_until(w.now + 400);
 		well = converged(false) ? well + 1 : 0;
 	}

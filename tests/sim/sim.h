@@ -106,6 +106,7 @@ struct sim_node {
 	uint64_t timer_due;     /* node clock */
 	int64_t  drift_ppm, skew, wall_step;
 	json_t  *running;       /* "run" -> {"rg","rs","method"} */
+	bool     cable_struck;  /* a cable that is still pulled in the calm phase has ended it */
 	unsigned started_with[2];       /* the Mark of each resource of slow_plans.c */
 	json_t  *truth;         /* resource -> true: started and not stopped */
 	bool     has_thing;     /* a disk or address that an agent has taken; kernel.c */
@@ -201,6 +202,7 @@ struct world {
 	struct { uint64_t gen; int64_t kept; char value[24]; } described_now[GROUPS];   /* kept: the last acknowledged value */
 	json_t  *epochs;                /* epoch number -> members, as seen by the first node where it came into force */
 	int64_t  newest_epoch;          /* the highest number in epochs */
+	uint64_t cable_struck_at;       /* when cable_struck was last set: the faults have stopped only then */
 	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone, starts_ahead, drops;
 	uint64_t runs, pauses;          /* of methods; pauses that patience had to cover */
 	uint64_t hints, long_tokens;    /* how many gathers a hint has started; how many the end of the long token has */
