@@ -120,7 +120,8 @@ def test_a_primary_leaves_the_nodes_whose_port_is_taken(db):
     primary = db.settle()
     spare, last = [node for node in NODES if node != primary]
     for node in spare, primary:
-        db.lab.sh(node, f"clrs disable -n {node} {db.name}-health; pmfadm -c rival python3 -m http.server 8008; "
+        db.lab.sh(node, f"clrs disable -n {node} {db.name}-health; "
+                        "pmfadm -c rival python3 -m http.server 8008; "
                         "until ss -Hltn | grep -q 8008; do sleep 0.1; done; "
                         f"clrs enable -n {node} {db.name}-health")
     await_codes(db, "/primary", [last], nodes=[last])

@@ -140,4 +140,5 @@ def test_a_failure_after_a_pause_is_acted_on(cluster):
         outlast_the_lease(cluster, "node2")
     assert lives(cluster) == before
     killed = cluster.lab.sh("node1", "pgrep -x app; pkill -KILL -x app")
-    cluster.wait_for(lambda s: cluster.lab.sh("node1", "pgrep -x app || :") not in ("", killed), why="a restart")
+    cluster.wait_for(lambda s: cluster.lab.sh("node1", "pgrep -x app || :") not in ("", killed),
+                     why="a restart")

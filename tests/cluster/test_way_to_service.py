@@ -46,7 +46,7 @@ def await_knocks(cluster, node, port, count=2):
 def test_a_blocked_port_is_a_problem_and_moves_nothing(cluster, fault, repair):
     sh(cluster, fault)
     sh(cluster, "! timeout 1 bash -c ': </dev/tcp/10.88.0.202/80'", "client1")
-    until(cluster, STATUS, f"{DOUBT} The cluster leaves it running on node1. > node3 no longer reaches port 80")
+    until(cluster, STATUS, f"{DOUBT} The cluster leaves it running on node1. > node3 no longer reaches")
     sh(cluster, repair)
     until(cluster, "clrs status -n node1 app", "Service is online")
     assert "10.88.0.3" not in sh(cluster, "cat /run/clients").split()

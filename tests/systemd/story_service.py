@@ -64,7 +64,7 @@ def await_restart(holder, signal):
 
 
 def outage(site):
-    """a unit that crashes is restarted; one that hangs, or whose start stalls, moves; a blind probe is told"""
+    """a unit is restarted after a crash; it moves if it hangs or its start stalls; a blind probe is told"""
     holder = wait_online(site, "counter-rg")
     await_restart(holder, "KILL")
     until(holder, "clrs status counter", "Service is online.")

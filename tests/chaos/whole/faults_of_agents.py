@@ -67,8 +67,8 @@ def foreign_network(scene: Scene, rng: random.Random) -> None:
     scene.lab.sh(target, "mkfifo /run/begun /run/changed; "
                          f"echo 'echo >/run/begun; read -r _ </run/changed' >{services.START_HOOK}")
     with scene.lab.popen(source, "clrg", "switch", "-n", target, GROUP):
-        scene.lab.sh(target, f"read -r _ </run/begun; {FOREIGN}; echo >/run/changed; rm /run/begun /run/changed",
-                     timeout=services.RECOVERY_S)
+        scene.lab.sh(target, f"read -r _ </run/begun; {FOREIGN}; echo >/run/changed; "
+                             "rm /run/begun /run/changed", timeout=services.RECOVERY_S)
     scene.wait_served()
     if rng.random() < 0.5:
         scene.administer(f"clrg switch -n {source} {GROUP}")
