@@ -5,6 +5,7 @@ test('sim', sim, args: ['-n', '100', '-j', '2'], timeout: 1800, is_parallel: fal
 if has_sanitizers
   test('sim-short', sim, args: ['-n', '30', '-j', '2'], timeout: 600)
 endif
-foreach name, seed : {'one-member-remembers-a-pause': '13047', 'parked-during-a-race': '14048', 'two-witnesses-report': '14795'}
+foreach name, seed : {'one-member-remembers-a-pause': '13047', 'parked-during-a-race': '14048', 'two-witnesses-report': '14795',
+                      'late-take-removes-a-key': '17029'}
   test('sim-' + name, sim, args: ['-n', '1', '-s', seed], timeout: 120)
 endforeach

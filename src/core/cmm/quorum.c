@@ -328,6 +328,8 @@ void quorum_on_taken(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 
 	if (!d || taken->view != cmm->view)
 		return;
+	if (taken->result == TAKING_NONE && from != cmm->config.self && cmm->in_force && d->key == KEY_GOOD)
+		d->check_due_ms = 0;    /* a take for an earlier view may have removed this node's key */
 	if (taken->result != TAKING_OK) {
 		if (taken->result == TAKING_PREEMPTED && from == cmm->config.self)
 			cmm_note(u, "CMM: Quorum device %s: this node's key is gone; another node has taken it.", config_of(cmm, id)->name);
@@ -462,6 +464,8 @@ void quorum_ended(struct cmm *cmm, const struct cmm_event *event, struct cmm_upd
 			race_ended(cmm, id, d->taking, u);
 		else if (same_view && !d->taking.race && !d->taking.alone)
 			say_taken(cmm, id, (enum cmm_taking)event->result, d->why, u);
+		else if (!same_view && event->result == DEVICE_OK && (cmm->view & ~d->taking.keep) && cmm->in_force)
+			say_taken(cmm, id, TAKING_NONE, "a late take has removed the keys of members", u);
 	} else if (event->op == DEVICE_CHECK && event->result == DEVICE_OK) {
 		key_found(d, nodeset_has(event->keys_seen, cmm->config.self));
 	} else if (event->op == DEVICE_REGISTER && d->key == KEY_REGISTERING) {
