@@ -330,10 +330,12 @@ json_t *boot_leaving(const struct rgm *rgm, const char *name, const char *group)
 }
 
 /* Does a resource with this name have an Init, Fini or Boot method on this node that waits or runs? */
-bool boot_holds(const struct rgm_rs *rs)
+bool boot_holds(const struct rgm_rs *rs) { return boot_has_job(rs->rg, rs->name); }
+
+bool boot_has_job(const struct rgm_rg *rg, const char *rs)
 {
-	for (size_t i = 0; i < rs->rg->here.job_count; i++)
-		if (streq(rs->rg->here.jobs[i].rs, rs->name))
+	for (size_t i = 0; i < rg->here.job_count; i++)
+		if (streq(rg->here.jobs[i].rs, rs))
 			return true;
 	return false;
 }

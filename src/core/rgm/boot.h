@@ -14,3 +14,4 @@ bool rg_unprepared(const struct rgm_rg *rg, uint32_t id);
 nodeset rg_unprepared_nodes(const struct rgm_rg *rg);   /* members of the Nodelist */
 json_t *boot_leaving(const struct rgm *rgm, const char *name, const char *group);  /* data of a resource whose Fini runs here; caller decrefs */
 bool boot_holds(const struct rgm_rs *rs);
+bool boot_has_job(const struct rgm_rg *rg, const char *rs);     /* also Fini of a resource that is removed already */

@@ -876,18 +876,19 @@ bool exec_is_checking(const struct rgm *rgm, const char *rs)
 	return false;
 }
 
-static bool runs_method(const struct rgm *rgm, const char *name)
+static bool runs_method(const struct rgm *rgm, const struct ad_hoc *what)
 {
-	const struct rgm_rs *rs = rs_find(rgm, name);
+	const struct rgm_rs *rs = rs_find(rgm, what->rs);
+	const struct rgm_rg *rg = rs ? rs->rg : rg_find(rgm, what->rg);
 
-	return exec_is_checking(rgm, name) || (rs && (rs->here.running != METHOD_COUNT || boot_holds(rs)));
+	return exec_is_checking(rgm, what->rs) || (rs && rs->here.running != METHOD_COUNT) || (rg && boot_has_job(rg, what->rs));
 }
 
 /* A resource that has stopped meanwhile needs no Update: its next start reads the new values. */
 static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
 {
 	for (struct ad_hoc **at = &rgm->ad_hoc, *what; (what = *at);) {
-		bool is_due = what->waiting && !(takes_turns(what) && runs_method(rgm, what->rs));
+		bool is_due = what->waiting && !(takes_turns(what) && runs_method(rgm, what));
 		const struct rgm_rs *rs = is_due && what->method == METHOD_UPDATE ? rs_find(rgm, what->rs) : NULL;
 
 		if (rs && rs->here.phase < PHASE_UP) {
