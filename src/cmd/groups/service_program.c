@@ -160,8 +160,7 @@ static bool can_limit_outage(const struct cmdline *line, const struct objects *o
 void service_outage_words(const struct cmdline *line, const struct objects *objects, const char *given,
 			  struct strlist *words)
 {
-	/* These probe by themselves.  A busy database may be slow to answer, so it keeps its Probe_timeout.
-	 */
+	/* These have their own probes.  A busy database answers slowly, so it keeps its Probe_timeout. */
 	static const struct {
 		const char *type;
 		bool is_database;

@@ -474,8 +474,8 @@ static void go_ahead(struct rgm *rgm, struct op *op, struct core_update *u)
 		if (part->args.table && json_object_get(tables, part->args.table))
 			await_starts(part, rg_find(rgm, text_after(part->args.table, TABLE_RG)));
 	}
-	json_object_set(tables, PLAN_TABLE,
-			(json_t *)plan_open(op)); /* the commit lapses if the plan has ended */
+	/* With this table, the commit lapses if the plan has ended meanwhile. */
+	json_object_set(tables, PLAN_TABLE, (json_t *)plan_open(op));
 	tx = xasprintf("%s/after-%" PRIu64, op->id, ccr_last_commit(rgm->ccr));
 	c->goes_ahead = true;
 	op_commit_tables(op, tx, tables, NULL, ccr_tables_gen(rgm->ccr, tables), 0, u);

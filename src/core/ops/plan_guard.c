@@ -92,7 +92,7 @@ static char *without_dropped(const struct op *op, const char *table, const char 
 	FOR_EACH_NODE(id, *list ? 0 : rgm->configured)
 		strlist_add(&all, rgm_node_name(rgm, id));
 	FOR_ALL(node, all)
-		if (rgm_node_id(rgm, node) && !ju_strf(plan_open(op), NULL, DROPPED, table, node))
+		if (!ju_strf(plan_open(op), NULL, DROPPED, table, node))
 			strlist_add(&kept, node);
 	if (kept.n == all.n)
 		return NULL;
