@@ -224,8 +224,8 @@ static void test_nothing_is_removed_while_it_runs(void **state)
 	assert_string_equal(world_resource_state("b", 1), "ONLINE");
 }
 
-#define NEW_USER(name)	 RS(name, "SIM.full") ",'rs." name ".ext.User':'x'"
-#define BOTH_USERS(more) STOP(GROUP("g", NEW_USER("a") more) "," GROUP("h", NEW_USER("b")))
+#define NEW_USER(name) RS(name, "SIM.full") ",'rs." name ".ext.User':'x'"
+#define BESIDE_B(keys) STOP(GROUP("g", keys) "," GROUP("h", NEW_USER("b")))
 
 /* Both groups run on node2.  Then `a` has stopped, and Stop of `b` still runs.  Returns the id of the
  * request. */
@@ -254,7 +254,7 @@ static const char *state_of_a_after(int64_t ms)
 
 static void test_group_goes_ahead_of_a_slow_stop(void **state)
 {
-	const char *id = begin_slow_plan("3", BOTH_USERS(""));
+	const char *id = begin_slow_plan("3", BESIDE_B(NEW_USER("a")));
 
 	(void)state;
 	assert_string_equal(state_of_a_after(1000), "OFFLINE");
@@ -270,14 +270,14 @@ static void test_group_goes_ahead_of_a_slow_stop(void **state)
 static void test_group_that_names_another_waits(void **state)
 {
 	(void)state;
-	(void)begin_slow_plan("3", BOTH_USERS("," NEEDS("a", "b")));
+	(void)begin_slow_plan("3", BESIDE_B(NEW_USER("a") "," NEEDS("a", "b")));
 	assert_string_equal(state_of_a_after(2000), "OFFLINE");
 	assert_null(json_object_get(world_table("rgm_rg_g"), "rs.a.ext.User"));
 }
 
 static void test_what_went_ahead_is_undone(void **state)
 {
-	const char *id = begin_slow_plan("3", BOTH_USERS(""));
+	const char *id = begin_slow_plan("3", BESIDE_B(NEW_USER("a")));
 
 	(void)state;
 	assert_string_equal(state_of_a_after(2000), "STARTING");
@@ -294,7 +294,7 @@ static void test_dead_president_is_dropped_during_its_plan(void **state)
 	for (int is_new = 0; is_new < 2; is_new++) {
 		const char *drop;
 
-		(void)begin_slow_plan(is_new ? "4" : "3", BOTH_USERS(""));
+		(void)begin_slow_plan(is_new ? "4" : "3", BESIDE_B(NEW_USER("a")));
 		world_crash(1);
 		world_dead(1);
 		drop = world_request(
