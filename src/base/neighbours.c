@@ -26,7 +26,7 @@ static bool samba_binds_all(const char *dir)
 	return settings && !strstr(settings, "\tbind interfaces only = Yes");
 }
 
-/* The default of both statements is "any". */
+/* Without listen-on or listen-on-v6, BIND listens on all addresses of that family. */
 static bool lists_any(const char *settings, const char *statement)
 {
 	for (const char *at = settings; (at = strstr(at, statement)); at++)

@@ -424,7 +424,8 @@ bool converged(bool complain);
 
 /* slow_plans.c */
 void put_slow_plans(json_t *disk);
-bool administer_slow_plan(uint32_t id);         /* false: it has sent no request */
-uint64_t slow_plan_method(uint32_t id, const char *rs, const char *method);     /* it begins; returns how much longer it takes */
+bool administer_slow_plan(uint32_t id);         /* false: no request was sent */
+/* Call it when a method begins.  Returns the extra duration of that method, in ms. */
+uint64_t slow_plan_method(uint32_t id, const char *rs, const char *method);
 void check_slow_plans(uint32_t id);
 void check_dropped_node(void);                  /* after the recovery */

@@ -91,8 +91,8 @@ uint64_t cmm_patient_until_ms(const struct cmm *cmm)
 	FOR_EACH_NODE(id, missing)
 		if (cmm->lease.heard_ms[id] + silence_ms <= cmm->now_ms)
 			until = MIN(until, patience_end_ms(cmm, id));
-	/* A node that stays parked needs an epoch.  One that only awaits a quorum device soon goes on
-	 * without. */
+	/* A parked node may need a new epoch to go on.  So it waits only for takeover_time, which is enough
+	 * to take a quorum device. */
 	if (cmm->parked_ms && until != UINT64_MAX)
 		until = MIN(until, cmm->parked_ms + cmm->config.timers.takeover_ms);
 	return until != UINT64_MAX && until > cmm->now_ms ? until : 0;

@@ -14,7 +14,7 @@ static json_t *difference(const struct rgm_rg *rg, const json_t *goal)
 	return history_difference(ccr_table(rg->rgm->ccr, table), ju_obj(goal, table));
 }
 
-/* Its value may name what another group of the plan has yet to create or to give up. */
+/* True if the key can name an object that another group of the plan has yet to create or release. */
 static bool concerns_others(const struct rgm_rg *rg, const char *key)
 {
 	static const char *const parts[] = { "rg.managed",

@@ -249,7 +249,7 @@ static enum reason_kind cannot_take_over(const struct rgm_rg *rg, uint32_t id, c
 		    !can_come_along(link->target, there, premise, depth - 1))
 			return why_not(why, REASON_TARGET_UNABLE, FIELDS(.group = link->name));
 	}
-	if (RG_MASK_HERE & IN(rg->all.on[id].state))    /* it stays when a limit is lowered */
+	if (RG_MASK_HERE & IN(rg->all.on[id].state))    /* a running group stays when a load limit is lowered */
 		return REASON_NONE;
 	return load_exceeds(rgm, rg, id, true, why) && !load_make_room(rgm, rg, id, &room) ? REASON_NO_ROOM : REASON_NONE;
 }

@@ -28,7 +28,7 @@ static bool is_news(const struct rgm_rs *rs, const struct rs_node *on, const cha
 	return is_probed(rs, on) && !streq(on->unreached ?: "", fault);
 }
 
-/* The first success is told, too, for the nodes that probe it after a move. */
+/* The first success is reported, too, for the nodes that probe the service after a move. */
 static bool is_worth_telling(const struct rgm_rs *rs, const struct rs_node *on, const char *fault)
 {
 	if (rg_is_scalable(rs->rg) || rs->all.was_reached)
@@ -75,7 +75,7 @@ void reach_state_changed(struct rgm_rs *rs, struct rs_node *on)
 
 /* ---- failover services ---- */
 
-/* 0: it has none.  The primary of a database has the port of its instances. */
+/* 0: `rs` has no TCP port.  The primary of a database has the port of its instances. */
 static int first_tcp_port(const struct rgm_rs *rs)
 {
 	const struct rgm_rs *instances = rs->rt->methods[METHOD_POSITION]
@@ -90,7 +90,7 @@ static int first_tcp_port(const struct rgm_rs *rs)
 	return 0;
 }
 
-/* Those of the first logical host that it names, or else of the first one in its group. */
+/* Adds the addresses of the first logical host that `rs` names, or else of the first in its group. */
 static void add_addresses(const struct rgm_rs *rs, struct strlist *ret)
 {
 	const struct rgm *rgm = rs->rg->rgm;

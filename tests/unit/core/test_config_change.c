@@ -227,8 +227,8 @@ static void test_nothing_is_removed_while_it_runs(void **state)
 #define NEW_USER(name) RS(name, "SIM.full") ",'rs." name ".ext.User':'x'"
 #define BESIDE_B(keys) STOP(GROUP("g", keys) "," GROUP("h", NEW_USER("b")))
 
-/* Both groups run on node2.  Then `a` has stopped, and Stop of `b` still runs.  Returns the id of the
- * request. */
+/* Moves both groups to node2, and sends the request.  Returns the id of the request when `a` has stopped,
+ * and Stop of `b` still runs. */
 static const char *begin_slow_plan(const char *level, const char *request)
 {
 	static char id[64];
