@@ -29,6 +29,8 @@ def find(config, kind, name):
 def answer(config, method, params):
     if method == "GetCluster":
         return {"self": config["self"], "self_id": config.get("self_id", 1), "seq": 1, **config.get("cluster", {})}
+    if method == "KnownAddresses":
+        return {"addresses": []}
     if method == "Config":
         hosts = [{"host": p["value"], "resource": r["name"], "group": r["group"]} for r in config["resources"].values()
                  for p in r["properties"] if p["name"] == "HostnameList"]

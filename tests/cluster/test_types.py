@@ -284,6 +284,16 @@ def test_duplicate_is_refused_naming_the_mac(lab, agents, address):
     first.lh("stop")
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("moment", ["delay_enter", "delay_exit"])
+def test_duplicate_is_seen_by_a_start_that_stands_still(lab, agent, moment):
+    lab.sh("node2", f"ip addr add {V4}/24 dev eth0")
+    slow = ["-e", "trace=sendto", "-e", f"inject=sendto:{moment}=50ms", LH + "lh_start"]
+    done = agent.call("strace", "ip", "SUNW.LogicalHostname:3", slow, ok=False)
+    assert re.search(r"ETH_P_ARP.*DELAYED", done.stderr)
+    assert f"is in use by {mac(lab, 'node2')} on eth0" in done.stderr
+
+
 def test_an_address_of_somebody_else_on_this_node_is_left_alone(lab, agent):
     lab.sh("node1", f"ip addr add {V4}/24 dev eth0")
     assert "not because of this resource" in agent.lh("prenet_start", ok=False).stderr
@@ -330,7 +340,7 @@ def test_an_address_that_somebody_else_has_taken_is_given_over(lab, agents):
     first, _ = agents
     first.lh("start")
     first.lh("monitor_start")
-    lab.sh("node1", f"ip addr del {V4}/24 dev eth0 & :")
+    lab.sh("node1", f"ip addr del {V4}/24 dev eth0")
     until(lambda: f"{V4}/24" in first.addresses())
     lab.sh("node2", f"ip addr add {V4}/24 dev eth0")
     lab.sh("node1", f"ip addr del {V4}/24 dev eth0")

@@ -211,7 +211,7 @@ void announce_excuse(struct announce *a, announce_excuse_fn fn, void *ctx)
 int announce_probe(struct announce *a, int wait_ms, struct err *err)
 {
 	struct pollfd fds[] = { { .fd = a->arp_fd, .events = POLLIN }, { .fd = a->nd_fd, .events = POLLIN } };
-	int64_t end = monotonic_ms() + wait_ms, left;
+	int64_t end;
 
 	if (a->count == 0)
 		return 0;
@@ -221,7 +221,10 @@ int announce_probe(struct announce *a, int wait_ms, struct err *err)
 		else
 			send_nd(a, &a->targets[i], true);
 	}
-	while ((left = end - monotonic_ms()) > 0) {
+	/* This process may stand still at any line.  So the time counts from the question, and the last look comes after its end. */
+	end = monotonic_ms() + wait_ms;
+	for (;;) {
+		int64_t left = MAX(end - monotonic_ms(), (int64_t)0);
 		int r = poll(fds, ARRAY_SIZE(fds), (int)left);
 
 		if (r < 0 && errno == EINTR)
@@ -231,10 +234,9 @@ int announce_probe(struct announce *a, int wait_ms, struct err *err)
 		r = fds[0].revents ? read_claims(a, a->arp_fd, AF_INET, err) : 0;
 		if (r == 0 && fds[1].revents)
 			r = read_claims(a, a->nd_fd, AF_INET6, err);
-		if (r < 0)
+		if (r < 0 || left == 0)
 			return r;
 	}
-	return 0;
 }
 
 /* ---- repeated announcements ---- */
