@@ -42,11 +42,13 @@ types_dir = prefix / 'lib/rgm/types'
 layers = [
   'base',
   'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/patience', 'core/ops',
+  'databases/core',
   'storage/mount', 'storage/devd', 'storage/cfs', 'storage/globald',
   'network/gate', 'network/net', 'network/pnm', 'network/wake',
   'api/hads', 'api/lib', 'api/dsdl',
   'compat/foreign', 'compat/pacemaker',
   'observe/events', 'observe/web',
+  'databases/instance', 'databases/backups', 'databases/shell', 'databases/engines',
   'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/nodecheck', 'node/footprint', 'node/failfastd', 'node/pmfd', 'node/clusterd',
   'cmd',
 ]

@@ -1,9 +1,9 @@
 # base depends on no other folder.  varlink is a separate library, because it needs the event loop.
 subdir('shapes')
 base = static_library('base', shapes,
-  'anchor.c', 'breaks.c', 'buf.c', 'core.c', 'dependency.c', 'disk_names.c', 'err.c', 'fence_agent.c', 'infrastructure.c', 'json.c', 'lines.c', 'log.c', 'mem.c', 'message.c', 'old_texts.c', 'paths.c', 'plain.c', 'program.c', 'project.c', 'quota.c', 'reason.c', 'record.c',
+  'breaks.c', 'buf.c', 'core.c', 'dependency.c', 'disk_names.c', 'err.c', 'fence_agent.c', 'infrastructure.c', 'json.c', 'lines.c', 'log.c', 'mem.c', 'message.c', 'old_texts.c', 'paths.c', 'plain.c', 'program.c', 'project.c', 'quota.c', 'reason.c', 'record.c',
   'known_holds.c', 'neighbours.c',
-  'file.c', 'hba.c', 'major_upgrade.c', 'reaper.c', 'scan.c', 'secret.c', 'service_clock.c', 'serving.c', 'settings.c', 'shape.c', 'text.c', 'type_name.c',
+  'file.c', 'reaper.c', 'scan.c', 'secret.c', 'service_clock.c', 'serving.c', 'shape.c', 'text.c', 'type_name.c',
   include_directories: inc, dependencies: [jansson, dependency('threads')], pic: true)
 base_dep = declare_dependency(link_with: base, sources: shape_headers, include_directories: inc,
   dependencies: [jansson, dependency('threads')])

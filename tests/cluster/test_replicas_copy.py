@@ -15,7 +15,7 @@ import tempfile
 import pytest
 
 pytestmark = pytest.mark.long
-SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "types/replicas/postgresql/postgresql_data"
+SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "src/databases/engines/postgresql/postgresql_data"
 BIN = os.environ.get("PG_BIN") or max(glob.glob("/usr/lib/postgresql/*/bin"), default="")
 AS_POSTGRES = ("setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups")
 PRIMARY, REPLICA = 5501, 5502

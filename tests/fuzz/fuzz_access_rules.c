@@ -2,9 +2,9 @@
  * must stay the same when they are stored in the property Access_rules, or joined in one file. */
 #include <ctype.h>
 
-#include "base/hba.h"
+#include "databases/core/hba.h"
+#include "databases/engines/postgresql/rules.h"
 #include "input.h"
-#include "replicas/postgresql/rules.h"
 #include "scratch.h"
 
 #define HBA_FILE "data/pg_hba.conf"

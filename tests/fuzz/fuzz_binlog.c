@@ -2,8 +2,8 @@
  * transaction, and take its GTID from inside its event.  It does not look at checksums. */
 #include <inttypes.h>
 
+#include "databases/engines/mariadb/binlog.h"
 #include "input.h"
-#include "replicas/mariadb/binlog.h"
 #include "scratch.h"
 
 enum { TYPE_AT = 4, SERVER_AT = 5, SIZE_AT = 9, BODY_AT = 19, DOMAIN_AT = 27, GTID_END = 31 };

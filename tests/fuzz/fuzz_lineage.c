@@ -3,9 +3,9 @@
 #include <inttypes.h>
 
 #include "base/buf.h"
+#include "databases/backups/lineage.h"
+#include "databases/engines/postgresql/wal.h"
 #include "input.h"
-#include "replicas/backup/lineage.h"
-#include "replicas/postgresql/wal.h"
 
 #define MAJOR 1000
 

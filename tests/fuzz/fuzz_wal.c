@@ -4,7 +4,7 @@
 #include <fcntl.h>
 
 #include "base/buf.h"
-#include "replicas/postgresql/wal.h"
+#include "databases/engines/postgresql/wal.h"
 #include "scratch.h"
 #include "wal_writer.h"
 

@@ -103,7 +103,7 @@ MAY_BLOCK = {
 LAYERS = re.findall(r"'(.+?)'", re.search(r'^layers = \[(.*?)\]', (ROOT / 'meson.build').read_text(), re.S | re.M).group(1))
 
 # A module is pure if its first comment, or that of its header, says so.  These are pure, too.
-CORES = ['src/core/', 'src/api/hads/', 'src/node/clusterd/engine/', 'src/node/bus/frame.', 'src/network/pnm/config.',
+CORES = ['src/core/', 'src/databases/core/', 'src/api/hads/', 'src/node/clusterd/engine/', 'src/node/bus/frame.', 'src/network/pnm/config.',
          'src/storage/cfs/map.', 'src/storage/cfs/message.', 'src/cmd/timeline/timeline_']
 # Headers and calls that a core must not use, because it has no access to the outside world.
 CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](node/bus/bus|uv\.h|sys/socket|netdb|poll\.h|sys/epoll|sys/stat|'
@@ -269,7 +269,7 @@ def check_headers():
     """Each header must compile alone; public headers also as C99 and C++."""
     cc = shutil.which('cc') or shutil.which('gcc') or shutil.which('clang')
     flags = subprocess.run(['pkg-config', '--cflags', 'libuv', 'jansson', 'libcpg', 'libnl-route-3.0',
-                            'gnutls', 'libxml-2.0'], capture_output=True,
+                            'gnutls', 'libxml-2.0', 'libpq', 'libmariadb'], capture_output=True,
                            text=True).stdout.split()
     base = ['-I' + str(ROOT / 'src'), '-I' + str(ROOT / 'include'), '-I' + str(ROOT), '-I' + str(BUILD / 'src'), '-D_GNU_SOURCE',
             '-DPARHELION_PREFIX="/usr/cluster"', '-DPARHELION_VERSION="0"'] + flags

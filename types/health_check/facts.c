@@ -6,7 +6,7 @@
 
 #include "api/lib/ask.h"
 #include "base/clock.h"
-#include "replicas/health.h"
+#include "databases/instance/health.h"
 
 /* Empty if clusterd does not answer.  The caller calls shape_free(). */
 static const struct get_resource_reply *read_resource(const char *name)

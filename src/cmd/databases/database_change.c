@@ -5,13 +5,13 @@
 #include "api/lib/ask.h"
 #include "base/clock.h"
 #include "base/file.h"
-#include "base/hba.h"
-#include "base/settings.h"
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
 #include "cmd/databases/backup.h"
 #include "cmd/databases/database.h"
 #include "cmd/groups/steps.h"
+#include "databases/core/hba.h"
+#include "databases/core/settings.h"
 
 #define LOOK_MS	       50
 #define PROBE_ROUND_MS 3000 /* in this time the primary notices a new table */

@@ -1,6 +1,6 @@
 /* What the commit of level 3 changes for the databases of release 0.2.0. */
-#include "base/settings.h"
 #include "cmd/databases/database.h"
+#include "databases/core/settings.h"
 
 static void warn_of_lossy_settings(const struct cmdline *line, const struct resource_config *config)
 {

@@ -1,5 +1,5 @@
 /* cluster database compare.  The primary does the work, one batch of tables in each request
- * (types/replicas/compare.c).  So an interrupted command leaves at most one batch running. */
+ * (src/databases/shell/compare.c).  So an interrupted command leaves at most one batch running. */
 #include <stdio.h>
 
 #include "base/clock.h"

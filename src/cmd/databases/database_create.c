@@ -1,7 +1,6 @@
 /* cluster database create and remove: run the commands that an administrator would use, and print them. */
 #include <stdio.h>
 
-#include "base/settings.h"
 #include "cmd/common/client.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/common/view.h"
@@ -10,6 +9,7 @@
 #include "cmd/groups/client_steps.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt_impl.h"
+#include "databases/core/settings.h"
 
 enum { OPT_PORT = '4', OPT_READERS = '6', OPT_ADOPT = '8', OPT_EMPTY_UNLOGGED = 'U' };
 

@@ -1,17 +1,17 @@
 /* cluster database follow, handover and promote.  Each looks at the peer, and then changes the direction by
- * one commit.  The keepers do the rest (types/replicas/keeper_leader.c), so a second run only waits. */
+ * one commit.  The keepers do the rest (src/databases/shell/keeper_leader.c), so a second run only waits. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/random.h>
 #include <time.h>
 
-#include "base/anchor.h"
 #include "base/clock.h"
 #include "base/shapes/commands.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/databases/backup.h"
 #include "cmd/groups/steps.h"
+#include "databases/core/anchor.h"
 #include "observe/events/databases.h"
 
 #define LOOK_MS	 50

@@ -1,5 +1,5 @@
 /* cluster database restore --to.  One node recovers a backup while the database runs.  Only then are its data
- * exchanged, or given to a new database.  types/replicas/backup/restore.c has the steps on the nodes.
+ * exchanged, or given to a new database.  src/databases/backups/restore.c has the steps on the nodes.
  *
  * The same command finds an interrupted restore by its id, and goes on with it. */
 #include <errno.h>
@@ -8,7 +8,6 @@
 
 #include "base/clock.h"
 #include "base/json.h"
-#include "base/settings.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
@@ -17,6 +16,7 @@
 #include "cmd/groups/address_check.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt_impl.h"
+#include "databases/core/settings.h"
 
 #define LOOK_MS	    100
 #define ELECTION_MS 60000

@@ -1,6 +1,6 @@
 /* Brings back databases whose configuration was restored.  The keepers find the copies, and the first
- * election takes the newest (types/replicas/keeper_restore.c).  This file waits for that, and says what is
- * missing.
+ * election takes the newest (src/databases/shell/keeper_restore.c).  This file waits for that, and says what
+ * is missing.
  *
  * The caller of databases_await_restored() must keep this true:
  *   - It restores no table rgm_el_*, and has asked to bring all groups of a new database online.

@@ -1,8 +1,8 @@
 /* cluster database upgrade.  The property Upgrade has its state (base/major_upgrade.h), and the keepers do
  * the work.  Functions that return int: EXIT_OK, or the exit code after an error message. */
 #pragma once
-#include "base/major_upgrade.h"
 #include "cmd/databases/database.h"
+#include "databases/core/major_upgrade.h"
 
 struct upgrade_run {
 	struct cmdline line; /* a copy, so that going back can get more time */

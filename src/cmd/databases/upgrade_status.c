@@ -2,8 +2,8 @@
 #include <inttypes.h>
 
 #include "base/json.h"
-#include "base/major_upgrade.h"
 #include "cmd/databases/database.h"
+#include "databases/core/major_upgrade.h"
 
 static const char *old_copy_state(const struct database *db, const struct major_upgrade *u)
 {

@@ -1,6 +1,6 @@
 events = static_library('events', 'alert_queue.c', 'changes.c', 'checks.c', 'databases.c', 'feed.c', 'last_panic.c', 'metrics.c', 'problems.c', 'replica.c', 'status.c', 'patience_text.c', 'takeover.c', 'timer_warning.c', 'undeclared.c',
   include_directories: inc, dependencies: base_dep)
-events_dep = declare_dependency(link_with: events, dependencies: mount_dep)
+events_dep = declare_dependency(link_with: events, dependencies: [mount_dep, database_core_dep])
 
 mirror = static_library('mirror', 'mirror.c', include_directories: inc, dependencies: [events_dep, varlink_dep])
 mirror_dep = declare_dependency(link_with: mirror, dependencies: [events_dep, varlink_dep])

@@ -10,8 +10,8 @@
 
 #include "base/macros.h"
 #include "cmd/databases/moment.h"
-#include "replicas/backup/catalog.h"
-#include "replicas/backup/lineage.h"
+#include "databases/backups/catalog.h"
+#include "databases/backups/lineage.h"
 
 static void test_a_lineage_skips_unused_majors_and_begins_at_a_restore(void **state)
 {

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "replicas/mariadb/gtid.h"
+#include "databases/engines/mariadb/gtid.h"
 
 #define TERM ",2000000000-7-3" /* of the server 7 */
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "base/hba.h"
+#include "databases/core/hba.h"
 
 static void files_become_properties(void **state)
 {

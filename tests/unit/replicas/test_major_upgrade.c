@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "base/major_upgrade.h"
+#include "databases/core/major_upgrade.h"
 
 static const struct major_upgrade example = { .phase = UPGRADE_SWITCHED,
 					      .from = 15,

@@ -6,9 +6,9 @@
 
 #include <cmocka.h>
 
-#include "base/settings.h"
-#include "replicas/lag_clock.h"
-#include "replicas/waited_set.h"
+#include "databases/core/lag_clock.h"
+#include "databases/core/settings.h"
+#include "databases/core/waited_set.h"
 
 enum { NODES = 4, SUBSETS = 1 << NODES, SETS = SUBSETS * (NODES + 1) };
 

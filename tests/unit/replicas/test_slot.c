@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "replicas/postgresql/slot.h"
+#include "databases/engines/postgresql/slot.h"
 
 #define SEGMENT 100
 #define PHYSICAL(...)                       \

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/file.h"
-#include "replicas/postgresql/wal.h"
+#include "databases/engines/postgresql/wal.h"
 
 enum { SEGMENT = 1 << 20, OLD = 2 * SEGMENT, NEW = 3 * SEGMENT, FIRST = 40, RECORD = 32 };
 #define CONTROL_FILE "global/pg_control"

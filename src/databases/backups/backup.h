@@ -1,0 +1,153 @@
+/* Backups and restores: what they need from a database, and what the parts in this folder share.
+ * "Backups" in ../README.md has the design. */
+#pragma once
+#include "databases/backups/catalog.h"
+#include "databases/backups/lineage.h"
+#include "databases/instance/database.h"
+
+#define RESTORE_TO_END INT64_MAX
+
+/* The place that the property Backup names. */
+struct repository {
+	struct instance *in;
+	char *place;
+	char *bucket, *path;	   /* bucket NULL: the path is a directory */
+	char *key_id, *key_secret; /* for S3 */
+	char *config;		   /* the file for the programs that use it */
+	/* Called each second while such a program runs.  May be NULL. */
+	void (*tick)(struct repository *repo);
+	const void *tick_data;
+};
+
+/* The running database whose log is archived. */
+struct source {
+	char series[64];
+	struct lineage lineage;
+};
+
+struct recovery {
+	struct backup backup;
+	struct lineage lineage; /* of the log that is replayed */
+	int64_t to_us;		/* or RESTORE_TO_END */
+	uint64_t major;		/* of the result */
+	const char *dir;	/* of the result */
+};
+
+/* All of these may take any time, and never run in the keeper. */
+struct backup_engine {
+	bool has_differential;
+	/* Whether this node has the programs, and the settings fit. */
+	int (*validate)(struct repository *repo, struct err *err);
+	void (*add_config)(const struct repository *repo, struct buf *text);
+
+	int (*list)(struct repository *repo, struct backups *ret, struct err *err);
+	/* Appends the names in the directory of a series, among them MAJOR.history in hexadecimal. */
+	int (*list_series)(struct repository *repo, const char *series, struct strlist *ret, struct err *err);
+	int (*read_history)(struct repository *repo, const char *series, uint64_t major, char **ret,
+			    struct err *err);
+	int (*write_history)(struct repository *repo, const struct source *source, struct err *err);
+
+	/* Makes the repository take the log of this server, whose version or identity may be new.
+	 * -EAGAIN: the server must restart first. */
+	int (*open)(struct repository *repo, struct source *ret, struct err *err);
+	/* Called each second.  1: the archive has all finished files of the log. */
+	int (*archive)(struct repository *repo, const struct source *source, struct err *err);
+	/* Commits a transaction, and finishes the present file of the log. */
+	int (*finish_file)(struct instance *in, struct err *err);
+	/* On a replica, called each second.  May be NULL. */
+	int (*stand_by)(struct repository *repo, uint32_t primary, struct err *err);
+	/* 1: the archive has the log from that backup on, up to the files that wait to be archived. */
+	int (*has_log_since)(struct repository *repo, const struct source *source,
+			     const struct backup *backup, struct err *err);
+	int (*take)(struct repository *repo, const struct source *source, bool full, struct err *err);
+	/* Deletes the first `count` backups, and the log that only they need. */
+	int (*expire)(struct repository *repo, const struct backups *backups, size_t count, struct err *err);
+
+	/* Fails if a recovery on this node could not work, or could write into the present data.
+	 * backup NULL: of any backup. */
+	int (*check_recovery)(struct instance *in, const struct backup *backup, struct err *err);
+	int (*unpack)(struct repository *repo, const struct recovery *recovery, struct err *err);
+	/* Replays the log, and leaves a database that was shut down in order. */
+	int (*replay)(struct repository *repo, const struct recovery *recovery, struct err *err);
+	/* Other data have replaced those of the instance.  May be NULL. */
+	int (*forget_data)(struct instance *in, struct err *err);
+};
+
+static inline bool backup_is_set(const struct instance *in)
+{
+	return *method_str(in->m, "Backup", "");
+}
+
+/* The log of a follower is its peer's to archive. */
+static inline bool backup_is_active(const struct instance *in)
+{
+	return backup_is_set(in) && !method_bool(in->m, "Follows", false);
+}
+
+/* ---- repository.c ---- */
+
+/* name: of the file of the configuration in run_dir; NULL: one for this process, which is removed again. */
+int repository_init(struct repository *repo, struct instance *in, const char *name, struct err *err);
+void repository_done(struct repository *repo);
+char *repository_work_dir(const struct instance *in); /* the user may write it; caller frees */
+/* Runs a program as the user of the database.  *ret_output (may be NULL): all that it has printed. */
+int repository_run(struct repository *repo, const char *const argv[], char **ret_output, struct err *err);
+int repository_remove_dir(struct repository *repo, const char *dir, struct err *err); /* on this node */
+int repository_newest_major(struct repository *repo, const char *series, uint64_t *ret, struct err *err);
+int repository_read_lineage(struct repository *repo, const char *series, uint64_t major, struct lineage *ret,
+			    struct err *err);
+/* The newest backup that has ended before to_us, and the lineage that went on from it. */
+int repository_plan(struct repository *repo, int64_t to_us, struct recovery *ret, struct err *err);
+
+/* ---- place.c ---- */
+
+int place_parse(struct repository *repo, struct err *err);
+/* A text that is equal on the nodes that see the same directory; "" for S3.  Caller frees. */
+int place_read_mark(const struct repository *repo, char **ret, struct err *err);
+int backup_validate(struct instance *in, struct err *err);
+
+/* ---- task.c: work in a child process, which a command asks for and watches through files in run_dir ---- */
+
+typedef int task_fn(struct instance *in, const json_t *request, struct err *err);
+/* name NULL: the task writes no reports.  No process of a task outlives it, or its parent. */
+pid_t task_start(struct instance *in, const char *name, task_fn *work, const json_t *request);
+bool task_has_ended(pid_t *pid);			 /* then *pid is 0 */
+void task_progress(const char *fmt, ...) _printf_(1, 2); /* within a task */
+/* {id, state, text, pid}; the state is "running", "done" or "failed".  NULL: none.  Caller decrefs. */
+json_t *task_report(const struct instance *in, const char *name);
+bool task_is_running(const struct instance *in, const char *name);
+json_t *task_take_request(const struct instance *in, const char *name); /* NULL: none; caller decrefs */
+void task_answer(const struct instance *in, const char *name, const json_t *request, const struct err *err);
+/* Sends the request if it is new, and returns the report when its text differs from `seen`. */
+int task_await(const struct instance *in, const char *name, const json_t *request, json_t **ret,
+	       struct err *err);
+/* A file of JSON in run_dir. */
+json_t *run_file_read(const struct instance *in, const char *name, const char *suffix);
+void run_file_write(const struct instance *in, const char *name, const char *suffix, const json_t *json);
+
+/* ---- archiver.c, schedule.c ---- */
+
+int archiver_start(const struct method *m, struct err *err);
+int archiver_stop(const struct method *m, struct err *err);
+int archiver_run(struct instance *in, struct err *err);
+/* The request: {since_ms, archives, primary}; `primary` is the id of a node. */
+task_fn schedule_run;
+
+/* ---- restore.c ---- */
+
+int restore_plan(struct instance *in, const json_t *request, json_t **ret, struct err *err);
+task_fn restore_prepare, restore_remove_remains;
+int restore_state(struct instance *in, const json_t *request, json_t **ret, struct err *err);
+int restore_commit(struct instance *in, const json_t *request, json_t **ret, struct err *err);
+int restore_yield(struct instance *in, const json_t *request, json_t **ret, struct err *err);
+int restore_install(struct instance *in, const json_t *request, json_t **ret, struct err *err);
+int restore_finish(struct instance *in, const json_t *request, json_t **ret, struct err *err);
+void restore_find_remains(const struct instance *in, char problem[static FINDING_BYTES]);
+char *time_text(int64_t seconds); /* in UTC; caller frees */
+
+/* ---- status.c, tool.c ---- */
+
+struct keeper;
+/* Starts the archiver when it is needed, and puts its report into the values and the findings. */
+void backup_add_status(struct keeper *k, struct findings *found);
+int backup_tool_run(struct instance *in, struct err *err);

@@ -1,0 +1,189 @@
+/* Runs the programs that use the repository, and finds in it what a restore needs. */
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/pidfd.h>
+#include <sys/wait.h>
+
+#include "base/file.h"
+#include "databases/backups/backup.h"
+
+#define OUTPUT_MAX_BYTES (256 << 20)
+#define LOGGED_BYTES	 4096
+#define TICK_MS		 1000
+#define OWN_CONFIG	 "repository-"
+
+char *repository_work_dir(const struct instance *in)
+{
+	return xasprintf("%s/backup", in->run_dir);
+}
+
+int repository_init(struct repository *repo, struct instance *in, const char *name, struct err *err)
+{
+	_cleanup_free_ char *own = xasprintf(OWN_CONFIG "%d.conf", getpid()), *work = repository_work_dir(in);
+	_cleanup_(buf_done) struct buf text = { 0 };
+	int r;
+
+	*repo = (struct repository){ .in = in, .place = xstrdup(method_str(in->m, "Backup", "")) };
+	r = place_parse(repo, err) ?: instance_make_dir(in, work, 0700, err);
+	if (r < 0)
+		return r;
+	in->db->backups->add_config(repo, &text);
+	repo->config = xasprintf("%s/%s", in->run_dir, name ?: own);
+	return MIN(instance_write(in, name ?: own, text.s, err), 0);
+}
+
+void repository_done(struct repository *repo)
+{
+	if (repo->config && text_after(strrchr(repo->config, '/') + 1, OWN_CONFIG))
+		(void)unlink(repo->config);
+	free(repo->place);
+	free(repo->bucket);
+	free(repo->path);
+	free(repo->key_id);
+	free(repo->key_secret);
+	free(repo->config);
+	*repo = (struct repository){ 0 };
+}
+
+/* ---- programs ---- */
+
+/* The log of the server gets the end of the output, and err the first line that names an error. */
+static int explain_failure(const struct instance *in, const char *output, size_t len, struct err *err)
+{
+	_cleanup_close_ int log = open(in->log_path, O_WRONLY | O_APPEND | O_CLOEXEC);
+	const char *tail = output + len - MIN(len, (size_t)LOGGED_BYTES);
+	const char *line = strstr(tail, "ERROR") ?: strstr(tail, "error:") ?: tail;
+
+	(void)file_write_fd(log, tail, strlen(tail)); /* err has the main part */
+	return err_set(err, -EIO, "%.*s", *line ? (int)strcspn(line, "\n") : 64,
+		       *line ? line : "a program has ended without a message");
+}
+
+int repository_run(struct repository *repo, const char *const argv[], char **ret_output, struct err *err)
+{
+	_cleanup_close_ int memory = memfd_create("output", MFD_CLOEXEC), ended = -1;
+	_cleanup_free_ char *path = xasprintf("/proc/self/fd/%d", memory), *output = NULL;
+	struct instance with_own_log = *repo->in;
+	int status = 0, r;
+	size_t len;
+	pid_t pid;
+
+	with_own_log.log_path = path;
+	pid = instance_spawn(&with_own_log, argv, (const char *const[]){ "LC_ALL=C", NULL }, SIGKILL, err);
+	if (pid < 0)
+		return pid;
+	ended = pidfd_open(pid, 0);
+	while (waitpid(pid, &status, WNOHANG) == 0)
+		if (poll(&(struct pollfd){ .fd = ended, .events = POLLIN }, 1, TICK_MS) == 0 && repo->tick)
+			repo->tick(repo);
+	r = file_read(path, OUTPUT_MAX_BYTES, &output, &len, err);
+	if (r == 0 && status != 0)
+		return explain_failure(repo->in, output, len, err);
+	if (r == 0 && ret_output)
+		*ret_output = TAKE_PTR(output);
+	return r;
+}
+
+/* The user may have put links into it, but may not write the directory above. */
+int repository_remove_dir(struct repository *repo, const char *dir, struct err *err)
+{
+	const char *const argv[] = { "/usr/bin/find", dir, "-xdev", "-mindepth", "1", "-delete", NULL };
+	int r;
+
+	if (access(dir, F_OK) < 0)
+		return 0;
+	r = repository_run(repo, argv, NULL, err);
+	return r ?: rmdir(dir) < 0 ? err_set(err, -errno, "cannot remove %s: %s", dir, strerror(errno)) : 0;
+}
+
+/* ---- lineages ---- */
+
+/* The highest major below `limit` that has a history; 0: none. */
+static uint64_t major_below(const struct strlist *names, uint64_t limit)
+{
+	uint64_t found = 0;
+
+	FOR_ALL(name, *names) {
+		uint64_t major = text_ends_with(name, ".history") ? strtoull(name, NULL, 16) : 0;
+
+		found = major < limit ? MAX(found, major) : found;
+	}
+	return found;
+}
+
+int repository_newest_major(struct repository *repo, const char *series, uint64_t *ret, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	int r = repo->in->db->backups->list_series(repo, series, &names, err);
+
+	if (r == 0)
+		*ret = major_below(&names, UINT64_MAX);
+	return r;
+}
+
+int repository_read_lineage(struct repository *repo, const char *series, uint64_t major, struct lineage *ret,
+			    struct err *err)
+{
+	_cleanup_free_ char *text = NULL;
+	int r = major > 1 ? repo->in->db->backups->read_history(repo, series, major, &text, err) : 0;
+
+	if (r == 0)
+		lineage_parse(text ?: "", major, ret);
+	return r;
+}
+
+/* A later major replaces an earlier one, unless a restore lies between them: then they begin differently. */
+static int find_last_lineage(struct repository *repo, const struct backup *backup, struct lineage *ret,
+			     struct err *err)
+{
+	_cleanup_(lineage_done) struct lineage own = { 0 };
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	int r = repo->in->db->backups->list_series(repo, backup->series, &names, err);
+
+	r = r ?: repository_read_lineage(repo, backup->series, backup->major, &own, err);
+	for (uint64_t major = UINT64_MAX; r == 0;) {
+		major = MAX(major_below(&names, major), backup->major);
+		r = repository_read_lineage(repo, backup->series, major, ret, err);
+		if (r == 0 && ret->v[0].major == own.v[0].major)
+			return 0;
+		lineage_done(ret);
+	}
+	return r;
+}
+
+static int refuse_time(const struct repository *repo, const struct backups *backups, struct err *err)
+{
+	_cleanup_free_ char *first = backups->n ? time_text(backups->v[0].ended + 1) : NULL;
+
+	if (!first)
+		return err_set(err, -ENOENT, "%s has no backup of this database", repo->place);
+	return err_set(err, -ENOENT, "no usable backup has ended before that time; the earliest time is %s",
+		       first);
+}
+
+/* A backup is passed over if its end was never acknowledged, so that the next primary did not have it. */
+int repository_plan(struct repository *repo, int64_t to_us, struct recovery *ret, struct err *err)
+{
+	_cleanup_(backups_done) struct backups backups = { 0 };
+	_cleanup_free_ char *mark = NULL;
+	int r = place_read_mark(repo, &mark, err) ?: repo->in->db->backups->list(repo, &backups, err);
+
+	for (size_t i = backups.n; r == 0 && i--;) {
+		const struct backup *backup = &backups.v[i];
+
+		if (backup->ended >= to_us / 1000000)
+			continue;
+		r = find_last_lineage(repo, backup, &ret->lineage, err);
+		if (r == 0 && lineage_has(&ret->lineage, backup->major, backup->last)) {
+			ret->backup = *backup;
+			ret->to_us = to_us;
+			return 0;
+		}
+		lineage_done(&ret->lineage);
+	}
+	return r ?: refuse_time(repo, &backups, err);
+}

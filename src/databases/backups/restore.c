@@ -1,0 +1,404 @@
+/* The steps of a restore on one node.  Each may be repeated.  src/cmd/databases/database_recover.c has their
+ * order.
+ *
+ *     prepare   recovers a backup in DATA_DIR.restore, while the database runs
+ *     commit    notes that the database is stopped for it
+ *     yield     on the other nodes: their data count in no election until they have followed a primary
+ *     install   exchanges the directories, or gives the data to a new database
+ *     finish    forgets the restore
+ *
+ * The file RESOURCE:restore beside the memory has the state on the node that prepares. */
+#include <errno.h>
+#include <fcntl.h>
+#include <ftw.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <time.h>
+
+#include "api/lib/ask.h"
+#include "base/clock.h"
+#include "base/file.h"
+#include "base/scan.h"
+#include "databases/backups/backup.h"
+#include "databases/instance/control.h"
+#include "databases/instance/memory.h"
+
+#define STATE_VERSION 1
+#define SPARE_MAJORS  20 /* for elections while the restore is prepared */
+#define ABANDONED_S   120
+#define OPEN_DIRS     16
+
+char *time_text(int64_t seconds)
+{
+	time_t when = (time_t)seconds;
+	struct tm tm = { 0 };
+	char text[40] = "";
+
+	(void)strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S UTC", gmtime_r(&when, &tm) ?: &tm);
+	return xstrdup(text);
+}
+
+static char *stage_dir(const struct instance *in)
+{
+	return xasprintf("%s.restore", in->data_dir);
+}
+
+static int fail_on(const char *verb, const char *path, struct err *err)
+{
+	return err_set(err, -errno, "cannot %s %s: %s", verb, path, strerror(errno));
+}
+
+static int64_t inode_of(const char *path)
+{
+	struct stat st;
+
+	return lstat(path, &st) == 0 ? (int64_t)st.st_ino : 0;
+}
+
+/* ---- the state: {version, id, major, identity, inode, term}; `term` from the commit on ---- */
+
+static char *state_path(const struct instance *in)
+{
+	return xasprintf("/var/cluster/replicas/%s:restore", in->m->rs);
+}
+
+static json_t *read_state(const struct instance *in, const json_t *request)
+{
+	_cleanup_free_ char *path = state_path(in);
+	_cleanup_json_ json_t *state = json_load_file(path, 0, NULL);
+
+	if (ju_int(state, "version", 0) != STATE_VERSION ||
+	    !streq(ju_str(state, "id", ""), ju_str(request, "id", "-")))
+		return NULL;
+	return TAKE_PTR(state);
+}
+
+static int need_state(const struct instance *in, const json_t *request, json_t **ret, struct err *err)
+{
+	*ret = read_state(in, request);
+	return *ret ? 0 : err_set(err, -ENOENT, "another restore has replaced this one");
+}
+
+static int write_state(const struct instance *in, const json_t *state, struct err *err)
+{
+	_cleanup_free_ char *path = state_path(in), *text = state ? ju_dump(state) : NULL;
+
+	if (state)
+		return file_write(path, text, strlen(text), 0644, true, err);
+	return unlink(path) < 0 && errno != ENOENT ? fail_on("remove", path, err) : 0;
+}
+
+void restore_find_remains(const struct instance *in, char problem[static FINDING_BYTES])
+{
+	_cleanup_free_ char *stage = stage_dir(in);
+	struct stat st;
+
+	if (stat(stage, &st) == 0 && realtime_ms() / 1000 - st.st_mtime > ABANDONED_S &&
+	    !task_is_running(in, "restore"))
+		finding_add(problem, "a restore was not finished; run it again, or delete %s", stage);
+}
+
+static int read_term(const struct instance *in, int64_t *ret_term, int64_t *ret_major, struct err *err)
+{
+	_cleanup_shape_ const struct get_resource_reply *role = NULL;
+
+	if (ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(in->m, "Role", "")),
+		     get_resource_reply, &role, err) != SCHA_ERR_NOERR)
+		return -EIO;
+	*ret_term = role->election.term;
+	*ret_major = role->election.record.major;
+	return 0;
+}
+
+/* `used`: no election so far can have given a higher major to this node (rule 7). */
+int restore_state(struct instance *in, const json_t *request, json_t **ret, struct err *err)
+{
+	_cleanup_free_ char *stage = stage_dir(in);
+	int64_t term = 0, major = 0;
+	int r = read_term(in, &term, &major, err);
+
+	if (r < 0)
+		return r;
+	memory_load(in);
+	*ret = read_state(in, request) ?: json_object();
+	ju_set_bool(*ret, "is_prepared", ju_int(*ret, "inode", -1) == inode_of(stage));
+	ju_set_int(*ret, "used", MAX(major, in->memory.major_offset + term));
+	return 0;
+}
+
+/* ---- plan and prepare ---- */
+
+/* For --into: the new data directory has the same parent as data_dir. */
+static char *dir_beside(const struct instance *in, const char *name)
+{
+	return xasprintf("%.*s/%s", (int)(strrchr(in->data_dir, '/') - in->data_dir), in->data_dir, name);
+}
+
+static int check_room(const struct instance *in, uint64_t bytes, struct err *err)
+{
+	_cleanup_free_ char *above = dir_beside(in, "");
+	struct statvfs space;
+
+	if (statvfs(above, &space) < 0 || space.f_bavail * space.f_frsize > bytes + bytes / 8)
+		return 0;
+	return err_set(err, -ENOSPC, "the disk of %s has no room for %" PRIu64 " MiB beside the present data",
+		       above, (bytes + bytes / 8) >> 20);
+}
+
+static int check_target(struct instance *in, const json_t *request, const struct backup *backup,
+			struct err *err)
+{
+	const char *into = ju_str(request, "into", NULL);
+	_cleanup_free_ char *dir = into ? dir_beside(in, into) : NULL;
+	struct data_facts facts = { 0 };
+	struct stat st;
+	int r = into ? 0 : in->db->inspect(in, &facts, err);
+
+	if (into && (strchr(into, '/') || *into == '.'))
+		return err_set(err, -EINVAL, "%s is no name of a database", into);
+	if (dir)
+		FOR_NAMES(name, "%s", dir)
+			return err_set(err, -EEXIST, "%s is not empty; move its data away", dir);
+	if (lstat(in->data_dir, &st) == 0 && S_ISLNK(st.st_mode) && !into)
+		return err_set(err, -ENOTSUP, "%s is a link, so it cannot be exchanged; use --into NAME",
+			       in->data_dir);
+	if (r == 0 && *facts.identity && !streq(facts.identity, backup->identity))
+		return err_set(err, -EEXIST,
+			       "at that time the database had another identity, as before an upgrade; "
+			       "restore it with --into NAME");
+	return r;
+}
+
+static int make_plan(struct repository *repo, const json_t *request, struct recovery *ret, struct err *err)
+{
+	struct instance *in = repo->in;
+	int r = repository_plan(repo, ju_int(request, "to_us", RESTORE_TO_END), ret, err);
+
+	r = r ?: in->db->backups->check_recovery(in, &ret->backup, err);
+	return r ?: check_target(in, request, &ret->backup, err);
+}
+
+static void recovery_done(struct recovery *recovery)
+{
+	lineage_done(&recovery->lineage);
+}
+
+/* `restored_since`: the database was restored once more, and the archive has no usable backup of that. */
+int restore_plan(struct instance *in, const json_t *request, json_t **ret, struct err *err)
+{
+	_cleanup_(repository_done) struct repository repo = { 0 };
+	_cleanup_(recovery_done) struct recovery plan = { 0 };
+	_cleanup_free_ char *stage = stage_dir(in);
+	int r = repository_init(&repo, in, NULL, err) ?: make_plan(&repo, request, &plan, err);
+	uint64_t newest = 0;
+
+	if (r == 0 && plan.to_us == RESTORE_TO_END)
+		r = repository_newest_major(&repo, plan.backup.series, &newest, err);
+	if (r == 0 && !inode_of(stage))
+		r = check_room(in, plan.backup.bytes, err);
+	if (r == 0)
+		*ret = ju_pack("{sb,ss,sI,sI}", "restored_since", newest > lineage_major(&plan.lineage),
+			       "label", plan.backup.label, "ended", (json_int_t)plan.backup.ended, "bytes",
+			       (json_int_t)plan.backup.bytes);
+	return r;
+}
+
+static uint64_t counted_bytes; /* nftw() passes no context */
+
+static int count_file(const char *path, const struct stat *st, int type, struct FTW *ftw)
+{
+	counted_bytes += type == FTW_F ? (uint64_t)st->st_blocks * 512 : 0;
+	return 0;
+}
+
+static void tell_percent(struct repository *repo)
+{
+	const struct recovery *plan = repo->tick_data;
+
+	counted_bytes = 0;
+	(void)nftw(plan->dir, count_file, OPEN_DIRS, FTW_PHYS);
+	task_progress("unpacking the backup: %" PRIu64 " %%",
+		      MIN(counted_bytes * 100 / (plan->backup.bytes + 1), UINT64_C(99)));
+}
+
+/* Certificates, keys and the configuration do not go back in time. */
+static int copy_own_files(struct repository *repo, const struct recovery *plan, struct err *err)
+{
+	static const char *const ends[] = { ".conf", ".crl", ".crt", ".key", ".keytab", ".pem" };
+	struct data_facts facts = { 0 };
+	int r = repo->in->db->inspect(repo->in, &facts, err);
+
+	FOR_NAMES(name, "%s", repo->in->data_dir) {
+		_cleanup_free_ char *path = xasprintf("%s/%s", repo->in->data_dir, name);
+
+		if (r == 0 && streq(facts.identity, plan->backup.identity) && strrchr(name, '.') &&
+		    IS_ONE_OF(strrchr(name, '.'), ends))
+			r = repository_run(repo,
+					   (const char *const[]){ "/bin/cp", "-d", "--remove-destination",
+								  "--preserve=mode", path, plan->dir, NULL },
+					   NULL, err);
+	}
+	return r;
+}
+
+static int sync_dir(const char *dir, struct err *err)
+{
+	_cleanup_close_ int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	return fd < 0 || syncfs(fd) < 0 ? fail_on("sync", dir, err) : 0;
+}
+
+static int recover(struct repository *repo, const struct recovery *plan, struct err *err)
+{
+	const struct backup_engine *engine = repo->in->db->backups;
+	int r = check_room(repo->in, plan->backup.bytes, err)
+			?: instance_make_dir(repo->in, plan->dir, 0700, err);
+
+	repo->tick = tell_percent;
+	repo->tick_data = plan;
+	r = r ?: engine->unpack(repo, plan, err);
+	repo->tick = NULL;
+	r = r ?: copy_own_files(repo, plan, err) ?: engine->replay(repo, plan, err) ?: sync_dir(plan->dir, err);
+	if (r < 0)
+		(void)repository_remove_dir(repo, plan->dir, NULL); /* the first error counts */
+	return r;
+}
+
+/* The result gets a major that neither an election nor the archive has. */
+int restore_prepare(struct instance *in, const json_t *request, struct err *err)
+{
+	_cleanup_(repository_done) struct repository repo = { 0 };
+	_cleanup_free_ char *stage = stage_dir(in);
+	_cleanup_(recovery_done) struct recovery plan = { .dir = stage };
+	_cleanup_json_ json_t *state = NULL;
+	uint64_t archived = 0;
+	int r;
+
+	r = repository_init(&repo, in, "restore.conf", err) ?: make_plan(&repo, request, &plan, err);
+	r = r ?: repository_newest_major(&repo, plan.backup.series, &archived, err);
+	r = r ?: write_state(in, NULL, err) ?: repository_remove_dir(&repo, stage, err);
+	plan.major = MAX(archived, (uint64_t)ju_int(request, "used", 0)) + SPARE_MAJORS;
+	r = r ?: recover(&repo, &plan, err);
+	if (r < 0)
+		return r;
+	state = ju_pack("{si,ss,sI,ss,sI}", "version", STATE_VERSION, "id", ju_str(request, "id", ""),
+			"major", (json_int_t)plan.major, "identity", plan.backup.identity, "inode",
+			(json_int_t)inode_of(stage));
+	return write_state(in, state, err);
+}
+
+/* Without a state, the directory is what a recovery has left when its node failed. */
+int restore_remove_remains(struct instance *in, const json_t *request, struct err *err)
+{
+	_cleanup_free_ char *stage = stage_dir(in), *state = state_path(in);
+
+	return access(state, F_OK) == 0 ? 0
+					: repository_remove_dir(&(struct repository){ .in = in }, stage, err);
+}
+
+/* ---- the database is stopped ---- */
+
+int restore_commit(struct instance *in, const json_t *request, json_t **ret, struct err *err)
+{
+	int r = need_state(in, request, ret, err);
+
+	if (r < 0)
+		return r;
+	ju_set_int(*ret, "term", ju_int(request, "term", 0));
+	return write_state(in, *ret, err);
+}
+
+/* The keeper has the memory while it runs. */
+static int lock_instance(struct instance *in, struct err *err)
+{
+	int lock = control_lock(method_str(in->m, "Role", ""), false, NULL);
+
+	memory_load(in);
+	return lock < 0 ? err_set(err, lock, "its instance still runs; run the command again") : lock;
+}
+
+/* From now on each promotion of this node gives a major above that of the restored data. */
+static int step_back(struct instance *in, int64_t major, struct err *err)
+{
+	struct memory memory = in->memory;
+	int64_t term = 0, elected = 0;
+	int r = read_term(in, &term, &elected, err);
+
+	memory.state = MIN(memory.state, (typeof(memory.state))DATA_BEHIND);
+	memory.progress = 0;
+	memory.major_offset = MAX(memory.major_offset, major - term);
+	return r ?: memory_save(in, &memory, err);
+}
+
+int restore_yield(struct instance *in, const json_t *request, json_t **ret, struct err *err)
+{
+	_cleanup_close_ int lock = lock_instance(in, err);
+
+	return lock < 0 ? lock : step_back(in, ju_int(request, "major", 0), err);
+}
+
+/* The present data never have the name of the stage, which the next restore deletes. */
+static int exchange(struct instance *in, const json_t *state, const char *kept, struct err *err)
+{
+	_cleanup_free_ char *stage = stage_dir(in);
+	int64_t restored = ju_int(state, "inode", -1);
+	int r = instance_make_dir(in, in->data_dir, 0700, err);
+
+	if (r < 0 || inode_of(in->data_dir) == restored)
+		return r;
+	if (inode_of(stage) == restored && renameat2(AT_FDCWD, stage, AT_FDCWD, kept, RENAME_NOREPLACE) < 0)
+		return fail_on("make", kept, err);
+	if (inode_of(kept) != restored)
+		return err_set(err, -ENOENT, "%s is gone; restore on another node, with -n", stage);
+	if (renameat2(AT_FDCWD, kept, AT_FDCWD, in->data_dir, RENAME_EXCHANGE) < 0)
+		return fail_on("exchange", in->data_dir, err);
+	(void)rmdir(kept); /* if there were no data */
+	return 0;
+}
+
+static int install_in_place(struct instance *in, const json_t *state, char **ret_kept, struct err *err)
+{
+	_cleanup_close_ int lock = lock_instance(in, err);
+	int64_t major = ju_int(state, "major", 0);
+	struct memory memory;
+	int r = MIN(lock, 0) ?: step_back(in, major, err);
+
+	*ret_kept = xasprintf("%s.before-restore-%" PRId64, in->data_dir, major);
+	r = r ?: exchange(in, state, *ret_kept, err) ?: sync_dir(in->data_dir, err);
+	if (r == 0 && in->db->backups->forget_data)
+		r = in->db->backups->forget_data(in, err);
+	memory = in->memory;
+	memory.state = DATA_COMPLETE;
+	text_printf(memory.identity, sizeof memory.identity, "%s", ju_str(state, "identity", ""));
+	return r ?: memory_save(in, &memory, err);
+}
+
+static int install_beside(const struct instance *in, const json_t *state, const char *dir, struct err *err)
+{
+	_cleanup_free_ char *stage = stage_dir(in);
+
+	if (inode_of(dir) != ju_int(state, "inode", -1) && rename(stage, dir) < 0)
+		return fail_on("make", dir, err);
+	return sync_dir(dir, err);
+}
+
+/* `dir`: that of the new database, or the one that has the former data; "": there were none. */
+int restore_install(struct instance *in, const json_t *request, json_t **ret, struct err *err)
+{
+	const char *into = ju_str(request, "into", NULL);
+	_cleanup_free_ char *dir = into ? dir_beside(in, into) : NULL;
+	int r = need_state(in, request, ret, err);
+
+	r = r ?: into ? install_beside(in, *ret, dir, err) : install_in_place(in, *ret, &dir, err);
+	if (r == 0)
+		ju_set_str(*ret, "dir", inode_of(dir) ? dir : "");
+	return r;
+}
+
+int restore_finish(struct instance *in, const json_t *request, json_t **ret, struct err *err)
+{
+	*ret = read_state(in, request);
+	return *ret ? write_state(in, NULL, err) : 0;
+}

@@ -1,0 +1,266 @@
+/* Watches the archive, and takes the backups that are due or asked for.  All that it knows is in the
+ * repository, so the next primary goes on where this one has stopped. */
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "databases/backups/backup.h"
+
+#define ROUND_MS 500
+#define OPEN_MS	 3000	/* pause after a failure */
+#define LIST_MS	 600000 /* somebody may delete backups, or a quiet store may go down */
+#define RETRY_MS 60000	/* after a backup has failed */
+
+struct schedule {
+	struct instance *in;
+	const struct backup_engine *engine;
+	const json_t *duty;
+	struct repository repo;
+	struct source source; /* lineage.n 0: the repository is not open */
+	char *mark;
+
+	struct err trouble; /* of the archive */
+	bool drained;	    /* the archive has all finished log files */
+	json_t *flush;	    /* a request that waits for `drained` */
+
+	int64_t list_ms;      /* when the list of backups must be read again */
+	bool listed;	      /* that list was read at least once */
+	struct backup newest; /* of this lineage; ended 0: none */
+	bool covered;	      /* the archive has all log since `newest` */
+	bool needs_full;
+
+	pid_t backup;
+	int64_t retry_ms;
+	char failure[FINDING_BYTES]; /* of the last backup */
+};
+
+static int64_t duration_s(const struct instance *in, const char *property)
+{
+	return duration_parse(method_str(in->m, property, ""));
+}
+
+static bool is_primary(const struct schedule *s)
+{
+	return ju_int(s->duty, "primary", 0) == s->in->self;
+}
+
+/* ---- the archive ---- */
+
+/* Older data that somebody has put back by hand would write other log under the names of the archive. */
+static int claim_major(struct schedule *s, struct err *err)
+{
+	_cleanup_(lineage_done) struct lineage archived = { 0 };
+	uint64_t own = lineage_major(&s->source.lineage), newest = 0;
+	int r = repository_newest_major(&s->repo, s->source.series, &newest, err);
+
+	if (r < 0 || newest < own)
+		return r ?: s->engine->write_history(&s->repo, &s->source, err);
+	r = repository_read_lineage(&s->repo, s->source.series, newest, &archived, err);
+	if (r == 0 && (newest > own || !streq(archived.text, s->source.lineage.text)))
+		return err_set(err, -EEXIST,
+			       "another copy of the database has written timeline %" PRIu64
+			       " there; set Backup to a new place",
+			       newest);
+	return r;
+}
+
+static int open_archive(struct schedule *s, struct err *err)
+{
+	int r = s->engine->open(&s->repo, &s->source, err) ?: claim_major(s, err);
+
+	/* The archive can follow a failover only when it has the first file of the new major. */
+	if (r == 0 && is_primary(s))
+		r = s->engine->finish_file(s->in, err);
+	if (r < 0)
+		lineage_done(&s->source.lineage);
+	return r;
+}
+
+static int tend_archive(struct schedule *s, struct err *err)
+{
+	uint32_t primary = (uint32_t)ju_int(s->duty, "primary", 0);
+	int r = 0;
+
+	if (!s->repo.config) {
+		repository_done(&s->repo);
+		r = repository_init(&s->repo, s->in, "archive.conf", err);
+	}
+	free(TAKE_PTR(s->mark));
+	r = r ?: place_read_mark(&s->repo, &s->mark, err);
+	if (r == 0 && !ju_bool(s->duty, "archives", false))
+		return s->engine->stand_by && primary ? s->engine->stand_by(&s->repo, primary, err) : 0;
+	if (r == 0 && !s->source.lineage.n)
+		r = open_archive(s, err);
+	if (r == 0 && !s->flush && is_primary(s) && (s->flush = task_take_request(s->in, "flush")))
+		r = s->engine->finish_file(s->in, err);
+	return r ?: s->engine->archive(&s->repo, &s->source, err);
+}
+
+static int read_list(struct schedule *s, struct err *err)
+{
+	_cleanup_(backups_done) struct backups backups = { 0 };
+	int r = s->engine->list(&s->repo, &backups, err);
+	const struct backup *newest = NULL;
+
+	for (size_t i = 0; i < backups.n; i++)
+		if (streq(backups.v[i].series, s->source.series) &&
+		    lineage_has(&s->source.lineage, backups.v[i].major, backups.v[i].last))
+			newest = &backups.v[i];
+	if (r == 0 && newest)
+		r = s->engine->has_log_since(&s->repo, &s->source, newest, err);
+	if (r < 0)
+		return r;
+	s->newest = newest ? *newest : (struct backup){ 0 };
+	s->covered = r == 1;
+	s->needs_full =
+		!s->engine->has_differential || !s->covered || newest != &backups.v[backups.n - 1] ||
+		backups_need_full(&backups, realtime_ms() / 1000, duration_s(s->in, "Backup_interval"));
+	s->listed = true;
+	s->list_ms = monotonic_ms() + LIST_MS;
+	return 0;
+}
+
+/* ---- backups ---- */
+
+static void tell_time(struct repository *repo)
+{
+	const int64_t *began_ms = repo->tick_data;
+
+	task_progress("copying the data, for %" PRId64 " s", (monotonic_ms() - *began_ms) / 1000);
+}
+
+/* The schedule, as the task of a backup has inherited it. */
+static struct schedule *inherited;
+
+static int take_backup(struct instance *in, const json_t *request, struct err *err)
+{
+	_cleanup_(backups_done) struct backups backups = { 0 };
+	struct schedule *s = inherited;
+	int64_t began_ms = monotonic_ms();
+	size_t expired;
+	int r;
+
+	s->repo.tick = tell_time;
+	s->repo.tick_data = &began_ms;
+	r = s->engine->take(&s->repo, &s->source, s->needs_full || ju_bool(request, "full", false), err);
+	s->repo.tick = NULL;
+	r = r ?: s->engine->list(&s->repo, &backups, err);
+	/* Backup_keep may have been raised during the backup.  Delete nothing if it cannot be read. */
+	if (r < 0 || method_load(in->m, NULL) < 0)
+		return r;
+	expired = backups_expired(&backups, realtime_ms() / 1000 - duration_s(in, "Backup_keep"));
+	if (!expired)
+		return 0;
+	task_progress("deleting %zu old backups", expired);
+	r = s->engine->expire(&s->repo, &backups, expired, err);
+	return r < 0 ? err_prefix(err, r, "the backup is good, but old ones cannot be deleted") : 0;
+}
+
+static void notice_end_of_backup(struct schedule *s)
+{
+	_cleanup_json_ json_t *report = NULL;
+
+	if (!s->backup || !task_has_ended(&s->backup))
+		return;
+	report = task_report(s->in, "backup");
+	*s->failure = '\0';
+	if (!streq(ju_str(report, "state", ""), "done"))
+		finding_add(s->failure, "the last backup has failed: %s", ju_str(report, "text", ""));
+	s->retry_ms = *s->failure ? monotonic_ms() + RETRY_MS : 0;
+	s->list_ms = 0;
+}
+
+static void begin_backup(struct schedule *s)
+{
+	_cleanup_json_ json_t *request = task_take_request(s->in, "backup");
+	bool is_old = realtime_ms() / 1000 - s->newest.began >= duration_s(s->in, "Backup_interval");
+
+	if (s->covered && ju_bool(request, "if_needed", false)) {
+		task_answer(s->in, "backup", request, &(struct err){ 0 });
+		return;
+	}
+	if (!request && ((s->covered && !is_old) || monotonic_ms() < s->retry_ms))
+		return;
+	if (s->newest.ended && !s->covered)
+		log_warn("the archive lacks log since the backup %s, so a full backup begins",
+			 s->newest.label);
+	inherited = s;
+	s->backup = task_start(s->in, "backup", take_backup, request);
+}
+
+/* ---- the loop ---- */
+
+static void refuse_requests(const struct schedule *s)
+{
+	static const char *const names[] = { "flush", "backup" };
+	struct err why = s->trouble;
+
+	if (!is_primary(s))
+		(void)err_set(&why, -EPERM, "this node is not the primary any more; run the command again");
+	for (size_t i = 0; i < ARRAY_SIZE(names) - !!s->backup; i++) {
+		_cleanup_json_ json_t *request = task_take_request(s->in, names[i]);
+
+		if (request)
+			task_answer(s->in, names[i], request, &why);
+	}
+}
+
+static void write_report(const struct schedule *s)
+{
+	char problem[FINDING_BYTES] = "";
+	_cleanup_json_ json_t *report = NULL;
+
+	if (s->trouble.code)
+		finding_add(problem, "the log is not archived: %s", s->trouble.text);
+	else if (s->listed && !s->newest.ended)
+		finding_add(problem, "there is no backup yet");
+	else if (s->listed && !s->covered)
+		finding_add(problem, "the archive has a gap since the last backup");
+	finding_add(problem, "%s", s->failure);
+	restore_find_remains(s->in, problem);
+	report = ju_pack("{sI,sI,ss,ss,ss,sI}", "since_ms", (json_int_t)ju_int(s->duty, "since_ms", 0),
+			 "at_ms", (json_int_t)monotonic_ms(), "archive",
+			 s->trouble.code == -EAGAIN    ? "off"
+			 : s->trouble.code	       ? "failing"
+			 : s->listed || !is_primary(s) ? "ok"
+						       : "unknown",
+			 "problem", problem, "mark", s->mark ?: "", "backup_at", (json_int_t)s->newest.ended);
+	run_file_write(s->in, "archive", "report", report);
+}
+
+static void run_round(struct schedule *s)
+{
+	struct err err = { 0 };
+	int r = tend_archive(s, &err);
+
+	s->drained = r == 1;
+	notice_end_of_backup(s);
+	if (r >= 0 && is_primary(s) && !s->backup && monotonic_ms() >= s->list_ms)
+		r = read_list(s, &err);
+	if (r < 0 && !streq(err.text, s->trouble.code ? s->trouble.text : ""))
+		log_err("the log is not archived: %s", err.text);
+	s->trouble = r < 0 ? err : (struct err){ 0 };
+	s->list_ms = r < 0 ? 0 : s->list_ms;
+	if (s->flush && (s->drained || r < 0)) {
+		task_answer(s->in, "flush", s->flush, &s->trouble);
+		json_decref(TAKE_PTR(s->flush));
+	}
+	write_report(s);
+	if (r < 0 || !is_primary(s))
+		refuse_requests(s);
+	else if (!s->backup)
+		begin_backup(s);
+}
+
+int schedule_run(struct instance *in, const json_t *request, struct err *err)
+{
+	struct schedule s = { .in = in, .engine = in->db->backups, .duty = request };
+
+	in->server = (pid_t)ju_int(request, "server", 0);
+	for (;; (void)poll(NULL, 0, s.trouble.code ? OPEN_MS : ROUND_MS)) {
+		(void)method_load(in->m, NULL); /* the last properties will do */
+		run_round(&s);
+	}
+}

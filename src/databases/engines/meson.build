@@ -1,0 +1,45 @@
+dir = replicas_dir
+replicas_backup_of = {
+  'postgresql': files('postgresql/archive.c', 'postgresql/catch_up.c', 'postgresql/pgbackrest.c', 'postgresql/recovery.c', 'postgresql/segments.c'),
+  'mariadb': files('mariadb/archive.c', 'mariadb/binlog.c', 'mariadb/recovery.c', 'mariadb/store.c'),
+}
+install_data('postgresql/postgresql_pgbackrest', 'mariadb/mariadb_store', install_dir: dir, install_mode: 'rwxr-xr-x')
+
+replicas_slot = files('postgresql/slot.c')
+replicas_gtid = files('mariadb/gtid.c')
+replicas_wal = files('postgresql/wal.c')
+replicas_binlog = files('mariadb/binlog.c')
+replicas_rules = files('postgresql/rules.c')
+
+foreach name, row : {
+  #              title         port    user        library              sources
+  'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls],
+    ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica', 'rest', 'rules', 'scram',
+     'certificate', 'peer_compare', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
+     'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions',
+     'server', 'sql', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
+  'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
+    ['accounts', 'adopt', 'config', 'copy', 'damage', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
+     'server', 'sessions', 'sql', 'validate']],
+}
+  configure_file(input: 'instances.in', output: 'PARHELION.' + name + '_replica', install: true, install_dir: rtreg_dir,
+    configuration: {'NAME': name, 'TITLE': row[0], 'PORT': row[1], 'USER': row[2], 'DIR': dir, 'PROPERTIES': fs.read(name / 'properties')})
+  sources = replicas_backup_of[name]
+  foreach source : row[4]
+    sources += name / source + '.c'
+  endforeach
+  sources += name / 'compare.c'
+  executable(name + '_replica', sources, include_directories: inc, link_with: [database_shell, dsdl_static],
+    dependencies: [method_dep, pmf_wire_dep, row[3]], install: true, install_dir: dir)
+  foreach method : ['start', 'stop', 'archiver', 'backup', 'validate', 'position', 'keeper', 'probe', 'recopy']
+    install_symlink(name + '_replica_' + method, install_dir: dir, pointing_to: name + '_replica')
+  endforeach
+  foreach tool : ['compare', 'slots', 'log']
+    install_symlink(name + '_replica_' + tool, install_dir: dir, pointing_to: name + '_replica')
+  endforeach
+  install_data(name / name + '_data', install_dir: dir, install_mode: 'rwxr-xr-x')
+endforeach
+install_symlink('postgresql_replica_peer', install_dir: dir, pointing_to: 'postgresql_replica')
+install_data('postgresql/postgresql_upgrade', install_dir: dir, install_mode: 'rwxr-xr-x')
+install_symlink('postgresql_replica_upgrade', install_dir: dir, pointing_to: 'postgresql_replica')
+executable('mariadb_transfer', 'mariadb/transfer.c', include_directories: inc, dependencies: [base_dep, nettle], install: true, install_dir: dir)

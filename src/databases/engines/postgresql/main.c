@@ -1,0 +1,47 @@
+/* PARHELION.postgresql_replica. */
+#include "databases/engines/postgresql/peer.h"
+#include "databases/engines/postgresql/pgbackrest.h"
+
+struct pg pg;
+
+int main(int argc, char **argv)
+{
+	static const struct database postgresql = {
+		.error_marks = { "PANIC:", "FATAL:", "error:" },
+		.noise_marks = { "FATAL:  the database system is ",
+				 "FATAL:  could not connect to the primary" },
+		.tables = &pg_tables,
+		.upgrader = &pg_upgrader,
+		.backups = &pg_backups,
+		.validate = pg_validate,
+		.peer_tool = peer_tool_run,
+		.inspect = pg_inspect,
+		.begin_job = pg_begin_job,
+		.copied_percent = pg_copied_percent,
+		.start_loses = unlogged_can_be_kept,
+		.start = pg_start,
+		.stop = pg_stop,
+		.ended = pg_ended,
+		.leave = pg_leave_adoption,
+		.configure = pg_configure,
+		.maintain = pg_maintain,
+		.keep_slots = pg_keep_slots,
+		.list_signs = pg_list_signs,
+		.probe = pg_probe,
+		.list_dirs = pg_list_dirs,
+		.disconnect = pg_disconnect,
+		.position = pg_position,
+		.compare = pg_compare,
+		.follow = pg_follow,
+		.look_upstream = pg_look_upstream,
+		.promote = pg_promote,
+		.counts_acks = true,
+		.wait_for = pg_wait_for,
+		.waits_for = pg_waits_for,
+		.look_at_replicas = pg_look_at_replicas,
+		.prepare_stop = pg_prepare_stop,
+		.end_sessions = pg_end_sessions,
+	};
+
+	return replica_main(&postgresql, argc, argv);
+}

@@ -1,0 +1,103 @@
+/* Looks at what the promises of the cluster depend on in the database, and repairs the user for replication.
+ */
+#include <errno.h>
+
+#include "base/log.h"
+#include "databases/engines/postgresql/peer.h"
+
+/* ---- the user for replication ---- */
+
+static char verified[sizeof((struct instance *)NULL)->secret]; /* the password of pg.verifier */
+
+int pg_set_up_user(struct instance *in, struct err *err)
+{
+	_cleanup_rows_ PGresult *row = NULL;
+	_cleanup_free_ char *sql = NULL;
+	int r = pg_ask(in, "select from pg_roles where rolname = '" REPLICATION_USER "'", &row, err);
+	_cleanup_free_ char *verifier = r < 0 ? NULL : pg_scram_verifier(in->secret);
+
+	if (!verifier)
+		return r ?: err_set(err, -EIO, "cannot encrypt the password for replication");
+	text_printf(pg.verifier, sizeof pg.verifier, "%s", verifier);
+	text_printf(verified, sizeof verified, "%s", in->secret);
+	sql = xasprintf("%s role " REPLICATION_USER " login replication connection limit -1"
+			" valid until 'infinity' password '%s';"
+			"grant execute on function " PG_COPY_FUNCTIONS " to " REPLICATION_USER ";"
+			"grant connect on database postgres to " REPLICATION_USER ";"
+			/* Replicas that have logged in as a user that was dropped would never count again. */
+			"select pg_terminate_backend(pid) from pg_stat_replication where usename is null",
+			PQntuples(row) ? "alter" : "create", verifier);
+	return pg_ask(in, sql, NULL, err);
+}
+
+static int check_user(struct instance *in, struct findings *ret, struct err *err)
+{
+	static const char sql[] =
+		"select rolpassword from pg_authid where rolname = '" REPLICATION_USER "' and rolcanlogin"
+		" and rolreplication and rolconnlimit < 0 and rolvaliduntil = 'infinity'"
+		" and has_database_privilege(oid, 'postgres', 'connect')"
+		" and (select bool_and(has_function_privilege(oid, name || ')', 'execute'))"
+		"  from unnest(string_to_array(rtrim('" PG_COPY_FUNCTIONS "', ')'), '), ')) as name)";
+	_cleanup_rows_ PGresult *row = NULL;
+	struct err why = { 0 };
+	int r = pg_recall(in, sql, &row, err);
+	bool is_rotated = !streq(verified, in->secret);
+
+	if (r < 0 || (PQntuples(row) && streq(PQgetvalue(row, 0, 0), pg.verifier) && !is_rotated))
+		return r;
+	if (pg.set_up && is_rotated)
+		log_notice("the cluster has a new key, so the user " REPLICATION_USER " gets a new password");
+	else if (pg.set_up)
+		log_warn("somebody has changed the user " REPLICATION_USER "; it is set up again");
+	else if (!*pg.verifier)
+		return err_set(err, -EINTR, "the first set-up is still to come");
+	r = pg_set_up_user(in, &why);
+	if (r == -EINTR)
+		return err_set(err, r, "%s", why.text);
+	if (r < 0)
+		finding_add(ret->obstacle, "the user " REPLICATION_USER " cannot be set up: %s", why.text);
+	return 0;
+}
+
+/* ---- commits that do not wait ---- */
+
+static int check_commits(struct instance *in, struct findings *ret, struct err *err)
+{
+	static const char sql[] =
+		"select null, sourcefile from pg_file_settings where applied and lower(name) = "
+		"'synchronous_commit'"
+		" and lower(setting) " PG_NOT_DURABLE " union all"
+		" select concat_ws(' in ', 'the role ' || rolname, 'the database ' || datname), null"
+		" from pg_db_role_setting cross join unnest(setconfig) as line"
+		" left join pg_roles on pg_roles.oid = setrole left join pg_database on pg_database.oid = "
+		"setdatabase"
+		" where starts_with(line, 'synchronous_commit=') and lower(split_part(line, '=', "
+		"2)) " PG_NOT_DURABLE;
+	_cleanup_rows_ PGresult *rows = NULL;
+	int r = pg_recall(in, sql, &rows, err);
+
+	for (int i = 0; r == 0 && i < PQntuples(rows); i++) {
+		const char *who = PQgetvalue(rows, i, 0);
+
+		finding_add(ret->at_risk, PG_COMMITS_AT_RISK, *who ? who : "all clients");
+		if (PQgetisnull(rows, i, 0))
+			finding_add(ret->problem,
+				    "ALTER SYSTEM has turned synchronous_commit down on this node; run "
+				    "ALTER SYSTEM RESET synchronous_commit there");
+	}
+	return r;
+}
+
+int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err)
+{
+	int r;
+
+	pg_check_access(in, ret);
+	pg_check_unused(in, ret);
+	r = primary ? check_user(in, ret, err) ?: pg_check_subscriptions(in, ret, err) : 0;
+	r = r ?: peer_maintain(in, primary, ret, err);
+	r = r ?: check_commits(in, ret, err);
+	if (!primary)
+		*ret->at_risk = '\0';
+	return r;
+}

@@ -1,0 +1,279 @@
+/* What the keeper needs from a database, and what it offers.  README.md has the design.
+ * Functions that return int: 0 or more, or a negative errno with the reason in err. */
+#pragma once
+#include <sys/types.h>
+
+#include "api/lib/method.h"
+#include "base/buf.h"
+#include "base/json.h"
+#include "databases/core/anchor.h"
+#include "databases/core/streams.h"
+#include "databases/core/waited_set.h"
+
+#define REPLICATION_USER "parhelion"
+#define PEER_USER	 "parhelion_peer"  /* between two clusters */
+#define PEER		 (NODE_ID_MAX + 1) /* in place of a node: the server that a standby leader follows */
+
+/* The end of the log of an instance.  Of two positions with the same `major`, the lower one is a part of the
+ * higher one.  A later term writes a higher `major`.  `minor` rises with the log, also from term to term. */
+struct log_position {
+	uint64_t major, minor;
+	char text[96]; /* for people */
+	bool differs;  /* the data have writes that are not in that log, so an equal node should win */
+};
+
+/* The data directory, whether the server runs or not. */
+struct data_facts {
+	bool exists;	   /* the directory is not empty */
+	char identity[64]; /* the same in all copies of a database; "": there is none */
+	uint64_t progress; /* never falls, unless older files are put back; it is on the disk */
+	bool is_backup;
+	bool is_foreign; /* its last server was not one of a cluster */
+};
+
+/* What a node knows about its data beyond a reboot.  It is not in the data directory, which a backup
+ * replaces. */
+struct memory {
+	enum { DATA_BROKEN, DATA_BEHIND, DATA_COMPLETE } state; /* only complete data count in elections */
+	char identity[64];
+	uint64_t progress;
+	int64_t major_offset; /* `major` of a term, less that term */
+	int64_t promotion;    /* the id of the property Promotion for which that was learnt */
+};
+
+/* What a check of a running server has found.  An empty text: nothing.  Each becomes a value of the instance.
+ */
+#define FINDING_BYTES 256
+struct findings {
+	/* Why this replica could not answer in an election or take over; it then leaves the record.  Of a
+	 * primary: why no replica could. */
+	char obstacle[FINDING_BYTES];
+	char problem[FINDING_BYTES]; /* anything else that a person should know, with its cure */
+	/* Of a primary, and worded to follow "it would lose": */
+	char left_behind[FINDING_BYTES]; /* what the log does not carry, so that even a switch loses it */
+	char at_risk[FINDING_BYTES];	 /* what only a failure may lose */
+	bool restart_keeps;		 /* a restart on the same node keeps what would be left behind */
+	char access[17]; /* a digest of the access rules, which should be equal on all nodes */
+};
+/* Appends to a text of the findings.  What does not fit is cut. */
+void finding_add(char finding[static FINDING_BYTES], const char *fmt, ...) _printf_(2, 3);
+
+/* What a standby leader offers to its peer in a handover. */
+struct offer {
+	int64_t ticket;	       /* of the follower that may take it; 0: there is none */
+	uint64_t major, minor; /* no acknowledged commit is beyond this position */
+	uint64_t next_major;   /* no node of the cluster has used it, or a higher one */
+};
+
+struct peer {
+	/* These two change only while the server is neither promoted nor follows anybody. */
+	bool follows;
+	struct anchor promotion;
+	bool leads; /* this node is the standby leader */
+	struct offer offer;
+	char *password, *password_path; /* NULL: there is none, or `trouble` says why */
+	struct err trouble;
+};
+
+/* A resource of the instances, on this node. */
+struct instance {
+	struct method *m;
+	const struct database *db;
+	char *run_dir, *data_dir, *user, *log_path;
+	uid_t uid;
+	gid_t gid;
+	int port;
+	uint32_t self;
+	uint32_t level; /* of the cluster; 0: unknown */
+	nodeset beside; /* the other nodes of its site */
+	char *names[PEER + 1], *private_names[NODE_ID_MAX + 1];
+	struct peer peer;
+	char secret[65]; /* password of REPLICATION_USER */
+	struct memory memory;
+	struct streams streams;
+	pid_t server;	  /* 0: none runs */
+	int interrupt_fd; /* a wait for a database ends with -EINTR when this is readable; -1: it does not */
+	json_t *values;	  /* more values for the status; each change is published at once, so few change */
+	uint32_t rest;	  /* while it is the same and not 0, the server has shown no sign of work */
+	bool needs_restart;
+	bool to_promote; /* the server is started only to be promoted */
+};
+
+/* As the primary sees them. */
+struct replicas {
+	uint64_t major, flushed; /* its own log */
+	nodeset streaming;	 /* complete, and able to acknowledge */
+	uint64_t has[NODE_ID_MAX + 1];
+	bool waits_as_told; /* false: somebody has changed that setting, and it is being put back */
+};
+
+/* As a replica sees its primary. */
+struct upstream {
+	bool ready, streaming; /* it answers clients; it gets the log */
+	bool connecting;       /* it is logging in to the primary, and has not failed yet */
+	pid_t receiver;	       /* another one is another connection; 0: unknown */
+	uint64_t major, flushed;
+	uint64_t received, applied; /* in the unit of `minor`; also while it is not streaming */
+	uint64_t lag;		    /* bytes that it has not applied */
+};
+
+enum fit { FIT_FOLLOWS, FIT_DIVERGED, FIT_DIVERGED_FAR, FIT_TOO_OLD };
+struct comparison {
+	enum fit fit; /* DIVERGED: a rewind may help; DIVERGED_FAR, TOO_OLD: only a new copy does */
+	struct log_position primary, own;
+	uint64_t fork;	   /* `minor` of the last common position */
+	char identity[64]; /* of the database of the primary */
+	struct offer offer;
+};
+
+/* Whatever changes the answers of an idle server to the keeper causes one of these. */
+struct signs {
+	struct strlist changed;	      /* a file in one of these directories changes */
+	struct strlist opened;	      /* one of these files is opened */
+	pid_t processes[NODE_ID_MAX]; /* one of these ends */
+	size_t process_count;
+};
+
+/* Child processes; exit status 0 means success.  KEEP saves the diverged part of the log. */
+enum job { JOB_NONE, JOB_CREATE, JOB_KEEP, JOB_UPGRADE, JOB_REWIND, JOB_COPY };
+
+struct database {
+	const char *error_marks[3]; /* a line of the log with one of these explains a failure */
+	const char *noise_marks[2]; /* unless it has one of these */
+	bool counts_transactions;   /* `minor` does, not bytes; so validate() must refuse Durability=ASYNC */
+	bool counts_acks;	    /* a commit can wait for more than one replica */
+	bool asks_for_position;	    /* position() needs a server that has finished its start */
+	const struct table_reader *tables;   /* compare.h */
+	const struct upgrader *upgrader;     /* upgrade.h; NULL if the type has no property Upgrade */
+	const struct backup_engine *backups; /* backup/backup.h */
+	int (*validate)(struct instance *in, struct err *err);
+	int (*peer_tool)(struct instance *in, struct err *err); /* NULL: it cannot have a peer */
+	int (*inspect)(struct instance *in, struct data_facts *ret, struct err *err);
+	/* JOB_CREATE also takes over data that exist.  For the other jobs `with` is the last comparison. */
+	pid_t (*begin_job)(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
+			   struct err *err);
+	int (*copied_percent)(struct instance *in, uint32_t primary); /* -1: unknown */
+
+	/* True: a start would lose what only a start with to_promote keeps.  May be NULL. */
+	bool (*start_loses)(struct instance *in);
+	/* Always as a replica that follows nobody.  failed: the last start has. */
+	pid_t (*start)(struct instance *in, bool failed, struct err *err);
+	/* Called until the server has ended.  A primary first sends its log to the replicas. */
+	void (*stop)(struct instance *in, int64_t waited_ms);
+	void (*ended)(struct instance *in);
+	/* The keeper ends, and no server runs.  May be NULL. */
+	void (*leave)(struct instance *in);
+	/* Makes changed properties and files known to the server, and sets needs_restart.  Called often. */
+	int (*configure)(struct instance *in, struct err *err);
+	/* Looks at what the cluster owns in the database, and repairs it.  Called as often.  After a failure
+	 * the last findings stay for a few seconds. */
+	int (*maintain)(struct instance *in, bool primary, struct findings *ret, struct err *err);
+	/* After maintain(): lets replication slots follow the primary.  May be NULL. */
+	int (*keep_slots)(struct instance *in, const struct slot_scene *scene, struct findings *ret,
+			  struct err *err);
+	/* False: it may change without a sign now.  NULL: it always may, so the keeper never rests. */
+	bool (*list_signs)(struct instance *in, struct signs *ret);
+
+	/* These two run in the probe, a process of its own that may hang.  `server` is set; the state of the
+	 * keeper is not.  probe() logs in anew, as a client does, and changes nothing.  -EBUSY: the server is
+	 * sound, but has no free connection, or a lock is in the way.  Other errors: it is sick. */
+	int (*probe)(struct instance *in, bool primary, int64_t end_ms, struct findings *ret,
+		     struct err *err);
+	/* Adds the directories outside data_dir that the server writes. */
+	void (*list_dirs)(struct instance *in, struct strlist *dirs);
+
+	/* When it returns, the server gets and acknowledges nothing until the next follow(). */
+	int (*disconnect)(struct instance *in, struct err *err);
+	/* After disconnect(), or without a server.  All of that log is on the disk, and promote() keeps it.
+	 */
+	int (*position)(struct instance *in, struct log_position *ret, struct err *err);
+	/* own false: the data are not compared.  Fails unless the other node is a primary.
+	 * -EALREADY: the primary answers, but this server is still starting; that is no fault.
+	 * -EINPROGRESS: the log has diverged, and the server must recover before it can be rewound. */
+	int (*compare)(struct instance *in, uint32_t primary, bool own, struct comparison *ret,
+		       struct err *err);
+	/* Unless the data are complete, the primary must not count this replica. */
+	int (*follow)(struct instance *in, uint32_t primary, struct err *err);
+	int (*look_upstream)(struct instance *in, struct upstream *ret, struct err *err);
+
+	/* From the first commit on it waits for `set`.  -ENODATA: a part of the log up to `from` is
+	 * lost. */
+	int (*promote)(struct instance *in, const struct log_position *from, uint64_t major,
+		       struct ack_set set, int64_t end_ms, struct err *err);
+	int (*wait_for)(struct instance *in, struct ack_set set, struct err *err);
+	/* 1: no commit is acknowledged any more by an earlier setting; 0: not yet. */
+	int (*waits_for)(struct instance *in, struct ack_set set, struct err *err);
+	int (*look_at_replicas)(struct instance *in, struct replicas *ret, struct err *err);
+	/* Makes the next stop short, while clients are still served. */
+	void (*prepare_stop)(struct instance *in, int64_t end_ms);
+	/* Begins the stop.  True: no client has a session or gets one.  May be NULL. */
+	bool (*end_sessions)(struct instance *in, int64_t end_ms);
+};
+
+/* The main() of a database: its methods, and the keeper. */
+int replica_main(const struct database *db, int argc, char **argv);
+
+/* ---- instance.c ---- */
+
+int instance_init(struct instance *in, struct method *m, const struct database *db, struct err *err);
+void instance_done(struct instance *in);
+int instance_derive_secret(struct instance *in, struct err *err); /* from the present key of the cluster */
+void instance_load_level(struct instance *in);
+/* The upgrade from 0.2.0 is not committed, so stored input means what it meant to that release. */
+bool instance_is_at_level_2(const struct instance *in);
+int instance_load_nodes(struct instance *in, struct err *err);
+uint32_t instance_node(const struct instance *in, const char *name); /* 0: unknown */
+char *instance_host(const struct instance *in, uint32_t node);	     /* for replication; caller frees */
+/* The property Settings, "name=value;name=value", as an object; caller decrefs. */
+int instance_settings(const struct instance *in, json_t **ret, struct err *err);
+/* Writes a file of run_dir that only the user of the database can read.  1: its text is new. */
+int instance_write(const struct instance *in, const char *name, const char *text, struct err *err);
+
+/* Makes a directory for the user of the database, unless it exists. */
+int instance_make_dir(const struct instance *in, const char *path, mode_t mode, struct err *err);
+
+/* Until the end of the block, this process has the rights of the user of the database, who can put links into
+ * its directories. */
+#define AS_USER(in) _cleanup_(instance_as_root) _unused_ bool was_root_ = instance_as_user(in)
+bool instance_as_user(const struct instance *in);
+void instance_as_root(const bool *was_root);
+
+/* Starts a program as that user, with its output in the log.  It gets `death_signal` when the keeper ends.
+ * env: more variables, or NULL. */
+pid_t instance_spawn(const struct instance *in, const char *const argv[], const char *const env[],
+		     int death_signal, struct err *err);
+/* Runs a program as that user.  Returns its exit status; *ret_output has stdout and stderr; caller frees. */
+int instance_run(const struct instance *in, const char *const argv[], char **ret_output, struct err *err);
+
+/* ---- peer.c ---- */
+
+void peer_load_password(struct instance *in); /* if it has changed, or is missing */
+void peer_take_direction(struct instance *in);
+/* True: the data may have log whose major positions the elections of this cluster have not chosen. */
+bool peer_may_have_written(const struct instance *in);
+bool peer_is_cluster(const struct instance *in);
+
+/* ---- secrets.c ---- */
+
+/* The first line of the file that a property names; caller frees.  A missing file of the store for secrets is
+ * fetched from the other nodes, which may take seconds. */
+int instance_secret(const struct instance *in, const char *property, char **ret, struct err *err);
+
+/* ---- log_tail.c ---- */
+
+int log_tail_run(const struct instance *in, struct err *err);
+
+/* ---- shared_data.c ---- */
+
+int shared_data_check(const struct instance *in, struct err *err);
+
+/* ---- server.c ---- */
+
+int server_start(struct instance *in, bool failed, struct err *err);
+/* Kills it at end_ms. */
+void server_stop(struct instance *in, int64_t end_ms);
+/* Waits at most so long for its end.  Then no process of it is left. */
+bool server_has_ended(struct instance *in, int wait_ms);
+/* The last line of the log that explains a failure; caller frees. */
+char *server_last_error(const struct instance *in);
+void server_limit_log(const struct instance *in);

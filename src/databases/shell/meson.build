@@ -1,0 +1,11 @@
+configure_file(input: 'PARHELION.primary.in', output: 'PARHELION.primary', configuration: {'DIR': replicas_dir}, install: true, install_dir: rtreg_dir)
+executable('primary', 'primary_methods.c', include_directories: inc, link_with: [database_instance, dsdl_static], dependencies: method_dep,
+  install: true, install_dir: replicas_dir)
+foreach method : ['position', 'promote', 'demote', 'validate']
+  install_symlink('primary_' + method, install_dir: replicas_dir, pointing_to: 'primary')
+endforeach
+
+database_shell = static_library('database_shell', 'backup_status.c', 'compare.c', 'instance_methods.c', 'log_tail.c', 'probe.c', 'role.c',
+  'shared_data.c', 'watchdog.c',
+  'keeper.c', 'keeper_checks.c', 'keeper_leader.c', 'keeper_primary.c', 'keeper_replica.c', 'keeper_rest.c', 'keeper_restore.c', 'keeper_slots.c', 'keeper_status.c', 'keeper_upgrade.c',
+  include_directories: inc, link_with: database_backups, dependencies: [method_dep, pmf_wire_dep, events_dep])

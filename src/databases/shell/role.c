@@ -1,0 +1,24 @@
+#include "databases/shell/role.h"
+
+#include "api/lib/scha_act.h"
+#include "base/log.h"
+
+bool role_may_recover(const struct get_resource_reply *role)
+{
+	return act_control("CHECK_RESTART", role->group, role->name, NULL, NULL) != SCHA_ERR_CHECKS;
+}
+
+pid_t role_ask_to_move(const struct get_resource_reply *role, const char *why, bool in_place)
+{
+	struct err err = { 0 };
+	pid_t child = fork();
+
+	if (child)
+		return MAX(child, 0);
+	closefrom(STDERR_FILENO + 1);
+	(void)act_setstatus(role->name, role->group, NULL, SCHA_RSSTATUS_FAULTED, why, NULL, NULL);
+	if (in_place || act_control("GIVEOVER", role->group, role->name, NULL, &err) != SCHA_ERR_NOERR)
+		if (act_control("RESTART", role->group, role->name, NULL, &err) != SCHA_ERR_NOERR)
+			log_err("the role of the primary stays on this node: %s", err.text);
+	_exit(0);
+}
