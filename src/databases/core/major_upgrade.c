@@ -9,16 +9,16 @@
 
 #define BIT(phase) (1U << (phase))
 
-static const struct {
-	const char *name;
-	unsigned next;
-} phases[UPGRADE_PHASE_COUNT] = {
-	[UPGRADE_NONE] = { "", BIT(UPGRADE_CONVERTING) },
-	[UPGRADE_CONVERTING] = { "converting", BIT(UPGRADE_SWITCHED) | BIT(UPGRADE_BACK) },
-	[UPGRADE_SWITCHED] = { "switched", BIT(UPGRADE_UNCONFIRMED) | BIT(UPGRADE_BACK) },
-	[UPGRADE_UNCONFIRMED] = { "unconfirmed", BIT(UPGRADE_CONFIRMED) | BIT(UPGRADE_BACK) },
-	[UPGRADE_CONFIRMED] = { "confirmed", BIT(UPGRADE_NONE) },
-	[UPGRADE_BACK] = { "back", BIT(UPGRADE_NONE) },
+const char *const upgrade_phase_names[] = { "",		 "converting", "switched", "unconfirmed",
+					    "confirmed", "back",       NULL };
+
+static const unsigned next_phases[UPGRADE_PHASE_COUNT] = {
+	[UPGRADE_NONE] = BIT(UPGRADE_CONVERTING),
+	[UPGRADE_CONVERTING] = BIT(UPGRADE_SWITCHED) | BIT(UPGRADE_BACK),
+	[UPGRADE_SWITCHED] = BIT(UPGRADE_UNCONFIRMED) | BIT(UPGRADE_BACK),
+	[UPGRADE_UNCONFIRMED] = BIT(UPGRADE_CONFIRMED) | BIT(UPGRADE_BACK),
+	[UPGRADE_CONFIRMED] = BIT(UPGRADE_NONE),
+	[UPGRADE_BACK] = BIT(UPGRADE_NONE),
 };
 
 #define MEMBER(name) #name, offsetof(struct major_upgrade, name)
@@ -40,7 +40,7 @@ int upgrade_parse(const char *text, struct major_upgrade *ret, struct err *err)
 		return 0;
 	(void)settings_parse(text, &given, NULL); /* then it has no phase */
 	for (enum upgrade_phase phase = 0; phase < UPGRADE_PHASE_COUNT; phase++)
-		if (streq(ju_str(given, "phase", ""), phases[phase].name))
+		if (streq(ju_str(given, "phase", ""), upgrade_phase_names[phase]))
 			upgrade.phase = phase;
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++) {
 		int64_t number = strtoll(ju_str(given, numbers[i].name, ""), NULL, 10);
@@ -59,7 +59,7 @@ int upgrade_parse(const char *text, struct major_upgrade *ret, struct err *err)
 
 char *upgrade_format(const struct major_upgrade *upgrade)
 {
-	_cleanup_json_ json_t *given = ju_pack("{ss}", "phase", phases[upgrade->phase].name);
+	_cleanup_json_ json_t *given = ju_pack("{ss}", "phase", upgrade_phase_names[upgrade->phase]);
 
 	if (!upgrade->phase)
 		return xstrdup("");
@@ -78,7 +78,7 @@ char *upgrade_format(const struct major_upgrade *upgrade)
 
 const char *upgrade_phase_name(enum upgrade_phase phase)
 {
-	return phases[phase].name;
+	return upgrade_phase_names[phase];
 }
 
 int64_t upgrade_version(const struct major_upgrade *upgrade)
@@ -94,7 +94,7 @@ int upgrade_check_step(const struct major_upgrade *before, const struct major_up
 	bool is_same = before->began == after->began &&
 		       (before->end == after->end || after->phase == UPGRADE_SWITCHED);
 
-	if ((phases[before->phase].next & BIT(after->phase)) && (!before->phase || !after->phase || is_same))
+	if ((next_phases[before->phase] & BIT(after->phase)) && (!before->phase || !after->phase || is_same))
 		return 0;
 	return err_set(err, -EINVAL,
 		       "only cluster database upgrade changes Upgrade, and one such command at a time; see "

@@ -19,6 +19,7 @@ enum upgrade_phase {
 	UPGRADE_BACK,	     /* only data of the old version count */
 	UPGRADE_PHASE_COUNT
 };
+extern const char *const upgrade_phase_names[]; /* ends with NULL */
 
 #define UPGRADE_TEXT_BYTES 512
 struct major_upgrade {

@@ -1,0 +1,180 @@
+#include "databases/core/report.h"
+
+#include <inttypes.h>
+#include <stddef.h>
+
+#include "base/buf.h"
+
+/* Each list is in the order of its enum. */
+static const char *const roles[] = { "",	"primary",   "standby_leader", "replica",  "catching_up",
+				     "copying", "rewinding", "upgrading",      "creating", "waiting",
+				     NULL };
+static const char *const said[] = { "", "no", "yes", "unknown", NULL };
+static const char *const readers[] = { "", "no", "yes", "last", NULL };
+static const char *const links[] = { "", "streaming", "absent", NULL };
+static const char *const archives[] = { "", "ok", "off", "failing", "unknown", NULL };
+static const char *const tasks[] = { "", "backup", "restore", NULL };
+static const char *const steps[] = { "",	"serving", "stopping", "stopped", "converting", "converted",
+				     "waiting", "working", "failed",   "done",	  NULL };
+static const char *const yes[] = { "", "yes", NULL }, *const needed[] = { "", "needed", NULL };
+
+enum kind { TEXT, WORD, FLAG, NUMBER, FIGURE };
+
+#define OF(name) ((struct instance_report *)0)->name
+#define KIND(x) \
+	_Generic(x, char * : TEXT, unsigned : WORD, bool : FLAG, int64_t : NUMBER, struct figure : FIGURE)
+#define MEMBER(name) #name, offsetof(struct instance_report, name), sizeof OF(name), KIND(OF(name))
+
+static const struct member {
+	const char *name;
+	size_t offset, size;
+	enum kind kind;
+	enum urgency urgency;
+	const char *const *words;
+} members[] = {
+	{ MEMBER(serves), URGENCY_NOW, readers },
+	{ MEMBER(role), URGENCY_NUMBERS, roles },
+	{ MEMBER(protected), URGENCY_NOW, said },
+	{ MEMBER(always_waits), URGENCY_NOW, yes },
+	{ MEMBER(peer_lost_at), URGENCY_NUMBERS },
+	{ MEMBER(upstream), URGENCY_NUMBERS },
+	{ MEMBER(timeline), URGENCY_SETTLED },
+	{ MEMBER(loss_bytes), URGENCY_NUMBERS },
+	{ MEMBER(lag_bytes), URGENCY_NUMBERS },
+	{ MEMBER(lag_seconds), URGENCY_NUMBERS },
+	{ MEMBER(copied_percent), URGENCY_NUMBERS },
+	{ MEMBER(starting), URGENCY_NOW, yes },
+	{ MEMBER(peer), URGENCY_NOW, links },
+	{ MEMBER(ready), URGENCY_NOW, said },
+	{ MEMBER(obstacle), URGENCY_NOW },
+	{ MEMBER(left_behind), URGENCY_NOW },
+	{ MEMBER(at_risk), URGENCY_NOW },
+	{ MEMBER(access), URGENCY_NOW },
+	{ MEMBER(restart_keeps), URGENCY_NOW, yes },
+	{ MEMBER(follower), URGENCY_NOW, links },
+	{ MEMBER(slots), URGENCY_NOW },
+	{ MEMBER(slots_unsafe), URGENCY_NOW },
+	{ MEMBER(slot_bytes), URGENCY_NOW },
+	{ MEMBER(slot_limit_bytes), URGENCY_NOW },
+	{ MEMBER(slot_copies), URGENCY_NOW },
+	{ MEMBER(archive), URGENCY_NOW, archives },
+	{ MEMBER(backup_at), URGENCY_NOW },
+	{ MEMBER(backup_mark), URGENCY_NOW },
+	{ MEMBER(backup_task), URGENCY_NOW, tasks },
+	{ MEMBER(upgrade), URGENCY_NOW, upgrade_phase_names },
+	{ MEMBER(upgrade_step), URGENCY_NOW, steps },
+	{ MEMBER(upgrade_end), URGENCY_NOW },
+	{ MEMBER(old_copy), URGENCY_NOW },
+	{ MEMBER(restart), URGENCY_NOW, needed },
+	{ MEMBER(copy), URGENCY_NOW },
+	{ MEMBER(elected_by), URGENCY_NUMBERS },
+	{ MEMBER(complete), URGENCY_NOW, said },
+	{ MEMBER(term), URGENCY_SETTLED },
+	{ MEMBER(configured), URGENCY_NOW },
+};
+
+static unsigned find_word(const char *const *words, const char *text)
+{
+	for (unsigned i = 0; words[i]; i++)
+		if (streq(words[i], text))
+			return i;
+	return 0;
+}
+
+static void read_member(const struct member *m, const char *text, void *to)
+{
+	switch (m->kind) {
+	case TEXT:
+		text_printf(to, m->size, "%s", text);
+		break;
+	case WORD:
+		*(unsigned *)to = find_word(m->words, text);
+		break;
+	case FLAG:
+		*(bool *)to = find_word(m->words, text) != 0;
+		break;
+	case NUMBER:
+		*(int64_t *)to = strtoll(text, NULL, 10);
+		break;
+	case FIGURE:
+		*(struct figure *)to = FIGURE(strtoull(text, NULL, 10));
+		break;
+	}
+}
+
+struct instance_report report_read(const json_t *values)
+{
+	struct instance_report report = { 0 };
+
+	for (const struct member *m = members; m < members + ARRAY_SIZE(members); m++) {
+		const char *text = ju_str(values, m->name, "");
+
+		if (*text)
+			read_member(m, text, (char *)&report + m->offset);
+	}
+	return report;
+}
+
+#define NUMBER_BYTES 24
+
+static const char *text_of(const struct member *m, const struct instance_report *report,
+			   char room[static NUMBER_BYTES])
+{
+	const void *at = (const char *)report + m->offset;
+
+	*room = '\0';
+	if (m->kind == TEXT)
+		return at;
+	if (m->words)
+		return m->words[m->kind == FLAG ? *(const bool *)at : *(const unsigned *)at];
+	if (m->kind == NUMBER && *(const int64_t *)at)
+		text_printf(room, NUMBER_BYTES, "%" PRId64, *(const int64_t *)at);
+	if (m->kind == FIGURE && ((const struct figure *)at)->is_known)
+		text_printf(room, NUMBER_BYTES, "%" PRIu64, ((const struct figure *)at)->n);
+	return room;
+}
+
+json_t *report_write(const struct instance_report *report)
+{
+	json_t *values = json_object();
+
+	for (const struct member *m = members; m < members + ARRAY_SIZE(members); m++) {
+		char room[NUMBER_BYTES];
+		const char *text = text_of(m, report, room);
+
+		if (*text)
+			ju_set_str(values, m->name, text);
+	}
+	return values;
+}
+
+enum urgency report_compare(const struct instance_report *a, const struct instance_report *b)
+{
+	enum urgency urgency = URGENCY_NONE;
+	char room[2][NUMBER_BYTES];
+
+	for (const struct member *m = members; m < members + ARRAY_SIZE(members); m++)
+		if (m->urgency > urgency && !streq(text_of(m, a, room[0]), text_of(m, b, room[1])))
+			urgency = m->urgency;
+	return urgency;
+}
+
+const char *instance_role_name(enum instance_role role)
+{
+	return roles[role];
+}
+
+const char *archive_state_name(enum archive_state state)
+{
+	return archives[state];
+}
+
+const char *backup_task_name(enum backup_task task)
+{
+	return tasks[task];
+}
+
+bool report_has_copy(const struct instance_report *report)
+{
+	return *report->copy && !streq(report->copy, COPY_NONE) && !streq(report->copy, COPY_UNKNOWN);
+}
