@@ -145,6 +145,8 @@ def test_the_standby_leader_moves_and_is_copied_anew(pair):
 
 
 def test_ten_handovers_lose_nothing(pair):
+    for node in EAST + WEST:
+        pair.lab.sh(node, f"rm -rf {pair.main.data_dir}.diverged")      # of the crashes before
     writer = pair.write()
     for _ in range(10):
         timeline = writer.commits[-1].timeline

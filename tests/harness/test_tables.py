@@ -37,7 +37,7 @@ def test_each_pattern_of_the_parts_finds_something(all_jobs):
 
 
 @pytest.mark.parametrize("file, chosen, left", [
-    ("src/databases/shell/keeper.c", "agents tests/cluster/test_replicas.py", "long tests/cluster/test_cfs.py"),
+    ("src/databases/shell/loop.c", "agents tests/cluster/test_replicas.py", "long tests/cluster/test_cfs.py"),
     ("src/core/cmm/timers.c", "sim", "deb"),
     ("tests/cluster/test_cfs.py", "long tests/cluster/test_cfs.py", "long tests/cluster/test_net.py"),
     ("tools/lab/peer_lab.py", "long tests/cluster/test_replicas_peer.py", "long tests/cluster/test_cfs.py"),

@@ -35,9 +35,9 @@ static void add_database(const struct get_resource_reply *instances, struct fact
 	_cleanup_shape_ const struct get_resource_reply *role = read_resource(role_name);
 	const struct keeper_report keeper = keeper_report_read(role_name);
 	const struct probe_report probe = probe_report_read(role_name);
-	const json_t *values = on_this_node(instances)->values;
+	const struct instance_report report = report_read(on_this_node(instances)->values);
 	bool has_server = state_is_online(on_this_node(instances)->state) && keeper.server &&
-			  kill(keeper.server, 0) == 0;
+			  !keeper.is_closed && kill(keeper.server, 0) == 0;
 	bool holds_role = has_server && keeper.primary && state_is_online(on_this_node(role)->state);
 
 	facts->is_primary = holds_role && !keeper.leads;
@@ -45,12 +45,11 @@ static void add_database(const struct get_resource_reply *instances, struct fact
 	facts->runs = has_server && !probe_ailment(&probe, &keeper, monotonic_ms());
 	if (!facts->runs || keeper.primary)
 		return;
-	facts->is_replica =
-		streq(ju_str(values, "role", ""), "replica") && !streq(ju_str(values, "ready", ""), "no");
-	facts->serves_readers = streq(ju_str(values, "serves", ""), "yes");
+	facts->is_replica = report.role == INSTANCE_REPLICA && report.ready != SAID_NO;
+	facts->serves_readers = report.serves == READERS_YES;
 	facts->is_synchronous = strlist_has(&role->election.record.members, role->self) &&
 				!strieq(property(instances, "Durability"), "ASYNC");
-	facts->lag_bytes = strtoull(ju_str(values, "lag_bytes", "0"), NULL, 10);
+	facts->lag_bytes = report.lag_bytes.n;
 }
 
 /* The clock is read before the question, so until_ms is never after the true end of the lease. */

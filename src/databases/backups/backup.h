@@ -145,9 +145,6 @@ int restore_finish(struct instance *in, const json_t *request, json_t **ret, str
 void restore_find_remains(const struct instance *in, char problem[static FINDING_BYTES]);
 char *time_text(int64_t seconds); /* in UTC; caller frees */
 
-/* ---- status.c, tool.c ---- */
+/* ---- tool.c ---- */
 
-struct keeper;
-/* Starts the archiver when it is needed, and puts its report into the values and the findings. */
-void backup_add_status(struct keeper *k, struct findings *found);
 int backup_tool_run(struct instance *in, struct err *err);

@@ -89,6 +89,11 @@ int64_t upgrade_version(const struct major_upgrade *upgrade)
 										      : upgrade->to;
 }
 
+bool upgrade_may_go_back(const struct major_upgrade *upgrade)
+{
+	return upgrade->phase == UPGRADE_SWITCHED || upgrade->phase == UPGRADE_UNCONFIRMED;
+}
+
 int upgrade_check_step(const struct major_upgrade *before, const struct major_upgrade *after, struct err *err)
 {
 	bool is_same = before->began == after->began &&
@@ -99,4 +104,18 @@ int upgrade_check_step(const struct major_upgrade *before, const struct major_up
 	return err_set(err, -EINVAL,
 		       "only cluster database upgrade changes Upgrade, and one such command at a time; see "
 		       "cluster database status");
+}
+
+int upgrade_check_copy(const struct major_upgrade *upgrade, int64_t version, bool disabled, struct err *err)
+{
+	if (!upgrade->phase)
+		return 0;
+	if (upgrade->phase == UPGRADE_CONVERTING)
+		return err_set(err, -EBUSY,
+			       "the database is being upgraded; if that was interrupted, repeat cluster "
+			       "database upgrade");
+	if (version && version != upgrade_version(upgrade))
+		return err_set(err, -ENODATA, "its data are of version %" PRId64 ", not of %" PRId64, version,
+			       upgrade_version(upgrade));
+	return disabled ? err_set(err, -EBUSY, "the conversion of its data is not undone yet") : 0;
 }

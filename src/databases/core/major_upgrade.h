@@ -38,7 +38,10 @@ struct major_upgrade {
 int upgrade_parse(const char *text, struct major_upgrade *ret, struct err *err);
 char *upgrade_format(const struct major_upgrade *upgrade); /* caller frees */
 const char *upgrade_phase_name(enum upgrade_phase phase);
-int64_t upgrade_version(const struct major_upgrade *upgrade); /* of the data that count; 0: any */
+int64_t upgrade_version(const struct major_upgrade *upgrade);  /* of the data that count; 0: any */
+bool upgrade_may_go_back(const struct major_upgrade *upgrade); /* to the old copy */
 /* Fails unless the diagram has this step.  So of two commands at the same time, one fails. */
 int upgrade_check_step(const struct major_upgrade *before, const struct major_upgrade *after,
 		       struct err *err);
+/* Fails if the upgrade forbids to answer in an election with such data, or to start a server. */
+int upgrade_check_copy(const struct major_upgrade *upgrade, int64_t version, bool disabled, struct err *err);

@@ -106,7 +106,7 @@ struct instance_report report_read(const json_t *values)
 {
 	struct instance_report report = { 0 };
 
-	for (const struct member *m = members; m < members + ARRAY_SIZE(members); m++) {
+	for (const struct member *m = members; values && m < members + ARRAY_SIZE(members); m++) {
 		const char *text = ju_str(values, m->name, "");
 
 		if (*text)
@@ -167,6 +167,11 @@ const char *instance_role_name(enum instance_role role)
 const char *archive_state_name(enum archive_state state)
 {
 	return archives[state];
+}
+
+enum archive_state archive_state_of(const char *name)
+{
+	return find_word(archives, name);
 }
 
 const char *backup_task_name(enum backup_task task)

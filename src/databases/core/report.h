@@ -83,7 +83,7 @@ struct instance_report {
 	enum archive_state archive;
 	enum backup_task backup_task;
 	int64_t backup_at;
-	char backup_mark[IDENTITY_BYTES];
+	char backup_mark[REPORT_TEXT_BYTES];
 
 	enum upgrade_phase upgrade;
 	enum upgrade_step upgrade_step;
@@ -99,5 +99,6 @@ enum urgency report_compare(const struct instance_report *a, const struct instan
 
 const char *instance_role_name(enum instance_role role);
 const char *archive_state_name(enum archive_state state);
+enum archive_state archive_state_of(const char *name);
 const char *backup_task_name(enum backup_task task);
 bool report_has_copy(const struct instance_report *report);

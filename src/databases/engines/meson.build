@@ -16,7 +16,7 @@ foreach name, row : {
   'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls],
     ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica', 'rest', 'rules', 'scram',
      'certificate', 'peer_compare', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
-     'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions',
+     'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions', 'superseded',
      'server', 'sql', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
     ['accounts', 'adopt', 'config', 'copy', 'damage', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',

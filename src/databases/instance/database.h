@@ -1,4 +1,4 @@
-/* What the keeper needs from a database, and what it offers.  README.md has the design.
+/* What the keeper needs from a database, and what it offers.  ../README.md has the design.
  * Functions that return int: 0 or more, or a negative errno with the reason in err. */
 #pragma once
 #include <sys/types.h>
@@ -6,64 +6,10 @@
 #include "api/lib/method.h"
 #include "base/buf.h"
 #include "base/json.h"
-#include "databases/core/anchor.h"
-#include "databases/core/streams.h"
-#include "databases/core/waited_set.h"
+#include "databases/core/facts.h"
 
 #define REPLICATION_USER "parhelion"
-#define PEER_USER	 "parhelion_peer"  /* between two clusters */
-#define PEER		 (NODE_ID_MAX + 1) /* in place of a node: the server that a standby leader follows */
-
-/* The end of the log of an instance.  Of two positions with the same `major`, the lower one is a part of the
- * higher one.  A later term writes a higher `major`.  `minor` rises with the log, also from term to term. */
-struct log_position {
-	uint64_t major, minor;
-	char text[96]; /* for people */
-	bool differs;  /* the data have writes that are not in that log, so an equal node should win */
-};
-
-/* The data directory, whether the server runs or not. */
-struct data_facts {
-	bool exists;	   /* the directory is not empty */
-	char identity[64]; /* the same in all copies of a database; "": there is none */
-	uint64_t progress; /* never falls, unless older files are put back; it is on the disk */
-	bool is_backup;
-	bool is_foreign; /* its last server was not one of a cluster */
-};
-
-/* What a node knows about its data beyond a reboot.  It is not in the data directory, which a backup
- * replaces. */
-struct memory {
-	enum { DATA_BROKEN, DATA_BEHIND, DATA_COMPLETE } state; /* only complete data count in elections */
-	char identity[64];
-	uint64_t progress;
-	int64_t major_offset; /* `major` of a term, less that term */
-	int64_t promotion;    /* the id of the property Promotion for which that was learnt */
-};
-
-/* What a check of a running server has found.  An empty text: nothing.  Each becomes a value of the instance.
- */
-#define FINDING_BYTES 256
-struct findings {
-	/* Why this replica could not answer in an election or take over; it then leaves the record.  Of a
-	 * primary: why no replica could. */
-	char obstacle[FINDING_BYTES];
-	char problem[FINDING_BYTES]; /* anything else that a person should know, with its cure */
-	/* Of a primary, and worded to follow "it would lose": */
-	char left_behind[FINDING_BYTES]; /* what the log does not carry, so that even a switch loses it */
-	char at_risk[FINDING_BYTES];	 /* what only a failure may lose */
-	bool restart_keeps;		 /* a restart on the same node keeps what would be left behind */
-	char access[17]; /* a digest of the access rules, which should be equal on all nodes */
-};
-/* Appends to a text of the findings.  What does not fit is cut. */
-void finding_add(char finding[static FINDING_BYTES], const char *fmt, ...) _printf_(2, 3);
-
-/* What a standby leader offers to its peer in a handover. */
-struct offer {
-	int64_t ticket;	       /* of the follower that may take it; 0: there is none */
-	uint64_t major, minor; /* no acknowledged commit is beyond this position */
-	uint64_t next_major;   /* no node of the cluster has used it, or a higher one */
-};
+#define PEER_USER	 "parhelion_peer" /* between two clusters */
 
 struct peer {
 	/* These two change only while the server is neither promoted nor follows anybody. */
@@ -93,37 +39,13 @@ struct instance {
 	struct streams streams;
 	pid_t server;	  /* 0: none runs */
 	int interrupt_fd; /* a wait for a database ends with -EINTR when this is readable; -1: it does not */
-	json_t *values;	  /* more values for the status; each change is published at once, so few change */
-	uint32_t rest;	  /* while it is the same and not 0, the server has shown no sign of work */
+	struct instance_report
+		report;	    /* what only the engine and the archiver know; the keeper adds the rest */
+	uint32_t rest;	    /* while it is the same and not 0, the server has shown no sign of work */
+	enum access access; /* only a start changes it to or from ACCESS_OWNER */
+	bool is_superseded; /* a primary that must not write */
 	bool needs_restart;
 	bool to_promote; /* the server is started only to be promoted */
-};
-
-/* As the primary sees them. */
-struct replicas {
-	uint64_t major, flushed; /* its own log */
-	nodeset streaming;	 /* complete, and able to acknowledge */
-	uint64_t has[NODE_ID_MAX + 1];
-	bool waits_as_told; /* false: somebody has changed that setting, and it is being put back */
-};
-
-/* As a replica sees its primary. */
-struct upstream {
-	bool ready, streaming; /* it answers clients; it gets the log */
-	bool connecting;       /* it is logging in to the primary, and has not failed yet */
-	pid_t receiver;	       /* another one is another connection; 0: unknown */
-	uint64_t major, flushed;
-	uint64_t received, applied; /* in the unit of `minor`; also while it is not streaming */
-	uint64_t lag;		    /* bytes that it has not applied */
-};
-
-enum fit { FIT_FOLLOWS, FIT_DIVERGED, FIT_DIVERGED_FAR, FIT_TOO_OLD };
-struct comparison {
-	enum fit fit; /* DIVERGED: a rewind may help; DIVERGED_FAR, TOO_OLD: only a new copy does */
-	struct log_position primary, own;
-	uint64_t fork;	   /* `minor` of the last common position */
-	char identity[64]; /* of the database of the primary */
-	struct offer offer;
 };
 
 /* Whatever changes the answers of an idle server to the keeper causes one of these. */
@@ -134,22 +56,23 @@ struct signs {
 	size_t process_count;
 };
 
-/* Child processes; exit status 0 means success.  KEEP saves the diverged part of the log. */
-enum job { JOB_NONE, JOB_CREATE, JOB_KEEP, JOB_UPGRADE, JOB_REWIND, JOB_COPY };
-
 struct database {
 	const char *error_marks[3]; /* a line of the log with one of these explains a failure */
 	const char *noise_marks[2]; /* unless it has one of these */
-	bool counts_transactions;   /* `minor` does, not bytes; so validate() must refuse Durability=ASYNC */
-	bool counts_acks;	    /* a commit can wait for more than one replica */
-	bool asks_for_position;	    /* position() needs a server that has finished its start */
+	struct engine_traits traits;
 	const struct table_reader *tables;   /* compare.h */
 	const struct upgrader *upgrader;     /* upgrade.h; NULL if the type has no property Upgrade */
 	const struct backup_engine *backups; /* backup/backup.h */
 	int (*validate)(struct instance *in, struct err *err);
 	int (*peer_tool)(struct instance *in, struct err *err); /* NULL: it cannot have a peer */
+	/* Returns the major position of a primary of the peer that has this database, and names it in
+	 * names[PEER]; 0: none has answered until end_ms.  The next call goes on. */
+	uint64_t (*sound_peer)(struct instance *in, int64_t end_ms);
+	/* With is_superseded: ends the sessions of clients.  No commit ends from then on. */
+	int (*refuse_writes)(struct instance *in, struct err *err);
 	int (*inspect)(struct instance *in, struct data_facts *ret, struct err *err);
-	/* JOB_CREATE also takes over data that exist.  For the other jobs `with` is the last comparison. */
+	/* JOB_CREATE also takes over data that exist, and finishes an interrupted run.  For the other jobs
+	 * `with` is the last comparison. */
 	pid_t (*begin_job)(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
 			   struct err *err);
 	int (*copied_percent)(struct instance *in, uint32_t primary); /* -1: unknown */
@@ -204,8 +127,9 @@ struct database {
 	/* 1: no commit is acknowledged any more by an earlier setting; 0: not yet. */
 	int (*waits_for)(struct instance *in, struct ack_set set, struct err *err);
 	int (*look_at_replicas)(struct instance *in, struct replicas *ret, struct err *err);
-	/* Makes the next stop short, while clients are still served. */
-	void (*prepare_stop)(struct instance *in, int64_t end_ms);
+	/* Makes the next stop short, while clients are still served.  True: each commit in the log is
+	 * acknowledged, and no further one comes. */
+	bool (*prepare_stop)(struct instance *in, int64_t end_ms);
 	/* Begins the stop.  True: no client has a session or gets one.  May be NULL. */
 	bool (*end_sessions)(struct instance *in, int64_t end_ms);
 };
@@ -248,7 +172,6 @@ int instance_run(const struct instance *in, const char *const argv[], char **ret
 /* ---- peer.c ---- */
 
 void peer_load_password(struct instance *in); /* if it has changed, or is missing */
-void peer_take_direction(struct instance *in);
 /* True: the data may have log whose major positions the elections of this cluster have not chosen. */
 bool peer_may_have_written(const struct instance *in);
 bool peer_is_cluster(const struct instance *in);

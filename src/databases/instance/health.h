@@ -1,35 +1,8 @@
 /* What the keeper and the probe know of each other.  Each writes a small file in the run directory, so that
- * neither waits for the other.  Times are CLOCK_MONOTONIC. */
+ * neither waits for the other. */
 #pragma once
+#include "databases/core/health.h"
 #include "databases/instance/database.h"
-
-#define HEALTH_FRESH_MS 5000 /* an older check says nothing about now */
-
-struct keeper_report {
-	int64_t at_ms, due_ms;		   /* of this report, and of the next one at the latest */
-	char doing[64];			   /* why that may take long */
-	pid_t process;			   /* of the server; 0: none */
-	pid_t server;			   /* the same, if it should answer clients */
-	bool primary;			   /* from the begin of a promotion until the server has ended */
-	bool leads;			   /* with `primary`: it is only the standby leader */
-	int64_t since_ms;		   /* when `server` or `primary` changed */
-	bool has_members, members_are_fit; /* of its record */
-	uint32_t rest;			   /* as in struct instance */
-};
-
-struct ailment {
-	int64_t since_ms; /* all tries since then have failed, or one is under way; 0: the last one passed */
-	int code;	  /* of the last try; 0: the first one is under way */
-	char text[FINDING_BYTES];
-};
-
-struct probe_report {
-	int64_t at_ms;
-	int64_t about_ms;  /* since_ms of the keeper's report that `server` and `found` are about */
-	int64_t passed_ms; /* when the last round began in which the disks and the server passed */
-	struct ailment disk, server;
-	struct findings found;
-};
 
 /* A report that is missing reads as zeros. */
 void keeper_report_write(const char *role, const struct keeper_report *report);
@@ -42,9 +15,3 @@ void news_tell(const char *role);
 int news_open(const char *role); /* a descriptor for poll(2); -1: the caller must read the reports in turns */
 void news_take(int fd);
 void news_await(int fd, int other_fd, int64_t ms); /* takes them; returns also when the other is readable */
-
-/* The disk or server whose check has failed, or takes too long; NULL: neither. */
-const struct ailment *probe_ailment(const struct probe_report *probe, const struct keeper_report *keeper,
-				    int64_t now_ms);
-/* True: a write has got no answer, so any access to the data directory may block for ever. */
-bool probe_disk_hangs(const struct probe_report *probe, int64_t now_ms);

@@ -87,7 +87,7 @@ int instance_init(struct instance *in, struct method *m, const struct database *
 	const struct passwd *user;
 	int r = method_load(m, err);
 
-	*in = (struct instance){ .m = m, .db = db, .interrupt_fd = -1, .values = json_object() };
+	*in = (struct instance){ .m = m, .db = db, .interrupt_fd = -1 };
 	if (r < 0)
 		return r;
 	in->run_dir = control_dir(method_str(m, "Role", ""));
@@ -119,7 +119,6 @@ void instance_done(struct instance *in)
 	free(in->data_dir);
 	free(in->user);
 	free(in->log_path);
-	json_decref(in->values);
 }
 
 uint32_t instance_node(const struct instance *in, const char *name)

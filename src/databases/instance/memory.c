@@ -16,6 +16,9 @@ static const struct record_field fields[] = {
 	FIELD(struct memory, progress),
 	FIELD(struct memory, major_offset),
 	FIELD(struct memory, promotion, .optional = true),
+	FIELD(struct memory, unchecked, .optional = true),
+	FIELD(struct memory, was_complete, .optional = true),
+	FIELD(struct memory, creating, .optional = true),
 	{ 0 },
 };
 
@@ -55,39 +58,4 @@ int memory_set_state(struct instance *in, int state, struct err *err)
 	memory.state = state;
 	memory.progress = 0;
 	return memory_save(in, &memory, err);
-}
-
-static int stands(enum standing standing, const struct instance *in, const char *why, struct err *err)
-{
-	(void)err_set(err, -ENODATA, "%s %s", in->data_dir, why);
-	return (int)standing;
-}
-
-int memory_judge(struct instance *in, struct err *err)
-{
-	struct memory memory = in->memory;
-	struct data_facts facts = { 0 };
-	int r = in->db->inspect(in, &facts, err);
-
-	if (r < 0)
-		return r;
-	if (memory.state == DATA_COMPLETE && (!streq(facts.identity, memory.identity) || facts.is_backup ||
-					      facts.progress < memory.progress)) {
-		log_warn("the data in %s are gone, or were replaced by older ones", in->data_dir);
-		r = memory_set_state(in, DATA_BEHIND, err);
-		if (r < 0)
-			return r;
-	}
-	if (!facts.exists)
-		return stands(STANDING_EMPTY, in, "is empty", err);
-	if (!*memory.identity || (*facts.identity && !streq(facts.identity, memory.identity)))
-		return stands(STANDING_UNKNOWN, in, "has data that this resource does not know", err);
-	if (in->memory.state == DATA_BROKEN || !*facts.identity)
-		return stands(STANDING_BROKEN, in, "needs a new copy", err);
-	if (in->memory.state == DATA_BEHIND)
-		return stands(STANDING_BEHIND, in, "has not caught up with a primary", err);
-	memory.progress = facts.progress;
-	if (memory.progress != in->memory.progress)
-		(void)memory_save(in, &memory, NULL); /* an older value only notices less */
-	return STANDING_COMPLETE;
 }

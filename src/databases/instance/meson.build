@@ -1,3 +1,3 @@
 replicas_dir = types_dir / 'replicas'
-database_instance = static_library('database_instance', 'control.c', 'findings.c', 'health.c', 'instance.c', 'memory.c', 'peer.c', 'secrets.c',
+database_instance = static_library('database_instance', 'control.c', 'health.c', 'instance.c', 'memory.c', 'peer.c', 'secrets.c',
   'server.c', 'upgrade.c', include_directories: inc, dependencies: [method_dep, pmf_wire_dep, database_core_dep])

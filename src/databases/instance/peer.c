@@ -18,12 +18,6 @@ void peer_load_password(struct instance *in)
 		(void)instance_secret(in, "Peer_password_file", &peer->password, &peer->trouble);
 }
 
-void peer_take_direction(struct instance *in)
-{
-	in->peer.follows = method_bool(in->m, "Follows", false);
-	in->peer.promotion = anchor_parse(method_str(in->m, "Promotion", ""));
-}
-
 bool peer_may_have_written(const struct instance *in)
 {
 	return in->peer.follows || in->memory.promotion != in->peer.promotion.id;

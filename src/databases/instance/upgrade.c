@@ -32,25 +32,14 @@ int upgrade_validate(const struct instance *in, struct err *err)
 int upgrade_check_data(const struct instance *in, struct err *err)
 {
 	const struct major_upgrade upgrade = upgrade_read(in);
-	struct copy_facts data;
+	const struct copy_facts data = in->db->upgrader->look(in, in->data_dir);
 
-	if (!upgrade.phase)
-		return 0;
-	if (upgrade.phase == UPGRADE_CONVERTING)
-		return err_set(err, -EBUSY,
-			       "the database is being upgraded; if that was interrupted, repeat cluster "
-			       "database upgrade");
-	data = in->db->upgrader->look(in, in->data_dir);
-	if (data.version && data.version != upgrade_version(&upgrade))
-		return err_set(err, -ENODATA, "its data are of version %" PRId64 ", not of %" PRId64,
-			       data.version, upgrade_version(&upgrade));
-	return data.disabled ? err_set(err, -EBUSY, "the conversion of its data is not undone yet") : 0;
+	return upgrade_check_copy(&upgrade, data.version, data.disabled, err);
 }
 
 bool upgrade_keeps_old_copy(const struct instance *in, const struct major_upgrade *upgrade)
 {
-	return (upgrade->phase == UPGRADE_SWITCHED || upgrade->phase == UPGRADE_UNCONFIRMED) &&
-	       instance_node(in, upgrade->kept) == in->self;
+	return upgrade_may_go_back(upgrade) && instance_node(in, upgrade->kept) == in->self;
 }
 
 /* ---- the spare data ---- */

@@ -6,23 +6,6 @@
 #include "databases/core/major_upgrade.h"
 #include "databases/instance/database.h"
 
-/* A data directory, whether it is in use or spare. */
-struct copy_facts {
-	int64_t version;   /* 0: there are no data */
-	char identity[64]; /* "": no server could start with it */
-	int64_t checkpoint;
-	bool shut_down; /* cleanly, as a primary */
-	bool disabled;	/* by a conversion, whose result shares its files */
-};
-
-enum upgrade_job {
-	UPGRADE_CONVERT, /* makes spare data of the new version from the data of the stopped primary */
-	UPGRADE_ENABLE,	 /* makes the data usable again, after a conversion that was not used */
-	UPGRADE_SEED,	/* makes spare data from the tables of this replica and the catalogs of the primary */
-	UPGRADE_VACATE, /* makes spare data that have only this node's own files, and so need a copy */
-	UPGRADE_DROP,	/* deletes the spare data */
-};
-
 struct upgrader {
 	struct copy_facts (*look)(const struct instance *in, const char *dir);
 	pid_t (*begin_job)(struct instance *in, enum upgrade_job job, uint32_t primary, struct err *err);
@@ -34,8 +17,7 @@ struct upgrader {
 struct major_upgrade upgrade_read(const struct instance *in);
 /* 1: Validate has nothing else to check. */
 int upgrade_validate(const struct instance *in, struct err *err);
-/* Fails if an upgrade forbids to answer in an election with these data, or to start a server. */
-int upgrade_check_data(const struct instance *in, struct err *err);
+int upgrade_check_data(const struct instance *in, struct err *err); /* upgrade_check_copy() */
 bool upgrade_keeps_old_copy(const struct instance *in, const struct major_upgrade *upgrade);
 
 char *spare_path(const struct instance *in, const char *name); /* "data", "work" or ""; caller frees */

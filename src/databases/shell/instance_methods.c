@@ -14,9 +14,11 @@
 #include "base/scan.h"
 #include "databases/backups/backup.h"
 #include "databases/instance/control.h"
+#include "databases/instance/memory.h"
+#include "databases/instance/upgrade.h"
 #include "databases/shell/compare.h"
-#include "databases/shell/keeper.h"
 #include "databases/shell/probe.h"
+#include "databases/shell/shell.h"
 
 #define NODE_NAME_MAX	50 /* databases cut longer names of replicas */
 #define LOOK_MS		5
@@ -59,21 +61,6 @@ static int stop(struct method *m, struct err *err)
 		(void)control_ask(method_str(m, "Role", ""), "stop", method_int(m, "Stop_timeout", 0), NULL,
 				  NULL);
 	return r ?: pmf_stop(tag, SIGKILL, -1, err) ?: stop_probe(m, err) ?: archiver_stop(m, err);
-}
-
-/* The caller holds the lock of the keeper, so no server runs. */
-static int position(struct instance *in, struct err *err)
-{
-	struct keeper k = { .in = in };
-	_cleanup_free_ char *line = NULL;
-	int r;
-
-	memory_load(in);
-	r = keeper_position(&k, &line, err);
-	if (r == 0)
-		(void)puts(line);
-	shape_free(k.role);
-	return r;
 }
 
 /* ---- Validate ---- */
@@ -197,7 +184,7 @@ static int run_method(struct instance *in, const char *prefix, struct err *err)
 	if (streq(name, "recopy"))
 		return control_ask(method_str(in->m, "Role", ""), "recopy", RECOPY_ANSWER_S, NULL, err);
 	if (streq(name, "position"))
-		return position(in, err);
+		return keeper_print_position(in, err);
 	if (streq(name, "validate"))
 		return validate(in, err);
 	return err_set(err, -ENOSYS, "there is no method %s", in->m->name);

@@ -1,5 +1,6 @@
 #include "databases/shell/role.h"
 
+#include "api/lib/ask.h"
 #include "api/lib/scha_act.h"
 #include "base/log.h"
 
@@ -20,5 +21,24 @@ pid_t role_ask_to_move(const struct get_resource_reply *role, const char *why, b
 	if (in_place || act_control("GIVEOVER", role->group, role->name, NULL, &err) != SCHA_ERR_NOERR)
 		if (act_control("RESTART", role->group, role->name, NULL, &err) != SCHA_ERR_NOERR)
 			log_err("the role of the primary stays on this node: %s", err.text);
+	_exit(0);
+}
+
+pid_t role_ask_to_restart(const struct get_resource_reply *role, json_t *handover)
+{
+	struct err err = { 0 };
+	pid_t child = fork();
+
+	if (child) {
+		json_decref(handover);
+		return MAX(child, 0);
+	}
+	closefrom(STDERR_FILENO + 1);
+	if (handover && ask_cluster(ASK_CLUSTER("Request"),
+				    ju_pack("{so,ss}", "request", handover, "cmd", "take the handover"),
+				    ASK_CONTROL_MS, NULL, &err) != SCHA_ERR_NOERR)
+		log_err("the peer hands over, but the property Follows cannot be changed: %s", err.text);
+	else if (act_control("RESTART", role->group, role->name, NULL, &err) != SCHA_ERR_NOERR)
+		log_err("the link to the peer has changed, but the role cannot restart: %s", err.text);
 	_exit(0);
 }

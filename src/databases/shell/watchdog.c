@@ -46,6 +46,20 @@ static void tick(const struct watchdog *w, struct stopwatch *watch, int64_t key,
 	watch->key = key;
 }
 
+static void publish_obstacle(const struct watchdog *w, struct instance_report *report, const char *why,
+			     scha_rsstatus_t level, const char *text)
+{
+	_cleanup_json_ json_t *values = NULL;
+
+	report->ready = SAID_NO;
+	text_printf(report->obstacle, sizeof report->obstacle, "%s", why);
+	text_printf(report->elected_by, sizeof report->elected_by, "%s", w->role);
+	if (report->serves != READERS_LAST)
+		report->serves = READERS_NO;
+	values = report_write(report);
+	(void)act_setstatus(w->in->m->rs, w->in->m->rg, NULL, level, text, values, NULL);
+}
+
 /* The keeper publishes again when it sees values that are not its own. */
 static void speak_for_keeper(const struct watchdog *w)
 {
@@ -54,18 +68,12 @@ static void speak_for_keeper(const struct watchdog *w)
 	const struct ailment *ailment = probe_ailment(&w->probe, &w->keeper, monotonic_ms());
 	bool busy = !ailment && !w->overdue.key;
 	const char *why = ailment ? ailment->text : busy ? w->keeper.doing : "its keeper does not answer";
-	_cleanup_json_ json_t *values = own && own->values ? json_deep_copy(own->values) : json_object();
+	struct instance_report report = report_read(own ? own->values : NULL);
 	_cleanup_free_ char *text = xasprintf("%s: %s", busy ? "Not ready" : "Sick", why);
 
-	if (streq(ju_str(values, "obstacle", ""), why) && own && streq(own->message, text))
-		return;
-	ju_set_str(values, "ready", "no");
-	ju_set_str(values, "obstacle", why);
-	ju_set_str(values, "elected_by", w->role);
-	if (!streq(ju_str(values, "serves", ""), "last"))
-		ju_set_str(values, "serves", "no");
-	(void)act_setstatus(m->rs, m->rg, NULL, busy ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_FAULTED, text,
-			    values, NULL);
+	if (!own || !streq(report.obstacle, why) || !streq(own->message, text))
+		publish_obstacle(w, &report, why, busy ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_FAULTED,
+				 text);
 }
 
 /* Processes that wait for a disk end only later.  But they never run again, so the role may move at once. */
@@ -73,14 +81,13 @@ static void kill_instance(const struct watchdog *w, const char *why)
 {
 	_cleanup_free_ char *tag = pmf_tag_of(w->in->m->rg, w->in->m->rs, 0, "svc");
 	_cleanup_free_ char *text = xasprintf("Sick: %s", why);
-	_cleanup_json_ json_t *values = ju_pack("{ss,ss,ss,ss,ss}", "role", "waiting", "serves", "no",
-						"ready", "no", "obstacle", why, "elected_by", w->role);
 
 	log_err("the instance is killed: %s", why);
 	control_unlink(w->role);
 	keeper_report_write(w->role, &(struct keeper_report){ 0 });
 	(void)pmf_kill(tag, SIGKILL, 0, NULL);
-	(void)act_setstatus(w->in->m->rs, w->in->m->rg, NULL, SCHA_RSSTATUS_FAULTED, text, values, NULL);
+	publish_obstacle(w, &(struct instance_report){ .role = INSTANCE_WAITING }, why, SCHA_RSSTATUS_FAULTED,
+			 text);
 }
 
 static void replace(struct watchdog *w, const char *why, bool kills, bool restart_may_help)

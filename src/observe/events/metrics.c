@@ -1,6 +1,7 @@
 #include "observe/events/metrics.h"
 
 #include "base/buf.h"
+#include "databases/core/report.h"
 #include "observe/events/status.h"
 
 static const double bounds_s[] = { 0.01, 0.05, 0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 10, 30, 60, 120, 300, 900 };
@@ -244,31 +245,27 @@ static void add_pacemaker_resource(struct page *p, const struct group_status *gr
 
 static void add_instance(struct page *p, const char *name, const struct resource_on_node *on)
 {
-	static const struct { const char *value; enum family family; } numbers[] = {
-		{ "timeline", DATABASE_TIMELINE }, { "lag_bytes", DATABASE_LAG }, { "lag_seconds", DATABASE_LAG_TIME },
-		{ "slots", DATABASE_SLOTS }, { "slots_unsafe", DATABASE_SLOTS_UNSAFE }, { "slot_bytes", DATABASE_SLOT_BYTES },
-		{ "slot_limit_bytes", DATABASE_SLOT_LIMIT },
-		{ "loss_bytes", DATABASE_LOSS }, { "backup_at", DATABASE_BACKUP },
+	const struct instance_report report = report_read(on->values);
+	const enum peer_link peer = report.peer ?: report.follower;
+	const struct { enum family family; struct figure figure; } figures[] = {
+		{ DATABASE_TIMELINE, report.timeline }, { DATABASE_LAG, report.lag_bytes }, { DATABASE_LAG_TIME, report.lag_seconds },
+		{ DATABASE_SLOTS, report.slots }, { DATABASE_SLOTS_UNSAFE, report.slots_unsafe }, { DATABASE_SLOT_BYTES, report.slot_bytes },
+		{ DATABASE_SLOT_LIMIT, report.slot_limit_bytes }, { DATABASE_LOSS, report.loss_bytes },
+		{ DATABASE_BACKUP, { report.backup_at != 0, (uint64_t)report.backup_at } },
+		{ DATABASE_PEER, { peer != PEER_NONE, peer == PEER_STREAMING } },
+		{ DATABASE_ARCHIVE, { report.archive != ARCHIVE_NONE, report.archive == ARCHIVE_OK } },
+		{ DATABASE_READY, { report.ready != SAID_NOTHING, report.ready == SAID_YES } },
+		{ DATABASE_PROTECTED, { report.protected != SAID_NOTHING, report.protected == SAID_YES } },
 	};
-	const char *peer = ju_str(on->values, "peer", ju_str(on->values, "follower", NULL));
-	const char *protected = ju_str(on->values, "protected", NULL);
 
-	if (!ju_str(on->values, "elected_by", NULL))
+	if (!*report.elected_by)
 		return;
-	SAMPLE(p, DATABASE_ROLE, 1, "database", name, "node", on->node, "role", ju_str(on->values, "role", ""));
-	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
-		if (ju_str(on->values, numbers[i].value, NULL))
-			SAMPLE(p, numbers[i].family, strtod(ju_str(on->values, numbers[i].value, ""), NULL), "database", name, "node", on->node);
-	if (peer)
-		SAMPLE(p, DATABASE_PEER, streq(peer, "streaming"), "database", name, "node", on->node);
-	if (ju_str(on->values, "upgrade", NULL))
-		SAMPLE(p, DATABASE_UPGRADE, 1, "database", name, "node", on->node, "phase", ju_str(on->values, "upgrade", ""));
-	if (ju_str(on->values, "archive", NULL))
-		SAMPLE(p, DATABASE_ARCHIVE, streq(ju_str(on->values, "archive", ""), "ok"), "database", name, "node", on->node);
-	if (ju_str(on->values, "ready", NULL))
-		SAMPLE(p, DATABASE_READY, streq(ju_str(on->values, "ready", ""), "yes"), "database", name, "node", on->node);
-	if (protected)
-		SAMPLE(p, DATABASE_PROTECTED, streq(protected, "yes"), "database", name, "node", on->node);
+	SAMPLE(p, DATABASE_ROLE, 1, "database", name, "node", on->node, "role", instance_role_name(report.role));
+	for (size_t i = 0; i < ARRAY_SIZE(figures); i++)
+		if (figures[i].figure.is_known)
+			SAMPLE(p, figures[i].family, (double)figures[i].figure.n, "database", name, "node", on->node);
+	if (report.upgrade)
+		SAMPLE(p, DATABASE_UPGRADE, 1, "database", name, "node", on->node, "phase", upgrade_phase_name(report.upgrade));
 }
 
 static void add_resource(struct page *p, const struct group_status *group, const struct resource_status *resource)

@@ -12,3 +12,5 @@ test('gtid', executable('test_gtid', 'test_gtid.c', replicas_gtid, include_direc
   dependencies: [method_dep, cmocka]), suite: ['unit', 'replicas'])
 test('verdict', executable('test_verdict', 'test_verdict.c', health_check_pure, include_directories: [inc, types_inc],
   dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
+test('keeper_states', executable('test_states', 'test_states.c', dependencies: [database_core_dep, cmocka]),
+  args: meson.project_source_root() / 'src/databases/core/README.md', suite: ['unit', 'replicas'])

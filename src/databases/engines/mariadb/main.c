@@ -8,8 +8,7 @@ int main(int argc, char **argv)
 {
 	static const struct database mariadb = {
 		.error_marks = { "ERROR", "error:", "FATAL:" },
-		.counts_transactions = true,
-		.asks_for_position = true,
+		.traits = { .counts_transactions = true, .asks_for_position = true },
 		.tables = &maria_tables,
 		.backups = &maria_backups,
 		.validate = maria_validate,

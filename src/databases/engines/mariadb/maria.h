@@ -204,7 +204,7 @@ int maria_promote(struct instance *in, const struct log_position *from, uint64_t
 int maria_wait_for(struct instance *in, struct ack_set set, struct err *err);
 int maria_waits_for(struct instance *in, struct ack_set set, struct err *err);
 int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);
-void maria_prepare_stop(struct instance *in, int64_t end_ms);
+bool maria_prepare_stop(struct instance *in, int64_t end_ms);
 
 /* ---- validate.c, adopt.c ---- */
 

@@ -250,7 +250,7 @@ static bool replicas_lack_log(struct instance *in)
 }
 
 /* read_only waits for the commits that run. */
-void maria_prepare_stop(struct instance *in, int64_t end_ms)
+bool maria_prepare_stop(struct instance *in, int64_t end_ms)
 {
 	int64_t timeout_ms = MIN(end_ms - monotonic_ms(), (int64_t)QUIET_MS);
 
@@ -260,4 +260,5 @@ void maria_prepare_stop(struct instance *in, int64_t end_ms)
 	end_ms = MIN(end_ms, monotonic_ms() + HAND_OVER_MS);
 	while (maria.quiet && replicas_lack_log(in) && monotonic_ms() < end_ms)
 		(void)poll(NULL, 0, LOOK_MS);
+	return maria.quiet;
 }

@@ -131,6 +131,26 @@ static int write_init_file(const struct instance *in, struct err *err)
 	return MIN(instance_write(in, "init.sql", text, err), 0);
 }
 
+/* Everybody may use a socket of the server.  So that of a closed one is in a private directory, behind a
+ * link. */
+static int choose_access(const struct instance *in, struct strlist *argv, struct err *err)
+{
+	_cleanup_free_ char *usual = maria_socket(in), *dir = xasprintf("%s.closed", usual),
+			    *hidden = xasprintf("%s/socket", dir);
+	struct stat st;
+	AS_USER(in);
+
+	if (lstat(usual, &st) == 0 && (S_ISLNK(st.st_mode) || in->access == ACCESS_OWNER))
+		(void)unlink(usual);
+	if (in->access != ACCESS_OWNER)
+		return 0;
+	if ((mkdir(dir, 0700) < 0 && errno != EEXIST) || symlink(hidden, usual) < 0)
+		return err_set(err, -errno, "cannot create %s: %s", usual, strerror(errno));
+	strlist_add(argv, "--skip_networking");
+	strlist_take(argv, xasprintf("--socket=%s", hidden));
+	return 0;
+}
+
 pid_t maria_start(struct instance *in, bool failed, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
@@ -146,7 +166,8 @@ pid_t maria_start(struct instance *in, bool failed, struct err *err)
 	maria_add_fixed_settings(in, &argv);
 	maria_note_lossy_setting(in);
 	in->needs_restart = false;
-	return instance_spawn(in, (const char *const *)argv.v, NULL, SIGKILL, err);
+	return choose_access(in, &argv, err)
+		       ?: instance_spawn(in, (const char *const *)argv.v, NULL, SIGKILL, err);
 }
 
 /* An orderly end wakes the commits that wait for a replica, and their clients might see them succeed.  And a

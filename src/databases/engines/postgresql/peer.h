@@ -75,6 +75,12 @@ void peer_explain(const struct peer_search *search, struct err *err);  /* why no
 int peer_compare(struct instance *in, uint32_t upstream, bool own, struct comparison *ret, struct err *err);
 void peer_compare_end(void); /* closes the connections of the search */
 
+/* ---- superseded.c ---- */
+
+uint64_t peer_sound(struct instance *in, int64_t end_ms);
+void peer_sounding_end(void);
+int pg_refuse_writes(struct instance *in, struct err *err);
+
 /* ---- peer_validate.c, peer_tool.c ---- */
 
 int peer_validate(struct instance *in, struct err *err);

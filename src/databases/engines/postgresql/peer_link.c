@@ -46,7 +46,7 @@ char *peer_conninfo(const struct instance *in, const char *item, const char *app
 	_cleanup_free_ char *host = peer_split(in, item, &port);
 
 	return xasprintf("host=%s port=%d user=%s dbname=postgres gssencmode=disable connect_timeout=5 "
-			 "keepalives_idle=10 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=25000 "
+			 "keepalives_idle=6 keepalives_interval=2 keepalives_count=3 tcp_user_timeout=12000 "
 			 "application_name=peer:%s%s sslmode=%s%s%s",
 			 host ?: "?", port, method_str(in->m, "Peer_user", ""), in->names[in->self],
 			 application,
@@ -107,6 +107,8 @@ void peer_add_settings(const struct instance *in, struct buf *text)
 	const struct offer offer = leads ? in->peer.offer : (struct offer){ 0 };
 	_cleanup_free_ char *digest = peer_password_digest(in);
 
+	if (in->is_superseded)
+		pg_add_line(text, "default_transaction_read_only", "on");
 	if (peer_is_cluster(in))
 		pg_add_line(text, "ssl", "on");
 	if (!*method_str(in->m, "Peer_password_file", ""))
@@ -160,8 +162,11 @@ static int64_t absent_ms; /* since when no follower gets the log of this primary
 static void note_follower(struct instance *in, bool streams, struct findings *ret)
 {
 	absent_ms = streams ? 0 : absent_ms ?: monotonic_ms();
-	ju_set_str(in->values, "follower", streams ? "streaming" : "absent");
-	if (*method_str(in->m, "Peer", "") && absent_ms && monotonic_ms() - absent_ms > ABSENT_TOLD_MS)
+	in->report.follower = streams ? PEER_STREAMING : PEER_ABSENT;
+	if (streams || !*method_str(in->m, "Peer", ""))
+		peer_sounding_end();
+	if (*method_str(in->m, "Peer", "") && !in->is_superseded && absent_ms &&
+	    monotonic_ms() - absent_ms > ABSENT_TOLD_MS)
 		finding_add(
 			ret->problem,
 			"its peer does not follow it.  If the peer is writable, too, run cluster database "
@@ -186,7 +191,8 @@ int peer_maintain(struct instance *in, bool primary, struct findings *ret, struc
 		finding_add(ret->problem, "%s; give it again with cluster database set --peer-password-file",
 			    in->peer.trouble.text);
 	if (!primary || !peer_is_cluster(in)) {
-		json_object_del(in->values, "follower");
+		in->report.follower = PEER_NONE;
+		peer_sounding_end();
 		absent_ms = 0;
 	}
 	if (!primary)

@@ -164,7 +164,7 @@ int pg_promote(struct instance *in, const struct log_position *from, uint64_t ma
 int pg_wait_for(struct instance *in, struct ack_set set, struct err *err);
 int pg_waits_for(struct instance *in, struct ack_set set, struct err *err);
 int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);
-void pg_prepare_stop(struct instance *in, int64_t end_ms);
+bool pg_prepare_stop(struct instance *in, int64_t end_ms);
 bool pg_end_sessions(struct instance *in, int64_t end_ms);
 
 /* ---- slots.c, slots_gate.c ---- */

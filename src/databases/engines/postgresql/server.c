@@ -190,6 +190,10 @@ pid_t pg_start(struct instance *in, bool failed, struct err *err)
 	strlist_add(&argv, in->data_dir);
 	pg_add_fixed_settings(in, &argv);
 	strlist_add(&argv, pg.cold ? "--hot_standby=off" : "--hot_standby=on");
+	if (in->access == ACCESS_OWNER) {
+		strlist_add(&argv, "--listen_addresses=");
+		strlist_add(&argv, "--unix_socket_permissions=0700");
+	}
 	if (failed && !pg.cold)
 		raise_limits(in, &argv);
 	in->needs_restart = pg.raised;
@@ -231,6 +235,7 @@ void pg_ended(struct instance *in)
 	pg_close(&pg.background);
 	pg_close(&pg.remote);
 	peer_compare_end();
+	peer_sounding_end();
 	pg_forget_slots(in);
 	pg = (struct pg){ 0 };
 }

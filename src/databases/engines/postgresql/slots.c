@@ -21,26 +21,25 @@ int pg_keep_slots(struct instance *in, const struct slot_scene *scene, struct fi
 	in->streams.busy = scene->may_follow && (own.n || scene->upstream_has_slots);
 	ret->restart_keeps = true;
 	if (scene->primary)
-		(void)json_object_del(in->values, "slot_copies");
+		*in->report.slot_copies = '\0';
 	r = scene->primary ? slots_keep_primary(in, scene, &own, ret)
 			   : slots_keep_replica(in, scene, &own, ret);
 	return r < 0 ? err_set(err, r, "interrupted") : 0;
 }
 
-/* A value that is only removed would be published late. */
 void pg_forget_copies(struct instance *in)
 {
-	if (json_object_get(in->values, "slot_copies"))
-		ju_set_str(in->values, "slot_copies", "unknown");
+	if (*in->report.slot_copies)
+		text_printf(in->report.slot_copies, sizeof in->report.slot_copies, "unknown");
 }
 
 void pg_forget_slots(struct instance *in)
 {
-	static const char *const names[] = { "slots", "slots_unsafe", "slot_bytes", "slot_limit_bytes",
-					     "slot_copies" };
+	struct instance_report *report = &in->report;
 
-	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-		(void)json_object_del(in->values, names[i]);
+	report->slots = report->slots_unsafe = report->slot_bytes = report->slot_limit_bytes =
+		(struct figure){ 0 };
+	*report->slot_copies = '\0';
 }
 
 /* A promotion would wait for the worker, and the worker for a primary that is dead. */

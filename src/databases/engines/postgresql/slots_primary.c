@@ -123,16 +123,6 @@ static void name_trouble(const struct look *l, const struct slot *slot, bool saf
 
 /* ---- values ---- */
 
-static void set_value(struct instance *in, const char *name, bool exists, uint64_t number)
-{
-	_cleanup_free_ char *text = xasprintf("%" PRIu64, number);
-
-	if (exists)
-		ju_set_str(in->values, name, text);
-	else
-		(void)json_object_del(in->values, name);
-}
-
 static void publish(const struct look *l, json_t *list, int64_t at_ms)
 {
 	_cleanup_json_ json_t *file = ju_pack("{sI,sO}", "at_ms", (json_int_t)at_ms, "slots", list);
@@ -146,11 +136,12 @@ static void publish(const struct look *l, json_t *list, int64_t at_ms)
 		unsafe += !streq(ju_str(one, "state", ""), "safe");
 		kept = MAX(kept, (uint64_t)ju_int(one, "kept_bytes", 0));
 	}
-	set_value(l->in, "slots", any, json_array_size(list));
-	set_value(l->in, "slots_unsafe", any, unsafe);
-	set_value(l->in, "slot_bytes", any, kept / BYTES_STEP * BYTES_STEP);
-	set_value(l->in, "slot_limit_bytes", any && l->own->bound_bytes >= 0,
-		  MAX((uint64_t)l->own->bound_bytes, l->own->keep_bytes));
+	l->in->report.slots = (struct figure){ any, json_array_size(list) };
+	l->in->report.slots_unsafe = (struct figure){ any, unsafe };
+	l->in->report.slot_bytes = (struct figure){ any, kept / BYTES_STEP * BYTES_STEP };
+	l->in->report.slot_limit_bytes =
+		(struct figure){ any && l->own->bound_bytes >= 0,
+				 MAX((uint64_t)l->own->bound_bytes, l->own->keep_bytes) };
 	(void)instance_write(l->in, SLOTS_FILE, text, NULL); /* the tool says that there is no new look */
 }
 

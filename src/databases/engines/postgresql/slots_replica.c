@@ -164,10 +164,8 @@ static void publish(const struct look *l)
 		    slot_copy_is_good(slot, slots_find(l->own, slot->name), l->own->segment_bytes))
 			slot_marks_add(&good, slot);
 	text = slot_marks_text(&good);
-	if (l->own->n || l->theirs->n)
-		ju_set_str(l->in->values, "slot_copies", text);
-	else
-		(void)json_object_del(l->in->values, "slot_copies");
+	text_printf(l->in->report.slot_copies, sizeof l->in->report.slot_copies, "%s",
+		    l->own->n || l->theirs->n ? text : "");
 }
 
 /* A slot that is no copy, and that nobody uses, has stayed here from this node's time as the primary. */

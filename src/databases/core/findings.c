@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "base/plain.h"
-#include "databases/instance/database.h"
+#include "databases/core/facts.h"
 
 /* Names in a database may have any bytes, and the cluster takes only plain text. */
 void finding_add(char finding[static FINDING_BYTES], const char *fmt, ...)
