@@ -38,12 +38,13 @@ UNIT_TESTS = {
     'ops': ['core/test_rgm_election', 'core/test_rgm_ops', 'ops/test_ops_cluster', 'ops/test_ops_table_change', 'core/test_rgm',
             'core/test_rgm_policy', 'core/test_rgm_scalable', 'core/test_rgm_api', '../scenarios/scenarios', 'clusterd/test_engine'],
     'clusterd': ['clusterd/test_engine', 'clusterd/test_parking', 'ops/test_ops_cluster', 'ops/test_ops_table_change'],
+    'core': [],         # of the databases
     'failfastd': ['pmf/test_failfast_core'],
     'cfs': ['cfs/test_cfs_' + name for name in ('locks', 'answers', 'commits', 'settle', 'server', 'inflight', 'stream')],
     'net': ['net/test_dispatch_ring', 'net/test_dispatch_plan'],
 }
 UNIT_SECONDS = 60
-SEEDS_OF = {'election.mut': ['-s', '4', '-e', '8']}     # table -> the only seeds that run its code
+SEEDS_OF = dict.fromkeys(['election.mut', 'keeper.mut'], ['-s', '4', '-e', '8'])     # table -> the only seeds that run its code
 
 
 class Mutant:

@@ -1,7 +1,8 @@
 /* A replicated database, in about one seed of eight.  The group "vi" has its instances, and "vr" its primary
- * role. database.c is the database, database_agent.c its agent, database_admin.c its administrator. */
+ * role.  Each node runs the keeper of src/databases/core. */
 #pragma once
 #include "core/rgm/election.h"
+#include "databases/core/keeper.h"
 #include "sim.h"
 
 #define INSTANCES "vi"
@@ -9,59 +10,104 @@
 #define ROLES	  "vr"
 #define ROLE	  "vr-primary"
 
-enum { DB_LOG_MAX = 2048 };
+enum { DB_LOG_MAX = 2048, DB_ENTRIES_MAX = 8192, DB_FIRST_VERSION = 15, DB_TICKET = 7 };
 
+/* The minor position is the length. */
 struct db_log {
 	size_t len;
 	struct db_entry {
-		uint32_t id, term; /* no two entries have the same id */
+		uint32_t id;		      /* no two entries have the same */
+		uint32_t major, term, writer; /* term and writer 0: the peer, or the creation */
 	} entry[DB_LOG_MAX];
 };
 
-/* Every commit is on at least `acks` of `members`. */
-struct db_set {
-	nodeset members;
-	int64_t acks;
+/* A data directory. */
+struct db_copy {
+	int64_t version;   /* 0: it is empty */
+	uint32_t identity; /* 0: no server could start with it */
+	uint64_t progress;
+	bool is_backup, shut_down, disabled;
+	bool is_torn; /* a job has changed it in part, and nothing shows that */
+	struct db_log log;
+};
+
+struct db_server {
+	pid_t pid; /* 0: none runs */
+	uint64_t ready_at;
+	enum access access;
+	/* A replica: */
+	uint32_t upstream;
+	bool is_counted, streams;
+	pid_t receiver;
+	/* A primary: */
+	bool promoted, quiet; /* quiet: it writes nothing more */
+	uint32_t term, major;
+	struct ack_set waits, told; /* `told` comes into force a little later */
+	uint64_t told_until;
+	size_t known[NODES_MAX + 1]; /* the log length that each replica has reported */
 };
 
 struct db_node {
-	struct db_log log;
-	bool runs, promoted;
-	bool blank;	   /* it has lost data */
-	uint64_t term;	   /* of its last promotion */
-	uint64_t promised; /* the term in which it has answered last */
-	uint32_t upstream;
-	uint64_t lags_until;
-	struct db_set config;	     /* what it waits for */
-	size_t known[NODES_MAX + 1]; /* the log length that each replica has reported */
-	struct {
-		uint32_t primary; /* 0: no order is on its way */
-		uint64_t term;
-	} order;
-	struct db_set recorded, goal, written;
-	bool sure;	/* of `recorded` */
-	size_t mark;	/* log length at the last change of config */
-	uint64_t write; /* number of the open request; 0: none */
+	struct db_copy data, spare;
+	struct memory memory;
+	bool loss_is_unseen; /* the keeper has not saved its memory since a fault has taken data */
+	struct db_server server;
+	struct db_job {
+		enum job kind;
+		enum upgrade_job upgrade;
+		uint32_t source;
+		uint64_t ends_at;
+	} job;
+	struct stance stance;
+	uint64_t lags_until, unfit_until;
+	uint32_t seen_term; /* of the role, at the keeper's last look */
+	uint32_t answered_term;
+	struct db_log answered; /* its log then */
 };
 
-extern struct database {
-	struct db_node node[NODES_MAX + 1];
+extern struct sim_database {
+	struct db_node node[NODES_MAX + 1], peer;
+	struct engine_traits traits;
+	bool is_async, has_peer;
 	struct db_log acked;
-	uint32_t entries;
-	uint64_t loss_term; /* earlier terms promise nothing any more */
+	bool was_chosen[DB_ENTRIES_MAX]; /* by id: it is acknowledged, or the winner of a later election has
+					    had it */
+	uint32_t entries, identities;
+	pid_t pids;
+	uint32_t last_term, last_major; /* of the promotion with the highest term */
+	uint64_t loss_term;		/* earlier terms promise nothing any more */
+	uint64_t newest_serial;		/* of the records that a keeper has seen */
 	bool loss_asked;
 	uint64_t next_repair;
 } db;
 
-/* database.c */
-bool db_have(const struct db_node *primary, struct db_set set, size_t len);
-struct position db_position(const struct db_node *n);
-void db_promote(uint32_t id, const struct replica_record *record);
-void db_follow(uint32_t id);
+/* database.c: the servers, their faults, and what must hold */
+struct db_node *db_node(uint32_t id); /* also of PEER */
+size_t db_common_length(const struct db_log *a, const struct db_log *b);
+struct log_position db_position(const struct db_log *log);
+void db_make_data(struct db_copy *copy, int64_t version);
+void db_write(uint32_t id);
+void db_acknowledge(uint32_t id);
+void db_end_server(uint32_t id);
+void db_note_record(const struct replica_record *record);
+void db_check_promotion(uint32_t id);
+void db_check_access(uint32_t id);
 
-/* database_agent.c */
+/* database_engine.c, database_jobs.c: the actions of a keeper on its server and its data */
+int db_act(uint32_t id, const struct keeper_effects *effects, struct keeper_event *ret);
+int db_act_on_data(uint32_t id, const struct keeper_action *action, struct keeper_event *ret);
+void db_identity(const struct db_copy *copy, char ret[static IDENTITY_BYTES]);
+
+/* database_keeper.c: the process of the keeper, and the methods */
 const struct rgm_rs *db_role(uint32_t id); /* as the node knows it; NULL: deleted, or no member */
-void db_monitor(uint32_t id);
+bool db_keeper_runs(uint32_t id);
+void db_wake_keeper(uint32_t id);
+void db_kill_keeper(uint32_t id); /* it starts again */
+void db_forget_keeper(uint32_t id);
+bool db_can_ask_cluster(uint32_t id);
 
 /* database_admin.c */
+bool db_removes_role(void);
+bool db_begins_restored(void);
+void db_write_wrongly(uint32_t id);
 void db_repair(void);

@@ -6,26 +6,66 @@ static bool accepts_losses(void)
 	return w.seed / 8 % 3 == 0;
 }
 
-static void put_type(json_t *disk, const char *name, const char *methods)
+bool db_removes_role(void)
+{
+	return w.seed / 8 % 5 == 0;
+}
+
+/* All nodes have the data, and there is no First_node. */
+bool db_begins_restored(void)
+{
+	return w.seed / 8 % 7 < 4 && !db.has_peer;
+}
+
+static char *declare_properties(void)
+{
+	const char *const defaults[][2] = {
+		{ "Role", ROLE },
+		{ "First_node", db_begins_restored() ? "" : "node1" },
+		{ "Durability", db.is_async	      ? "ASYNC"
+				: w.seed / 8 % 11 < 3 ? "ALWAYS"
+						      : "WHILE_POSSIBLE" },
+		{ "Wait_for", "ENOUGH_REPLICAS" },
+		{ "Replica_timeout", "1" },
+		{ "Max_loss", "1" },
+		{ "Follows", db.has_peer ? "TRUE" : "FALSE" },
+		{ "Peer", db.has_peer ? "peer" : "" },
+		{ "Ticket", "0" },
+		{ "Handover", "" },
+		{ "Promotion", "" },
+		{ "Upgrade", "" },
+	};
+	struct buf text = { 0 };
+
+	for (size_t i = 0; i < ARRAY_SIZE(defaults); i++)
+		buf_printf(&text,
+			   "{ PROPERTY = %s; EXTENSION; STRING; DEFAULT = \"%s\"; TUNABLE = ANYTIME; }",
+			   defaults[i][0], defaults[i][1]);
+	return buf_take(&text);
+}
+
+static void put_type(json_t *disk, const char *name, const char *methods, const char *properties)
 {
 	_cleanup_free_ char *table = xasprintf("rgm_rt_SIM.%s", name);
 	_cleanup_free_ char *rtr =
 		xasprintf("RESOURCE_TYPE = %s; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim; %s %s"
-			  "{ PROPERTY = Failover_mode; DEFAULT = SOFT; }",
-			  name, methods, w.boots ? "INIT = init; BOOT = boot;" : "");
+			  "{ PROPERTY = Failover_mode; DEFAULT = SOFT; } %s",
+			  name, methods, w.boots ? "INIT = init; BOOT = boot;" : "", properties);
 
 	put_table(disk, table, ju_pack("{ss}", "rtr", rtr));
 }
 
 void put_database(json_t *disk)
 {
-	_cleanup_free_ char *nodes = xasprintf("%u", w.nodes);
+	_cleanup_free_ char *nodes = xasprintf("%u", w.nodes), *properties = declare_properties();
 
 	if (!has_database())
 		return;
-	put_type(disk, "instance", "START = start; STOP = stop;");
+	put_type(disk, "instance", "START = start; STOP = stop;", properties);
 	put_type(disk, "role",
-		 "FAILOVER = TRUE; POSITION = position; PRENET_START = promote; STOP = demote;");
+		 "FAILOVER = TRUE; POSITION = position; PRENET_START = promote; STOP = demote; POSTNET_STOP "
+		 "= demote;",
+		 "");
 	put_table(disk, "rgm_rg_" INSTANCES,
 		  ju_pack("{ss,ss,ss,ss,ss,ss}", "rg.managed", "TRUE", "rg.prop.RG_mode", "SCALABLE",
 			  "rg.prop.Maximum_primaries", nodes, "rg.prop.Desired_primaries", nodes,
@@ -53,6 +93,31 @@ static json_t *accept_loss(const struct rgm_rs *rs)
 	return ju_pack("{ss,ss,sI}", "op", "accept_loss", "rs", ROLE, "term", (json_int_t)rs->rg->all.term);
 }
 
+static json_t *change_waiting(void)
+{
+	return ju_pack("{ss,ss,s{ss,ss}}", "op", "resource_change", "rs", INSTANCE, "ext", "Durability",
+		       db.is_async  ? "ASYNC"
+		       : chance(30) ? "ALWAYS"
+				    : "WHILE_POSSIBLE",
+		       "Wait_for", chance(50) ? "ONE_REPLICA" : "ENOUGH_REPLICAS");
+}
+
+/* An agent that has outlived its term, or that runs on the wrong node.  Its record would be a lie. */
+void db_write_wrongly(uint32_t id)
+{
+	const struct rgm_rs *rs = db_can_ask_cluster(id) ? db_role(id) : NULL;
+	const struct replica_record record = rs ? record_of(rs) : (struct replica_record){ 0 };
+
+	if (rs && record.term)
+		admin_request(id,
+			      ju_pack("{ss,ss,sI,sI,so,si}", "op", "record_write", "rs", ROLE, "term",
+				      (json_int_t)record.term - (record.holder == id), "base",
+				      (json_int_t)record.serial, "nodes",
+				      rgm_node_names(rs->rg->rgm, rg_nodelist(rs->rg) & ~node_bit(id)),
+				      "acks", 1),
+			      ju_pack("{sb}", "forbidden", true));
+}
+
 json_t *database_request(uint32_t id, const char *node)
 {
 	const struct rgm_rs *rs = db_role(id);
@@ -66,9 +131,9 @@ json_t *database_request(uint32_t id, const char *node)
 				  : of_group("group_bring", ROLES, NULL);
 	if (rs->rg->all.term && accepts_losses() && chance(50))
 		return accept_loss(rs);
-	if (w.seed / 8 % 5 == 0 && chance(25))
+	if (db_removes_role() && chance(25))
 		return ju_pack("{ss,s[s]}", "op", "resource_disable", "names", ROLE);
-	switch (rnd_upto(10)) {
+	switch (rnd_upto(11)) {
 	case 0:
 		return of_group("group_offline", ROLES, NULL);
 	case 1:
@@ -80,6 +145,8 @@ json_t *database_request(uint32_t id, const char *node)
 	case 5:
 		return ju_pack("{ss,ss,ss,ss}", "op", "control", "tag",
 			       chance(50) ? "GIVEOVER" : "RESOURCE_RESTART", "rg", ROLES, "rs", ROLE);
+	case 6:
+		return change_waiting();
 	default:
 		return of_group("group_switch", ROLES, node);
 	}
@@ -119,17 +186,17 @@ void db_repair(void)
 
 static bool can_answer(uint32_t id)
 {
-	return db.node[id].runs && !db.node[id].blank;
+	return db_keeper_runs(id) && db.node[id].memory.state == DATA_COMPLETE;
 }
 
 /* Rule 3, by the real logs. */
 static bool is_safe_choice(uint32_t id, const struct replica_record *record)
 {
-	const struct position own = db_position(&db.node[id]);
+	const struct log_position own = db_position(&db.node[id].data.log);
 	int64_t members = 0, all = 0;
 
 	for (uint32_t k = 1; k <= w.nodes; k++) {
-		const struct position other = db_position(&db.node[k]);
+		const struct log_position other = db_position(&db.node[k].data.log);
 
 		if (!can_answer(k) || other.major > own.major ||
 		    (other.major == own.major && other.minor > own.minor))
@@ -151,14 +218,36 @@ static bool may_take_role(const struct rgm_rg *rg, uint32_t id)
 	       !on->failures[FAILURES_PER_NODE - 1];
 }
 
+static void check_report(uint32_t id, enum instance_role role)
+{
+	const struct rgm_rs *instances = rs_find(engine_rgm(w.node[1].engine), INSTANCE);
+	const struct instance_report report = report_read(instances->all.on[id].values);
+
+	if (report.role != role)
+		missing("node%u reports the role \"%s\", not %s", id, instance_role_name(report.role),
+			instance_role_name(role));
+}
+
+/* A peer has handed over by now. */
 static void check_replicas(uint32_t primary, const struct replica_record *record)
 {
-	if (!db.node[primary].promoted || record->holder != primary || record->term != db.node[primary].term)
+	const struct db_server *server = &db.node[primary].server;
+	nodeset replicas = 0;
+
+	if (!server->promoted || record->holder != primary || record->term != server->term)
 		missing("the role is online on node%u, which is not the primary of the record", primary);
+	if (server->quiet != db.peer.server.promoted)
+		missing("node%u must write unless its peer does", primary);
+	check_report(primary, INSTANCE_PRIMARY);
 	for (uint32_t id = 1; id <= w.nodes; id++)
-		if (id != primary && db.node[id].runs &&
-		    (db.node[id].upstream != primary || db.node[id].blank))
+		replicas |= id != primary && db_keeper_runs(id) ? node_bit(id) : 0;
+	FOR_EACH_NODE(id, replicas) {
+		if (db.node[id].server.upstream != primary || !db.node[id].server.is_counted)
 			missing("node%u is no replica of node%u", id, primary);
+		check_report(id, INSTANCE_REPLICA);
+	}
+	if (replicas && !server->quiet && record->members != replicas)
+		missing("the record of node%u does not name its replicas", primary);
 }
 
 void check_database_converged(void)
@@ -177,6 +266,8 @@ void check_database_converged(void)
 	primary = nodeset_next(rg_nodes_in(rs->rg, IN(RG_ONLINE)), 0);
 	if (rg_nodes_in(rs->rg, ~IN(RG_ONLINE) & ~IN(RG_OFFLINE)))
 		missing("the role is neither online nor offline");
+	if (!record.term && !db.last_term && db_keeper_runs(1) && !can_answer(1) && !db_begins_restored())
+		missing("the first node has not made the database");
 	if (primary)
 		check_replicas(primary, &record);
 	for (uint32_t id = 1; id <= w.nodes && !primary; id++)

@@ -433,6 +433,8 @@ void ran(uint32_t id, uint64_t run)
 		return;
 	method = ju_str(r, "method", "");
 	rs = ju_bool(r, "round", false) || ju_bool(r, "last", false) ? "" : ju_str(r, "rs", "");
+	if (database_method_waits(id, run, rs, method, ju_bool(r, "killed", false)))
+		return;
 	kernel_method_ends(id, rs, method);
 	if (!n->up)
 		return;
@@ -449,7 +451,7 @@ void ran(uint32_t id, uint64_t run)
 		ju_set_bool(n->prepared, rs, true);
 		code = chance(10);
 	}
-	output = end_database_method(id, rs, method, &code);
+	output = end_database_method(id, run, &code);
 	json_object_del(n->running, key);
 	result = ju_pack("{si,sb,ss,sf}", "exit", code, "timed_out", 0, "output", output ?: "", "ms", 5.0);
 	engine_ran(n->engine, clock_of(n), run, result, &u);

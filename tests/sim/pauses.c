@@ -132,7 +132,7 @@ static void crash_one(uint32_t id)
 		fail("node%u is still a member %" PRIu64 " ms after its crash", id, w.now - began);
 }
 
-/* The agent of the simulated database drops a silent replica at once, which needs a decision. */
+/* The keeper of a database drops a silent replica, which needs a decision. */
 void try_pauses(void)
 {
 	uint32_t id = (uint32_t)rnd_range(1, w.nodes);

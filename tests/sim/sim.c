@@ -92,7 +92,7 @@ static void handle(struct ev *e)
 	case EV_DEVICE:     device_op_ended(e->node, e->life, (uint32_t)e->arg, TAKE_PTR(e->json)); break;
 	case EV_FENCED:     fence_ended(e->node, e->json); break;
 	case EV_CONTAINER:  container_event(e->node, e->json); break;
-	case EV_DATABASE:   database_step(); break;
+	case EV_DATABASE:   database_step((uint32_t)e->arg); break;
 	case EV_TIMER:      timer(e->node, e->arg); break;
 	case EV_RAN:        ran(e->node, e->arg); break;
 	case EV_FAILFAST:   failfast(e->node); break;
@@ -278,9 +278,9 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	w.epochs = json_object();
 	w.described = json_object();
 	connect_all();
+	database_begin();
 	for (uint32_t id = 1; id <= w.nodes; id++)
 		make_node(id);
-	database_begin();
 	schedule(6000, EV_ADMIN, 0, 0, NULL);
 	schedule(rnd_range(3000, 9000), EV_FAULT, 0, 0, NULL);
 	run_until(faults_ms);

@@ -336,10 +336,11 @@ bool has_database(void);
 bool is_database_instance(const char *rs);
 void put_database(json_t *disk);
 void database_begin(void);
-void database_step(void);
+void database_step(uint32_t keeper);                                                    /* 0: the servers */
 void database_off(uint32_t id);
 void database_boots(uint32_t id);
-char *end_database_method(uint32_t id, const char *rs, const char *method, int *code);  /* any method ends; its output, or NULL */
+bool database_method_waits(uint32_t id, uint64_t run, const char *rs, const char *method, bool killed);      /* for the keeper */
+char *end_database_method(uint32_t id, uint64_t run, int *code);                        /* any method ends; its output, or NULL */
 void database_answered(uint32_t id, uint64_t request, int64_t code);                    /* any request */
 json_t *database_request(uint32_t id, const char *node);                                /* of an administrator; may be NULL */
 void check_database_converged(void);
