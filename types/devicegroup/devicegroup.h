@@ -11,6 +11,7 @@ struct devices {
 	const char    *name;            /* of the volume group, array or DRBD resource */
 	struct strlist disks;           /* of rawdisk and md: device ids; of a pair: NODE:DISK */
 	bool           is_new;          /* the device group does not exist yet, so nothing may use the disks */
+	bool           is_check;        /* cluster check asks; a change of a property must be possible while a disk has failed */
 	/* DCS.devicegroup.in explains these.  A text that is not set is "". */
 	int            minor;
 	const char    *mount_point, *copy_from, *owner;

@@ -61,6 +61,7 @@ static int read_devices(struct method *m, struct devices *ret, const struct devi
 		return r;
 	*ret_kind = find_kind(method_str(m, "Kind", ""));
 	ret->is_new = m->create;
+	ret->is_check = method_is_check(m);
 	method_list(m, "Devices", &ret->disks);
 	if (!*ret_kind)
 		return err_set(err, -EINVAL, "Kind is missing");

@@ -34,7 +34,7 @@ static int open_disk(const char *disk, int *ret, struct err *err)
 /* The file system of MountPoint is on the first disk.  Caller frees. */
 static char *first_disk(const struct devices *d) { return xasprintf(PATH_DID "/dsk/%s", d->disks.v[0]); }
 
-static int check(const struct devices *d, struct err *err)
+static int check_disks(const struct devices *d, struct err *err)
 {
 	_cleanup_free_ char *disk = first_disk(d);
 	int r = 0;
@@ -99,16 +99,23 @@ int rawdisk_check_path(const struct status_reply *status, const char *disk, stru
 	return result && result != ETIMEDOUT ? err_set(err, -EIO, "this node cannot use disk %s: %s", disk, strerror(result)) : 0;
 }
 
-static int take(const struct devices *d, struct err *err)
+static int check_paths(const struct devices *d, struct err *err)
 {
 	_cleanup_shape_ const struct status_reply *status = NULL;
-	_cleanup_free_ char *disk = first_disk(d);
-	int r = check(d, err);
+	int r = ASK_READ("Status", NULL, status_reply, &status, err) == SCHA_ERR_NOERR ? 0 : -EIO;
 
-	if (r == 0 && ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
-		return -EIO;
 	for (size_t i = 0; i < d->disks.n && r == 0; i++)
 		r = rawdisk_check_path(status, d->disks.v[i], err);
+	return r;
+}
+
+static int check(const struct devices *d, struct err *err) { return check_disks(d, err) ?: d->is_check ? check_paths(d, err) : 0; }
+
+static int take(const struct devices *d, struct err *err)
+{
+	_cleanup_free_ char *disk = first_disk(d);
+	int r = check_disks(d, err) ?: check_paths(d, err);
+
 	return r == 0 && d->format && *d->mount_point ? filesystem_make(d, disk, err) : r;
 }
 

@@ -26,6 +26,7 @@ struct inventory {
 	json_t *mine;                           /* the newest from devd; NULL: none yet */
 	bool    watching, saying;               /* saying: a report was sent, but is not delivered yet */
 	uint64_t retry_ms;
+	uint64_t losses, gains;
 	uint64_t lost_ms;                       /* since when this node has lost its disks; 0: it has not */
 	bool     had_disks;                     /* a path has worked since the node booted */
 	struct discovery discovery;
@@ -36,6 +37,19 @@ const struct reported_disk_list *inventory_report(const struct inventory *invent
 const struct reported_disk *inventory_find(const struct inventory *inventory, uint32_t node, const char *path)
 {
 	return *path && inventory->disks[node] ? FIND(*inventory->disks[node], path, path) : NULL;
+}
+
+uint64_t inventory_losses(const struct inventory *inventory) { return inventory->losses; }
+uint64_t inventory_gains(const struct inventory *inventory)  { return inventory->gains; }
+
+static size_t count_working(const struct inventory *inventory, uint32_t node)
+{
+	size_t n = 0;
+
+	if (inventory->disks[node])
+		FOR_ALL(disk, *inventory->disks[node])
+			n += !*disk->fault;
+	return n;
 }
 
 static void set_report(struct inventory *inventory, uint32_t node, const json_t *report)
@@ -51,11 +65,15 @@ static void set_report(struct inventory *inventory, uint32_t node, const json_t 
 static void on_message(void *core, const struct core_context *c, const struct message *message, struct core_update *u)
 {
 	struct inventory *inventory = core;
+	size_t before;
 
 	(void)u;
 	if (message->kind != &inventory_messages[DISK_REPORT])
 		return;
+	before = count_working(inventory, message->from);
 	set_report(inventory, message->from, ((const struct disk_report *)message_body(message))->disks);
+	inventory->losses += count_working(inventory, message->from) < before;
+	inventory->gains += count_working(inventory, message->from) > before;
 	inventory->saying &= message->from != c->self;
 	discovery_touch(&inventory->discovery, c->now_ms);
 }

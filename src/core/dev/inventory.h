@@ -16,5 +16,8 @@ void inventory_scanned(struct inventory *inventory, const json_t *report, struct
 
 /* Borrowed; NULL: the node is no member, or has not reported yet. */
 const struct reported_disk_list *inventory_report(const struct inventory *inventory, uint32_t node);
+/* How many reports have had fewer working disks than the last one of their node, and how many have had more. */
+uint64_t inventory_losses(const struct inventory *inventory);
+uint64_t inventory_gains(const struct inventory *inventory);
 /* The disk that has this path on the node; NULL: there is none. */
 const struct reported_disk *inventory_find(const struct inventory *inventory, uint32_t node, const char *path);

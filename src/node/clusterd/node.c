@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "core/ccr/bundle.h"
 #include "core/dev/disktable.h"
+#include "core/dev/inventory.h"
 #include "core/dev/unclaimed.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "node/clusterd/jobs/boot_mounts.h"
@@ -106,6 +107,7 @@ static void check_groups(struct node *node)
 {
 	const struct cmm *cmm = engine_cmm(node->engine);
 	const struct rgm *rgm = engine_rgm(node->engine);
+	const struct inventory *disks = engine_inventory(node->engine);
 	_cleanup_json_ json_t *request = NULL;
 	struct engine_update u;
 
@@ -116,7 +118,9 @@ static void check_groups(struct node *node)
 						      .commit = ccr_last_commit(engine_ccr(node->engine)),
 						      .nodes = rgm_running_nodes(rgm),
 						      .presides = cmm_is_president(cmm),
-						      .has_findings = rgm_has_findings(rgm) });
+						      .has_findings = rgm_has_findings(rgm),
+						      .disk_losses = inventory_losses(disks),
+						      .disk_gains = inventory_gains(disks) });
 	if (!request)
 		return;
 	engine_request(node->engine, node_time(node), CHECK_CLIENT, request, "clusterd", &u);

@@ -20,6 +20,7 @@ static void schedule(void **state)
 		nodeset nodes;
 		bool presides, has_findings, incomplete;
 		const char *request;
+		uint64_t disk_losses, disk_gains;
 	} table[] = {
 		{ "the cluster forms", 1, 1, 3, true, false, false, "all" },
 		{ "a change without findings", 2, 2, 3, true, false, false, "" },
@@ -36,12 +37,17 @@ static void schedule(void **state)
 		{ "so once more", DAY_S + 44, 3, 3, true, false, false, "all" },
 		{ "another node presides", DAY_S + 50, 3, 7, false, true, false, "" },
 		{ "and dies", DAY_S + 51, 3, 3, true, true, false, "" },
+		{ "a disk fails", DAY_S + 52, 3, 3, true, false, false, "all", 1, 0 },
+		{ "it returns", DAY_S + 53, 3, 3, true, true, false, "again", 1, 1 },
+		{ "a new disk without findings", DAY_S + 54, 3, 3, true, false, false, "", 1, 2 },
 	};
 	struct check_schedule s = { 0 };
 
 	for (size_t i = 0; i < ARRAY_SIZE(table); i++) {
-		const struct check_facts facts = { table[i].at_s * 1000, table[i].commit, table[i].nodes,
-						   table[i].presides, table[i].has_findings };
+		const struct check_facts facts = { table[i].at_s * 1000,  table[i].commit,
+						   table[i].nodes,	  table[i].presides,
+						   table[i].has_findings, table[i].disk_losses,
+						   table[i].disk_gains };
 		_cleanup_json_ json_t *request = check_schedule_request(&s, &facts);
 
 		if (!streq(table[i].request, !request				? ""

@@ -6,13 +6,17 @@
 
 json_t *check_schedule_request(struct check_schedule *s, const struct check_facts *facts)
 {
-	if (facts->nodes & ~s->nodes) {
+	if ((facts->nodes & ~s->nodes) || facts->disk_losses != s->disk_losses) {
 		s->all_ms = facts->now_ms;
 		s->pause_ms = 0;
 	}
 	s->nodes = facts->nodes;
+	s->disk_losses = facts->disk_losses;
 	if (s->open)
 		return NULL;
+	if (facts->disk_gains != s->disk_gains)
+		s->again_ms = facts->now_ms;
+	s->disk_gains = facts->disk_gains;
 	if (facts->now_ms >= s->all_ms) {
 		/* All members count the day, so that a new president does not check in the middle of a
 		 * failover. */
