@@ -60,6 +60,12 @@ REASON(LACKS_COMMITS, "lacks_commits", "only {node} is known to have all commits
 REASON(CHECK_REFUSED, "check_refused", "Monitor_check refused the node")
 REASON(GAVE_OVER_LATELY, "gave_over_lately", "a giveover moved the group off the node {count} s ago, within Pingpong_interval ({seconds} s)")
 
+/* It would not serve after the loss of a node: src/core/rgm/vital_nodes.c. */
+REASON(NEEDS_GROUP, "needs_group", "it needs {group}, which would stay down", .cure = "Give the group that it needs another node that can take it.")
+REASON(RIVAL_COMES, "rival_comes", "{group} would take its node, and the two must not share one", .cure = "Give one of the two groups another node.")
+REASON(LAST_REPLICA, "last_replica", "its commits would wait for a replica, because Durability is ALWAYS",
+       .cure = "Add or repair a replica. For a planned stop, set Durability=WHILE_POSSIBLE until the node is back.")
+
 /* It waits: what clresourcegroup explain says. */
 #define TO_ONLINE  "clresourcegroup online {group}"
 #define JUST_WAIT  "no action needed"

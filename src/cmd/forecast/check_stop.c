@@ -1,5 +1,4 @@
-/* clusterd answers whether the other members keep the quorum (Split).  A simulation of the stop shows which
- * groups find no other node. */
+/* The quorum and the groups are judged by the functions of cluster simulate --leave. */
 #include "cmd/forecast/check_stop.h"
 
 #include <stdio.h>
@@ -18,6 +17,7 @@ static void verdict_done(struct stop_verdict *v)
 	strlist_done(&v->nodes);
 	strlist_done(&v->absent);
 	strlist_done(&v->stranded);
+	strlist_done(&v->commits_wait);
 }
 
 static void add_once(struct strlist *names, const char *name)
@@ -40,22 +40,17 @@ static int read_nodes(const struct cmdline *line, const struct view *view, struc
 	return r;
 }
 
-static int check_quorum(const struct cmdline *line, const struct status_reply *status, struct stop_verdict *v)
+static int check_quorum(const struct cmdline *line, const struct simulate *f, nodeset stopped,
+			struct stop_verdict *v)
 {
-	_cleanup_(strlist_done) struct strlist rest = { 0 };
-	_cleanup_shape_ const struct split_reply *reply = NULL;
-	int r;
+	struct side rest = { 0 };
+	int r = simulate_side(line, f, simulate_members(f) & ~stopped, 0, NULL, &rest);
 
-	FOR_ALL(node, status->nodes)
-		if (!strlist_has(&v->nodes, node->name))
-			strlist_add(node->member && !node->leaving ? &rest : &v->absent, node->name);
-	v->keeps_quorum = false;
-	if (!rest.n)
-		return EXIT_OK;
-	r = CLIENT_READ(line, WHAT, "Split",
-			split_params_json(&(struct split_params){ .side = rest, .has.others = true }),
-			split_reply, &reply);
-	v->keeps_quorum = r == EXIT_OK && !streq(reply->fate, "ends");
+	FOR_ALL(node, simulate_status(f)->nodes)
+		if (!nodeset_has(rest.nodes, (uint32_t)node->id) && !strlist_has(&v->nodes, node->name))
+			strlist_add(&v->absent, node->name);
+	v->keeps_quorum = rest.survives;
+	shape_free(rest.split);
 	return r;
 }
 
@@ -69,33 +64,32 @@ static void add_unstoppable(const struct status_reply *status, const struct grou
 				add_once(&v->stranded, group->name);
 }
 
-static int check_groups(const struct cmdline *line, const struct status_reply *status, struct stop_verdict *v)
+static void check_groups(struct simulate *f, nodeset stopped, struct stop_verdict *v)
 {
+	const struct status_reply *status = simulate_status(f);
 	_cleanup_json_ json_t *json = NULL;
 	_cleanup_shape_ const struct forecast *result = NULL;
-	struct simulate *f = NULL;
-	int r = simulate_new(line, &f);
 
-	if (r != EXIT_OK)
-		return r;
-	FOR_ALL(node, status->nodes)
-		if (strlist_has(&v->nodes, node->name) && simulate_node(f, node->name))
-			simulation_leave(simulate_simulation(f), simulate_node(f, node->name));
+	FOR_EACH_NODE(id, stopped)
+		simulation_leave(simulate_simulation(f), id);
 	simulate_settle(f);
 	json = simulate_json(f);
 	result = forecast_read(json);
-	FOR_ALL(group, result->groups)
-		if (forecast_strands(group))
-			add_once(&v->stranded, group->group);
-	simulate_free(f);
+	FOR_ALL(group, result->groups) {
+		if (!forecast_strands(group))
+			continue;
+		add_once(&v->stranded, group->group);
+		if (group->after.n && simulation_stalls_commits(simulate_simulation(f), group->group))
+			add_once(&v->commits_wait, group->group);
+	}
 	add_unstoppable(status, &status->device_groups, v);
 	add_unstoppable(status, &status->groups, v);
-	return EXIT_OK;
 }
 
 static int judge(const struct cmdline *line, const struct status_reply *status, struct stop_verdict *v)
 {
-	bool any_member = false;
+	struct simulate *f = NULL;
+	nodeset stopped = 0;
 	int r;
 
 	if (*status->waiting_for && (v->nodes.n > 1 || !strlist_has(&v->nodes, status->self)))
@@ -105,11 +99,15 @@ static int judge(const struct cmdline *line, const struct status_reply *status, 
 	if (!*status->waiting_for && client_need_current(line, WHAT, status) != EXIT_OK)
 		return EXIT_NOT_MEMBER;
 	FOR_ALL(node, status->nodes)
-		any_member |= node->member && strlist_has(&v->nodes, node->name);
-	if (!any_member)
+		if (node->member && strlist_has(&v->nodes, node->name))
+			stopped |= node_bit((uint32_t)node->id);
+	if (!stopped)
 		return EXIT_OK;
-	r = check_quorum(line, status, v);
-	return r ?: check_groups(line, status, v);
+	r = simulate_new(line, &f) ?: check_quorum(line, f, stopped, v);
+	if (r == EXIT_OK)
+		check_groups(f, stopped, v);
+	simulate_free(f);
+	return r;
 }
 
 static void print_quorum_causes(const struct status_reply *status, const struct stop_verdict *v)
@@ -144,8 +142,13 @@ static void print_verdict(const struct status_reply *status, const struct stop_v
 	if (!v->keeps_quorum)
 		print_quorum_causes(status, v);
 	FOR_ALL(group, v->stranded)
-		(void)printf("  No other node can take %s. For the reasons, run clrg explain %s.\n", group,
-			     group);
+		if (strlist_has(&v->commits_wait, group))
+			(void)printf("  %s would not serve: %s.\n  %s\n", group,
+				     reason_rows[REASON_LAST_REPLICA].sentence,
+				     reason_rows[REASON_LAST_REPLICA].cure);
+		else
+			(void)printf("  No other node can take %s. For the reasons, run clrg explain %s.\n",
+				     group, group);
 }
 
 int check_stop_nodes(const struct cmdline *line)

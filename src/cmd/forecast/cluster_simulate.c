@@ -12,18 +12,7 @@
 
 static const struct { char letter; const char *kind; } events[] = { { '3', "crash" }, { '4', "cut" }, { '6', "leave" }, { '8', "crash" } };
 
-/* The nodes that can reach each other, and the answer of clusterd about them.  Without nodes there is no answer. */
-struct side { nodeset nodes; const struct split_reply *split; bool survives; };
 #define SIDES 2
-
-static json_t *names_of(const struct simulate *f, nodeset set)
-{
-	json_t *names = json_array();
-
-	for (uint32_t id = nodeset_next(set, 0); id; id = nodeset_next(set, id))
-		ju_push(names, ju_string(simulate_node_name(f, id)));
-	return names;
-}
 
 static char *text_of(const struct simulate *f, nodeset set)
 {
@@ -70,25 +59,6 @@ static int read_site(const struct cmdline *line, const struct simulate *f, const
 	return EXIT_OK;
 }
 
-static int ask_split(const struct cmdline *line, const struct simulate *f, nodeset nodes, nodeset others, json_t *lost, struct side *ret)
-{
-	const char *fate;
-	int r;
-
-	if (!nodes)
-		return EXIT_OK;
-	r = CLIENT_READ(line, "ask which side survives", "Split",
-			ju_pack("{so,so,sO*}", "side", names_of(f, nodes), "others", names_of(f, others), "lost",
-				json_array_size(lost) ? lost : NULL),
-			split_reply, &ret->split);
-	if (r != EXIT_OK)
-		return r;
-	fate = ret->split->fate;
-	ret->nodes = nodes;
-	ret->survives = streq(fate, "goes_on") || streq(fate, "takes_device") || (streq(fate, "races") && ret->split->favoured);
-	return EXIT_OK;
-}
-
 static void print_side(const struct simulate *f, const struct side *side)
 {
 	const struct split_reply *split = side->split;
@@ -115,10 +85,10 @@ static int decide_fates(const struct cmdline *line, const struct simulate *f, ch
 			nodeset *ret_dead)
 {
 	nodeset rest = simulate_members(f) & ~nodes;
-	int r = ask_split(line, f, rest, event == '4' ? nodes : 0, lost, &sides[0]);
+	int r = simulate_side(line, f, rest, event == '4' ? nodes : 0, lost, &sides[0]);
 
 	if (r == EXIT_OK && event == '4')
-		r = ask_split(line, f, nodes, rest, lost, &sides[1]);
+		r = simulate_side(line, f, nodes, rest, lost, &sides[1]);
 	*ret_dead = (sides[0].survives ? 0 : rest) | (sides[1].survives ? 0 : nodes);
 	return r;
 }
@@ -146,7 +116,7 @@ static json_t *sides_json(const struct simulate *f, const struct side sides[SIDE
 		if (sides[i].nodes) {
 			json_t *side = json_copy(sides[i].split->json);
 
-			ju_set_new(side, "nodes", names_of(f, sides[i].nodes));
+			ju_set_new(side, "nodes", simulate_node_names(f, sides[i].nodes));
 			ju_set_bool(side, "survives", sides[i].survives);
 			ju_push(list, side);
 		}
@@ -185,7 +155,7 @@ static json_t *outcome_json(const struct outcome *o, const char *kind, const cha
 	ju_set_str(sum, "event", kind);
 	if (site)
 		ju_set_str(sum, "site", site);
-	ju_set_new(sum, "nodes", names_of(o->f, o->nodes));
+	ju_set_new(sum, "nodes", simulate_node_names(o->f, o->nodes));
 	ju_set_new(sum, "sides", sides_json(o->f, o->sides));
 	return sum;
 }

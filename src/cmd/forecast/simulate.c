@@ -153,7 +153,7 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 {
 	const struct snapshot_reply *s = f->snapshot;
 	struct simulation_config config = { .wall_ms = s->at, .detect_ms = (uint32_t)s->detect_ms, .takeover_ms = (uint32_t)s->takeover_ms,
-					    .heartbeat_ms = (uint32_t)s->heartbeat_ms, .fenced = set_of(&s->fenced),
+					    .heartbeat_ms = (uint32_t)s->heartbeat_ms, .fenced = set_of(&s->fenced), .level = (uint32_t)f->status->level,
 					    .parked = set_of(&s->parked), .exposed = set_of(&s->exposed), .method = end_method, .ctx = f };
 	_cleanup_json_ json_t *status = NULL;
 	struct err err = { 0 };
@@ -259,6 +259,40 @@ uint32_t simulate_node(const struct simulate *f, const char *name)
 		if (streq(simulate_node_name(f, id), name))
 			return id;
 	return 0;
+}
+
+json_t *simulate_node_names(const struct simulate *f, nodeset nodes)
+{
+	json_t *names = json_array();
+
+	FOR_EACH_NODE(id, nodes)
+		ju_push(names, ju_string(simulate_node_name(f, id)));
+	return names;
+}
+
+/* ---- quorum ---- */
+
+int simulate_side(const struct cmdline *line, const struct simulate *f, nodeset nodes, nodeset others, json_t *lost, struct side *ret)
+{
+	nodeset leaving = 0;
+	const char *fate;
+	int r;
+
+	FOR_ALL(node, f->status->nodes)
+		leaving |= node->leaving ? node_bit((uint32_t)node->id) : 0;
+	nodes &= ~leaving;
+	if (!nodes)
+		return EXIT_OK;
+	r = CLIENT_READ(line, "ask which side survives", "Split",
+			ju_pack("{so,so,sO*}", "side", simulate_node_names(f, nodes), "others", simulate_node_names(f, others & ~leaving), "lost",
+				json_array_size(lost) ? lost : NULL),
+			split_reply, &ret->split);
+	if (r != EXIT_OK)
+		return r;
+	fate = ret->split->fate;
+	ret->nodes = nodes;
+	ret->survives = streq(fate, "goes_on") || streq(fate, "takes_device") || (streq(fate, "races") && ret->split->favoured);
+	return EXIT_OK;
 }
 
 /* ---- requests ---- */
@@ -446,6 +480,8 @@ static char *find_obstacle(const struct simulate *f, const struct forecast_step_
 		bool is_new = !is_online((FIND(group->nodes, node, node) ?: &no_group_on_node)->state);
 		_cleanup_free_ char *why = is_new ? simulation_obstacle(f->r, group->name, node) : NULL;
 
+		if (!why && simulation_stalls_commits(f->r, group->name))
+			why = reason_sentence(REASON_LAST_REPLICA, NULL);
 		if (!why && !gets_blocked(steps, group->name, node))
 			return NULL;
 		first = first ?: xasprintf("%s: %s", node, why ?: "the group would wait there for a resource of another group");

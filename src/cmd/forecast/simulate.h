@@ -26,6 +26,13 @@ const struct status_reply *simulate_status(const struct simulate *f);   /* the r
 uint32_t simulate_node(const struct simulate *f, const char *name);
 nodeset simulate_members(const struct simulate *f);           /* at the beginning */
 const char *simulate_node_name(const struct simulate *f, uint32_t id);
+json_t *simulate_node_names(const struct simulate *f, nodeset nodes);   /* caller decrefs */
+
+/* The nodes that can reach each other, and the answer of clusterd about them.  Without nodes there is no answer. */
+struct side { nodeset nodes; const struct split_reply *split; bool survives; };
+/* Would these nodes keep the quorum?  Nodes that are being stopped count as absent.  others: further nodes that are alive.  lost: names of
+ * quorum devices, or NULL.  The caller zeroes *ret before, and calls shape_free() for its split. */
+int simulate_side(const struct cmdline *line, const struct simulate *f, nodeset nodes, nodeset others, json_t *lost, struct side *ret);
 
 /* A struct forecast, as of the last simulate_settle(); caller decrefs. */
 json_t *simulate_json(const struct simulate *f);

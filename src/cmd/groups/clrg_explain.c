@@ -131,6 +131,11 @@ static void print_explanation(const json_t *json)
 		print_line("waits", v->what);
 		print_line("cure", v->cure);
 	}
+	FOR_ALL(v, e->vital_nodes) {
+		_cleanup_free_ char *text = xasprintf("without %s, %s", v->node, v->why);
+
+		print_line("risk", text);
+	}
 	print_takeover(&more->takeover);
 	print_moves(&more->moves);
 }

@@ -60,7 +60,8 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 
 	if (op->args.force || op->moves_disks)
 		return 0;
-	if (!op->survey && rg->rgm->level >= 2) {
+	/* A simulated check would always pass. */
+	if (!op->survey && rg->rgm->level >= 2 && !rg->rgm->is_forecast) {
 		FOR_ALL(group, groups)
 			if (is_suspect(group, new_nodes(group, rg, nodes)))
 				survey_add(op, group);

@@ -11,7 +11,9 @@
 #include "core/ccr/ccr.h"
 #include "core/ops/members.h"
 #include "core/ops/message.h"
+#include "core/rgm/copies.h"
 #include "core/rgm/election.h"
+#include "core/rgm/links.h"
 #include "core/rgm/obstacles.h"
 #include "core/rgm/placement.h"
 #include "core/rgm/waits.h"
@@ -21,6 +23,7 @@
 #include <stdio.h>
 
 #define STEPS_MAX 1000000       /* limit of simulation_settle(): more steps mean an endless loop */
+#define TARGET_DEPTH 16         /* ends the search if a table has a circle of affinities */
 
 enum due_kind { DUE_METHOD, DUE_MISSED, DUE_DEAD, DUE_ENDED };
 struct due {
@@ -44,6 +47,8 @@ struct simulation {
 	size_t   log_at;
 	json_t  *commits;
 	json_t  *facts;
+	uint64_t moves;                 /* rgm.moves in the snapshot */
+	json_t  *copies;                /* group -> rg_awaited_copies() in the snapshot, because a simulated instance reports nothing */
 	struct due *due;
 	unsigned frozen;                /* crashes that are not detected yet */
 	uint32_t awaited_ms[CMM_NODE_ID_MAX + 1];       /* the patience at the last crash of each node */
@@ -67,6 +72,7 @@ struct simulation *simulation_new(const struct simulation_config *config)
 	r->log = json_array();
 	r->commits = json_array();
 	r->facts = json_array();
+	r->copies = json_object();
 	return r;
 }
 
@@ -92,6 +98,7 @@ struct simulation *simulation_free(struct simulation *r)
 	json_decref(r->log);
 	json_decref(r->commits);
 	json_decref(r->facts);
+	json_decref(r->copies);
 	free(r);
 	return NULL;
 }
@@ -106,12 +113,42 @@ const struct rgm *simulation_rgm(const struct simulation *r)
 	return m->live ? m->rgm[nodeset_has(m->live, m->president) ? m->president : nodeset_next(m->live, 0)] : NULL;
 }
 
+/* The obstacle of a group that has come along, such as a device group, counts as well. */
+static enum reason_kind obstacle_after_move(const struct simulation *r, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
+{
+	enum reason_kind kind = rg_obstacle(rg, id, 0, why);
+
+	for (size_t i = 0; i < rg->link_count && depth && !kind; i++) {
+		const struct rgm_rg *target = rg->links[i].target;
+
+		if (target && (IN(rg->links[i].kind) & LINK_STRONG & LINK_POSITIVES) && !rg_is_scalable(target) && target->all.moved > r->moves &&
+		    obstacle_after_move(r, target, link_node(target, id), depth - 1, why))
+			kind = why_not(why, REASON_TARGET_UNABLE, FIELDS(.group = target->name));
+	}
+	return kind;
+}
+
 char *simulation_obstacle(const struct simulation *r, const char *group, const char *node)
 {
 	const struct rgm_rg *rg = simulation_rgm(r) ? rg_find(simulation_rgm(r), group) : NULL;
 	char why[WHY_NOT_SIZE];
 
-	return rg && rg_obstacle(rg, rgm_node_id(rg->rgm, node), 0, why) ? xstrdup(why) : NULL;
+	return rg && obstacle_after_move(r, rg, rgm_node_id(rg->rgm, node), TARGET_DEPTH, why) ? xstrdup(why) : NULL;
+}
+
+static void note_copies(struct simulation *r)
+{
+	const struct rgm *rgm = simulation_rgm(r);
+
+	for (size_t g = 0; rgm && g < rgm->rg_count; g++)
+		ju_set_int(r->copies, rgm->rgs[g]->name, (int64_t)rg_awaited_copies(rgm->rgs[g]));
+}
+
+bool simulation_stalls_commits(const struct simulation *r, const char *group)
+{
+	const struct rgm_rg *rg = simulation_rgm(r) ? rg_find(simulation_rgm(r), group) : NULL;
+
+	return rg && rg_loses_last_replica(rg, (nodeset)ju_int(r->copies, group, 0), 0);
 }
 
 /* ---- facts ---- */
@@ -327,7 +364,12 @@ static void take_update(void *ctx, uint32_t id, struct core_update *u)
 
 void simulation_table(struct simulation *r, const char *table, uint64_t gen, const json_t *data)
 {
-	ccr_load(r->members.ccr, table, gen, data);
+	_cleanup_json_ json_t *with_level = r->config.level && streq(table, "infrastructure") ? json_deep_copy(data) : NULL;
+	_cleanup_free_ char *level = xasprintf("%u", r->config.level);
+
+	if (with_level)
+		infra_set_cluster(with_level, CLUSTER_LEVEL, level);
+	ccr_load(r->members.ccr, table, gen, with_level ?: data);
 }
 
 static void commit_table(struct simulation *r, const struct table_commit *c)
@@ -491,8 +533,12 @@ int simulation_continue(struct simulation *r, const json_t *snapshot, struct err
 	membership->ready = ready;
 	membership->lost = lost;
 	r->members.president = nodeset_next(ready, 0);
-	FOR_EACH_NODE(id, ready)
+	FOR_EACH_NODE(id, ready) {
+		r->members.rgm[id]->is_forecast = r->config.level != 0;
+		r->moves = r->members.rgm[id]->moves;
 		rgm_simulate(r->members.rgm[id]);
+	}
+	note_copies(r);
 	FOR_EACH_NODE(id, lost)
 		due_add(r, DUE_DEAD, r->config.takeover_ms)->node = id;
 	membership->parked = r->config.parked;

@@ -32,6 +32,7 @@ struct simulation_end {
 
 struct simulation_config {
 	int64_t  wall_ms;       /* the clock at the beginning */
+	uint32_t level;         /* of the real cluster, for a forecast; 0: a scenario, whose tables have the level */
 	uint32_t detect_ms;     /* from the crash of a node to its detection */
 	uint32_t takeover_ms;   /* from the crash of a node until it is declared dead */
 	uint32_t heartbeat_ms;  /* ... until it holds no data any more; 0: the same */
@@ -73,6 +74,8 @@ int  simulation_await(struct simulation *r, struct err *err);
 const json_t *simulation_facts(const struct simulation *r);
 /* Why the group, which is online on that node, would not serve there; caller frees.  NULL: no reason is known. */
 char *simulation_obstacle(const struct simulation *r, const char *group, const char *node);
+/* Has the database whose primary is this group lost the last replica that its commits need, since simulation_continue()? */
+bool simulation_stalls_commits(const struct simulation *r, const char *group);
 nodeset simulation_members(const struct simulation *r);
 /* The state of one member; NULL: no member is left. */
 const struct rgm *simulation_rgm(const struct simulation *r);

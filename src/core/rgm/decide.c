@@ -679,7 +679,7 @@ void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
 		rgm->holds_overdue = 0;
 		rgm->hold_ends_ms = next_hold_end(rgm, 0);
 		rgm->undecided.any = true;
-		rgm->node_drain_orphaned = true;        /* a node that still wants to leave repeats its request */
+		rgm->node_drain_orphaned = !rgm->is_forecast;   /* a real node that still wants to leave repeats its request */
 		rgm->records.pruned = false;
 		rgm->records.tx[0] = '\0';
 		for (size_t g = 0; g < rgm->rg_count; g++)

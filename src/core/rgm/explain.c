@@ -9,6 +9,7 @@
 #include "core/rgm/moves.h"
 #include "core/rgm/placement.h"
 #include "core/rgm/services.h"
+#include "core/rgm/vital_nodes.h"
 
 #include <stdio.h>
 
@@ -287,9 +288,9 @@ json_t *rgm_explain(const struct rgm *rgm, const char *name)
 		listed |= node_bit(rg->nodelist[i]);
 	}
 	group_waits(rgm, rg, list);
-	return ju_pack("{ss,sb,so,ss,sO*,so,so,so,so,so,ss*}", "group", rg->name, "managed", rg->managed, "online",
+	return ju_pack("{ss,sb,so,ss,sO*,so,so,so,so,so,so,ss*}", "group", rg->name, "managed", rg->managed, "online",
 		       rgm_node_names(rgm, rg_nodes_in(rg, RG_MASK_ONLINE)), "why", rg->all.why ? rg->all.why : "", "reason", rg->all.reason,
 		       "nodes", nodes, "outside", rgm_node_names(rgm, rgm->configured & ~listed), "waits", list, "dependencies", dependencies(rg),
-		       "switched_off", switched_off(rg), "serves",
+		       "switched_off", switched_off(rg), "vital_nodes", rg_vital_nodes(rg), "serves",
 		       server && switch_nodes(server, &server->enabled) ? rs_prop(server, "MountPoint") : NULL);
 }

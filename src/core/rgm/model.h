@@ -312,6 +312,7 @@ struct rgm {
 	struct claims *claims;          /* what this node holds, and has told the members; holdings.c */
 	struct draft *drafts;           /* draft.c */
 	bool     is_draft;              /* it runs no methods */
+	bool     is_forecast;           /* it continues from a snapshot, and its methods are only assumed to succeed */
 	bool     presiding;
 	bool     spare;                 /* the others have a quorum without this node */
 	uint64_t moves;                 /* replicated: number of changes of where groups run and who is a member; the cluster key of the 2.x API */

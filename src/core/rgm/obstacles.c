@@ -1,38 +1,10 @@
 #include "core/rgm/obstacles.h"
 
 #include "base/shapes/cluster.h"
+#include "core/rgm/copies.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
 #include "core/rgm/placement.h"
-
-bool instance_is_ready(const json_t *values)
-{
-	static const char *const roles[] = { "replica", "primary", "standby_leader" };
-
-	return IS_ONE_OF(ju_str(values, "role", ""), roles) && !streq(ju_str(values, "ready", ""), "no");
-}
-
-static bool is_elected_by(const struct rgm_rs *instances, const struct rgm_rs *role)
-{
-	FOR_EACH_NODE(id, rg_nodelist(instances->rg))
-		if (streq(ju_str(instances->all.on[id].values, "elected_by", ""), role->name))
-			return true;
-	return false;
-}
-
-bool rg_lacks_replica(const struct rgm_rg *rg, uint32_t id)
-{
-	const struct rgm_rs *role = rg_elected_resource(rg);
-
-	for (size_t i = 0; role && i < rg->link_count; i++) {
-		const struct rgm_rg *target = rg->links[i].target;
-
-		for (size_t k = 0; target && k < target->rs_count; k++)
-			if (is_elected_by(target->rs[k], role))
-				return !instance_is_ready(target->rs[k]->all.on[id].values);
-	}
-	return false;
-}
 
 /* A group may have different resources on each node.  It needs its elected one, and more than addresses. */
 static const char *disabled_service(const struct rgm_rg *rg, uint32_t id)

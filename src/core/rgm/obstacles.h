@@ -6,7 +6,3 @@
 
 /* REASON_NONE, or a reason with its sentence in `why`, of WHY_NOT_SIZE.  gone: nodes that count as failed. */
 enum reason_kind rg_obstacle(const struct rgm_rg *rg, uint32_t id, nodeset gone, char *why);
-/* Is the group the primary role of a database whose instance on this node reports that it is not ready? */
-bool rg_lacks_replica(const struct rgm_rg *rg, uint32_t id);
-/* values: those of the status of a database instance, or NULL. */
-bool instance_is_ready(const json_t *values);

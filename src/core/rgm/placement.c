@@ -9,6 +9,7 @@
  * leaves before its target does, and does not wait for a target that will not come.  graph.c refuses circles of strong affinities;
  * `depth` ends the search if a table has one anyway. */
 #include "core/rgm/boot.h"
+#include "core/rgm/copies.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/election.h"
 #include "core/rgm/links.h"
@@ -106,12 +107,15 @@ static bool has_no_other_node(const struct rgm *rgm, const struct rgm_rg *rg, ui
 {
 	char why[WHY_NOT_SIZE];
 	bool is_no_better = rg->all.on[id].state != RG_ONLINE && rg_obstacle(rg, id, 0, why);
+	bool starts_nowhere = (RG_MASK_HERE & IN(rg->all.on[id].state)) && rg_prop_bool(rg, "Suspend_automatic_recovery");
 
 	for (size_t i = 0; i < rg->node_count; i++) {
 		uint32_t other = rg->nodelist[i];
 		struct premise premise = { .only_start = is_no_better || rg->all.on[other].state != RG_OFFLINE };
 		bool strictly;
 
+		if (starts_nowhere && !(RG_MASK_HERE & IN(rg->all.on[other].state)))
+			continue;
 		if (other != id && kept_free(rgm, rg, other, &strictly) < until && !cannot_take_over(rg, other, &premise, LINK_DEPTH, why))
 			return holds_only_copy(rg, id);
 	}
@@ -119,12 +123,12 @@ static bool has_no_other_node(const struct rgm *rgm, const struct rgm_rg *rg, ui
 }
 
 /* If no other node can run the group, it may start on a node that is kept free.  If there are several such nodes, it starts on the one that is kept
- * free for the shortest time.  So may a group that such a group must run beside. */
+ * free for the shortest time.  So may a group that such a group must run beside.  The last replica that commits need stays, too. */
 static bool may_come_all_the_same(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, int64_t until, unsigned depth)
 {
 	char why[WHY_NOT_SIZE];
 
-	if (has_no_other_node(rgm, rg, id, until))
+	if (has_no_other_node(rgm, rg, id, until) || rg_runs_needed_copy(rg, id))
 		return true;
 	for (size_t i = 0; i < rg->linked_by_count && depth; i++) {
 		const struct rgm_rg *follower = rg->linked_by[i];
@@ -516,6 +520,17 @@ static uint32_t best_node(const struct rgm *rgm, const struct rgm_rg *rg, const 
 			best = id;
 	}
 	return best;
+}
+
+/* The targets of its strong affinities would move, too, so best_node() must not look at where they are now. */
+uint32_t rg_best_node_without(const struct rgm_rg *rg, nodeset gone)
+{
+	char why[WHY_NOT_SIZE];
+
+	FOR_EACH_NODE(id, rg_nodelist(rg))
+		if (cannot_take_over(rg, id, &(struct premise) { .only_start = true }, LINK_DEPTH, why))
+			gone |= node_bit(id);
+	return best_node(rg->rgm, rg, &(struct choice) { .taken = gone, .home = rg_home(rg) }, 0);
 }
 
 /* On how many nodes should the group run?  If an administrator started it on more nodes, it stays there.  If on fewer nodes, the number stays until a

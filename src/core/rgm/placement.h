@@ -17,6 +17,7 @@ const char *rg_preferred_because(const struct rgm *rgm, const struct rgm_rg *rg,
 bool rg_is_preferred(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, uint32_t other);  /* but for the order of the Nodelist */
 unsigned rg_recent_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id);
 nodeset rg_ideal(const struct rgm *rgm, const struct rgm_rg *rg);       /* the best nodes if the group were offline */
+uint32_t rg_best_node_without(const struct rgm_rg *rg, nodeset gone);   /* 0: none */
 nodeset rg_want(const struct rgm *rgm, const struct rgm_rg *rg);
 nodeset rg_goal(const struct rgm *rgm, const struct rgm_rg *rg);        /* rg_want() without nodes where it restarts */
 /* Appends why the group does not go to the nodes that were not chosen: "not on node1, node3: node is down; not on node4: ...".

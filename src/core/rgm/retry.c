@@ -93,7 +93,8 @@ static int64_t due_ms(const struct rgm_rg *rg, nodeset nodes)
 bool retry_decide(struct rgm_rg *rg, struct rgm_decision *ret)
 {
 	struct rgm *rgm = rg->rgm;
-	nodeset nodes = rgm->level >= 2 ? failed_nodes(rg) : 0;
+	/* In a forecast the new attempt would always succeed. */
+	nodeset nodes = rgm->level >= 2 && !rgm->is_forecast ? failed_nodes(rg) : 0;
 	int64_t due;
 
 	rg->president.awaits_retry = nodes && lacks_instances(rg);

@@ -52,10 +52,16 @@ static struct rg_list servers_of(const struct rgm_rg *rg, const struct rg_list *
 	return servers;
 }
 
+struct rg_list rg_file_servers(const struct rgm_rg *rg)
+{
+	_cleanup_list_ struct rg_list all = all_servers(rg->rgm);
+
+	return servers_of(rg, &all);
+}
+
 const struct rgm_rg *rs_missing_server(const struct rgm_rs *rs)
 {
-	_cleanup_list_ struct rg_list all = all_servers(rs->rg->rgm);
-	_cleanup_list_ struct rg_list servers = servers_of(rs->rg, &all);
+	_cleanup_list_ struct rg_list servers = rg_file_servers(rs->rg);
 
 	FOR_ALL(server, servers)
 		if (!(rg_nodes_in(server, RG_MASK_ONLINE) & rgm_up_nodes(server->rgm)) && !uses(rs, server) &&
@@ -82,7 +88,7 @@ json_t *rgm_file_servers(const struct rgm *rgm)
 
 /* ---- the longest wait ---- */
 
-static nodeset machines_running(const struct rgm_rg *rg)
+nodeset rg_machines(const struct rgm_rg *rg)
 {
 	nodeset machines = 0;
 
@@ -94,7 +100,7 @@ static nodeset machines_running(const struct rgm_rg *rg)
 /* A group that runs on another machine is there when `rg` needs it. */
 static bool may_fail_together(const struct rgm_rg *rg, const struct rgm_rg *target)
 {
-	nodeset own = machines_running(rg), its = machines_running(target);
+	nodeset own = rg_machines(rg), its = rg_machines(target);
 
 	return !own || !its || ((own & its) && nodeset_count(its) == 1);
 }

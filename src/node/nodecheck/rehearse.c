@@ -102,16 +102,13 @@ static struct simulation *begin_simulation(struct rehearsal *r, int64_t level)
 		simulation_new(&(struct simulation_config){ .wall_ms = r->snapshot->at,
 							    .detect_ms = (uint32_t)r->snapshot->detect_ms,
 							    .takeover_ms = (uint32_t)r->snapshot->takeover_ms,
+							    .level = (uint32_t)level,
 							    .method = on_method,
 							    .ctx = r });
-	_cleanup_free_ char *level_text = xasprintf("%d", (int)level);
 	struct err err = { 0 };
 
-	FOR_ALL(entry, r->snapshot->tables) {
-		if (streq(entry->table, "infrastructure"))
-			infra_set_cluster(entry->data, CLUSTER_LEVEL, level_text);
+	FOR_ALL(entry, r->snapshot->tables)
 		simulation_table(simulation, entry->table, (uint64_t)entry->generation, entry->data);
-	}
 	if (simulation_continue(simulation, r->snapshot->state, &err) < 0)
 		fail("cannot simulate the cluster", err.text);
 	return simulation;

@@ -40,27 +40,6 @@ static const struct group_status *group_of(const struct status_reply *status, co
 	return &no_group_status;
 }
 
-static bool others_can_use(const struct subject *s, const struct device_status *device)
-{
-	FOR_ALL(node, device->nodes)
-		if (!streq(node, s->primary->node) && status_machine(s->status, node)->member &&
-		    !strlist_has(&device->failing, node))
-			return true;
-	return false;
-}
-
-static bool keeps_quorum(const struct subject *s)
-{
-	int64_t votes = 0;
-
-	FOR_ALL(node, s->status->nodes)
-		votes += node->member && !streq(node->name, s->primary->node) ? node->votes : 0;
-	FOR_ALL(device, s->status->quorum.devices)
-		if (s->status->device_race && streq(device->status, "Online") && others_can_use(s, device))
-			votes += device->votes;
-	return votes >= s->status->quorum.needed;
-}
-
 static json_t *unchecked(const struct subject *s, const struct resource_on_node *on)
 {
 	if (streq(value(on, "ready"), "yes"))
@@ -118,7 +97,7 @@ static json_t *in_the_way(const struct subject *s)
 		return answer("waits",
 			      "If %s failed now, the database would wait for it. Only it has %s of the log.",
 			      node, streq(loss, "0") || streq(loss, "-") ? "the end" : loss);
-	if (!keeps_quorum(s))
+	if (status_quorum_needs(s->status, status_machine(s->status, node)))
 		return answer("waits",
 			      "If %s failed now, the database would wait for it: the other nodes would have "
 			      "no quorum.",
@@ -134,15 +113,12 @@ static json_t *in_the_way(const struct subject *s)
 	return found;
 }
 
-/* Commits wait only for the nodes of the role. */
-static unsigned ready_replicas(const struct subject *s)
+/* With an older clusterd, the record is the best guess. */
+static bool commits_would_wait(const struct subject *s)
 {
-	unsigned count = 0;
-
-	FOR_ALL(on, s->instances->nodes)
-		count += streq(value(on, "role"), "replica") && streq(value(on, "ready"), "yes") &&
-			 FIND(s->role->nodes, node, on->node) && status_machine(s->status, on->node)->member;
-	return count;
+	if (!s->told->has.vital_nodes)
+		return *value(s->primary, "always_waits") && s->role->election.record.members.n < 2;
+	return FIND(s->told->vital_nodes, code, reason_rows[REASON_LAST_REPLICA].code);
 }
 
 static json_t *takeover(const struct subject *s)
@@ -151,7 +127,7 @@ static json_t *takeover(const struct subject *s)
 	const char *const parts[] = { value(s->primary, "at_risk"), value(s->primary, "left_behind") };
 	_cleanup_(buf_done) struct buf loss = { 0 };
 	bool whole = streq(bytes, "0"), only_log = !*parts[0] && !*parts[1];
-	bool waits = *value(s->primary, "always_waits") && ready_replicas(s) < 2;
+	bool waits = commits_would_wait(s);
 	json_t *result;
 
 	if (only_log)

@@ -366,6 +366,23 @@ static void check_takeover(struct search *s, const struct group_status *group)
 		add_no_takeover(s, group, here, reasons, cured);
 }
 
+/* One problem for each reason. */
+static void check_vital_nodes(struct search *s, const struct group_status *group)
+{
+	FOR_ALL(vital, s->told->vital_nodes) {
+		const char *nodes = "";
+
+		if (FIND(s->told->vital_nodes, why, vital->why) != vital)
+			continue;
+		FOR_ALL(other, s->told->vital_nodes)
+			if (streq(other->why, vital->why))
+				nodes = text(s, "%s%s%s", nodes, *nodes ? " or " : "", other->node);
+		add(s, RISK, (struct draft) { text(s, "%s would not serve without %s", group->name, nodes), sentence(s, vital->why),
+						reason_row(vital->code)->cure ?: "", .group = group->name,
+						.of_many = text(s, "would not serve without %s", nodes) });
+	}
+}
+
 static const struct resource_switch { const char *state, *detail, *cure, *command, *of_many; } switches[] = {
 	{ "disabled", "A disabled resource does not run, although its group is online.",
 	  "Enable it when the maintenance is done, or delete it.", "clresource enable", "have disabled resources" },
@@ -476,6 +493,7 @@ static void check_group(struct search *s, const struct group_status *group)
 		check_offline(s, group);
 	else if (primaries == 1)
 		check_takeover(s, group);
+	check_vital_nodes(s, group);
 }
 
 static void check_open_change(struct search *s)
@@ -493,10 +511,8 @@ static void check_open_change(struct search *s)
 /* Would the loss of one more member end the quorum? */
 static const char *quorum_warning(const struct search *s)
 {
-	const struct quorum_status *quorum = &s->status->quorum;
-
 	FOR_ALL(node, s->status->nodes)
-		if (node->member && quorum->present - node->votes < quorum->needed)
+		if (status_quorum_needs(s->status, node))
 			return "If another node fails, the cluster loses its quorum and stops.";
 	return "";
 }

@@ -91,6 +91,18 @@ bool status_needs_quorum_device(const struct status_reply *status)
 	return status->nodes.n == 2 && !quorum->devices.n && quorum->possible == quorum->needed && !quorum->installmode;
 }
 
+/* An older clusterd does not say it.  The estimate then counts on no device that has a fault. */
+bool status_quorum_needs(const struct status_reply *status, const struct node_status *node)
+{
+	int64_t left = status->quorum.present - node->votes;
+
+	if (node->has.needed_for_quorum || !node->member)
+		return node->needed_for_quorum;
+	FOR_ALL(device, status->quorum.devices)
+		left -= device->failing.n || !streq(device->status, "Online") ? device->votes_present : 0;
+	return left < status->quorum.needed;
+}
+
 bool status_nodes_park(const struct status_reply *status) { return status->heartbeat_timeout_ms > status->takeover_time_ms; }
 
 struct upgrade status_upgrade(const struct status_reply *status)

@@ -13,6 +13,7 @@ const struct node_status *status_machine(const struct status_reply *status, cons
 const struct node_status_list *status_all_nodes(const struct status_reply *status);
 bool path_joins_members(const struct status_reply *status, const struct path_status *path);
 bool status_needs_quorum_device(const struct status_reply *status);     /* one of two nodes has no majority */
+bool status_quorum_needs(const struct status_reply *status, const struct node_status *node);    /* its loss would stop the cluster */
 bool status_nodes_park(const struct status_reply *status);              /* heartbeat_timeout exceeds takeover_time */
 
 struct upgrade {

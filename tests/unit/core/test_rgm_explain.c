@@ -196,12 +196,24 @@ static void test_switched_off(void **state)
 	expect_part("system", "\"resources\":[]", true);
 }
 
+static void test_vital_nodes(void **state)
+{
+	world_new(3, "bound Nodelist=node1: a svc\nfree: b svc\nnear Nodelist=node2,node3: c svc o:a\nfar Nodelist=node3: d svc o:c\n"
+		     "started Nodelist=node2: e svc a\nsafe Nodelist=node2: f svc o:b");
+	world_settle();
+	expect_part("near", "it needs bound, which would stay down", true);
+	expect_part("far", "it needs near, which would stay down", true);
+	expect_part("bound", "\"vital_nodes\":[]", true);
+	expect_part("started", "\"vital_nodes\":[]", true);
+	expect_part("safe", "\"vital_nodes\":[]", true);
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
 		T(test_preferred), T(test_next), T(test_waits), T(test_blocked), T(test_stop_that_waits), T(test_nobody_may),
-		T(test_no_public_network), T(test_switched_off),
+		T(test_no_public_network), T(test_switched_off), T(test_vital_nodes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -15,6 +15,21 @@ static int64_t wall_ahead(const struct engine *e, uint32_t id)
 	return report->json ? report->clock : e->wall_ahead_ms; /* a report leaves out a clock of 0 */
 }
 
+static void add_quorum_needs(const struct engine *e, const json_t *nodes)
+{
+	nodeset staying = 0;
+
+	FOR_EACH_READ(node_status, node, nodes)
+		staying |= node->member && !node->leaving ? node_bit((uint32_t)node->id) : 0;
+	FOR_EACH_READ(node_status, node, nodes) {
+		nodeset rest = staying & ~node_bit((uint32_t)node->id);
+
+		if (node->member)
+			ju_set_bool(node->json, "needed_for_quorum",
+				    cmm_side(e->cmm, rest, 0).fate == FATE_ENDS);
+	}
+}
+
 static json_t *add_cluster(const struct engine *e, json_t *status)
 {
 	const json_t *infrastructure = ccr_table(e->ccr, "infrastructure");
@@ -47,6 +62,7 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 			ju_set_new(v, "cpu_faults", json_copy(netview_get(e->net, id)->cpu_faults));
 		ju_set_int(v, "clock_ms", wall_ahead(e, id) - wall_ahead(e, e->self));
 	}
+	add_quorum_needs(e, ju_arr(status, "nodes"));
 	ju_set_new(status, "quorum", status_quorum(e->cmm, infrastructure, e->rgm));
 	ju_set_new(status, "disks", status_disks(e->cmm, e->ccr, e->fencing, e->inventory, e->rgm, e->self));
 	ju_set_new(status, "paths", netview_paths(e->net, infrastructure, engine_is_ready(e) ? 0 : e->self));

@@ -1,0 +1,96 @@
+#include "core/rgm/copies.h"
+
+#include "core/rgm/deps.h"
+#include "core/rgm/election.h"
+
+#define COPIES_NEEDED 2 /* the primary and one replica */
+
+bool instance_is_ready(const json_t *values)
+{
+	static const char *const roles[] = { "replica", "primary", "standby_leader" };
+
+	return IS_ONE_OF(ju_str(values, "role", ""), roles) && !streq(ju_str(values, "ready", ""), "no");
+}
+
+static bool is_elected_by(const struct rgm_rs *instances, const struct rgm_rs *role)
+{
+	FOR_EACH_NODE(id, rg_nodelist(instances->rg))
+		if (streq(ju_str(instances->all.on[id].values, "elected_by", ""), role->name))
+			return true;
+	return false;
+}
+
+/* NULL: the group is not the primary role of a database. */
+static const struct rgm_rs *instances_of(const struct rgm_rg *rg)
+{
+	const struct rgm_rs *role = rg_elected_resource(rg);
+
+	for (size_t i = 0; role && i < rg->link_count; i++) {
+		const struct rgm_rg *target = rg->links[i].target;
+
+		for (size_t k = 0; target && k < target->rs_count; k++)
+			if (is_elected_by(target->rs[k], role))
+				return target->rs[k];
+	}
+	return NULL;
+}
+
+bool rg_lacks_replica(const struct rgm_rg *rg, uint32_t id)
+{
+	const struct rgm_rs *instances = instances_of(rg);
+
+	return instances && !instance_is_ready(instances->all.on[id].values);
+}
+
+/* A database that follows another cluster has no commits of its own. */
+static bool always_waits(const struct rgm_rs *instances)
+{
+	return instances && strieq(rs_prop(instances, "Durability") ?: "", "ALWAYS") &&
+	       !strieq(rs_prop(instances, "Follows") ?: "", "TRUE");
+}
+
+/* Commits wait only for the nodes of the role. */
+static nodeset running_copies(const struct rgm_rg *rg, const struct rgm_rs *instances)
+{
+	return rg_nodelist(rg) & rg_nodes_in(instances->rg, RG_MASK_ONLINE) &
+	       switch_nodes(instances, &instances->enabled) & rgm_up_nodes(rg->rgm) &
+	       ~rgm_draining_nodes(rg->rgm);
+}
+
+nodeset rg_awaited_copies(const struct rgm_rg *rg)
+{
+	const struct rgm_rs *instances = instances_of(rg);
+	nodeset ready = 0;
+
+	if (!always_waits(instances))
+		return 0;
+	FOR_EACH_NODE(id, running_copies(rg, instances))
+		ready |= instance_is_ready(instances->all.on[id].values) ? node_bit(id) : 0;
+	return ready;
+}
+
+bool rg_loses_last_replica(const struct rgm_rg *rg, nodeset copies, nodeset gone)
+{
+	const struct rgm_rs *instances;
+
+	deps_index(rg->rgm);
+	instances = instances_of(rg);
+	return always_waits(instances) && nodeset_count(copies) >= COPIES_NEEDED &&
+	       nodeset_count(copies & running_copies(rg, instances) & ~gone) < COPIES_NEEDED;
+}
+
+/* The instance itself need not be ready: during a switchover none is. */
+bool rg_runs_needed_copy(const struct rgm_rg *rg, uint32_t id)
+{
+	for (size_t i = 0; i < rg->linked_by_count; i++) {
+		const struct rgm_rg *role = rg->linked_by[i];
+		const struct rgm_rs *instances =
+			role->managed && !role->all.admin_offline ? instances_of(role) : NULL;
+
+		if (always_waits(instances) && instances->rg == rg &&
+		    nodeset_has(running_copies(role, instances), id) &&
+		    nodeset_count(rg_awaited_copies(role) & ~node_bit(id)) < COPIES_NEEDED)
+			return true;
+	}
+	return false;
+}

@@ -1,0 +1,16 @@
+/* The copies of a replicated database, as its instances report them: which are ready, and which its commits
+ * cannot do without. */
+#pragma once
+#include "core/rgm/model.h"
+
+/* Is the group the primary role of a database whose instance on this node reports that it is not ready? */
+bool rg_lacks_replica(const struct rgm_rg *rg, uint32_t id);
+/* values: those of the status of a database instance, or NULL. */
+bool instance_is_ready(const json_t *values);
+/* For the primary role of a database with Durability=ALWAYS: its nodes with a ready instance.  Else none. */
+nodeset rg_awaited_copies(const struct rgm_rg *rg);
+/* These copies were enough for commits.  Are they too few without `gone`, and without those that have stopped
+ * since? */
+bool rg_loses_last_replica(const struct rgm_rg *rg, nodeset copies, nodeset gone);
+/* Does the group run an instance on this node, without which commits would wait? */
+bool rg_runs_needed_copy(const struct rgm_rg *rg, uint32_t id);
