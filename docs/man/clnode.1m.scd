@@ -43,6 +43,7 @@ run on the node stay there when you create a limit.
 @more check-stop@
 The exit status is 0 if the other members keep the quorum and can take all groups of these nodes, else 9. Nodes that are being stopped count as
 absent. The groups are judged as by *cluster simulate --leave*, so a group that would wait for a dependency counts as down.
+So does a database with Durability=ALWAYS that would have no replica.
 A node that is no member may always be stopped. Nothing is changed.
 @more evacuate@
 For 60 seconds, or for the time of *-T*, and at least until the groups have left, no group returns automatically. To end this time early, run the command again with *-T 0*.
@@ -106,7 +107,8 @@ This includes transport adapters and load limits; with *-v* also the state.
 Use it for maintenance, or to keep a machine in reserve. Standby continues after a reboot, and each status output shows it. If no other node can run
 a group, the group still comes to the standby node, and leaves it when another node can run it. That also holds if the other nodes are not fit,
 have no room, or lack commits of a database. With *--strict* the group stays offline instead, and the command names it first. You cannot
-switch a group to a standby node by hand.
+switch a group to a standby node by hand. Without *--strict*, a suspended group keeps running, and so does the last replica of a database with
+Durability=ALWAYS. That also holds for *evacuate*.
 @more status@
 Members are Online, other nodes Offline. Containers follow as _NODE:NAME_. With *-v* a second line shows the id, the state, the incarnation, and whether the node
 is fenced or quarantined, and when each of its fence devices last answered.
