@@ -168,12 +168,6 @@ def test_a_suspended_group_keeps_running(cluster):
     cluster.wait_online("g-rg", "node2")
 
 
-def test_a_simulation_has_the_level_of_the_cluster(cluster):
-    """Max_patience needs level 4."""
-    script(cluster, "clrg set -p Max_patience=1000 g-rg; cluster export >/run/wanted;"
-                    "clrg set -p Max_patience=2000 g-rg; cluster apply --exact --dry-run /run/wanted")
-
-
 def test_a_node_that_is_being_stopped_counts_as_absent(cluster):
     agree(quorum_answers(cluster), True)
     script(cluster, other("node2") + "touch /run/no-stop; kill $(pgrep -ox clusterd)")

@@ -153,7 +153,8 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 {
 	const struct snapshot_reply *s = f->snapshot;
 	struct simulation_config config = { .wall_ms = s->at, .detect_ms = (uint32_t)s->detect_ms, .takeover_ms = (uint32_t)s->takeover_ms,
-					    .heartbeat_ms = (uint32_t)s->heartbeat_ms, .fenced = set_of(&s->fenced), .level = (uint32_t)f->status->level,
+					    .heartbeat_ms = (uint32_t)s->heartbeat_ms, .fenced = set_of(&s->fenced),
+					    .level = (uint32_t)f->status->level,
 					    .parked = set_of(&s->parked), .exposed = set_of(&s->exposed), .method = end_method, .ctx = f };
 	_cleanup_json_ json_t *status = NULL;
 	struct err err = { 0 };

@@ -7,6 +7,8 @@
 
 #include <cmocka.h>
 
+#include "core/ops/simulation.h"
+#include "core/rgm/model.h"
 #include "rgm_world.h"
 
 /* Returns "node1 here; node2 could; outside: node3", then the causes of waiting with their cures. */
@@ -208,12 +210,24 @@ static void test_vital_nodes(void **state)
 	expect_part("safe", "\"vital_nodes\":[]", true);
 }
 
+/* The infrastructure table of a snapshot has no level. */
+static void test_level_of_a_forecast(void **state)
+{
+	_cleanup_json_ json_t *table = ju_pack("{ss}", "cluster.nodes.1.name", "node1");
+	struct simulation *simulation = simulation_new(&(struct simulation_config) { .level = 4 });
+
+	simulation_table(simulation, "infrastructure", 1, table);
+	assert_int_equal(simulation_form(simulation, node_bit(1), NULL), 0);
+	assert_int_equal(simulation_rgm(simulation)->level, 4);
+	simulation_free(simulation);
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
 		T(test_preferred), T(test_next), T(test_waits), T(test_blocked), T(test_stop_that_waits), T(test_nobody_may),
-		T(test_no_public_network), T(test_switched_off), T(test_vital_nodes),
+		T(test_no_public_network), T(test_switched_off), T(test_vital_nodes), cmocka_unit_test(test_level_of_a_forecast),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
