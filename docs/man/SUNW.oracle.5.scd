@@ -11,6 +11,9 @@ Start, stop and probe work as in *OCF*(5). SUNW.oracle is another name for SUNW.
 
 *None of them was tried with the real server.* The tests have the real agents, and scripts in place of the vendors' programs.
 
+Servers can share a node only if their names differ. So give each listener its own LISTENER\_NAME. No ORACLE\_SID may be the end of another one: when
+the agent stops shop, it also kills workshop. The creation of a resource and *cluster check* warn of such names in different groups, except for the 2.x service.
+
 # PROPERTIES
 
 All types have *Probe_timeout*, *Validate_all* and *Debug_level*; above 1 the agent also writes its debug messages.

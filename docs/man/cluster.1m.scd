@@ -132,7 +132,7 @@ runs by itself after a node has joined, and once a day. A node that is not fit c
 It also reports each node that has no watchdog, or one whose timeout is too long for heartbeat\_timeout. With fencing\_policy=required no node needs one.
 If nodes have sites, it simulates the loss of each, and reports what would not go on.
 It reports a node that cannot reach the port for replication on another one, and a network of this node that overlaps the private one.
-It reports file servers, name servers and replicated databases that cannot share a node with another group, unless RG\_affinities keeps them apart.
+It reports servers, replicated databases and OCF resources that cannot share a node with another group, unless RG\_affinities keeps them apart.
 It reports if this node cannot park, and exits with 1 if there is a finding. See *failfastd*(1m).
 @more check-removal@
 Run it on the machine that will lose the device. DEVICE is a network adapter (_eth0_), a disk (_/dev/sdb_), a PCI card (_0000:03:00.0_), a processor (_cpu1_) or a

@@ -12,8 +12,8 @@ or the address of an OCF agent; see *OCF*(5).
 The server must listen on each address that the resource names in Resource_dependencies or Network_resources_used. If it names none, each port must be open
 on at least one address of the group. Name the addresses if two servers of a group have the same port.
 
-Servers of different groups with the same port can share a node only if each listens on its own addresses. If NFS, Samba, BIND or a replicated database
-is in the way, the creation of a resource and *cluster check* warn of it.
+Servers of different groups with the same port can share a node only if each listens on its own addresses. If NFS, Samba, BIND, nginx, Apache or a replicated database
+is in the way, the creation of a resource and *cluster check* warn of it. For the web servers they see only IPv4; for Apache only ports.conf and httpd.conf.
 
 Validate checks programs, users and values on every node. The user of a server must have the same id on all nodes. If the resource depends on a
 SUNW.HAStoragePlus resource of its group, files are checked only where that is online.

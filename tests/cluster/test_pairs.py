@@ -46,6 +46,15 @@ ENGINES = {
                 f"mariadb -S /run/mysqld/mysqld-550#.sock {FILL_MARIADB}",
                 "MYSQL_PWD=example mariadb -h 10.88.0.21# -P 550# -u shop -e 'show databases'"),
 }
+SAMPLES = "/usr/cluster/lib/rgm/types/sample"
+COUNTER = """
+clrg create -S counters#
+clrs create -g counters# -t SAMPLE.ticket -p Role=desk# counter#
+clrg create -p RG_affinities=++counters# desk#-rg
+clrs create -g desk#-rg -t SAMPLE.ticket_primary -p Instance=counter# desk#
+clrg online -M counters#
+clrg online -M -n node1 desk#-rg
+"""
 LOGICAL_HOST = r"""
 cd /host#
 mkdir -p nginx dns nfs/export/data#
@@ -214,6 +223,76 @@ def test_two_samples(cluster, sample, name, place):
         sh(cluster, f"clrs delete -F {name}#; clrs create -g app#-rg -t SAMPLE.{sample} -p {place} "
                     "-p Resource_dependencies=app# -p Resource_dependencies_offline_restart=disk# sample#", n)
     check_independence(cluster, "sample#", "app#-rg", SERVERS[name][2])
+
+
+def test_two_glyph_servers(cluster):
+    """glyphd listens on all addresses, so each needs its own port."""
+    page = [text for _, _, text, _ in PART.findall((SOURCE / "docs/agents.md").read_text())]
+    for node in cluster.nodes():
+        sh(cluster, "".join(text for text in page if "mkdir -p /opt/SAMPLEglyph" in text), node=node)
+    client = "(exec 3<>/dev/tcp/10.88.0.21#/710#; echo PING >&3; timeout 5 head -1 <&3) | sed s/PONG/data#/"
+    for folder, kind in ("dsdl", "SAMPLE.glyph"), ("rmapi", "SAMPLE.glyphsh"):
+        sh(cluster, f"clrt register -f {SAMPLES}/{folder}/{kind} {kind}")
+        add = f"cluster service add glyph# -t {kind} --address 10.88.0.21# -p Confdir_list={SAMPLES} --port"
+        assert "share" not in sh(cluster, f"{add} 7101", 1)
+        assert "has the same port as glyph1" in sh(cluster, f"{add} 7101", 2)
+        assert "share" not in sh(cluster, f"cluster service remove glyph2; {add} 7102", 2)
+        sh(cluster, "clrg switch -n node1 glyph1-rg glyph2-rg")
+        check_independence(cluster, "glyph#", "glyph#-rg", client, (STOP, *MOVES))
+        sh(cluster, "cluster service remove glyph1; cluster service remove glyph2")
+
+
+def test_two_counters(cluster):
+    for kind in "SAMPLE.ticket", "SAMPLE.ticket_primary":
+        sh(cluster, f"clrt register -f {SAMPLES}/ticket/{kind} {kind}")
+    ticket = f"{SAMPLES}/ticket/ticket -R desk#"
+    for n in (1, 2):
+        sh(cluster, COUNTER, n)
+        assert sh(cluster, ticket, n) == "1\n"
+    assert sh(cluster, f"clrg switch -n node2 desk#-rg; {ticket}", 1, "node2") == "2\n"
+    assert sh(cluster, f"clrg offline desk1-rg; clrg offline counters1; {ticket}", 2) == "2\n"
+
+
+@pytest.mark.parametrize("name, port", [("postgresql", "5432"), ("mariadb", "3306"), ("samba", "445"),
+                                        ("dns", "53/udp,53/tcp"), ("apache", "80")])
+def test_two_servers_by_service_add(cluster, name, port):
+    """Their files are on the disks of the other groups, so they cannot move."""
+    def own(script):
+        return script.replace("app#-rg", f"{name}#-rg").replace(".20#", ".21#").replace("app#", "10.88.0.21#")
+
+    heading, store, client = SERVERS[name]
+    script = re.sub(r" \w+#\n\Z", "", renamed(blocks(heading)[0]))
+    script = re.sub(r"-p (Resource_dep|Port_list)\S+", "", script).replace("= app#", "= name#")
+    add = f"cluster service add {name}# -n node1 --address app# --port {port}"
+    for n in (1, 2):
+        assert "share" not in sh(cluster, own(script.replace("clrs create -g app#-rg", add)), n)
+        sh(cluster, own(store), n)
+    check_independence(cluster, f"{name}#", f"{name}#-rg", own(client), (KILL, STOP))
+
+
+@pytest.mark.parametrize("options", ["PARHELION.nginx -p Confdir_list=/etc/nginx", "SUNW.apache"],
+                         ids=["nginx", "apache"])
+def test_web_servers_with_the_configuration_of_debian_are_named(cluster, options):
+    add = f"cluster service add web# --address 10.88.0.21# --port 80 -t {options}"
+    assert "share" not in sh(cluster, f"{add} -n node1,node2", 1)
+    for said in sh(cluster, f"{add} -n node2,node1", 2), findings(cluster):
+        assert "cannot share a node" in said and "name its own address" in said, said
+    sh(cluster, "clrg set -p RG_affinities+=--web1-rg web2-rg")
+    assert findings(cluster) == "No findings.\n"
+    assert "web2-rg" in sh(cluster, "! clnode check-stop node2")
+
+
+def test_a_second_nfs_server_with_version_3_leaves_the_first_alone(cluster):
+    sh(cluster, "clrg switch -n node2 app2-rg")
+    script = renamed(blocks("NFS")[0]).replace("-p Grace", "-p Version_3=TRUE -p Grace") + SERVERS["nfs"][1]
+    assert "share" not in sh(cluster, script, 1)
+    assert "only one NFS server" in sh(cluster, script, 2, "node2")
+    daemons = "pgrep -x 'ganesha.nfsd|rpc.statd|rpcbind'"
+    before = sh(cluster, daemons)
+    sh(cluster, "! clrg switch -n node1 app2-rg")
+    for n in (1, 2):
+        wait_data(cluster, "nfs-ls 'nfs://10.88.0.20#/ha#/home?version=3'", n)
+    assert sh(cluster, daemons) == before
 
 
 def test_two_proxies(cluster):

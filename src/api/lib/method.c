@@ -359,7 +359,7 @@ int method_main(int argc, char **argv, const struct method_row *rows, size_t n)
 
 void method_warn_of_neighbours(const struct method *m)
 {
-	const struct neighbour self = { m->rs, m->rg, m->rt, method_str(m, "Port_list", ""), method_str(m, "Confdir_list", "") };
+	const struct neighbour self = { m->rs, m->rg, m->rt, method_str(m, "Port_list", ""), .given = m->given };
 	_cleanup_shape_ const struct config_reply *config = NULL;
 	_cleanup_free_ char *conflict = NULL;
 

@@ -243,12 +243,13 @@ static void tell_outcome(const struct cmdline *line, const struct service *s, in
 /* The configuration does not say on which addresses a program listens. */
 static void warn_of_same_port(const struct cmdline *line, const struct service *s)
 {
-	_cleanup_free_ char *ports = port_list(line);
 	const struct resource_config *other = NULL;
 	struct objects now = { 0 };
 
 	if (objects_read(line, &now) == EXIT_OK)
-		other = neighbour_with_port(now.config, &(struct neighbour) { .group = s->group, .ports = ports });
+		FOR_ALL(rs, group_config(&now, s->group)->resources)
+			if (streq(rs->name, s->name) && !neighbour_has_known_addresses(&NEIGHBOUR_OF(rs)))
+				other = neighbour_with_port(now.config, &NEIGHBOUR_OF(rs));
 	if (other)
 		command_note(line, "%s has the same port as %s.  They can share a node only if each listens on its own address.  "
 			     "Otherwise change the port, or keep them apart: clrg set -p RG_affinities+=--%s %s",
@@ -271,7 +272,7 @@ static int add(const struct cmdline *line, const struct objects *objects, struct
 	}
 	code = steps_end(line, code);
 	tell_outcome(line, s, code);
-	if ((!code || line->batch->changed) && cmdline_has(line, OPT_PORT) && (cmdline_has(line, OPT_RUN) || is_unit(s)))
+	if ((!code || line->batch->changed) && cmdline_has(line, OPT_PORT))
 		warn_of_same_port(line, s);
 	return code;
 }

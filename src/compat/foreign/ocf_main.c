@@ -87,6 +87,8 @@ static int ocf_validate(struct scds *s, struct err *err)
 	struct ocf_result result;
 	int r = init_checked(&rs, s, err);
 
+	if (r == 0)
+		method_warn_of_neighbours(&s->m);
 	if (r == 0 && method_is_check(&s->m))
 		r = ocf_check_off(&rs, s, err);
 	if (r < 0 || !method_bool(&s->m, "Validate_all", true))

@@ -180,8 +180,7 @@ static void check_ports(const struct get_resource_reply *rs)
 /* The node stays fit: the other group may be elsewhere. */
 static void check_sharing(const struct get_resource_reply *rs)
 {
-	const struct neighbour self = { rs->name, rs->group, rs->type, property(rs, "Port_list"),
-					property(rs, "Confdir_list") };
+	const struct neighbour self = NEIGHBOUR_OF(rs);
 	_cleanup_shape_ const struct config_reply *config = NULL;
 	_cleanup_free_ char *conflict = NULL;
 
