@@ -9,6 +9,9 @@ SLOW_UNIT = """[Service]
 StateDirectory=slow
 ExecStart=sh -c 'sleep 3; exec python3 -m http.server 8001'
 """
+WEB_UNIT = """[Service]
+ExecStart=python3 -m http.server -d /srv -b 10.88.0.20%i 80
+"""
 
 
 def downloads():
@@ -112,4 +115,25 @@ def ports(site):
     one.sh(f"cluster service remove slow; {add} --port 8001; curl -sf http://app2:8001/")
 
 
-STEPS = [program, unit, outage, hang, crash, ports]
+def pair(site):
+    """two instances of a template share a node; a second resource for one unit is refused"""
+    one = site["node1"]
+    one.sh("cluster service remove slow; cluster service remove counter")
+    for node in site.nodes():
+        node.write("/etc/systemd/system/web@.service", WEB_UNIT)
+    for n in (1, 2):
+        one.sh(f"cluster service add web{n} -t systemd:web@{n} --address app{n} --port 80; "
+               f"clrg switch -n node1 web{n}-rg")
+    expect("one resource", one.says("cluster service add again -t systemd:web@1"))
+    look = "curl -sfm5 http://10.88.0.202/ >/dev/null; systemctl show -p MainPID,Restart,Slice web@2"
+    before = one.sh(look)
+    for fault in ("systemctl kill -s KILL web@1", "clrg switch -n node2 web1-rg",
+                  "clrg switch -n node1 web1-rg"):
+        one.sh(fault)
+        until(site["client"], "curl -sm1 http://10.88.0.201/", "Directory listing")
+        expect(before, one.sh(look))
+    one.sh("cluster service remove web1")
+    expect(before, one.sh(look))
+
+
+STEPS = [program, unit, outage, hang, crash, ports, pair]
