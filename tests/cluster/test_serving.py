@@ -3,6 +3,7 @@ acts.  The methods keep their timeouts of 300 s, so a test fails if the cluster 
 import json
 
 import pytest
+from mariadb_lab import ADD_USER
 from test_service_program import each, sh, until
 
 pytestmark = pytest.mark.long
@@ -23,6 +24,17 @@ path = /tmp
 guest ok = yes
 """
 NGINX = "events {}\nhttp { access_log off; server { listen 80; return 200; } }\n"
+MARIADB_SETUP = (f"cat >my.cnf; {ADD_USER}; "
+                 "mariadb-install-db --defaults-file=$PWD/my.cnf --user=mysql --datadir=$PWD/data")
+# type: its daemon, its options, a script that stores the configuration, that configuration, and a command of
+# sed after which the server runs but does not answer
+SITES = {
+    "nginx": ("nginx", "--port 80", "cat >nginx.conf", NGINX, "s/listen 80/listen 81/"),
+    "samba": ("smbd", "--port 445", "cat >smb.conf; mkdir -m 700 state",
+              SMB.format(1).replace("/srv/smb1", "/etc/site/state"), "s,10.88.0.201/24,127.0.0.1/8,"),
+    "mariadb": ("mariadbd", "--port 3306 -p Data_dir=/etc/site/data", MARIADB_SETUP,
+                "[mariadbd]\nlog-basename = site\ninnodb_log_file_size = 16M\n", "$a skip-networking"),
+}
 STATUS = "cluster status --short | tr -s ' \\n' ' '"
 KILL = "pkill -KILL -f '^sh /opt/[a]pp'"
 RESPONDER = "-f 'health_check_[s]erver'"
@@ -179,15 +191,19 @@ def test_an_apply_reports_a_start_that_fails(made, slow_change):
     sh(made, "cluster service remove web; cluster service remove slow")
 
 
-def test_a_server_of_a_shipped_type_that_hangs_moves(made):
-    each(made, "mkdir /etc/site; cat >/etc/site/nginx.conf", input=NGINX)
-    sh(made, "cluster service add site --address app1 --port 80 -t PARHELION.nginx -p Confdir_list=/etc/site "
-             "-n node1,node2,node3; pkill -STOP -x nginx")
-    made.wait_online("site-rg", "node2", timeout=45)
-    sh(made, "sed -i 's/listen 80/listen 81/' /etc/site/nginx.conf; pkill -KILL -x nginx", "node2")
-    made.wait_online("site-rg", "node3", timeout=45)
-    assert "is idle and does not answer" in sh(made, "clrg explain site-rg")
-    sh(made, "cluster service remove site")
+@pytest.mark.parametrize("kind", SITES)
+def test_a_server_of_a_shipped_type_that_hangs_moves(made, kind):
+    daemon, options, setup, config, deafen = SITES[kind]
+    each(made, f"rm -rf /etc/site; mkdir /etc/site; cd /etc/site; {setup}", input=config)
+    try:
+        sh(made, f"cluster service add site --address app1 -t PARHELION.{kind} -p Confdir_list=/etc/site "
+                 f"{options} -n node1,node2,node3; pkill -STOP -x {daemon}")
+        made.wait_online("site-rg", "node2", timeout=45)
+        sh(made, f"sed -i '{deafen}' /etc/site/*.c*nf; pkill -KILL -x {daemon}", "node2")
+        made.wait_online("site-rg", "node3", timeout=45)
+        assert "is idle and does not answer" in sh(made, "clrg explain site-rg")
+    finally:
+        sh(made, "cluster service remove site")
 
 
 def test_two_sambas_share_a_node(made):
