@@ -365,7 +365,7 @@ static void tell_request(struct story *s, int64_t from, const struct journal_mes
 	const char *group = request_group(s, q), *object = *q->rs ? q->rs : *q->rg ? q->rg : *q->type ? q->type : q->node;
 	_cleanup_free_ char *text = *q->cmd ? xstrdup(q->cmd) :
 		xasprintf("%s%s%s%s%s", q->op, q->has.tag ? " " : "", q->tag, *object ? " " : "", object);
-	bool changes_nothing = q->check || streq(q->op, "cluster_check") || streq(q->op, "rehearse") ||
+	bool changes_nothing = q->check || streq(q->op, "cluster_check") || streq(q->op, "rehearse") || streq(q->op, "operation_write") ||
 			       (streq(q->op, "resource_tool") && !streq(q->tool, "recopy"));
 
 	ju_set_str(s->request_texts, q->id, changes_nothing ? "" : text);

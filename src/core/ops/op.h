@@ -18,7 +18,7 @@ struct op_args {
 	int64_t  wait_ms, sent;         /* how long the caller waits; since when, on the cluster's clock */
 	const char *method_of;          /* the caller is a running method of this group */
 	const char *rg, *rs, *type, *node, *name, *tag, *table, *text, *limit, *soft, *hard, *rtr, *path, *installed_nodes,
-		*status, *msg, *found, *address, *other, *tool, *tool_input;
+		*status, *msg, *found, *address, *other, *tool, *tool_input, *kind, *work;
 	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values, *steps, *tables, *bases, *start;
 	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again, stop;
 	int64_t  seconds, base, node_id, link, term, acks;
@@ -288,7 +288,7 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_group_resume, start_group_quiesce, start_group_remaster, start_evacuate, start_node_leave, start_reconfigure, start_cluster_shutdown,
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
 	start_resource_clear, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
-	start_accept_loss, start_rehearse, start_resource_tool;
+	start_accept_loss, start_rehearse, start_resource_tool, start_operation_begin, start_operation_write, start_operation_cancel;
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
 	outcome_control, outcome_switch, outcome_restart;
 op_after_fn after_bring, after_suspend, after_resume;

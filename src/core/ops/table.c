@@ -1,6 +1,7 @@
 /* The requests: one row each.  docs/api/org.parhelion.Cluster.varlink has the same text, and a test compares. */
 #include "base/buf.h"
 #include "core/ops/op.h"
+#include "core/ops/operation_table.h"
 
 #include <errno.h>
 
@@ -71,6 +72,8 @@ static const struct argument {
 	ARGUMENT(stop,     "bool", "stop, move or create anew what is in the way of the change; a step may remove what runs"),
 	ARGUMENT(tool,     "string", "output or reload; of a replicated database also backup, compare, slots, log, peer, upgrade or recopy"),
 	ARGUMENT(tool_input, "string", "what the tool is to do; the journal does not record it"),
+	ARGUMENT(kind,     "string", "of an operation, such as restore"),
+	ARGUMENT(work,     "string", "arguments and progress of an operation, in an internal format; the journal does not record it"),
 	ARGUMENT(message,  "string", "why the request is made, for the history; every request may have it"),
 	ARGUMENT(cmd,      "string", NULL),     /* clusterd sets this and the following ones */
 	ARGUMENT(run,      "int", NULL),
@@ -137,6 +140,13 @@ static const struct op_kind kinds[] = {
 	    CONFIG }, start_record_write, outcome_none, .level = 2, .ignores_group = true },
 	{ { "accept_loss", "rs term", "an election that waits takes the best node that has answered, which may lack commits; needs level 2",
 	    CONFIG }, start_accept_loss, outcome_online, .level = 2 },
+	{ { "operation_begin", "rs kind work base force?", "begins an operation of a database; base: the serial of its last one, or 0; force: "
+	    "replaces an open one; cluster-operate may begin a restart; needs level 4", CONFIG }, start_operation_begin, outcome_none, .level = 4,
+	  .ignores_group = true },
+	{ { "operation_write", "rs base data work?", "its runner notes state, step, doing or untold; base: its serial; needs level 4", CONFIG },
+	  start_operation_write, outcome_none, .level = 4, .ignores_group = true },
+	{ { "operation_cancel", "rs base force?", "asks its runner to undo it; base: its id; force: ends it where it is; needs level 4", CONFIG },
+	  start_operation_cancel, outcome_none, .level = 4, .ignores_group = true },
 	{ { "table_change", "table base data check? types? groups?", "replaces a table of the repository, with the checks of the other requests",
 	    CONFIG },
 	  start_table_change, outcome_none },
@@ -343,6 +353,8 @@ int ops_check(const json_t *request, enum op_right *ret_right, struct err *err)
 	if (!kind)
 		return op ? err_set(err, -EINVAL, "there is no request \"%s\"", op) : err_set(err, -EINVAL, "the request has no \"op\"");
 	*ret_right = kind->about.right;
+	if (kind->start == start_operation_begin && streq(ju_str(request, "kind", ""), OPERATION_OF_OPERATORS) && !ju_bool(request, "force", false))
+		*ret_right = OPERATES;
 	return op_check_args(kind, request, true, err) ?: kind->has_parts ? check_steps(request, ret_right, err)
 									 : check_values(ju_obj(request, "values"), err);
 }

@@ -1,4 +1,5 @@
 /* The socket of clusterd: docs/api/org.parhelion.Cluster.varlink.  Queries are answered at once from the state of the engine. */
+#include "core/ops/operation_table.h"
 #include "node/clusterd/api/api.h"
 #include "node/clusterd/api/output_filter.h"
 #include "node/clusterd/disk/quarantine_file.h"
@@ -383,7 +384,7 @@ static void add_table_name(const char *table, const json_t *data, void *ctx)
 	struct { json_t *list; const struct ccr *ccr; } *c = ctx;
 
 	(void)data;
-	if (!streq(table, PLAN_TABLE))
+	if (!streq(table, PLAN_TABLE) && !streq(table, OPERATION_TABLE))
 		ju_push(c->list, ju_pack("{ss,sI}", "table", table, "generation", (json_int_t)ccr_table_gen(c->ccr, table)));
 }
 
@@ -407,6 +408,8 @@ static void method_get_table(struct vl_call *call, json_t *json, void *ctx)
 				   (json_int_t)ccr_table_gen(engine_ccr(node->engine), name), "data",
 				   streq(name, "infrastructure") ? api_without_secrets(data) : json_incref((json_t *)(uintptr_t)data)) : NULL;
 
+	if (o && streq(name, OPERATION_TABLE) && vl_call_peer(call)->role < VL_ADMIN)
+		ju_set_new(o, "data", operation_table_excerpt(data, vl_call_has_role(call)));
 	found(call, o, SCHA_ERR_INVAL, "table", name);
 }
 

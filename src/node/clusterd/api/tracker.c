@@ -34,7 +34,7 @@ struct tracker {
 	struct engine_time now;
 	bool     member;
 	nodeset  view;
-	uint64_t rgm_changes, nodes_fingerprint, last_commit;
+	uint64_t rgm_changes, nodes_fingerprint, last_commit, operations;
 	json_t  *fingerprints;          /* by group */
 	size_t   groups_seen;
 
@@ -294,13 +294,13 @@ void tracker_look(struct tracker *t, struct engine_time now, const json_t *journ
 {
 	const struct rgm *rgm = engine_rgm(t->engine);
 	nodeset view = cmm_view(engine_cmm(t->engine));
-	uint64_t nodes_fingerprint = rgm_nodes_fingerprint(rgm);
+	uint64_t nodes_fingerprint = rgm_nodes_fingerprint(rgm), operations = ccr_table_gen(engine_ccr(t->engine), OPERATION_TABLE);
 
 	t->now = now;
 	for (size_t i = 0; t->member && i < json_array_size(journal); i++)
 		look_at_entry(t, rgm, json_array_get(journal, i));
 	look_at_commits(t);
-	if (view != t->view || nodes_fingerprint != t->nodes_fingerprint || engine_is_ready(t->engine) != t->member)
+	if (view != t->view || nodes_fingerprint != t->nodes_fingerprint || engine_is_ready(t->engine) != t->member || operations != t->operations)
 		tracker_look_at_head(t, now);
 	look_at_formation(t, rgm_self(rgm));
 	if (rgm_changes(rgm) != t->rgm_changes)
@@ -308,6 +308,7 @@ void tracker_look(struct tracker *t, struct engine_time now, const json_t *journ
 	if (nodes_fingerprint != t->nodes_fingerprint)
 		(void)tracker_explain_all(t);
 	t->view = view;
+	t->operations = operations;
 	t->nodes_fingerprint = nodes_fingerprint;
 	t->rgm_changes = rgm_changes(rgm);
 	t->member = engine_is_ready(t->engine);

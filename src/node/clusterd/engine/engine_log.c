@@ -284,16 +284,22 @@ static bool fits(const json_t *value, int64_t *room)
 	return *room >= 0;
 }
 
-/* Leaves out large members, which would displace the other entries.  Also what tools read and write: they
- * handle the contents of databases, which not every reader of the journal may see. */
+/* Tools and operations handle the contents of databases, which not every reader of the journal may see. */
+static bool is_private(const json_t *m, const char *key)
+{
+	static const char *const keys[] = { "tool_input", "tool_output", "work" };
+
+	return IS_ONE_OF(key, keys) || (streq(key, "data") && streq(ju_str(m, "table", ""), OPERATION_TABLE));
+}
+
+/* Leaves out those members, and large ones, which would displace the other entries. */
 static json_t *journal_excerpt(const json_t *m)
 {
 	json_t *copy = NULL, *value;
 	const char *key;
 
 	json_object_foreach((json_t *)m, key, value) {
-		if (!streq(key, "tool_input") && !streq(key, "tool_output") &&
-		    fits(value, &(int64_t){ JOURNAL_MEMBER_BYTES }))
+		if (!is_private(m, key) && fits(value, &(int64_t){ JOURNAL_MEMBER_BYTES }))
 			continue;
 		copy = copy ?: json_copy((json_t *)m);
 		(void)json_object_del(copy, key);

@@ -2,6 +2,7 @@
 #include "node/clusterd/engine/engine.h"
 
 #include "base/shapes/cluster.h"
+#include "core/ops/operation_table.h"
 #include "node/clusterd/engine/engine_state.h"
 #include "node/clusterd/engine/status.h"
 
@@ -83,6 +84,8 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 		ju_set_new(status, "mastered", mastered);
 	ju_set_bool(status, "parked", e->park.parked);
 	ju_set_bool(status, "device_race", cmm_has_race(cmm_config_votes(e->cmm)));
+	if (ccr_table(e->ccr, OPERATION_TABLE))
+		ju_set_new(status, "operations", operation_table_list(ccr_table(e->ccr, OPERATION_TABLE)));
 	engine_patience_status(e, status);
 	return status;
 }

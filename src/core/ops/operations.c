@@ -1,0 +1,94 @@
+/* Requests about the operations of replicated databases.  They keep the record, and know no steps. */
+#include <errno.h>
+
+#include "core/ccr/ccr.h"
+#include "core/ops/op.h"
+#include "core/ops/operation_table.h"
+
+#define WORK_MAX_BYTES (512u << 10)
+
+/* Puts a copy of the table into the request.  Returns the last operation of its database. */
+static const struct operation_status *change_table(const struct rgm *rgm, struct op *op)
+{
+	op->table = xstrdup(OPERATION_TABLE);
+	op->data = json_deep_copy(ccr_table(rgm->ccr, OPERATION_TABLE)) ?: json_object();
+	return operation_table_get(op->data, op->args.rs);
+}
+
+static int64_t next_serial(const struct rgm *rgm)
+{
+	return (int64_t)ccr_last_commit(rgm->ccr) + 1;
+}
+
+static int check_work(struct op *op)
+{
+	if (strlen(op->args.work ?: "") > WORK_MAX_BYTES)
+		return op_fail(op, SCHA_ERR_INVAL, "the record of an operation has at most %u bytes", WORK_MAX_BYTES);
+	return 0;
+}
+
+static int check_base(struct op *op, const struct operation_status *last)
+{
+	if (last->serial != op->args.base)
+		return op_fail(op, SCHA_ERR_SEQID,
+			       "an operation has changed database %s meanwhile; see cluster operation list", op->args.rs);
+	return 0;
+}
+
+static void drop_removed_databases(const struct rgm *rgm, json_t *table)
+{
+	_cleanup_json_ json_t *all = operation_table_list(table);
+
+	FOR_EACH_READ(operation_status, one, all)
+		if (!operation_is_open(one) && !rs_find(rgm, one->database))
+			operation_table_drop(table, one->database);
+}
+
+int start_operation_begin(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	_cleanup_shape_ const struct operation_status *last = change_table(rgm, op);
+	const struct operation_status next = { .id = next_serial(rgm), .serial = next_serial(rgm), .database = op->args.rs,
+		.kind = op->args.kind, .state = OPERATION_RUNNING, .step = "", .doing = "beginning", .by = op->by,
+		.began = rgm->now_ms, .untold = last->untold };
+
+	if (!need_rs(rgm, op) || op_check_name(op, "operation", next.kind) < 0 || check_work(op) < 0)
+		return -EINVAL;
+	op->rg[0] = '\0';
+	if (operation_is_open(last) && !op->args.force)
+		return op_fail(op, SCHA_ERR_STATE, OPERATION_BUSY_TEXT, last->kind, last->by, last->database);
+	if (check_base(op, last) < 0)
+		return -EINVAL;
+	drop_removed_databases(rgm, op->data);
+	operation_table_put(op->data, &next, op->args.work);
+	return 0;
+}
+
+int start_operation_write(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	_cleanup_shape_ const struct operation_status *last = change_table(rgm, op);
+
+	if (!last->id)
+		return op_fail(op, SCHA_ERR_RSRC, "database %s has no operation", op->args.rs);
+	if (check_base(op, last) < 0 || check_work(op) < 0)
+		return -EINVAL;
+	operation_table_write(op->data, op->request, next_serial(rgm), rgm->now_ms);
+	return 0;
+}
+
+/* A plain cancellation keeps the serial, so that the runner can still note what it has done. */
+int start_operation_cancel(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	_cleanup_shape_ const struct operation_status *last = change_table(rgm, op);
+	struct operation_status next = *last;
+
+	if (!operation_is_open(last) || last->id != op->args.base)
+		return op_fail(op, SCHA_ERR_STATE, "that operation has ended; see cluster operation list");
+	next.cancelled_by = op->by;
+	if (op->args.force) {
+		next.state = OPERATION_FAILED;
+		next.serial = next_serial(rgm);
+		next.ended = rgm->now_ms;
+	}
+	operation_table_put(op->data, &next, NULL);
+	return 0;
+}
