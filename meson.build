@@ -40,9 +40,8 @@ types_dir = prefix / 'lib/rgm/types'
 
 # The layers: a folder may include only from those before it.  tests/tidy/tidy.py checks that.
 layers = [
-  'base',
+  'base', 'databases/core',
   'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/patience', 'core/ops',
-  'databases/core',
   'storage/mount', 'storage/devd', 'storage/cfs', 'storage/globald',
   'network/gate', 'network/net', 'network/pnm', 'network/wake',
   'api/hads', 'api/lib', 'api/dsdl',

@@ -2,20 +2,23 @@
 
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
+#include "databases/core/report.h"
 
 #define COPIES_NEEDED 2 /* the primary and one replica */
 
 bool instance_is_ready(const json_t *values)
 {
-	static const char *const roles[] = { "replica", "primary", "standby_leader" };
+	const struct instance_report report = report_read(values);
 
-	return IS_ONE_OF(ju_str(values, "role", ""), roles) && !streq(ju_str(values, "ready", ""), "no");
+	return report.ready != SAID_NO &&
+	       (report.role == INSTANCE_REPLICA || report.role == INSTANCE_PRIMARY ||
+		report.role == INSTANCE_STANDBY_LEADER);
 }
 
 static bool is_elected_by(const struct rgm_rs *instances, const struct rgm_rs *role)
 {
 	FOR_EACH_NODE(id, rg_nodelist(instances->rg))
-		if (streq(ju_str(instances->all.on[id].values, "elected_by", ""), role->name))
+		if (streq(report_elected_by(instances->all.on[id].values) ?: "", role->name))
 			return true;
 	return false;
 }

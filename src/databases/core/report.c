@@ -115,6 +115,11 @@ struct instance_report report_read(const json_t *values)
 	return report;
 }
 
+const char *report_elected_by(const json_t *values)
+{
+	return ju_str(values, "elected_by", NULL);
+}
+
 #define NUMBER_BYTES 24
 
 static const char *text_of(const struct member *m, const struct instance_report *report,

@@ -91,6 +91,7 @@ struct instance_report {
 };
 
 struct instance_report report_read(const json_t *values); /* values may be NULL */
+const char *report_elected_by(const json_t *values);	  /* that member alone; NULL: it is no instance */
 json_t *report_write(const struct instance_report *report);
 
 /* How soon the cluster must hear of a difference.  Each report goes into the journal of every member. */

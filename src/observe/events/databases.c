@@ -1,5 +1,6 @@
 #include "observe/events/databases.h"
 
+#include "databases/core/report.h"
 #include "observe/events/status.h"
 
 struct subject {
@@ -8,12 +9,8 @@ struct subject {
 	const struct group_status *group; /* of the role */
 	const struct resource_status *instances, *role;
 	const struct resource_on_node *primary; /* its instance */
+	struct instance_report report;		/* of that instance */
 };
-
-static const char *value(const struct resource_on_node *on, const char *name)
-{
-	return ju_str(on->values, name, "");
-}
 
 char *database_bytes_text(const char *number)
 {
@@ -23,6 +20,13 @@ char *database_bytes_text(const char *number)
 		return xstrdup(*number ? "0" : "-");
 	return bytes < 1 << 20 ? xasprintf("%.0f KiB", bytes / 1024)
 			       : xasprintf("%.1f MiB", bytes / (1 << 20));
+}
+
+static char *loss_text(const struct subject *s)
+{
+	_cleanup_free_ char *number = xasprintf("%llu", (unsigned long long)s->report.loss_bytes.n);
+
+	return database_bytes_text(s->report.loss_bytes.is_known ? number : "");
 }
 
 static _printf_(2, 3) json_t *answer(const char *code, const char *fmt, ...)
@@ -42,23 +46,25 @@ static const struct group_status *group_of(const struct status_reply *status, co
 
 static json_t *unchecked(const struct subject *s, const struct resource_on_node *on)
 {
-	if (streq(value(on, "ready"), "yes"))
+	enum said ready = report_read(on->values).ready;
+
+	if (ready == SAID_YES)
 		return NULL;
 	return answer("unknown", "It is not known whether a replica would take over if %s failed now: %s %s.",
 		      s->primary->node, on->node,
-		      *value(on, "ready") ? "has not been checked in the last seconds"
-					  : "runs a release that makes no checks");
+		      ready ? "has not been checked in the last seconds"
+			    : "runs a release that makes no checks");
 }
 
 /* The election needs the answers of the members of the record, and any of them may have the most log. */
 static json_t *member_in_the_way(const struct subject *s, const char *node)
 {
-	const struct resource_on_node *on = resource_on(s->instances, node);
+	const struct instance_report report = report_read(resource_on(s->instances, node)->values);
 	const struct node_verdict *verdict = FIND(s->told->nodes, node, node) ?: &no_node_verdict;
 	const char *why = !status_machine(s->status, node)->member ? "it is not a member"
-			  : !FIND(s->role->nodes, node, node)	 ? "it is not in the Nodelist of the primary"
-			  : streq(value(on, "ready"), "no")	 ? value(on, "obstacle")
-			  : !streq(value(on, "role"), "replica") ? "it has no replica now"
+			  : !FIND(s->role->nodes, node, node) ? "it is not in the Nodelist of the primary"
+			  : report.ready == SAID_NO	      ? report.obstacle
+			  : report.role != INSTANCE_REPLICA   ? "it has no replica now"
 			  : strlist_has(&s->role->disabled_on, node)
 				  ? "the role of the primary is disabled there"
 			  : verdict->has.no_takeover ? verdict->no_takeover
@@ -75,7 +81,7 @@ static json_t *in_the_way(const struct subject *s)
 {
 	const struct strlist *members = &s->role->election.record.members;
 	const char *node = s->primary->node;
-	_cleanup_free_ char *loss = database_bytes_text(value(s->primary, "loss_bytes"));
+	_cleanup_free_ char *loss = loss_text(s);
 	_cleanup_json_ json_t *first = NULL;
 	json_t *found = NULL;
 	int64_t spare = s->role->election.record.acks - 1; /* members that an election can do without */
@@ -83,9 +89,8 @@ static json_t *in_the_way(const struct subject *s)
 	if (s->group->suspended)
 		return answer("waits", "If %s failed now, no replica would take over until: clrg resume %s",
 			      node, s->group->name);
-	if (streq(value(s->primary, "ready"), "no"))
-		return answer("sick", "The primary %s is not in order: %s.", node,
-			      value(s->primary, "obstacle"));
+	if (s->report.ready == SAID_NO)
+		return answer("sick", "The primary %s is not in order: %s.", node, s->report.obstacle);
 	FOR_ALL(member, *members) {
 		_cleanup_json_ json_t *why = member_in_the_way(s, member);
 
@@ -93,7 +98,7 @@ static json_t *in_the_way(const struct subject *s)
 		if (why && spare-- <= 0)
 			return TAKE_PTR(first);
 	}
-	if (!members->n || !streq(value(s->primary, "protected"), "yes"))
+	if (!members->n || s->report.protected != SAID_YES)
 		return answer("waits",
 			      "If %s failed now, the database would wait for it. Only it has %s of the log.",
 			      node, streq(loss, "0") || streq(loss, "-") ? "the end" : loss);
@@ -117,14 +122,14 @@ static json_t *in_the_way(const struct subject *s)
 static bool commits_would_wait(const struct subject *s)
 {
 	if (!s->told->has.vital_nodes)
-		return *value(s->primary, "always_waits") && s->role->election.record.members.n < 2;
+		return s->report.always_waits && s->role->election.record.members.n < 2;
 	return FIND(s->told->vital_nodes, code, reason_rows[REASON_LAST_REPLICA].code);
 }
 
 static json_t *takeover(const struct subject *s)
 {
-	_cleanup_free_ char *bytes = database_bytes_text(value(s->primary, "loss_bytes"));
-	const char *const parts[] = { value(s->primary, "at_risk"), value(s->primary, "left_behind") };
+	_cleanup_free_ char *bytes = loss_text(s);
+	const char *const parts[] = { s->report.at_risk, s->report.left_behind };
 	_cleanup_(buf_done) struct buf loss = { 0 };
 	bool whole = streq(bytes, "0"), only_log = !*parts[0] && !*parts[1];
 	bool waits = commits_would_wait(s);
@@ -149,14 +154,14 @@ static json_t *of_follower(const struct subject *s)
 {
 	const char *node = s->primary->node;
 
-	if (!streq(value(s->primary, "peer"), "streaming"))
+	if (s->report.peer != PEER_STREAMING)
 		return answer("sick", "The database is read-only, and %s gets no log from its peer.", node);
 	return in_the_way(s)
 		       ?: answer("safe",
 				 "The database is read-only, and follows %s. If %s failed now, a replica "
 				 "would "
 				 "receive in its place.",
-				 value(s->primary, "upstream"), node);
+				 s->report.upstream, node);
 }
 
 /* An election can do without fewer than `acks` members.  NULL: no site and no minority takes more. */
@@ -199,9 +204,10 @@ json_t *database_forecast(const struct status_reply *status, const struct explai
 			s.primary = resource_on(instances, on->node);
 	if (!s.primary)
 		return answer("no_primary", "No primary: %s", s.group->why);
-	if (status_machine(status, s.primary->node)->member && *value(s.primary, "peer"))
+	s.report = report_read(s.primary->values);
+	if (status_machine(status, s.primary->node)->member && s.report.peer)
 		return of_follower(&s);
-	if (!status_machine(status, s.primary->node)->member || !streq(value(s.primary, "role"), "primary"))
+	if (!status_machine(status, s.primary->node)->member || s.report.role != INSTANCE_PRIMARY)
 		return answer("no_primary", "No primary: the role is on %s, but no server there has it.",
 			      s.primary->node);
 	result = in_the_way(&s) ?: takeover(&s);
@@ -216,11 +222,11 @@ json_t *database_forecasts(const struct status_reply *status, const json_t *expl
 
 	FOR_ALL(group, status->groups)
 		FOR_ALL(resource, group->resources) {
-			const char *role = ju_str(resource->values, "elected_by", NULL);
+			const char *role = report_elected_by(resource->values);
 			_cleanup_shape_ const struct explain_reply *told = NULL;
 
 			FOR_ALL(on, resource->nodes)
-				role = role ?: ju_str(on->values, "elected_by", NULL);
+				role = role ?: report_elected_by(on->values);
 			if (!role)
 				continue;
 			told = explain_reply_read(ju_obj(explain, group_of(status, role)->name));
