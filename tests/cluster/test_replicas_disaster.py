@@ -6,18 +6,18 @@ from database_lab import client_sql, until
 from peer_lab import PeerDatabase, start_sides
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(600)]
-EAST, WEST = ["node1"], ["node2", "node3"]
+EAST, WEST = ["node1", "node2"], ["node3", "node4"]
 
 
 @pytest.fixture(scope="module")
 def sites(lab_name):
     lab = Lab(lab_name)
     try:
-        sides = start_sides(lab, str(BUILD / "stage"), [EAST, WEST], takeover_ms=2000, nodes=3)
+        sides = start_sides(lab, str(BUILD / "stage"), [EAST, WEST], takeover_ms=2000, nodes=4)
         east, west = PeerDatabase(sides[0]), PeerDatabase(sides[1], address="app3")
         east.create()
         east.command("set", "-s", "wal_keep_size=4MB", "-s", "max_wal_size=8MB", "-s", "min_wal_size=8MB")
-        east.sql("node1", "insert into rows values (1)")
+        east.sql(east.settle(), "insert into rows values (1)")
         east.admit_peer()
         west.create_follower(east.address)
         east.command("set", "-p", f"Peer={west.address}")
@@ -28,11 +28,11 @@ def sites(lab_name):
 
 def lose_the_peer_during_a_copy(east, west, begin_copy):
     lab, leader = east.lab, west.settle_following()
-    lab.sh("node1", "for d in eth0 eth1; do tc qdisc add dev $d root tbf rate 2mbit burst 64k latency 200ms;"
-                    " done")
+    lab.sh(east.settle(), "tc qdisc add dev eth0 root tbf rate 2mbit burst 64k latency 200ms")
     begin_copy(leader)
     until(lambda: lab.sh(leader, f"ls {west.data_dir}/.copy/data/base 2>/dev/null || :"), west.story)
-    lab.crash("node1")
+    for node in EAST:
+        lab.crash(node)
 
     def complete_leader():
         node = west.status().get("primary")
@@ -48,7 +48,8 @@ def test_a_standby_leader_without_data_makes_way(sites):
             " -R db -T PARHELION.postgresql_replica:1 -G db-instances-rg")
     before, after = lose_the_peer_during_a_copy(east, west, lambda leader: west.lab.sh(leader, tool))
     assert after != before and west.rows(after) == {1}
-    east.lab.boot("node1")
+    for node in EAST:
+        east.lab.boot(node)
     east.cluster.wait_members(node="node1")
     east.settle()
 
@@ -59,7 +60,7 @@ def test_the_old_data_outlast_an_interrupted_copy(sites):
     def outrun(leader):
         west.cluster.cmd(leader, "clrg", "offline", "db-rg", check=True)
         for _ in range(8):
-            east.sql("node1", "select txid_current(), pg_switch_wal(); checkpoint")
+            east.sql(east.status()["primary"], "select txid_current(), pg_switch_wal(); checkpoint")
         west.cluster.cmd(leader, "clrg", "switch", "-n", leader, "db-rg", check=True)
 
     before, after = lose_the_peer_during_a_copy(east, west, outrun)
@@ -85,7 +86,8 @@ def test_the_old_site_returns_read_only(sites):
         assert not commits(-1)
         return is_superseded()
 
-    east.lab.boot("node1")
+    for node in EAST:
+        east.lab.boot(node)
     until(never_commits, east.story, 120)
     assert not commits(-2)
     assert client_sql(east.lab, f"{east.address},{west.address}", "select max(n) from rows") == "2"

@@ -16,9 +16,10 @@ ENGINES = {
 
 
 @pytest.mark.parametrize("engine", ENGINES)
-def test_a_former_primary_is_closed_until_its_log_is_judged(make_cluster, engine):
+def test_a_former_primary_is_closed_until_its_log_is_judged(make_cluster, request, engine):
     kind, port, socket, table, client, waiting = ENGINES[engine]
     db = kind(make_cluster(nodes=3))
+    request.addfinalizer(db.lab.down)
     db.create("-p", "Durability=ALWAYS")
     old = db.settle()
     if engine == "mariadb":
@@ -56,8 +57,9 @@ def test_a_former_primary_is_closed_until_its_log_is_judged(make_cluster, engine
     assert db.settle() == old
 
     strand_a_row(2)
-    run("clrg", "switch", "-n", replicas[0], "db-rg")
-    assert db.settle(timeout=200) == replicas[0]
+    run("clresource", "disable", "-n", old, "db-primary")
+    run("clrg", "online", "db-rg")
+    run("clresource", "enable", "db-primary")
+    assert db.settle(timeout=200) in replicas
     assert doors() == [True, True]
     assert db.sql(old, f"select n from {table}") == "1"
-    db.lab.down()
