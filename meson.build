@@ -47,7 +47,7 @@ layers = [
   'api/hads', 'api/lib', 'api/dsdl',
   'compat/foreign', 'compat/pacemaker',
   'observe/events', 'observe/web',
-  'databases/instance', 'databases/backups', 'databases/shell', 'databases/engines',
+  'databases/operations', 'databases/instance', 'databases/backups', 'databases/shell', 'databases/engines',
   'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/nodecheck', 'node/footprint', 'node/failfastd', 'node/pmfd', 'node/clusterd',
   'cmd',
 ]

@@ -165,10 +165,10 @@ lists the secrets whose files are missing on this node. With *--json* these list
 A quorum device or a disk may still have the keys of the old cluster. *--force* removes them. Use it only if the old cluster is gone.
 @more database add-node@
 Adds the node to the groups of the database, and waits until it has its copy. Only then can it become the primary. Install the server there first. If NetIfList
-of an address names the same adapter on all nodes, the new node gets that, too. After an interruption, run the command again.
+of an address names the same adapter on all nodes, the new node gets that, too. This is an operation; see *operation wait*.
 @more database remove-node@
 Moves the primary and the address of the readers away, stops the instance, waits until no commit depends on it, and removes the node from the groups. The node may be down.
-A primary and a replica must remain. After an interruption, run the command again.
+A primary and a replica must remain. This is an operation; see *operation wait*.
 @more database recopy@
 Shows the progress, and returns when the node is a replica again. If it is the only replica and Durability is ALWAYS, this needs *--force*. An upgrade from 0.2.0
 must be committed.
@@ -176,14 +176,14 @@ must be committed.
 For PostgreSQL. *--to* checks each node, and changes nothing if one fails. Then the primary converts its data by *pg_upgrade*, while clients wait. One replica keeps its old
 data until *--confirm*. *--back* returns to them; it loses all commits since the upgrade, so it asks. If Bin_dir is set, *--to* needs *--bin-dir*.
 
-After an interruption, run the command again. A conversion that is not done within *--deadline* is taken back.
+This is an operation; see *operation wait*. With *--deadline*, a conversion that is not done by then is taken back.
 @more database restore@
 *cluster restore* does this at its end. Shows the position of each copy, and waits until the newest one is the primary. If no node has a copy, put a backup
 into the data directory of one node and give *--adopt*, or give *--empty* and load a dump. Without *--to* it is refused once the database has had a primary in this cluster.
 
 With *--to*, one node recovers a backup beside its data, while the database runs. Only when that has succeeded does the database stop, and go on with the result; the former
-data of that node are kept. With *--into* the result becomes a new database instead. _TIME_ is local time, unless it ends with Z or an offset. After an interruption or the loss
-of a node, run the same command again. See /usr/share/doc/parhelion/databases-backup.md.
+data of that node are kept. With *--into* the result becomes a new database instead. _TIME_ is local time, unless it ends with Z or an offset. This is an operation;
+see *operation wait*. See /usr/share/doc/parhelion/databases-backup.md.
 @more database backup@
 The database needs the property Backup. Its primary takes the backup, and deletes those that are older than Backup_keep needs. The backup goes on if the command is interrupted.
 *--list* shows the newest 250 backups; with *--json*, their times are seconds since 1970. It needs root or the group cluster-admin.
@@ -202,12 +202,11 @@ _differences_ and _not\_compared_ have _why_, and _table_, _database_ and _node_
 from 0.2.0 must be committed.
 @more database follow@
 For the old side after a disaster. Refuses unless the peer is a primary of the same database on a later timeline. Commits that only this side has are taken back;
-their log is kept. Asks first. After an interruption, run the command again.
+their log is kept. Asks first. This is an operation; see *operation wait*.
 @more database handover@
-Run it in the cluster of the primary. Refuses unless the other cluster follows, lacks at most 64 MiB of the log, and admits this one. After an interruption, run the
-command again.
+Run it in the cluster of the primary. Refuses unless the other cluster follows, lacks at most 64 MiB of the log, could serve clients, and admits this one. This is an operation; see *operation wait*.
 @more database promote@
-Says what is known about the peer and about the loss, and asks. It does not stop the peer. After an interruption, run the command again.
+Says what is known about the peer and about the loss, and asks. It does not stop the peer. This is an operation; see *operation wait*.
 @more database slots@
 A slot is _safe_ if each node that may win the next election has a usable copy of it, _syncing_ until then, _stays_ if it cannot follow the primary, and _lost_ if the server
 has removed what it needs. Physical slots follow the primary; logical ones do from PostgreSQL 17 on, if they were made with failover = true. The command needs root or the
@@ -228,6 +227,14 @@ Restarts the replicas one by one. Then one of them becomes the primary. The prim
 what a switch would lose.
 @more database switch@
 First warns of what the log does not carry, such as the rows of unlogged tables; *--dry-run* does so, too. Refuses a replica that is not ready, and says why.
+@more operation wait@
+*database create*, *add-node*, *remove-node*, *recopy*, *restart*, *restore*, *upgrade*, *follow*, *promote* and *handover* begin an operation, which the cluster carries out, and watch it.
+It goes on without them. They and this subcommand have no time limit unless *--deadline* is given. A database has one operation at a time.
+
+This prints the output of the last operation from its beginning, and exits with its code. The output needs root or the group cluster-admin.
+Until an upgrade from 0.3.0 is committed, each command carries out its steps itself; after an interruption, run it again. See /usr/share/doc/parhelion/databases-operations.md.
+@more operation cancel@
+Returns when the operation is undone. After *--force* the database may be down; *database status* says what is left to do.
 @more service add@
 Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg with the address and the program, and brings it online.
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can

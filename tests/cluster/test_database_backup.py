@@ -12,6 +12,7 @@ from cluster_lab import Cluster
 from clusterlab_lib import Lab
 from database_lab import HOST_VERSION, Database, Writer, until
 from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
+from operation_lab import Terminal, operation
 
 from conftest import BUILD
 
@@ -178,13 +179,9 @@ def in_background(db, node, *words):
                         stderr=subprocess.STDOUT, text=True)
 
 
-def read_until(process, text):
-    said = ""
-    for line in process.stdout:
-        said += line
-        if text in line:
-            return
-    raise AssertionError(f"the command has not printed {text!r}:\n{said}")
+def is_stranded(db):
+    election = db.status()["election"]
+    return election["open"] and all(answer["answer"] == "refused" for answer in election["answers"])
 
 
 # ---- going back ----
@@ -277,15 +274,11 @@ def a_restore_goes_on_after_an_interruption_and_a_lost_node(db):
     # The command dies while the database is stopped, and then the node that has the restored data.
     old = db.settle()
     other = next(n for n in db.cluster.nodes() if n != old)
-    process = in_background(db, other, *words, "-n", old)
-    read_until(process, "offline db-instances-rg")
-    process.kill()
-    process.wait()
-    process = in_background(db, other, *words, "-n", old)
+    Terminal(db, other, *words, "-n", old).read_until("offline db-rg").close()
     db.lab.sh(old, f"while [ -d {db.data_dir}.restore ]; do sleep 0.01; done", timeout=120)
     db.lab.crash(old)
-    process.communicate()
-    assert process.returncode
+    until(lambda: operation(db).get("state") == "undone" or "untold" in operation(db) and is_stranded(db),
+          db.story, 120)
     command(db, *words)
     mark(db, 32, [n for n in db.cluster.nodes() if n != old])
     db.cluster.mend(60)

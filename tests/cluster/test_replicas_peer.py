@@ -107,6 +107,7 @@ def test_wrong_commands_change_nothing(pair):
         (pair.main, ["handover", "--peer", "node4:1"], "no standby leader"),
         (pair.main, ["follow", "-y", "--peer", pair.follower.address], "no primary of this database"),
         (pair.main, ["follow", "-y", "--peer", pair.main.address], "that is the old side"),
+        (pair.main, ["set", "-p", "Follows=TRUE", "-p", f"Peer={pair.follower.address}"], "no primary of"),
         (pair.follower, ["handover"], "run the command in the cluster of the primary"),
         (pair.follower, ["promote"], "it was not confirmed"),
         (pair.follower, ["upgrade", "--to", "18"], "it follows a peer"),
@@ -120,6 +121,28 @@ def test_wrong_commands_change_nothing(pair):
     assert "is still a primary" in pair.follower.command("promote", "--dry-run").stdout
     plan = pair.main.command("handover", "--dry-run", "--peer", pair.follower.address).stdout
     assert "Follows=TRUE" in plan
+    assert pair.settle() == (pair.primary, pair.leader)
+
+
+def test_no_handover_goes_to_a_side_that_cannot_serve(pair):
+    def refusal():
+        done = pair.main.command("handover", "--deadline", "60", "--peer", pair.follower.address, check=False)
+        assert done.returncode == 9, done.stdout + done.stderr
+        return done.stderr
+
+    pair.follower.cluster.cmd(pair.leader, "clrg", "suspend", "db-rg", check=True)
+    assert "its group db-rg is suspended" in refusal()
+    pair.follower.cluster.cmd(pair.leader, "clrg", "resume", "db-rg", check=True)
+
+    pair.follower.sql(pair.leader, "select pg_wal_replay_pause()")
+    assert "replay is paused" in refusal()
+    pair.follower.sql(pair.leader, "select pg_wal_replay_resume()")
+
+    pair.main.sql(pair.primary, "create database shop")
+    pair.main.sql(pair.primary, "update pg_database set datcollate = 'xx_XX' where datname = 'shop'")
+    pair.follower.await_rows(pair.write())
+    assert "no client can log in to its database shop" in refusal()
+    pair.main.sql(pair.primary, "drop database shop")
     assert pair.settle() == (pair.primary, pair.leader)
 
 

@@ -8,6 +8,7 @@ import pytest
 from database_lab import Writer, client_sql, until
 from database_upgrade_lab import NEW, NEW_BIN, OLD, OLD_BIN, UpgradeDatabase
 from mariadb_lab import MariaDatabase
+from operation_lab import await_end, control, signal_runner
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(600)]
 HOME = "/var/lib/postgresql"
@@ -211,6 +212,21 @@ def test_a_conversion_that_fails_goes_back(db, writer):
     check_no_trace(db, OLD)
 
 
+def test_a_table_without_statistics_and_a_changed_collation_are_named(db):
+    db.sql(PRIMARY, """
+        create function f(n int) returns int immutable language plpgsql as 'begin return n; end';
+        create function g(n int) returns int immutable language plpgsql as 'begin return f(n); end';
+        create table big as select generate_series(1, 99999) n; create index on big (g(n));
+        create table names (name text collate "de-x-icu" primary key)""")
+    db.sql(PRIMARY, "analyze")
+    said = db.upgrade("--to", "17").stderr
+    assert "analyze big" in said and "the icu collation de changes from version 153" in said, said
+    assert "unknown" not in said and db.phase() == "unconfirmed"
+    assert db.sql(PRIMARY, "select count(*) from pg_stats where tablename = 'far'") == "2"
+    db.upgrade("--back", "-y")
+    db.sql(db.settle(), "drop table big, names; drop function g, f")
+
+
 # ---- refusals ----
 
 @pytest.mark.parametrize("node, breaks, mends, words", [
@@ -313,7 +329,7 @@ def at_program(node, pattern, phase):
 
 def at_converted(db):
     command = at_program(PRIMARY, "pg_resetwal -o *", "converting")(db)
-    signal_command(db, "STOP")
+    signal_runner(db, "STOP")
     release(db, PRIMARY)
     until(lambda: db.values(PRIMARY).get("upgrade_step") == "converted", db.story)
     assert db.phase() == "converting"
@@ -323,7 +339,7 @@ def at_converted(db):
 def at_switched(db):
     command = at_converted(db)
     freeze_keeper(db, PRIMARY)
-    signal_command(db, "CONT")
+    signal_runner(db, "CONT")
     until(lambda: db.phase() == "switched", db.story)
     assert db.data_version(PRIMARY) == OLD
     return command
@@ -340,14 +356,12 @@ VICTIMS = {"all": NODES, "primary": [PRIMARY], "kept": [KEPT]}
 
 
 def cut(db, command, nodes, releases=NODES):
-    """Without nodes it kills the command.  One that survives goes on while the nodes are down."""
+    """A command that survives goes on while the nodes are down."""
     for node in nodes:
         db.lab.crash(node)
-    if not nodes:
-        signal_command(db, "KILL")
     for node in set(releases) - set(nodes):
         release(db, node)
-    said = command.communicate(timeout=200)[0]
+    said = command.communicate(timeout=200)[0] if command else ""
     db.cluster.mend(60)
     for node in releases:
         release(db, node)
@@ -360,18 +374,33 @@ def cut(db, command, nodes, releases=NODES):
 def test_a_cut_before_the_switch_goes_back(db, writer, step, victim):
     said = cut(db, BEFORE_THE_SWITCH[step](db), VICTIMS[victim])
     assert victim == "all" or "runs PostgreSQL 15 again" in said, said
-    assert db.phase() == ("" if step == "check" else "converting" if victim == "all" else "back")
     if step == "check":
+        assert not db.phase()
         db.await_ready()
         db.upgrade("--to", "17", "--dry-run")
+    elif victim == "all":
+        assert await_end(db) == "undone"
     else:
+        assert db.phase() == "back"
         db.upgrade("--back")
     check_sound(db, OLD, writer)
     check_no_trace(db, OLD)
 
 
-def test_a_killed_command_begins_anew(db, writer):
-    cut(db, at_converted(db), [])
+def test_an_upgrade_outlasts_its_command_and_its_runner(db, writer):
+    command = at_converted(db)
+    signal_command(db, "KILL")
+    command.communicate()
+    signal_runner(db, "KILL")
+    assert await_end(db) == "done" and db.phase() == "unconfirmed"
+    check_sound(db, NEW, writer)
+
+
+def test_an_upgrade_without_an_operation_begins_anew(db, writer):
+    """As one whose command of release 0.3.0 was killed."""
+    command = at_converted(db)
+    assert control(db, "cancel", "--force").returncode == 0
+    assert "has cancelled it" in command.communicate()[0]
     assert "no node can become the primary" in db.command("status").stdout
     history = json.loads(db.cluster.cmd(PRIMARY, "cluster", "history", "--json").stdout)["entries"]
     commit = next(entry["n"] for entry in history if "phase=converting" in entry["cmd"])
@@ -386,20 +415,25 @@ def test_cuts_after_the_switch_finish(db, writer, victim):
     """One cut before the primary has swapped its data, one during the seeds, one during the statistics."""
     for node in (OTHER, KEPT):
         hold(db, node, "initdb --sync-only *upgrade/data")
-    cut(db, at_switched(db), VICTIMS[victim], releases=[])
+    command = at_switched(db)
+    signal_command(db, "KILL")
+    hold(db, PRIMARY, "vacuumdb *--analyze-in-stages *")
+    cut(db, command, VICTIMS[victim], releases=[])
 
-    command = at_program(PRIMARY, "vacuumdb *--analyze-in-stages *", "switched")(db)
+    await_held(db, PRIMARY)
     for node in (OTHER, KEPT):
         await_held(db, node)
     writer.commit_after(time.monotonic())
     assert db.forecast()["code"] == "waits"
     assert [db.data_version(node) for node in NODES] == [NEW, OLD, OLD]
-    cut(db, command, VICTIMS[victim], releases=[OTHER, KEPT])
+    assert "point of no return" in control(db, "cancel").stderr
+    db.lab.sh(PRIMARY, "rm /tmp/held; sync")
+    cut(db, None, VICTIMS[victim], releases=[OTHER, KEPT])
 
-    command = at_program(db.await_ready(), "vacuumdb *--analyze-in-stages *", "switched")(db)
-    cut(db, command, VICTIMS[victim])
+    await_held(db, db.await_ready())
+    cut(db, None, VICTIMS[victim])
 
-    db.upgrade("--to", "17")
+    assert await_end(db) == "done"
     assert db.status()["upgrade"]["old_copy"] == "kept" and db.phase() == "unconfirmed"
     primary = check_sound(db, NEW, writer)
     assert db.sql(primary, "select count(*) from pg_stats where tablename = 'far'") == "2"
@@ -417,12 +451,11 @@ def test_cuts_on_the_way_back_finish(db, writer):
     assert db.data_version(KEPT) == NEW
     cut(db, command, NODES, releases=[])
 
-    command = start(db, "--back")
     await_held(db, PRIMARY)
     old.add(writer.commit_after(time.monotonic()).number)
-    cut(db, command, NODES)
+    cut(db, None, NODES)
 
-    db.upgrade("--back")
+    assert await_end(db) == "done"
     check_sound(db, OLD)
     assert not old & db.lost(writer)
     check_no_trace(db, OLD)
@@ -431,8 +464,9 @@ def test_cuts_on_the_way_back_finish(db, writer):
 def test_the_old_copy_helps_when_the_converted_data_are_lost(db, writer):
     command = at_switched(db)
     db.lab.crash(PRIMARY)
-    assert "--back" in command.communicate()[0]
+    assert any("--back" in line for line in command.stdout)
     assert "node1 is down" in db.upgrade("--back", "-y").stderr
+    assert command.wait()
     writer.commit_after(time.monotonic())
     db.cluster.mend()
     check_sound(db, OLD, writer)
@@ -505,8 +539,7 @@ def test_confirm_with_bin_dir_and_a_disk_for_the_log(db):
     assert db.phase() == "confirmed" and "only a backup" in refused(db, "--back", "-y")
     cut(db, command, NODES)
     lock.communicate()
-    db.await_ready()
-    db.upgrade("--confirm")
+    assert await_end(db) == "done"
     check_no_trace(db, NEW)
     check_sound(db, NEW)
     for node in NODES:

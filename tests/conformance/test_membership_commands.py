@@ -411,6 +411,8 @@ def test_verbose_change(line, text, root, run):
 WRONG = [
     ("clnode remove -F nobody", CL_ENOENT, "there is no object of this name"),
     ("clnode clear -F nobody", CL_ENOENT, "there is no object of this name"),
+    ("cluster operation wait shop", CL_ENOENT, "no database of this name has had one"),
+    ("cluster operation cancel -F shop", CL_ENOENT, "no database of this name has had one"),
     ("cluster force-quorum -y", CL_ESTATE, "the cluster has its quorum"),
     ("cluster rotate-key -F", CL_ESTATE, "first run scversions -c"),
     ("clnode copy-key -F nobody", CL_ENOENT, "a node is not in the configuration"),
@@ -839,6 +841,7 @@ COMMON = {"--help", "--deadline", "--json", "-v", "--verbose", "--message"}
     ("cluster database rem", {"remove", "remove-node"}), ("cluster database add-node -n al", {"alpha"}),
     ("cluster database backup --l", {"--list"}), ("cluster database restore --in", {"--into"}),
     ("cluster database recopy --f", {"--force"}),
+    ("cluster operation ", {"cancel", "list", "wait"}), ("cluster operation cancel --f", {"--force"}),
     ("scconf -", {"-" + c for c in "acrpvHChPqwABmDTS"}),
 ])
 def test_completion(line, want, root):

@@ -8,7 +8,7 @@
 #include "cmd/config/history.h"
 #include "cmd/config/xml.h"
 #include "cmd/databases/backup.h"
-#include "cmd/databases/database.h"
+#include "cmd/databases/operation.h"
 #include "cmd/install/create_forms.h"
 
 /* ---- the tables ---- */
@@ -286,6 +286,18 @@ static const struct option_info database_log_options[] = {
 static const struct form database_log_forms[] = {
 	{ "", "nl", NULL, PRIVILEGE_NONE, "print the end of the log of a server, as an administrator", cluster_database_log, NULL, DATABASE },
 };
+static const struct form operation_list_forms[] = {
+	{ "", "2", NULL, PRIVILEGE_NONE, "list the last operation of each database, and an open change of the configuration",
+	  cluster_operation_list },
+};
+static const struct form operation_wait_forms[] = {
+	{ "", "", NULL, PRIVILEGE_NONE, "show its output until it has ended (default: wait for all open ones)", cluster_operation_wait, NULL,
+	  { "DATABASE", 0, 1 } },
+};
+static const struct option_info operation_cancel_options[] = { { 'F', "force", NULL, "end it where it is, and undo nothing" } };
+static const struct form operation_cancel_forms[] = {
+	{ "", "F", NULL, PRIVILEGE_CHANGE, "undo it, unless it is past its point of no return", cluster_operation_cancel, NULL, DATABASE },
+};
 static const struct option_info simulate_options[] = {
 	{ '3', "crash", "NODE[,..]", "these nodes crash at the same time" },
 	{ '4', "cut", "NODE[,..]",   "these nodes and the others lose contact" },
@@ -472,6 +484,9 @@ static const struct command_info subcommands[] = {
 	{ "cluster list-cmds",     "list the commands of this family",                    TABLE(cmds_options, cmds_forms) },
 	{ "cluster manager",       "show or change the address of the web page", TABLE(manager_options, manager_forms), .manager = MANAGER_NEVER },
 	{ "cluster mount",         "mount a file system on all members",       TABLE(mount_options, mount_forms) },
+	{ "cluster operation cancel", "cancel the operation of a database", TABLE(operation_cancel_options, operation_cancel_forms) },
+	{ "cluster operation list", "list restores, upgrades and other operations", TABLE(database_status_options, operation_list_forms) },
+	{ "cluster operation wait", "watch an operation until it has ended", NULL, 0, operation_wait_forms, ARRAY_SIZE(operation_wait_forms) },
 	{ "cluster remove-device", "remove a device that the cluster does not need", NULL, 0, remove_device_forms, ARRAY_SIZE(remove_device_forms),
 	  .manager = MANAGER_NEVER },
 	{ "cluster rename",        "change the name of the cluster",                 TABLE(rename_options, rename_forms) },

@@ -8,22 +8,17 @@
 
 /* Fails unless the cluster has the level, and the database a place for backups. */
 int backup_need_place(const struct cmdline *line, const char *what, const struct objects *objects,
-		      const struct database *db);
-/* Runs a step of the tool, or fails with its message.  what NULL: only a warning is printed.
+		      const struct database_view *db);
+/* Runs a step of the tool, or fails with its message.
  * *ret (may be NULL): its answer; caller decrefs. */
 int backup_run_step(const struct cmdline *line, const char *what, const char *node, const char *step,
 		    json_t *request, json_t **ret);
-/* The same for a task: prints its progress until it has ended. */
-int backup_run_task(const struct cmdline *line, const char *what, const char *node, const char *task,
-		    const json_t *request);
-int backup_need_writable(const struct cmdline *line, const char *what, const struct database *db);
-/* Archives the last commits, if the database has backups.  A failure is only a warning. */
-void backup_flush(const struct cmdline *line, const struct database *db);
+int backup_need_writable(const struct cmdline *line, const char *what, const struct database_view *db);
 char *backup_time_text(int64_t seconds); /* in the local time zone; caller frees */
 /* For cluster database set.  *ret_key_file: the value of Backup_key_file, or NULL; caller frees. */
 int backup_prepare_set(const struct cmdline *line, const struct objects *objects, char **ret_key_file);
-void backup_add_to_json(const struct database *db, json_t *database);
-void backup_print_status(const struct database *db);
+void backup_add_to_json(const struct database_view *db, json_t *database);
+void backup_print_status(const struct database_view *db);
 int cluster_database_backup(const struct cmdline *line);
 int cluster_database_list_backups(const struct cmdline *line);
 

@@ -1,32 +1,26 @@
 /* cluster database: a replicated database as one object.  It consists of ordinary groups and resources. */
 #pragma once
 #include "cmd/common/objects.h"
+#include "databases/engines/profile.h"
+#include "databases/operations/view.h"
 
-#define PRIMARY_TYPE   "PARHELION.primary"
 #define OPT_ONLY_PRINT '5'
 
 enum { OPT_PEER = 'F', OPT_PEER_USER = 'G', OPT_PEER_PASSWORD = 'P' };
 
-/* Borrowed from struct objects. */
-struct database {
-	const struct resource_config *config, *role_config; /* of the instances, of the role */
-	const struct resource_status *instances, *role;
-	const char *primary; /* node, also that of a standby leader; NULL: there is none */
-};
-
 /* False: there is no database of this name. */
-bool database_find(const struct objects *objects, const char *name, struct database *ret);
+bool database_find(const struct objects *objects, const char *name, struct database_view *ret);
 /* Reads the objects anew, and finds the database of the operand. */
 int database_read(const struct cmdline *line, const char *verb, struct objects *objects,
-		  struct database *ret);
+		  struct database_view *ret);
 /* True shortly before the deadline of the command, which then still has time to report its progress. */
 bool database_time_is_up(const struct cmdline *line);
 /* Sleeps between two status queries.  Returns false at once if database_time_is_up(). */
 bool database_pause(const struct cmdline *line, int ms);
-int database_need_primary(const struct cmdline *line, const char *verb, const struct database *db);
+int database_need_primary(const struct cmdline *line, const char *verb, const struct database_view *db);
 /* The node of the option -n, which must have an instance.  *ret: its name. */
 int database_named_node(const struct cmdline *line, const char *verb, const struct objects *objects,
-			const struct database *db, const char **ret);
+			const struct database_view *db, const char **ret);
 /* input may be NULL.  *ret_output: what the tool has printed, or why it has failed; caller frees. */
 int database_run_tool(const struct cmdline *line, const char *tool, const char *node, const char *input,
 		      bool *ret_ok, char **ret_output);
@@ -42,40 +36,24 @@ int database_check_resource_removal(const struct cmdline *line, const struct obj
 				    const struct strlist *names);
 int database_check_service_removal(const struct cmdline *line, const struct objects *objects,
 				   const char *service, const char *group);
-const char *database_readers_group(const struct objects *objects, const struct database *db); /* "": none */
-bool database_follows(const struct database *db);
-/* Refuses unless a database of this type can have a peer in this cluster. */
-int database_need_peers(const struct cmdline *line, const struct objects *objects, const char *type);
+const struct engine_profile *database_engine(const struct database_view *db);
+/* Refuses unless a database of this engine can have a peer in this cluster. */
+int database_need_peers(const struct cmdline *line, const struct objects *objects,
+			const struct engine_profile *engine);
 void database_add_following(struct strlist *words, const char *hosts); /* the properties of a follower */
 /* Adds the properties for --peer-user and --peer-password-file. */
-int database_add_peer_login(const struct cmdline *line, const struct objects *objects, const char *type,
-			    struct strlist *words);
-bool database_is_mariadb(const struct database *db);
-json_t *database_upgrade_json(const struct database *db); /* NULL: it has no upgrade; caller decrefs */
+int database_add_peer_login(const struct cmdline *line, const struct objects *objects,
+			    const struct engine_profile *engine, struct strlist *words);
+json_t *database_upgrade_json(const struct database_view *db); /* NULL: it has no upgrade; caller decrefs */
 /* [{client, for, string}], empty if the database has an address for writers; caller decrefs. */
-json_t *database_connection_strings(const struct objects *objects, const struct database *db);
-void database_print_connection_strings(const struct objects *objects, const struct database *db);
-void database_print_slot_summary(const struct database *db);
-const char *instance_value(const struct resource_on_node *on, const char *name); /* "": none */
-char *instance_progress(const struct resource_on_node *on); /* its status, for people; caller frees */
-bool instance_can_take_over(const struct database *db, const struct resource_on_node *on);
-/* Runs "clresourcegroup SUBCOMMAND -n NODE GROUP" as a step. */
-int database_step_on_node(const struct cmdline *line, const char *subcommand, const char *node,
-			  const char *group);
-/* Makes the best replica the primary. */
-int database_switch_away(const struct cmdline *line, const struct objects *objects,
-			 const struct database *db);
-/* Prints the progress until each running instance, or that of one node, is the primary or a replica. */
-int database_await_replicas(const struct cmdline *line, const char *node);
-/* The same, and until a replica could take over. */
-int database_await_protection(const struct cmdline *line);
-/* The same until the node has made or adopted the data, and can answer in an election. */
-int database_await_data(const struct cmdline *line, const char *node);
+json_t *database_connection_strings(const struct objects *objects, const struct database_view *db);
+void database_print_connection_strings(const struct objects *objects, const struct database_view *db);
+void database_print_slot_summary(const struct database_view *db);
 /* Applies the options -s and -u; *ret: the value of Settings, which the caller frees. */
 int database_settings(const struct cmdline *line, const char *before, char **ret);
 /* Reads the file of --access; *ret: the value of Access_rules, which the caller frees.  It stays without the
  * option. */
-int database_access(const struct cmdline *line, const char *type, char **ret);
+int database_access(const struct cmdline *line, const struct engine_profile *engine, char **ret);
 /* The end of "cluster restore": shows the copies of each database that has no primary yet, or whose group is
  * one of new_groups.  Waits for its primary, or fails with the cure. */
 int databases_await_restored(const struct cmdline *line, const struct strlist *new_groups);

@@ -26,13 +26,13 @@ char *backup_time_text(int64_t seconds)
 	return xstrdup(text);
 }
 
-static const char *place_of(const struct database *db)
+static const char *place_of(const struct database_view *db)
 {
 	return resource_prop(db->config, "Backup")->value;
 }
 
 int backup_need_place(const struct cmdline *line, const char *what, const struct objects *objects,
-		      const struct database *db)
+		      const struct database_view *db)
 {
 	_cleanup_free_ char *why = xasprintf(
 		"it has no place for backups; name one with cluster database set -p Backup=PLACE %s",
@@ -43,7 +43,7 @@ int backup_need_place(const struct cmdline *line, const char *what, const struct
 					: command_failed(line, EXIT_STATE, what, why);
 }
 
-int backup_need_writable(const struct cmdline *line, const char *what, const struct database *db)
+int backup_need_writable(const struct cmdline *line, const char *what, const struct database_view *db)
 {
 	return database_follows(db)
 		       ? command_failed(line, EXIT_STATE, what,
@@ -57,14 +57,11 @@ static int fail_on(const struct cmdline *line, const char *what, const char *nod
 {
 	_cleanup_free_ char *plain = plain_text(said), *why = xasprintf("on %s: %s", node, plain);
 
-	if (what && database_time_is_up(line))
+	if (database_time_is_up(line))
 		return command_failed(
 			line, EXIT_TIMEOUT, what,
 			"it is not done yet; the cluster goes on, and --deadline gives more time");
-	if (what)
-		return command_failed(line, EXIT_STATE, what, why);
-	command_note(line, "Warning: %s", why);
-	return EXIT_STATE;
+	return command_failed(line, EXIT_STATE, what, why);
 }
 
 int backup_run_step(const struct cmdline *line, const char *what, const char *node, const char *step,
@@ -88,7 +85,7 @@ int backup_run_step(const struct cmdline *line, const char *what, const char *no
 	return EXIT_OK;
 }
 
-int backup_run_task(const struct cmdline *line, const char *what, const char *node, const char *task,
+static int run_task(const struct cmdline *line, const char *what, const char *node, const char *task,
 		    const json_t *given)
 {
 	_cleanup_json_ json_t *request = json_deep_copy(given);
@@ -109,19 +106,10 @@ int backup_run_task(const struct cmdline *line, const char *what, const char *no
 	}
 }
 
-void backup_flush(const struct cmdline *line, const struct database *db)
-{
-	_cleanup_free_ char *id = xasprintf("%" PRId64, realtime_ms());
-	_cleanup_json_ json_t *request = ju_pack("{ss}", "id", id);
-
-	if (db->primary && *place_of(db) && !cmdline_has(line, OPT_ONLY_PRINT))
-		(void)backup_run_task(line, NULL, db->primary, "flush", request);
-}
-
 /* ---- cluster database backup ---- */
 
 static int read_list(const struct cmdline *line, const char *what, const struct objects *objects,
-		     const struct database *db, json_t **ret)
+		     const struct database_view *db, json_t **ret)
 {
 	_cleanup_json_ json_t *request = json_object();
 	const char *node = db->primary;
@@ -134,7 +122,7 @@ static int read_list(const struct cmdline *line, const char *what, const struct 
 	return backup_run_step(line, what, node, "list", request, ret);
 }
 
-static void print_list(const struct database *db, const json_t *list)
+static void print_list(const struct database_view *db, const json_t *list)
 {
 	static const struct cl_column columns[] = { { "Backup", 35 }, { "Kind", 14 },	  { "Ended", 26 },
 						    { "Size", 12 },   { "Timeline", 10 }, { "Version", 7 } };
@@ -166,7 +154,7 @@ int cluster_database_list_backups(const struct cmdline *line)
 	_cleanup_free_ char *what = xasprintf("list the backups of database %s", line->operands.v[0]);
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_json_ json_t *list = NULL;
-	struct database db;
+	struct database_view db;
 	int r = database_read(line, "list the backups of", &objects, &db);
 
 	r = r ?: backup_need_place(line, what, &objects, &db) ?: read_list(line, what, &objects, &db, &list);
@@ -185,7 +173,7 @@ int cluster_database_backup(const struct cmdline *line)
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_json_ json_t *list = NULL;
 	const json_t *backups;
-	struct database db;
+	struct database_view db;
 	int r = database_read(line, "back up", &objects, &db);
 
 	r = r ?: backup_need_place(line, what, &objects, &db) ?: database_need_primary(line, "back up", &db);
@@ -198,7 +186,7 @@ int cluster_database_backup(const struct cmdline *line)
 	if (cmdline_has(line, OPT_ONLY_PRINT))
 		return EXIT_OK;
 	json_decref(TAKE_PTR(list));
-	r = backup_run_task(line, what, db.primary, "backup", request)
+	r = run_task(line, what, db.primary, "backup", request)
 		    ?: read_list(line, what, &objects, &db, &list);
 	backups = ju_arr(list, "backups");
 	if (r == EXIT_OK)
@@ -224,30 +212,31 @@ int backup_prepare_set(const struct cmdline *line, const struct objects *objects
 }
 
 /* NULL: the database has no backups. */
-static json_t *status_json(const struct database *db)
+static json_t *status_json(const struct database_view *db)
 {
-	const struct resource_on_node *primary = resource_on(db->instances, db->primary ?: "");
-	int64_t last = strtoll(instance_value(primary, "backup_at"), NULL, 10);
+	const struct instance_report primary = database_report(db, db->primary);
+	int64_t last = primary.backup_at;
 	json_t *tasks;
 
 	if (!*place_of(db))
 		return NULL;
 	tasks = json_object();
 	FOR_ALL(on, db->instances->nodes)
-		if (*instance_value(on, "backup_task"))
-			ju_set_str(tasks, on->node, instance_value(on, "backup_task"));
+		if (report_read(on->values).backup_task)
+			ju_set_str(tasks, on->node, backup_task_name(report_read(on->values).backup_task));
 	return ju_pack("{ss,ss,so?,so}", "place", place_of(db), "archive",
-		       database_follows(db) ? "rests" : ju_str(primary->values, "archive", "unknown"),
+		       database_follows(db) ? "rests"
+					    : archive_state_name(primary.archive ?: ARCHIVE_UNKNOWN),
 		       "last_backup_at", last ? json_integer(last) : NULL, "tasks", tasks);
 }
 
-void backup_add_to_json(const struct database *db, json_t *database)
+void backup_add_to_json(const struct database_view *db, json_t *database)
 {
 	if (*place_of(db))
 		ju_set_new(database, "backup", status_json(db));
 }
 
-void backup_print_status(const struct database *db)
+void backup_print_status(const struct database_view *db)
 {
 	_cleanup_json_ json_t *status = status_json(db);
 	_cleanup_free_ char *last = backup_time_text(ju_int(status, "last_backup_at", 0));

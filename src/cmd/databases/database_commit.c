@@ -2,8 +2,9 @@
 #include "cmd/databases/database.h"
 #include "databases/core/settings.h"
 
-static void warn_of_lossy_settings(const struct cmdline *line, const struct resource_config *config)
+static void warn_of_lossy_settings(const struct cmdline *line, const struct database_view *db)
 {
+	const struct resource_config *config = db->config;
 	_cleanup_json_ json_t *settings = NULL;
 	const char *name;
 	json_t *value;
@@ -11,7 +12,7 @@ static void warn_of_lossy_settings(const struct cmdline *line, const struct reso
 	(void)settings_parse(resource_prop(config, "Settings")->value, &settings,
 			     NULL); /* Validate has seen them */
 	json_object_foreach(settings, name, value)
-		if (settings_mariadb_loses_commits(name))
+		if (database_engine(db)->setting_loses_commits(name))
 			command_note(
 				line,
 				"After the commit, the servers of database %s start without %s, and a "
@@ -24,14 +25,15 @@ static void warn_of_lossy_settings(const struct cmdline *line, const struct reso
 int databases_warn_of_commit(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	struct database db;
+	struct database_view db;
 	int r = objects_read(line, &objects);
 
 	if (r != EXIT_OK)
 		return r;
 	FOR_ALL(group, objects.status->groups)
 		FOR_ALL(resource, group->resources)
-			if (database_find(&objects, resource->name, &db) && database_is_mariadb(&db))
-				warn_of_lossy_settings(line, db.config);
+			if (database_find(&objects, resource->name, &db) &&
+			    database_engine(&db)->setting_loses_commits)
+				warn_of_lossy_settings(line, &db);
 	return EXIT_OK;
 }

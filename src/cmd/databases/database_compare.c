@@ -32,17 +32,16 @@ static void leave_out(struct comparison *c, const char *node, const char *why)
 	ju_push(c->not_compared, ju_pack("{ss*,ss}", "node", node, "why", why));
 }
 
-static void choose_replicas(struct comparison *c, const struct database *db)
+static void choose_replicas(struct comparison *c, const struct database_view *db)
 {
-	static const char *const following[] = { "replica", "catching_up" };
-
 	FOR_ALL(on, db->instances->nodes) {
-		_cleanup_free_ char *why = xasprintf("it has no replica now (%s)",
-						     *instance_value(on, "role") ? on->message : "offline");
+		enum instance_role role = report_read(on->values).role;
+		_cleanup_free_ char *why =
+			xasprintf("it has no replica now (%s)", role ? on->message : "offline");
 
 		if (streq(on->node, db->primary))
 			continue;
-		if (IS_ONE_OF(instance_value(on, "role"), following))
+		if (role == INSTANCE_REPLICA || role == INSTANCE_CATCHING_UP)
 			strlist_add(&c->replicas, on->node);
 		else
 			leave_out(c, on->node, why);
@@ -94,7 +93,7 @@ static int compare_batch(const struct cmdline *given, struct comparison *c, int6
 	_cleanup_json_ json_t *input = TAKE_PTR(*place), *output = NULL;
 	_cleanup_free_ char *text = NULL, *said = NULL, *why = NULL;
 	struct cmdline line = *given;
-	struct database db;
+	struct database_view db;
 	bool ok = false;
 	int r;
 
@@ -173,7 +172,7 @@ int cluster_database_compare(const struct cmdline *line)
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_json_ json_t *place = json_object();
 	int64_t said_ms = monotonic_ms();
-	struct database db;
+	struct database_view db;
 	int r = database_read(line, "compare", &objects, &db) ?: database_need_primary(line, "compare", &db);
 
 	if (r != EXIT_OK)

@@ -4,7 +4,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/common/view.h"
-#include "cmd/databases/database.h"
+#include "cmd/databases/operation.h"
 #include "cmd/groups/address_check.h"
 #include "cmd/groups/client_steps.h"
 #include "cmd/groups/steps.h"
@@ -13,18 +13,10 @@
 
 enum { OPT_PORT = '4', OPT_READERS = '6', OPT_ADOPT = '8', OPT_EMPTY_UNLOGGED = 'U' };
 
-static const struct engine {
-	const char *name, *type, *data_dir; /* the name of the database follows data_dir */
-	const char *rpm_home; /* if this exists instead of Debian's directory, the data go below it */
-} engines[] = {
-	{ "postgresql", "PARHELION.postgresql_replica", "/var/lib/postgresql/cluster/", "/var/lib/pgsql" },
-	{ "mariadb", "PARHELION.mariadb_replica", "/var/lib/mariadb-cluster/" },
-};
-
 struct plan {
 	const struct cmdline *line;
 	const struct objects *objects;
-	const struct engine *engine;
+	const struct engine_profile *engine;
 	const char *name, *first;
 	char *group, *instances_group, *readers_group, *role, *address, *readers_address;
 	char *nodes, *settings, *access;
@@ -39,7 +31,7 @@ static void plan_init(struct plan *p, const struct cmdline *line, const struct o
 
 	*p = (struct plan){ .line = line,
 			    .objects = objects,
-			    .engine = engines,
+			    .engine = engines[0],
 			    .name = name,
 			    .group = xasprintf("%s-rg", name),
 			    .instances_group = xasprintf("%s-instances-rg", name),
@@ -110,17 +102,17 @@ static int check_plan(struct plan *p, const struct objects *objects)
 	const char *const groups[] = { p->group, p->instances_group, p->readers_group };
 	const char *const hosts[] = { cmdline_get(p->line, OPT_ADDRESS), cmdline_get(p->line, OPT_READERS) };
 	_cleanup_free_ char *what = xasprintf("create database %s", p->name);
-	const char *kind = cmdline_get(p->line, 't') ?: engines[0].name;
+	const char *kind = cmdline_get(p->line, 't') ?: engines[0]->name;
 	bool runs_here = steps_use_node(p->line, objects->status->self);
 	struct err err = { 0 };
 	int r;
 
-	for (size_t i = 0; i < ARRAY_SIZE(engines); i++)
-		if (strieq(engines[i].name, kind))
-			p->engine = &engines[i];
+	for (size_t i = 0; engines[i]; i++)
+		if (strieq(engines[i]->name, kind))
+			p->engine = engines[i];
 	if (!strieq(p->engine->name, kind))
 		return command_usage(p->line, "there is no kind of database \"%s\"; use %s or %s", kind,
-				     engines[0].name, engines[1].name);
+				     engines[0]->name, engines[1]->name);
 	if (!object_name_valid(p->name))
 		return command_failed(
 			p->line, EXIT_INVALID, what,
@@ -129,8 +121,9 @@ static int check_plan(struct plan *p, const struct objects *objects)
 	if (cmdline_has(p->line, OPT_ADOPT) && !cmdline_has(p->line, 'd'))
 		return command_usage(p->line, "--adopt needs --data-dir, the directory of the database");
 	if (cmdline_has(p->line, OPT_EMPTY_UNLOGGED) &&
-	    (!cmdline_has(p->line, OPT_ADOPT) || p->engine != engines))
-		return command_usage(p->line, "--empty-unlogged is only for --adopt of PostgreSQL");
+	    (!cmdline_has(p->line, OPT_ADOPT) || !p->engine->has_unlogged_tables))
+		return command_usage(p->line, "--empty-unlogged is only for --adopt of %s",
+				     engines[0]->title);
 	if (cmdline_has(p->line, OPT_PEER) && cmdline_has(p->line, OPT_ADOPT))
 		return command_usage(p->line, "--follow copies the data of the peer; leave out --adopt");
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++) {
@@ -146,8 +139,8 @@ static int check_plan(struct plan *p, const struct objects *objects)
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
 	p->knows_sites = objects->status->level >= 3;
 	r = choose_nodes(p, objects->status, what) ?: database_settings(p->line, "", &p->settings);
-	r = r ?: database_access(p->line, p->engine->type, &p->access);
-	return r ?: database_add_peer_login(p->line, objects, p->engine->type, &p->peer_login);
+	r = r ?: database_access(p->line, p->engine, &p->access);
+	return r ?: database_add_peer_login(p->line, objects, p->engine, &p->peer_login);
 }
 
 /* ---- the steps; each returns the exit code of its command ---- */
@@ -215,7 +208,7 @@ static bool has_property(const struct cmdline *line, const char *beginning)
 /* An adopted pg_hba.conf says who may log in. */
 static bool leaves_clients_to_data(const struct plan *p)
 {
-	return cmdline_has(p->line, OPT_ADOPT) && p->engine == engines && !p->access &&
+	return cmdline_has(p->line, OPT_ADOPT) && !p->engine->lacks.access_rules && !p->access &&
 	       !has_property(p->line, "Clients=");
 }
 
@@ -224,7 +217,7 @@ static char *default_data_dir(const struct plan *p)
 {
 	const char *home = p->engine->rpm_home;
 
-	if (home && access(home, F_OK) == 0 && access("/var/lib/postgresql", F_OK) < 0)
+	if (home && access(home, F_OK) == 0 && access(p->engine->debian_home, F_OK) < 0)
 		return xasprintf("%s/cluster/%s", home, p->name);
 	return xasprintf("%s%s", p->engine->data_dir, p->name);
 }
@@ -291,7 +284,7 @@ static int make_role(struct plan *p)
 }
 
 /* The groups of the instances and of the readers come online with the change. */
-static int configure(struct plan *p, const struct objects *objects)
+static int collect_steps(struct plan *p, const struct objects *objects)
 {
 	const char *const types[] = { p->engine->type, PRIMARY_TYPE };
 	int code = 0;
@@ -306,47 +299,61 @@ static int configure(struct plan *p, const struct objects *objects)
 		step_online(p->line, p->readers_group);
 	if (!code)
 		step_online(p->line, p->instances_group);
-	return steps_end(p->line, code);
+	return code;
 }
 
-/* The first election waits until the first node has made the database. */
-static int start(const struct plan *p)
+/* The steps of the operation see no database in a dry run. */
+static void print_start(const struct plan *p)
 {
 	bool empties = cmdline_has(p->line, OPT_EMPTY_UNLOGGED) || has_property(p->line, "Empty_unlogged=");
 	_cleanup_free_ char *reset = xasprintf("clresource set -p First_node= -p Adopt=FALSE%s",
 					       empties ? " -p Empty_unlogged=FALSE" : "");
-	int r = cmdline_has(p->line, OPT_ONLY_PRINT) ? EXIT_OK : database_await_data(p->line, p->first), code;
 
-	if (r != EXIT_OK)
-		return r == EXIT_TIMEOUT || exit_is_hopeless(r) ? r : EXIT_NUMBER + 1;
-	code = step_on(p->line, "clresourcegroup online -eM", p->group) ?: step_on(p->line, reset, p->name);
-	return code ? EXIT_NUMBER + code : EXIT_OK;
+	(void)step_on(p->line, "clresourcegroup online -eM", p->group);
+	(void)step_on(p->line, reset, p->name);
 }
 
-/* A database that is only slow stays. */
-static int give_up(const struct plan *p, int code)
+/* The change is made, but an instance or the address of the readers has not started. */
+static void remove_again(const struct plan *p, const char *const *groups)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	const char *groups[] = { p->group, p->instances_group,
-				 cmdline_has(p->line, OPT_READERS) ? p->readers_group : "", NULL };
-	bool goes_on = code == EXIT_TIMEOUT || exit_is_hopeless(code);
 
-	if (!goes_on)
-		(void)printf("The database has not started, so its configuration is removed.  Data that "
-			     "exist stay.\n");
-	if (goes_on || objects_read(p->line, &objects) != EXIT_OK ||
+	(void)puts("The database has not started, so its configuration is removed.  Data that exist stay.");
+	if (objects_read(p->line, &objects) != EXIT_OK ||
 	    steps_delete_groups(p->line, &objects, groups) != EXIT_OK)
-		(void)fprintf(stderr,
-			      "The database is configured, but it has no primary.  See: cluster database "
-			      "status %s.  When %s has "
-			      "the data, run: clresourcegroup online -eM %s; clresource set -p First_node= "
-			      "-p Adopt=FALSE %s.  "
-			      "Or: cluster database remove %s.\n",
-			      p->name, p->first, p->group, p->name, p->name);
-	return goes_on ? EXIT_NUMBER + 1 : code;
+		command_note(p->line, "To remove the rest: cluster database remove %s", p->name);
 }
 
-static void print_ready(const struct plan *p, const struct objects *now, const struct database *db)
+/* Signals wait from the change until the operation has begun. */
+static int configure_and_start(struct plan *p, const struct cmdline *patient)
+{
+	const char *groups[] = { p->group, p->instances_group,
+				 cmdline_has(p->line, OPT_READERS) ? p->readers_group : "", NULL };
+	const struct operation_order order = {
+		&operation_create, .replaces = true,
+		.facts = { .node = p->first, .groups = { (char **)groups, ARRAY_SIZE(groups) - 1 } }
+	};
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	int r = collect_steps(p, p->objects);
+	struct database_view db;
+
+	client_finish_steps();
+	r = steps_end(p->line, r);
+	if (r != EXIT_OK && p->line->batch->changed && !exit_is_hopeless(r))
+		remove_again(p, groups);
+	r = r ?: database_read(patient, "create", &objects, &db) ?: operation_run(patient, &db, &order);
+	if (r != EXIT_OK && p->line->batch->changed &&
+	    (exit_is_hopeless(r) || (r == EXIT_TIMEOUT && p->objects->status->level < OPERATION_LEVEL)))
+		command_note(p->line,
+			     "The database is configured.  If cluster operation list does not show it, wait "
+			     "until %s has the data, "
+			     "and run: clresourcegroup online -eM %s; clresource set -p First_node= -p "
+			     "Adopt=FALSE %s",
+			     p->first, p->group, p->name);
+	return r;
+}
+
+static void print_ready(const struct plan *p, const struct objects *now, const struct database_view *db)
 {
 	const char *address = cmdline_get(p->line, OPT_ADDRESS);
 
@@ -370,23 +377,33 @@ static void print_ready(const struct plan *p, const struct objects *now, const s
 
 int cluster_database_create(const struct cmdline *line)
 {
+	const struct cmdline patient = cmdline_without_deadline(line);
 	_cleanup_(objects_done) struct objects objects = { 0 }, now = { 0 };
 	_cleanup_(plan_done) struct plan p;
-	struct database db;
+	struct database_view db;
 	int r;
 
 	plan_init(&p, line, &objects);
-	r = client_options_check(line) ?: objects_read(line, &objects) ?: check_plan(&p, &objects) ?: configure(&p, &objects) ?: start(&p);
-	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
-		return line->batch->changed ? give_up(&p, r) : r;
-	r = database_await_protection(line) ?: database_read(line, "create", &now, &db);
+	r = client_options_check(line) ?: objects_read(line, &objects) ?: check_plan(&p, &objects);
+	if (r != EXIT_OK)
+		return r;
+	if (line->batch->is_open) /* restore --into collects the change */
+		return EXIT_NUMBER + collect_steps(&p, &objects);
+	if (cmdline_has(line, OPT_ONLY_PRINT)) {
+		r = steps_end(line, collect_steps(&p, &objects));
+		if (r == EXIT_OK)
+			print_start(&p);
+		return r;
+	}
+	r = configure_and_start(&p, &patient) ?: database_read(&patient, "create", &now, &db);
 	if (r == EXIT_OK)
 		print_ready(&p, &now, &db);
 	return r;
 }
 
 /* Its properties and settings are in the configuration of the cluster, not in the data. */
-static void print_adoption(const struct objects *objects, const struct database *db, const struct plan *p)
+static void print_adoption(const struct objects *objects, const struct database_view *db,
+			   const struct plan *p)
 {
 	static const char *const given_otherwise[] = { "Role",		 "Data_dir", "First_node", "Adopt",
 						       "Empty_unlogged", "Settings", "Follows",	   "Ticket",
@@ -410,9 +427,8 @@ static void print_adoption(const struct objects *objects, const struct database 
 	json_t *value;
 
 	step_words(&words, "cluster database create");
-	for (size_t i = 1; i < ARRAY_SIZE(engines); i++)
-		if (type_fits(db->config->type, engines[i].type))
-			add_option(&words, "-t", engines[i].name);
+	if (database_engine(db) != engines[0])
+		add_option(&words, "-t", database_engine(db)->name);
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
 		if (*options[i][1])
 			add_option(&words, options[i][0], options[i][1]);
@@ -435,16 +451,13 @@ static void print_adoption(const struct objects *objects, const struct database 
 }
 
 /* A removal that has failed may have left the instances without their role. */
-static int find_remains(const struct cmdline *line, struct objects *objects, struct database *db)
+static int find_remains(const struct cmdline *line, struct objects *objects, struct database_view *db)
 {
 	int r = objects_read(line, objects);
 
 	if (r != EXIT_OK || database_find(objects, line->operands.v[0], db))
 		return r;
-	for (size_t i = 0; i < ARRAY_SIZE(engines); i++)
-		if (type_fits(db->config->type, engines[i].type))
-			return EXIT_OK;
-	return database_read(line, "remove", objects, db);
+	return engine_of_type(db->config->type) ? EXIT_OK : database_read(line, "remove", objects, db);
 }
 
 int cluster_database_remove(const struct cmdline *line)
@@ -452,7 +465,7 @@ int cluster_database_remove(const struct cmdline *line)
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(plan_done) struct plan p;
 	const char *role_group, *last;
-	struct database db;
+	struct database_view db;
 	int r = find_remains(line, &objects, &db);
 
 	plan_init(&p, line, &objects);

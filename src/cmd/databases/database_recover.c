@@ -1,25 +1,22 @@
-/* cluster database restore --to.  One node recovers a backup while the database runs.  Only then are its data
- * exchanged, or given to a new database.  src/databases/backups/restore.c has the steps on the nodes.
- *
- * The same command finds an interrupted restore by its id, and goes on with it. */
+/* cluster database restore --to: the checks and the question before its operation. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "base/clock.h"
 #include "base/json.h"
+#include "cmd/agents/template.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
+#include "cmd/common/props.h"
 #include "cmd/common/view.h"
 #include "cmd/databases/backup.h"
 #include "cmd/databases/moment.h"
+#include "cmd/databases/operation.h"
 #include "cmd/groups/address_check.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt_impl.h"
 #include "databases/core/settings.h"
-
-#define LOOK_MS	    100
-#define ELECTION_MS 60000
 
 enum { OPT_TO = 'T', OPT_INTO = 'I', OPT_NEW_ADDRESS = '3', OPT_NEW_PORT = '4' };
 
@@ -28,10 +25,11 @@ struct restore {
 	const char *into; /* NULL: in place */
 	char *what;
 	struct objects objects;
-	struct database db;
-	json_t *request; /* {id, to_us, into, used, major, term} */
-	char *node;	 /* that prepares the data */
-	json_t *state;	 /* of that node */
+	struct database_view db;
+	json_t *request;  /* for the tool: {id, to_us, into} */
+	const char *node; /* that prepares the data */
+	struct operation_order order;
+	char *shown;
 };
 
 static void restore_done(struct restore *p)
@@ -39,8 +37,8 @@ static void restore_done(struct restore *p)
 	free(p->what);
 	objects_done(&p->objects);
 	json_decref(p->request);
-	free(p->node);
-	json_decref(p->state);
+	json_decref(p->order.facts.change);
+	free(p->shown);
 }
 
 static int refuse(const struct restore *p, enum command_exit code, const char *fmt, ...) _printf_(3, 4);
@@ -49,29 +47,6 @@ static int refuse(const struct restore *p, enum command_exit code, const char *f
 	_cleanup_free_ char *why = XFORMAT(fmt);
 
 	return command_failed(p->line, code, p->what, why);
-}
-
-static int look(struct restore *p)
-{
-	return database_read(p->line, "restore", &p->objects, &p->db);
-}
-
-static bool is_member(const struct restore *p, const char *node)
-{
-	return (node_find(&p->objects.status->nodes, node) ?: &no_node_status)->member;
-}
-
-static int run_step(struct restore *p, const char *step)
-{
-	json_decref(TAKE_PTR(p->state));
-	return backup_run_step(p->line, p->what, p->node, step, p->request, &p->state);
-}
-
-static int run_command(const struct restore *p, const char *command, const char *name)
-{
-	int code = step_on(p->line, command, name);
-
-	return code ? EXIT_NUMBER + code : EXIT_OK;
 }
 
 /* ---- the command line ---- */
@@ -93,48 +68,15 @@ static int read_time(struct restore *p)
 	if (to_us / 1000 > realtime_ms())
 		return refuse(p, EXIT_INVALID,
 			      "that time is still to come; check its time zone, or use --to latest");
-	if (to_us % 1000000 && database_is_mariadb(&p->db))
-		return refuse(p, EXIT_INVALID,
-			      "the log of MariaDB has whole seconds; leave out the fraction");
+	if (to_us % 1000000 && database_engine(&p->db)->lacks.fractions_of_seconds)
+		return refuse(p, EXIT_INVALID, "%s", database_engine(&p->db)->lacks.fractions_of_seconds);
 	id = xasprintf("%" PRId64 " %s", to_us, p->into ?: "");
 	p->request = ju_pack("{ss,ss*}", "id", id, "into", p->into);
 	if (to_us)
 		ju_set_int(p->request, "to_us", to_us);
-	return EXIT_OK;
-}
-
-/* A committed restore is over if other data have been elected since. */
-static bool is_committed(const struct restore *p, const json_t *state)
-{
-	const struct election_record *record = &p->db.role->election.record;
-
-	return json_object_get(state, "term") && (p->into || record->term == ju_int(state, "term", 0) ||
-						  record->major == ju_int(state, "major", 0));
-}
-
-/* Asks each node which majors it may have used, and whether it has begun this restore. */
-static int survey(struct restore *p)
-{
-	int64_t used = 0;
-
-	FOR_ALL(on, p->db.instances->nodes) {
-		_cleanup_json_ json_t *state = NULL;
-		int r = is_member(p, on->node)
-				? backup_run_step(p->line, p->what, on->node, "state", p->request, &state)
-				: EXIT_OK;
-
-		if (r != EXIT_OK)
-			return r;
-		used = MAX(used, ju_int(state, "used", 0));
-		if (p->node ? streq(p->node, on->node)
-			    : json_object_get(state, "major") &&
-				      (!json_object_get(state, "term") || is_committed(p, state))) {
-			p->node = p->node ?: xstrdup(on->node);
-			json_decref(p->state);
-			p->state = TAKE_PTR(state);
-		}
-	}
-	ju_set_int(p->request, "used", used);
+	p->order.goal = ju_str(p->request, "id", "");
+	p->order.facts =
+		(struct operation_facts){ .id = p->order.goal, .to = text, .to_us = to_us, .into = p->into };
 	return EXIT_OK;
 }
 
@@ -147,9 +89,9 @@ static int take_named_node(struct restore *p)
 
 	if (r != EXIT_OK || !node)
 		return r;
-	if (!is_member(p, node) || !FIND(p->db.role->nodes, node, node))
+	if (!database_has_member(&p->db, node) || !FIND(p->db.role->nodes, node, node))
 		return refuse(p, EXIT_STATE, "%s cannot be its primary now; name another node", node);
-	p->node = xstrdup(node);
+	p->node = node;
 	return EXIT_OK;
 }
 
@@ -159,11 +101,12 @@ static int choose_node(struct restore *p)
 	const char *best = NULL;
 
 	FOR_ALL(on, p->db.role->nodes)
-		if (is_member(p, on->node) && (!best || streq(on->node, p->db.role->election.record.holder)))
+		if (database_has_member(&p->db, on->node) &&
+		    (!best || streq(on->node, p->db.role->election.record.holder)))
 			best = on->node;
 	if (!p->node && !best)
 		return refuse(p, EXIT_STATE, "none of its nodes is a member; start one");
-	p->node = p->node ?: xstrdup(best);
+	p->order.facts.node = p->node = p->node ?: best;
 	return EXIT_OK;
 }
 
@@ -210,7 +153,6 @@ static int check_new_address(const struct restore *p)
 static int check_new_database(const struct restore *p)
 {
 	_cleanup_free_ char *group = xasprintf("%s-rg", p->into);
-	int port = 0;
 
 	if (!object_name_valid(p->into))
 		return refuse(p, EXIT_INVALID, "%s",
@@ -219,7 +161,7 @@ static int check_new_database(const struct restore *p)
 	if (*resource_config(&p->objects, p->into)->name || *group_config(&p->objects, group)->name)
 		return refuse(p, EXIT_EXISTS,
 			      "there is already a resource or a group for %s; choose another name", p->into);
-	return check_new_address(p) ?: choose_port(p, &port);
+	return check_new_address(p);
 }
 
 static void add_option(struct strlist *words, const char *option, const char *value)
@@ -228,43 +170,61 @@ static void add_option(struct strlist *words, const char *option, const char *va
 	strlist_add(words, value);
 }
 
-/* Subscriptions and events of the copy would do the work of the original a second time. */
 static void add_settings(const struct restore *p, struct strlist *words)
 {
-	bool is_mariadb = database_is_mariadb(&p->db);
+	const struct engine_profile *engine = database_engine(&p->db);
 	_cleanup_json_ json_t *settings = NULL;
 	const char *name;
 	json_t *value;
 
 	(void)settings_parse(resource_prop(p->db.config, "Settings")->value, &settings, NULL);
-	ju_set_str(settings, is_mariadb ? "event_scheduler" : "max_logical_replication_workers",
-		   is_mariadb ? "OFF" : "0");
+	ju_set_str(settings, engine->idle.name, engine->idle.value);
 	json_object_foreach(settings, name, value) {
 		strlist_add(words, "-s");
 		strlist_take(words, xasprintf("%s=%s", name, json_string_value(value)));
 	}
 }
 
-static int create_database(const struct restore *p)
+/* Lets cluster database create make its change, for the operation to send. */
+static int collect_change(struct restore *p, const struct strlist *words)
+{
+	_cleanup_(batch_done) struct batch batch = { .is_open = true, .is_trial = true };
+	struct buf shown = { 0 };
+	int code;
+
+	FOR_ALL(word, *words) {
+		buf_puts(&shown, shown.len ? " " : "");
+		template_shell_argument(&shown, word);
+	}
+	p->order.facts.shown = p->shown = buf_take(&shown);
+	code = family_collect(p->line->family, (int)words->n, words->v, &batch);
+	p->order.facts.change = batch_request(&batch.steps);
+	ju_set_new(p->order.facts.change, "start", strings_json(&batch.start));
+	return code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+static int plan_new_database(struct restore *p)
 {
 	static const char *const inherited[] = { "Access_rules", "Bin_dir", "Clients", "Network", "User" };
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	_cleanup_free_ char *node_list = NULL;
-	struct strlist words = { 0 };
-	int port = 0, code, r = choose_port(p, &port);
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+	const char *dir = database_value(&p->db, "Data_dir");
+	_cleanup_free_ char *beside =
+		xasprintf("%.*s/%s", (int)((strrchr(dir, '/') ?: dir) - dir), dir, p->into);
+	int port = 0, r = check_new_database(p) ?: choose_port(p, &port);
 
 	if (r != EXIT_OK)
 		return r;
 	FOR_ALL(on, p->db.instances->nodes)
-		if (is_member(p, on->node))
+		if (database_has_member(&p->db, on->node))
 			strlist_add(&nodes, on->node);
 	node_list = strlist_join(&nodes, ",");
-	step_words(&words, "cluster database create --deadline");
-	strlist_take(&words, xasprintf("%d", client_time_left(p->line) / 1000 + 1));
-	add_option(&words, "-t", database_is_mariadb(&p->db) ? "mariadb" : "postgresql");
+	step_words(&words, "cluster database create");
+	add_option(&words, "-t", database_engine(&p->db)->name);
 	add_option(&words, "-n", node_list);
 	add_option(&words, "--adopt", p->node);
-	add_option(&words, "--data-dir", ju_str(p->state, "dir", ""));
+	add_option(&words, "--data-dir", beside);
 	strlist_add(&words, "--port");
 	strlist_take(&words, xasprintf("%d", port));
 	if (cmdline_has(p->line, OPT_NEW_ADDRESS))
@@ -274,41 +234,10 @@ static int create_database(const struct restore *p)
 			step_property(&words, property->name, property->value);
 	add_settings(p, &words);
 	strlist_add(&words, p->into);
-	code = step_run(p->line, &words);
-	return code ? EXIT_NUMBER + code : EXIT_OK;
+	return collect_change(p, &words);
 }
 
-/* cluster database create was interrupted. */
-static int start_database(const struct restore *p, const struct database *made)
-{
-	struct cmdline line = *p->line;
-	int r;
-
-	line.operands = (struct strlist){ .v = (char *[]){ (char *)p->into, NULL }, .n = 1 };
-	r = made->primary ? EXIT_OK : database_await_data(&line, p->node);
-	r = r ?: run_command(p, "clresourcegroup online -eM", made->role_config->group);
-	r = r ?: run_command(p, "clresource set -p First_node= -p Adopt=FALSE", p->into);
-	return r ?: database_await_replicas(&line, NULL);
-}
-
-static int make_new_database(struct restore *p)
-{
-	struct database made;
-	int r = run_step(p, "commit") ?: run_step(p, "install") ?: look(p);
-
-	if (r != EXIT_OK)
-		return r;
-	r = database_find(&p->objects, p->into, &made) ? start_database(p, &made) : create_database(p);
-	r = r ?: run_step(p, "finish");
-	if (r == EXIT_OK)
-		(void)printf(
-			"Database %s has the data of %s as of %s.  It takes no backups, and runs no %s.\n",
-			p->into, p->db.config->name, cmdline_get(p->line, OPT_TO),
-			database_is_mariadb(&p->db) ? "events" : "subscriptions");
-	return r;
-}
-
-/* ---- the preparation ---- */
+/* ---- a new restore ---- */
 
 static int print_plan(struct restore *p)
 {
@@ -332,164 +261,134 @@ static int print_plan(struct restore *p)
 		(void)printf("Then %s stops, and goes on with the result: all later commits are taken back.\n"
 			     "The present data of %s are kept.  The other nodes get new copies.\n",
 			     p->db.config->name, p->node);
-	if (!p->into && *instance_value(resource_on(p->db.instances, p->db.primary ?: ""), "slots"))
+	if (!p->into && database_report(&p->db, p->db.primary).slots.is_known)
 		(void)puts("Its replication slots are lost, and their consumers must begin anew.");
 	(void)fflush(stdout);
 	return EXIT_OK;
 }
 
-static bool has_new_major(const struct restore *p)
-{
-	return p->into || ju_int(p->state, "major", 0) > ju_int(p->request, "used", 0);
-}
-
-/* The end of the archive moves, so only a recovery to a time can be used again. */
-static int prepare(struct restore *p)
-{
-	int r = EXIT_OK;
-
-	if (ju_bool(p->state, "is_prepared", false) && json_object_get(p->request, "to_us") &&
-	    has_new_major(p))
-		return EXIT_OK;
-	if (!p->db.primary || !text_after(resource_on(p->db.instances, p->node)->state, "ONLINE"))
-		r = run_command(p, "clresourcegroup online -eM", p->db.config->group);
-	if (r == EXIT_OK)
-		backup_flush(p->line, &p->db); /* the recovery notices if it lacks log */
-	r = r ?: backup_run_task(p->line, p->what, p->node, "restore", p->request) ?: look(p) ?: survey(p);
-	if (r == EXIT_OK && !has_new_major(p))
-		return refuse(p, EXIT_STATE,
-			      "the database has had too many elections meanwhile; run the command again");
-	return r;
-}
-
-/* ---- in place ---- */
-
-/* The other nodes yield first, so that they know the major of the restored data if their node is lost. */
-static int exchange_data(struct restore *p)
-{
-	int r;
-
-	backup_flush(p->line, &p->db); /* the recovery notices if it lacks log */
-	r = run_command(p, "clresourcegroup offline", p->db.role_config->group);
-	r = r ?: run_command(p, "clresourcegroup offline", p->db.config->group) ?: look(p);
-	if (r != EXIT_OK)
-		return r;
-	ju_set_int(p->request, "term", p->db.role->election.record.term);
-	r = run_step(p, "commit");
-	ju_set_int(p->request, "major", ju_int(p->state, "major", 0));
-	FOR_ALL(on, p->db.instances->nodes)
-		if (!is_member(p, on->node))
-			command_note(p->line, "%s is not a member; it gets a new copy when it returns",
-				     on->node);
-		else if (r == EXIT_OK && !streq(on->node, p->node))
-			r = backup_run_step(p->line, p->what, on->node, "yield", p->request, NULL);
-	return r ?: run_step(p, "install");
-}
-
-static bool has_answered(const struct restore *p)
-{
-	const struct election_answer *answer = FIND(p->db.role->election.answers, node, p->node);
-
-	return p->db.role->election.open && answer && answer->major == ju_int(p->state, "major", 0);
-}
-
-/* The election may wait for the nodes that have the commits which this restore takes back. */
-static int elect(struct restore *p)
-{
-	struct cmdline quiet = *p->line;
-	const char *group = p->db.role_config->group;
-	int r = run_command(p, "clresourcegroup online -eM", p->db.config->group);
-
-	quiet.quiet = true;
-	(void)printf("  clresourcegroup online -eM %s\n", group);
-	if (r == EXIT_OK)
-		(void)request_run(&quiet, ju_pack("{ss,ss}", "op", "group_bring", "rg", group), "start");
-	for (int64_t end_ms = monotonic_ms() + ELECTION_MS;
-	     (r = r ?: look(p)) == EXIT_OK && !p->db.primary;) {
-		const struct election *election = &p->db.role->election;
-
-		if (has_answered(p))
-			(void)request_run(&quiet,
-					  ju_pack("{ss,ss,sI}", "op", "accept_loss", "rs", p->db.role->name,
-						  "term", (json_int_t)election->term),
-					  "elect");
-		if (!is_member(p, p->node) || (monotonic_ms() > end_ms && !*election->primary) ||
-		    !database_pause(p->line, LOOK_MS))
-			return refuse(p, EXIT_STATE,
-				      "the restored data have not started; see cluster database status");
-	}
-	if (r == EXIT_OK && p->db.role->election.record.major < ju_int(p->state, "major", 0))
-		return refuse(p, EXIT_STATE, "%s was elected with the former data", p->db.primary);
-	return r;
-}
-
-/* No later time can be restored without it. */
-static int take_first_backup(const struct restore *p)
-{
-	_cleanup_free_ char *id = xasprintf("%" PRId64, p->line->run);
-	_cleanup_json_ json_t *request = ju_pack("{ss,sb}", "id", id, "if_needed", true);
-
-	return database_need_primary(p->line, "back up", &p->db)
-		       ?: backup_run_task(p->line, "take a backup of the restored data", p->db.primary,
-					  "backup", request);
-}
-
-static int replace_database(struct restore *p)
-{
-	bool is_elected = p->db.role->election.record.major == ju_int(p->state, "major", -1);
-	int r = is_elected ? run_step(p, "state") : exchange_data(p);
-
-	r = r ?: elect(p);
-	if (r != EXIT_OK)
-		return r;
-	(void)printf("Database %s is back at %s; its primary is %s.\n", p->db.config->name,
-		     cmdline_get(p->line, OPT_TO), p->db.primary);
-	if (*ju_str(p->state, "dir", ""))
-		(void)printf(
-			"Its former data are in %s on %s; delete them when you do not need them any more.\n",
-			ju_str(p->state, "dir", ""), p->node);
-	(void)fflush(stdout);
-	return database_await_replicas(p->line, NULL) ?: look(p) ?: take_first_backup(p) ?: run_step(p, "finish");
-}
-
+/* A stored restore in place has an id of its own on the nodes.  The others can be found again by their goal;
+ * but the end of the archive moves, so only a recovery to a time can be used again. */
 static int begin(struct restore *p)
 {
-	int r = p->into ? check_new_database(p) : EXIT_OK;
+	_cleanup_free_ char *id = xasprintf("%s%" PRId64, p->order.goal, p->line->run);
+	bool has_own_id = !p->into && p->objects.status->level >= OPERATION_LEVEL;
+	int r = (p->into ? plan_new_database(p) : EXIT_OK) ?: print_plan(p);
+	struct operation_order order = p->order;
 
-	r = r ?: print_plan(p);
 	if (r != EXIT_OK || cmdline_has(p->line, OPT_ONLY_PRINT))
 		return r;
 	if (!p->into && !cmdline_has(p->line, 'y') && !cluster_ask_to_continue())
 		return refuse(p, EXIT_REFUSED, "it was not confirmed; nothing was changed");
-	r = prepare(p);
-	if (r != EXIT_OK)
-		command_note(p->line, "The data of database %s are unchanged", p->line->operands.v[0]);
-	return r;
+	order.facts.id = has_own_id ? id : order.goal;
+	order.facts.is_reusable = has_own_id || order.facts.to_us;
+	return operation_run(p->line, &p->db, &order);
 }
 
-int cluster_database_recover(const struct cmdline *line)
+/* ---- the same restore as before ---- */
+
+/* No member has usable data, so a restore is all that helps. */
+static bool is_stranded(const struct database_view *db)
 {
+	FOR_ALL(answer, db->role->election.answers)
+		if (database_has_member(db, answer->node) && !streq(answer->answer, "refused"))
+			return false;
+	return db->role->election.open;
+}
+
+/* An open restore has not come to the election of its data yet. */
+static bool is_recovering(const struct database_view *db)
+{
+	const struct operation_status *open = database_operation(db);
+	const struct operation_step *step = operation_restore.steps;
+
+	while (!step->is_final && step != operation_step_find(open))
+		step++;
+	return streq(open->state, OPERATION_RUNNING) && !step->is_final;
+}
+
+#define ONCE_MORE "to take back the commits since then, too, run the command once more"
+
+static int tell_earlier_end(const struct restore *p)
+{
+	(void)printf("Database %s has gone back to %s already, after the command was interrupted.\nNothing "
+		     "was changed now; " ONCE_MORE ".\n",
+		     p->db.config->name, p->order.facts.to);
+	if (!cmdline_has(p->line, OPT_ONLY_PRINT))
+		operation_mark_told(p->line, database_operation(&p->db));
+	return database_need_primary(p->line, "restore", &p->db);
+}
+
+/* Finds a restore that has no open record: that of release 0.3.0, of a lower level, or into a database that
+ * has failed. */
+static int find_interrupted(struct restore *p)
+{
+	const struct election_record *record = &p->db.role->election.record;
+	struct operation_facts *facts = &p->order.facts;
+
+	FOR_ALL(on, p->db.instances->nodes) {
+		bool is_asked =
+			database_has_member(&p->db, on->node) && (!p->node || streq(p->node, on->node));
+		_cleanup_json_ json_t *json = NULL;
+		int r = is_asked ? backup_run_step(p->line, p->what, on->node, "state", p->request, &json)
+				 : EXIT_OK;
+		_cleanup_shape_ const struct restore_state *state = restore_state_read(json);
+
+		if (r != EXIT_OK)
+			return r;
+		if (state->has.term &&
+		    (p->into || record->term == state->term || record->major >= state->major)) {
+			facts->is_stopped = true;
+			facts->term = state->term;
+			facts->major = state->major;
+		}
+		if (state->has.major && (facts->is_stopped || !state->has.term))
+			p->node = on->node;
+	}
+	return EXIT_OK;
+}
+
+static int resume(struct restore *p)
+{
+	bool only_prints = cmdline_has(p->line, OPT_ONLY_PRINT);
+	int r = EXIT_OK;
+
+	if (!p->into && p->db.role->election.record.major > p->order.facts.major)
+		return (only_prints ? EXIT_OK
+				    : backup_run_step(p->line, p->what, p->node, "finish", p->request, NULL))
+			       ?: refuse(p, EXIT_STATE,
+					 "this restore was interrupted, and the database has run "
+					 "since; " ONCE_MORE);
+	(void)printf("This restore was interrupted; it goes on with the data that %s has recovered.\n",
+		     p->node);
+	if (p->into && !*resource_config(&p->objects, p->into)->name)
+		r = plan_new_database(p);
+	return r ?: only_prints ? EXIT_OK : operation_run(p->line, &p->db, &p->order);
+}
+
+int cluster_database_recover(const struct cmdline *given)
+{
+	const struct cmdline patient = cmdline_without_deadline(given), *line = &patient;
 	_cleanup_(restore_done) struct restore p = { .line = line,
 						     .into = cmdline_get(line, OPT_INTO),
 						     .what = xasprintf("restore database %s",
 								       line->operands.v[0]) };
-	int r = look(&p) ?: backup_need_place(line, p.what, &p.objects, &p.db) ?: read_time(&p);
+	int r = database_read(line, "restore", &p.objects, &p.db)
+			?: backup_need_place(line, p.what, &p.objects, &p.db);
 
-	r = r ?: backup_need_writable(line, p.what, &p.db);
-	if (r == EXIT_OK && !p.into && *resource_prop(p.db.config, "Upgrade")->value)
+	r = r ?: read_time(&p) ?: backup_need_writable(line, p.what, &p.db);
+	if (r != EXIT_OK)
+		return r;
+	p.order.kind = p.into ? &operation_restore_into : &operation_restore;
+	p.order.facts.idle = database_engine(&p.db)->idle.work;
+	p.order.replaces = !p.into && is_stranded(&p.db) && !is_recovering(&p.db);
+	if (!p.order.replaces && operation_preempts(line, &p.db, &p.order, &r))
+		return r;
+	if (!p.order.replaces && streq(database_operation(&p.db)->untold, p.order.goal))
+		return tell_earlier_end(&p);
+	if (!p.into && *database_value(&p.db, "Upgrade"))
 		return refuse(&p, EXIT_STATE,
 			      "its upgrade has not ended; confirm it or take it back first, or use --into");
-	r = r ?: take_named_node(&p) ?: survey(&p) ?: choose_node(&p);
-	if (r == EXIT_OK && is_committed(&p, p.state))
-		(void)printf(
-			"This restore was interrupted; it goes on with the data that %s has recovered.\n",
-			p.node);
-	else
-		r = r ?: begin(&p);
-	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
-		return r;
-	r = p.into ? make_new_database(&p) : replace_database(&p);
-	if (r != EXIT_OK)
-		command_note(line, "The restore is not complete.  Remove the cause, then repeat the command");
-	return r;
+	r = take_named_node(&p) ?: find_interrupted(&p) ?: choose_node(&p);
+	return r ?: p.order.facts.is_stopped ? resume(&p) : begin(&p);
 }

@@ -1,5 +1,5 @@
 /* Brings back databases whose configuration was restored.  The keepers find the copies, and the first
- * election takes the newest (src/databases/shell/keeper_restore.c).  This file waits for that, and says what
+ * election takes the newest (src/databases/core/restored.c).  This file waits for that, and says what
  * is missing.
  *
  * The caller of databases_await_restored() must keep this true:
@@ -9,7 +9,7 @@
 
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
-#include "cmd/databases/database.h"
+#include "cmd/databases/operation.h"
 #include "cmd/groups/steps.h"
 
 #define LOOK_MS 100
@@ -17,33 +17,33 @@
 enum { OPT_ADOPT = '8', OPT_EMPTY = 'E' };
 
 struct census {
-	const char *identity; /* of a copy; NULL: there is none */
+	char identity[IDENTITY_BYTES]; /* of a copy; "": there is none */
 	bool differ, starting;
 	size_t silent, unknown; /* nodes without an instance that runs; with data that are no copy */
 };
 
-static struct census take_census(const struct database *db)
+static struct census take_census(const struct database_view *db)
 {
 	struct census c = { 0 };
 
 	FOR_ALL(on, db->instances->nodes) {
-		const char *copy = instance_value(on, "copy");
+		const struct instance_report report = report_read(on->values);
 
-		if (!*instance_value(on, "role")) {
+		if (!report.role) {
 			c.starting |= streq(on->state, "STARTING") || text_after(on->state, "ONLINE");
 			c.silent++;
-		} else if (streq(copy, "unknown")) {
+		} else if (streq(report.copy, COPY_UNKNOWN)) {
 			c.unknown++;
-		} else if (*copy && !streq(copy, "none")) {
-			c.differ |= c.identity && !streq(c.identity, copy);
-			c.identity = copy;
+		} else if (report_has_copy(&report)) {
+			c.differ |= *c.identity && !streq(c.identity, report.copy);
+			text_printf(c.identity, sizeof c.identity, "%s", report.copy);
 		}
 	}
 	return c;
 }
 
 /* True: the cluster is still at work, and nobody needs to help it yet. */
-static bool goes_on(const struct database *db)
+static bool goes_on(const struct database_view *db)
 {
 	const struct election *election = &db->role->election;
 	const struct census c = take_census(db);
@@ -53,15 +53,16 @@ static bool goes_on(const struct database *db)
 		return false;
 	FOR_ALL(on, db->instances->nodes) {
 		const struct election_answer *answer = FIND(election->answers, node, on->node);
+		const struct instance_report report = report_read(on->values);
 
-		unread |= answer && !streq(answer->answer, "given") && *instance_value(on, "copy") &&
-			  !streq(instance_value(on, "copy"), "unknown");
+		unread |= answer && !streq(answer->answer, "given") && *report.copy &&
+			  !streq(report.copy, COPY_UNKNOWN);
 	}
 	return *election->primary || c.starting ||
-	       (c.identity && !c.differ && (unread || c.silent + c.unknown == 0));
+	       (*c.identity && !c.differ && (unread || c.silent + c.unknown == 0));
 }
 
-static void print_copies(FILE *to, const struct database *db)
+static void print_copies(FILE *to, const struct database_view *db)
 {
 	const struct election_answer *newest = NULL;
 
@@ -76,7 +77,7 @@ static void print_copies(FILE *to, const struct database *db)
 											       : "");
 }
 
-static char *cure(const struct database *db)
+static char *cure(const struct database_view *db)
 {
 	const char *name = db->config->name, *dir = resource_prop(db->config, "Data_dir")->value;
 	const struct census c = take_census(db);
@@ -88,12 +89,12 @@ static char *cure(const struct database *db)
 			"the nodes have different databases in %s; move the wrong ones away, and run: "
 			"cluster database restore %s",
 			dir, name);
-	if (!c.identity && *resource_prop(db->config, "Backup")->value)
+	if (!*c.identity && *resource_prop(db->config, "Backup")->value)
 		return xasprintf(
 			"no node%s has a copy.  To take it from the backups: cluster database restore "
 			"--to latest %s",
 			c.silent ? " that answers" : "", name);
-	if (c.identity)
+	if (*c.identity)
 		return xasprintf("a node without a position may have the newest copy; start it, or move its "
 				 "unknown data away.  To go on without it: clresource accept-loss %s",
 				 db->role_config->name);
@@ -108,7 +109,7 @@ static int await_primary(const struct cmdline *line, const char *name)
 	FILE *to = cmdline_has(line, OPT_JSON) ? stderr : stdout;
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_free_ char *what = xasprintf("start database %s", name), *why = NULL;
-	struct database db;
+	struct database_view db;
 
 	for (;;) {
 		int r;
@@ -141,7 +142,7 @@ int databases_await_restored(const struct cmdline *line, const struct strlist *n
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_list_ struct resource_config_list resources = { 0 };
 	int r = objects_read(line, &objects);
-	struct database db;
+	struct database_view db;
 
 	if (r != EXIT_OK)
 		return r;
@@ -159,26 +160,23 @@ int databases_await_restored(const struct cmdline *line, const struct strlist *n
 	return r;
 }
 
-/* Validate refuses if another node has data. */
-static int begin_on(const struct cmdline *line, const char *node, bool adopts)
+static int begin_on(const struct cmdline *line, const struct database_view *db, const char *node)
 {
-	_cleanup_free_ char *set =
-		xasprintf("clresource set -p First_node=%s -p Adopt=%s", node, adopts ? "TRUE" : "FALSE");
-	int r, code = step_on(line, set, line->operands.v[0]);
+	const struct operation_order order = { &operation_restore_anew, node,
+					       .facts = { .node = node,
+							  .is_new = !cmdline_has(line, OPT_ADOPT) } };
+	int r;
 
-	if (code)
-		return EXIT_NUMBER + code;
-	r = database_await_data(line, node);
-	code = step_on(line, "clresource set -p First_node= -p Adopt=FALSE", line->operands.v[0]);
-	return r ?: code ? EXIT_NUMBER + code : EXIT_OK;
+	return operation_preempts(line, db, &order, &r) ? r : operation_run(line, db, &order);
 }
 
-int cluster_database_restore(const struct cmdline *line)
+int cluster_database_restore(const struct cmdline *given)
 {
+	const struct cmdline patient = cmdline_without_deadline(given), *line = &patient;
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_free_ char *what = xasprintf("restore database %s", line->operands.v[0]);
 	const char *first = cmdline_get(line, OPT_ADOPT);
-	struct database db;
+	struct database_view db;
 	int r = database_read(line, "restore", &objects, &db);
 
 	if (r != EXIT_OK)
@@ -191,17 +189,16 @@ int cluster_database_restore(const struct cmdline *line)
 	if (first)
 		first = (node_find(&objects.status->nodes, first) ?: &no_node_status)->name;
 	FOR_ALL(on, db.instances->nodes)
-		if (!first && cmdline_has(line, OPT_EMPTY) && *instance_value(on, "role"))
+		if (!first && cmdline_has(line, OPT_EMPTY) && report_read(on->values).role)
 			first = on->node;
-	if ((first || cmdline_has(line, OPT_EMPTY)) &&
-	    !*instance_value(resource_on(db.instances, first ?: ""), "role"))
+	if ((first || cmdline_has(line, OPT_EMPTY)) && !database_report(&db, first).role)
 		return command_failed(
 			line, EXIT_STATE, what,
 			"that needs a node on which its instance runs; see cluster database status");
-	if (first && take_census(&db).identity)
+	if (first && take_census(&db).identity[0])
 		return command_failed(line, EXIT_EXISTS, what,
 				      "a node has a copy; leave out the option, or move that copy away");
-	r = first ? begin_on(line, first, cmdline_has(line, OPT_ADOPT)) : EXIT_OK;
+	r = first ? begin_on(line, &db, first) : EXIT_OK;
 	if (r != EXIT_OK)
 		return r;
 	/* A new election asks each node at once, and forgets the answers for data that were moved away. */

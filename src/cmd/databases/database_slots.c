@@ -1,4 +1,5 @@
 /* cluster database slots. */
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "base/json.h"
@@ -52,14 +53,12 @@ int cluster_database_slots(const struct cmdline *line)
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_free_ char *output = NULL, *what = xasprintf("%s database %s", verb, line->operands.v[0]);
 	_cleanup_json_ json_t *slots = NULL;
-	struct database db;
+	struct database_view db;
 	bool ok = false;
 	int r = database_read(line, verb, &objects, &db);
 
-	if (r == EXIT_OK && database_is_mariadb(&db))
-		return command_failed(
-			line, EXIT_STATE, what,
-			"MariaDB has none; a consumer of its binary log keeps its place as a GTID");
+	if (r == EXIT_OK && database_engine(&db)->lacks.slots)
+		return command_failed(line, EXIT_STATE, what, database_engine(&db)->lacks.slots);
 	if (r == EXIT_OK && database_follows(&db))
 		return command_failed(line, EXIT_STATE, what,
 				      "it follows a peer; run the command where the primary is");
@@ -81,15 +80,14 @@ int cluster_database_slots(const struct cmdline *line)
 	return EXIT_OK;
 }
 
-void database_print_slot_summary(const struct database *db)
+void database_print_slot_summary(const struct database_view *db)
 {
-	const struct resource_on_node *on =
-		FIND(db->instances->nodes, node, db->primary ?: "") ?: &no_resource_on_node;
-	const char *unsafe = instance_value(on, "slots_unsafe");
+	const struct instance_report primary = database_report(db, db->primary);
 
-	if (streq(unsafe, "0"))
-		(void)printf("Replication slots: %s, all safe.\n", instance_value(on, "slots"));
-	else if (*unsafe)
-		(void)printf("Replication slots: %s, not safe: %s. To see why: cluster database slots %s\n",
-			     instance_value(on, "slots"), unsafe, db->config->name);
+	if (primary.slots_unsafe.n)
+		(void)printf("Replication slots: %" PRIu64 ", not safe: %" PRIu64
+			     ". To see why: cluster database slots %s\n",
+			     primary.slots.n, primary.slots_unsafe.n, db->config->name);
+	else if (primary.slots_unsafe.is_known)
+		(void)printf("Replication slots: %" PRIu64 ", all safe.\n", primary.slots.n);
 }

@@ -1,4 +1,5 @@
 /* cluster database status. */
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "base/json.h"
@@ -7,11 +8,11 @@
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
 #include "cmd/databases/backup.h"
-#include "cmd/databases/database.h"
+#include "cmd/databases/operation.h"
 #include "observe/events/databases.h"
 
-static int read_forecast(const struct cmdline *line, const struct objects *objects, const struct database *db,
-			 json_t **ret)
+static int read_forecast(const struct cmdline *line, const struct objects *objects,
+			 const struct database_view *db, json_t **ret)
 {
 	_cleanup_shape_ const struct explain_reply *told = NULL;
 	int r = CLIENT_READ(line, "show the database", "Explain",
@@ -22,10 +23,16 @@ static int read_forecast(const struct cmdline *line, const struct objects *objec
 	return r;
 }
 
-static char *lag_text(const struct resource_on_node *on)
+static char *figure_text(struct figure figure, const char *unknown)
 {
-	_cleanup_free_ char *bytes = database_bytes_text(instance_value(on, "lag_bytes"));
-	long seconds = strtol(instance_value(on, "lag_seconds"), NULL, 10);
+	return figure.is_known ? xasprintf("%" PRIu64, figure.n) : xstrdup(unknown);
+}
+
+static char *lag_text(const struct instance_report *report)
+{
+	_cleanup_free_ char *number = figure_text(report->lag_bytes, ""),
+			    *bytes = database_bytes_text(number);
+	long seconds = (long)report->lag_seconds.n;
 
 	return seconds ? xasprintf("%s%s%ld s", streq(bytes, "0") ? "" : bytes, streq(bytes, "0") ? "" : ", ",
 				   seconds)
@@ -36,7 +43,7 @@ static const char *status_text(const struct objects *objects, const struct resou
 {
 	const struct node_status *node = node_find(&objects->status->nodes, on->node) ?: &no_node_status;
 
-	if (*instance_value(on, "role") || !streq(on->state, "OFFLINE"))
+	if (report_read(on->values).role || !streq(on->state, "OFFLINE"))
 		return *on->message ? on->message : "-";
 	return !node->member	  ? "The node is not a member"
 	       : *node->standby	  ? "The node is in standby"
@@ -45,7 +52,7 @@ static const char *status_text(const struct objects *objects, const struct resou
 				  : "-";
 }
 
-static void print_exposure(const struct database *db, const char *exposure)
+static void print_exposure(const struct database_view *db, const char *exposure)
 {
 	const char *waits = resource_prop(db->config, "Wait_for")->value;
 
@@ -58,31 +65,33 @@ static void print_exposure(const struct database *db, const char *exposure)
 	else if (strieq(waits, "ENOUGH_REPLICAS"))
 		(void)printf(
 			"%sCommits can wait for more only with working replicas, also in another site.\n",
-			database_is_mariadb(db) ? "A MariaDB commit waits for one replica at most.  " : "");
+			database_engine(db)->lacks.several_acks ?: "");
 	else
 		(void)printf("To let commits wait for enough replicas: %scluster database set -p "
 			     "Wait_for=ENOUGH_REPLICAS %s\n",
 			     *waits ? "" : "scversions -c, then ", db->config->name);
 }
 
-static void print_database(const struct objects *objects, const struct database *db, const json_t *forecast)
+static void print_database(const struct objects *objects, const struct database_view *db,
+			   const json_t *forecast)
 {
 	static const struct cl_column columns[] = {
 		{ "Node", 10 }, { "Role", 13 }, { "Timeline", 10 }, { "Lag", 11 }, { "Status", 6 }
 	};
 	_cleanup_free_ char *title = xasprintf("Database %s, durability %s", db->config->name,
 					       resource_prop(db->config, "Durability")->value);
-	const char *follower = instance_value(resource_on(db->instances, db->primary ?: ""), "follower");
+	enum peer_link follower = database_report(db, db->primary).follower;
 	struct cl_table table = { columns, ARRAY_SIZE(columns) };
 	_cleanup_json_ json_t *upgrade = database_upgrade_json(db);
 
 	cl_title(title);
 	FOR_ALL(on, db->instances->nodes) {
-		_cleanup_free_ char *lag = lag_text(on);
+		const struct instance_report report = report_read(on->values);
+		_cleanup_free_ char *lag = lag_text(&report), *timeline = figure_text(report.timeline, "-");
 
 		cl_cell(&table, on->node);
-		cl_cell(&table, *instance_value(on, "role") ? instance_value(on, "role") : "offline");
-		cl_cell(&table, *instance_value(on, "timeline") ? instance_value(on, "timeline") : "-");
+		cl_cell(&table, report.role ? instance_role_name(report.role) : "offline");
+		cl_cell(&table, timeline);
 		cl_cell(&table, lag);
 		cl_cell(&table, status_text(objects, on));
 	}
@@ -90,24 +99,26 @@ static void print_database(const struct objects *objects, const struct database 
 	(void)printf("%s\n", ju_str(forecast, "text", ""));
 	if (ju_str(forecast, "exposure", NULL))
 		print_exposure(db, ju_str(forecast, "exposure", ""));
-	if (*follower)
-		(void)puts(streq(follower, "streaming")
+	if (follower)
+		(void)puts(follower == PEER_STREAMING
 				   ? "Another cluster follows it."
 				   : "It admits another cluster, but none follows it now.");
 	database_print_slot_summary(db);
 	if (upgrade)
 		(void)printf("%s\n", ju_str(upgrade, "text", ""));
+	operation_print_status(db);
 	backup_print_status(db);
 	database_print_connection_strings(objects, db);
 }
 
-static json_t *database_json(const struct objects *objects, const struct database *db, json_t *forecast)
+static json_t *database_json(const struct objects *objects, const struct database_view *db, json_t *forecast)
 {
-	return ju_pack("{ss,ss,ss,ss?,sb,sO?,so,sO,so}", "name", db->config->name, "type", db->config->type,
-		       "durability", resource_prop(db->config, "Durability")->value, "primary", db->primary,
-		       "follows", database_follows(db), "election", db->role->election.json, "instances",
-		       LIST_JSON(db->instances->nodes), "forecast", forecast, "connect",
-		       database_connection_strings(objects, db));
+	return ju_pack("{ss,ss,ss,ss?,sb,sO?,so,sO,so,sO*}", "name", db->config->name, "type",
+		       db->config->type, "durability", resource_prop(db->config, "Durability")->value,
+		       "primary", db->primary, "follows", database_follows(db), "election",
+		       db->role->election.json, "instances", LIST_JSON(db->instances->nodes), "forecast",
+		       forecast, "connect", database_connection_strings(objects, db), "operation",
+		       database_operation(db)->json);
 }
 
 int cluster_database_status(const struct cmdline *line)
@@ -115,7 +126,7 @@ int cluster_database_status(const struct cmdline *line)
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_list_ struct resource_config_list resources = { 0 };
 	_cleanup_json_ json_t *all = json_array();
-	struct database db;
+	struct database_view db;
 	int r = line->operands.n ? database_read(line, "show", &objects, &db) : objects_read(line, &objects);
 
 	if (r != EXIT_OK)

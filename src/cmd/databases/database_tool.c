@@ -41,7 +41,7 @@ int cluster_database_log(const struct cmdline *line)
 	_cleanup_free_ char *output = NULL, *what = NULL;
 	const char *node = NULL;
 	int lines, r;
-	struct database db;
+	struct database_view db;
 	bool ok = false;
 
 	r = log_lines_wanted(line, &lines) ?: database_read(line, "read the log of", &objects, &db);

@@ -1,18 +1,24 @@
 /* The checks before a major upgrade.  They change nothing. */
+#include <stdio.h>
 #include <time.h>
 
 #include "base/json.h"
 #include "base/plain.h"
 #include "cmd/common/view.h"
 #include "cmd/databases/upgrade.h"
+#include "cmd/groups/resource_tool.h"
+
+int upgrade_refuse(const struct upgrade_run *run, enum command_exit code, const char *fmt, ...)
+{
+	_cleanup_free_ char *why = XFORMAT(fmt);
+
+	return command_failed(&run->line, code, run->what, why);
+}
 
 int upgrade_check_kind(const struct upgrade_run *run)
 {
-	if (database_is_mariadb(&run->db))
-		return upgrade_refuse(
-			run, EXIT_TYPE,
-			"this command upgrades only PostgreSQL; for MariaDB, make a new database "
-			"with the new version, and load a dump into it");
+	if (database_engine(&run->db)->lacks.upgrade)
+		return upgrade_refuse(run, EXIT_TYPE, "%s", database_engine(&run->db)->lacks.upgrade);
 	if (resource_prop(run->db.config, "Upgrade") == &no_property)
 		return upgrade_refuse(
 			run, EXIT_STATE,
@@ -61,57 +67,82 @@ static int check_bin_dir(const struct upgrade_run *run, struct major_upgrade *pl
 static int check_instances(const struct upgrade_run *run)
 {
 	FOR_ALL(on, run->db.instances->nodes) {
-		const char *role = streq(on->node, run->db.primary) ? "primary" : "replica";
+		enum instance_role role =
+			database_is_primary(&run->db, on->node) ? INSTANCE_PRIMARY : INSTANCE_REPLICA;
+		const struct instance_report report = report_read(on->values);
 
-		if (!upgrade_instance(run, on->node) || !streq(instance_value(on, "role"), role) ||
-		    streq(instance_value(on, "ready"), "no"))
+		if (!instance_is_up(&run->db, on->node) || report.role != role || report.ready == SAID_NO)
 			return upgrade_refuse(
 				run, EXIT_STATE,
 				"%s has no working %s now; mend it (see cluster database status), or "
 				"take it out with cluster database remove-node",
-				on->node, role);
+				on->node, instance_role_name(role));
 	}
 	return EXIT_OK;
 }
 
 /* The last replica that has the room, and may be the primary, keeps the old copy. */
-static void take_findings(const struct upgrade_run *run, const struct resource_on_node *on,
-			  const json_t *found, struct major_upgrade *plan)
+static void take_findings(const struct upgrade_run *run, const struct tool_result *result,
+			  struct major_upgrade *plan)
 {
-	json_t *note;
-	size_t i;
+	_cleanup_json_ json_t *json = json_loads(result->output, 0, NULL);
+	_cleanup_shape_ const struct upgrade_answer *found = upgrade_answer_read(json);
 
-	json_array_foreach(ju_arr(found, "notes"), i, note) {
-		_cleanup_free_ char *text = plain_text(json_string_value(note) ?: "");
+	FOR_ALL(note, found->notes) {
+		_cleanup_free_ char *text = plain_text(note);
 
-		command_note(&run->line, "Warning: %s: %s", on->node, text);
+		command_note(&run->line, "Warning: %s: %s", result->node, text);
 	}
-	if (streq(on->node, run->db.primary)) {
-		plan->from = ju_int(found, "version", 0);
-		text_printf(plan->identity, sizeof plan->identity, "%s", ju_str(found, "identity", ""));
-		text_printf(plan->node, sizeof plan->node, "%s", on->node);
-	} else if (ju_bool(found, "room", false) && instance_can_take_over(&run->db, on)) {
-		text_printf(plan->kept, sizeof plan->kept, "%s", on->node);
+	if (database_is_primary(&run->db, result->node)) {
+		plan->from = found->version;
+		text_printf(plan->identity, sizeof plan->identity, "%s", found->identity);
+		text_printf(plan->node, sizeof plan->node, "%s", result->node);
+	} else if (found->room && instance_can_take_over(&run->db, result->node)) {
+		text_printf(plan->kept, sizeof plan->kept, "%s", result->node);
 	}
 }
 
-int upgrade_check_nodes(struct upgrade_run *run, int to, struct major_upgrade *ret)
+/* On all nodes at the same time. */
+static int run_check(const struct upgrade_run *run, struct major_upgrade *plan)
+{
+	_cleanup_json_ json_t *input = ju_pack("{ss,sI,ss,ss}", "do", "check", "to", (json_int_t)plan->to,
+					       "bin_dir", plan->new_bin, "primary", run->db.primary);
+	_cleanup_free_ char *text = ju_dump(input);
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+	_cleanup_shape_ const struct request_reply *reply = NULL;
+	int r;
+
+	FOR_ALL(on, run->db.instances->nodes)
+		strlist_add(&nodes, on->node);
+	r = resource_tool_run(&run->line,
+			      &(struct tool_call){ run->db.config->name, "upgrade", text, &nodes, run->what },
+			      &reply);
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(node, nodes) {
+		const struct tool_result *result = FIND(reply->tool_output, node, node);
+
+		if (result && result->ok)
+			take_findings(run, result, plan);
+		else
+			r = upgrade_refuse(run, EXIT_STATE, "%s: %s", node,
+					   result ? result->output : "the node is down; start it");
+	}
+	return r;
+}
+
+int upgrade_check_nodes(const struct upgrade_run *run, int to, struct major_upgrade *ret)
 {
 	struct major_upgrade plan = { .phase = UPGRADE_CONVERTING, .to = to };
-	_cleanup_json_ json_t *answers = NULL;
 	int r = check_bin_dir(run, &plan) ?: check_database(run) ?: check_instances(run);
 
 	if (r != EXIT_OK)
 		return r;
-	upgrade_say("Checking the nodes for PostgreSQL %d.", to);
-	r = upgrade_run_tool(run, NULL,
-			     ju_pack("{ss,si,ss,ss}", "do", "check", "to", to, "bin_dir", plan.new_bin,
-				     "primary", run->db.primary),
-			     &answers);
+	(void)printf("Checking the nodes for %s %d.\n", run->title, to);
+	(void)fflush(stdout);
+	r = run_check(run, &plan);
 	if (r != EXIT_OK)
 		return r;
-	FOR_ALL(on, run->db.instances->nodes)
-		take_findings(run, on, ju_obj(answers, on->node), &plan);
 	if (!*plan.kept)
 		return upgrade_refuse(
 			run, EXIT_STATE,

@@ -2,20 +2,17 @@
 #include <inttypes.h>
 
 #include "base/json.h"
-#include "cmd/databases/database.h"
+#include "cmd/databases/operation.h"
 #include "databases/core/major_upgrade.h"
 
-static const char *old_copy_state(const struct database *db, const struct major_upgrade *u)
+static const char *old_copy_state(const struct database_view *db, const struct major_upgrade *u)
 {
-	const struct resource_on_node *on = FIND(db->instances->nodes, node, u->kept);
-
-	if (!on || streq(on->state, "OFFLINE") ||
-	    !streq(instance_value(on, "upgrade"), upgrade_phase_name(u->phase)))
+	if (!instance_upgrade_step(db, u->kept))
 		return "unknown";
-	return *instance_value(on, "old_copy") ? "kept" : "gone";
+	return database_report(db, u->kept).old_copy ? "kept" : "gone";
 }
 
-static char *describe_unconfirmed(const struct database *db, const struct major_upgrade *u)
+static char *describe_unconfirmed(const struct database_view *db, const struct major_upgrade *u)
 {
 	const char *copy = old_copy_state(db, u);
 
@@ -28,12 +25,17 @@ static char *describe_unconfirmed(const struct database *db, const struct major_
 			 streq(copy, "kept") ? "|--back" : "", db->config->name);
 }
 
-static char *describe(const struct database *db, const struct major_upgrade *u)
+static char *describe(const struct database_view *db, const struct major_upgrade *u)
 {
 	const char *name = db->config->name;
 
 	if (u->phase == UPGRADE_UNCONFIRMED)
 		return describe_unconfirmed(db, u);
+	if (operation_is_open(database_operation(db)) &&
+	    text_after(database_operation(db)->kind, operation_upgrade.name))
+		return xasprintf("is %s%s.", u->phase == UPGRADE_BACK ? "being taken back" : "under way",
+				 u->phase == UPGRADE_CONVERTING ? ", and no node can become the primary"
+								: "");
 	if (u->phase == UPGRADE_CONFIRMED || u->phase == UPGRADE_BACK)
 		return xasprintf(
 			"is %s, but not cleared away. When all nodes are up: cluster database upgrade "
@@ -45,7 +47,7 @@ static char *describe(const struct database *db, const struct major_upgrade *u)
 		u->phase == UPGRADE_CONVERTING ? ", and no node can become the primary" : "", u->to, name);
 }
 
-json_t *database_upgrade_json(const struct database *db)
+json_t *database_upgrade_json(const struct database_view *db)
 {
 	_cleanup_free_ char *rest = NULL, *text = NULL;
 	struct major_upgrade u;
@@ -56,7 +58,8 @@ json_t *database_upgrade_json(const struct database *db)
 		return NULL;
 	keeps = u.phase == UPGRADE_SWITCHED || u.phase == UPGRADE_UNCONFIRMED;
 	rest = describe(db, &u);
-	text = xasprintf("The upgrade from PostgreSQL %" PRId64 " to %" PRId64 " %s", u.from, u.to, rest);
+	text = xasprintf("The upgrade from %s %" PRId64 " to %" PRId64 " %s", database_engine(db)->title,
+			 u.from, u.to, rest);
 	return ju_pack("{ss,sI,sI,sI,ss*,ss*,ss}", "phase", upgrade_phase_name(u.phase), "from",
 		       (json_int_t)u.from, "to", (json_int_t)u.to, "began", (json_int_t)u.began,
 		       "old_copy_node", keeps ? u.kept : NULL, "old_copy",

@@ -8,6 +8,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "cmd/common/view.h"
+#include "core/ccr/ccr.h"
 
 #define CLOCK_SLACK_MS 2000     /* a time stamp of another node is accepted if it differs by no more than this */
 #define TAKEOVER_MAX_MS 300000  /* later events are not part of the incident of a lost node; the default of Start_timeout */
@@ -393,6 +394,8 @@ static void tell_commit(struct story *s, int64_t from, const struct journal_mess
 	const char *group = strncmp(m->table, "rgm_rg_", 7) == 0 ? m->table + 7 : "";
 
 	(void)from;
+	if (streq(m->table, OPERATION_TABLE))
+		return;
 	fact_add(s, "configuration", TONE_DIM, WEIGHT_DETAIL, group, "", "configuration: table %s, generation %lld, by %s%s%s%s",
 		 m->table, (long long)m->n, m->has.by ? m->by : "somebody", *m->cmd ? " (" : "", m->cmd, *m->cmd ? ")" : "");
 }

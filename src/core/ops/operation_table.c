@@ -20,7 +20,8 @@ json_t *operation_table_list(const json_t *table)
 	json_t *list = json_array();
 
 	for (const char **key = keys; key && *key; key++) {
-		json_t *one = text_ends_with(*key, WORK) ? NULL : json_loads(ju_str(table, *key, ""), 0, NULL);
+		json_t *one =
+			text_ends_with(*key, WORK) ? NULL : json_loads(ju_str(table, *key, ""), 0, NULL);
 
 		if (one)
 			ju_push(list, one);
@@ -36,7 +37,8 @@ json_t *operation_table_excerpt(const json_t *table, bool for_operator)
 	FOR_EACH_READ(operation_status, one, all) {
 		bool is_shown = for_operator && streq(one->kind, OPERATION_OF_OPERATORS);
 
-		operation_table_put(excerpt, one, is_shown ? operation_table_work(table, one->database) : NULL);
+		operation_table_put(excerpt, one,
+				    is_shown ? operation_table_work(table, one->database) : NULL);
 	}
 	return excerpt;
 }
@@ -60,7 +62,8 @@ void operation_table_put(json_t *table, const struct operation_status *operation
 
 void operation_table_write(json_t *table, const json_t *request, int64_t serial, int64_t now_ms)
 {
-	_cleanup_shape_ const struct operation_status *before = operation_table_get(table, ju_str(request, "rs", ""));
+	_cleanup_shape_ const struct operation_status *before =
+		operation_table_get(table, ju_str(request, "rs", ""));
 	const json_t *data = ju_obj(request, "data");
 	struct operation_status after = *before;
 

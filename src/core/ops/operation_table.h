@@ -7,7 +7,7 @@
 #pragma once
 #include "base/shapes/cluster.h"
 
-#define OPERATION_LEVEL 4
+#define OPERATION_LEVEL	       4
 #define OPERATION_OF_OPERATORS "restart" /* the one kind that the group cluster-operate may begin */
 
 #define OPERATION_RUNNING "running"
@@ -17,7 +17,8 @@
 #define OPERATION_FAILED  "failed"
 
 /* With the kind, the user and the database. */
-#define OPERATION_BUSY_TEXT "the operation %s of %s has not ended; run cluster operation wait %s, or cancel it"
+#define OPERATION_BUSY_TEXT \
+	"the operation %s of %s has not ended; run cluster operation wait %s, or cancel it"
 
 static inline bool operation_is_open(const struct operation_status *operation)
 {

@@ -23,7 +23,8 @@ static int64_t next_serial(const struct rgm *rgm)
 static int check_work(struct op *op)
 {
 	if (strlen(op->args.work ?: "") > WORK_MAX_BYTES)
-		return op_fail(op, SCHA_ERR_INVAL, "the record of an operation has at most %u bytes", WORK_MAX_BYTES);
+		return op_fail(op, SCHA_ERR_INVAL, "the record of an operation has at most %u bytes",
+			       WORK_MAX_BYTES);
 	return 0;
 }
 
@@ -31,7 +32,8 @@ static int check_base(struct op *op, const struct operation_status *last)
 {
 	if (last->serial != op->args.base)
 		return op_fail(op, SCHA_ERR_SEQID,
-			       "an operation has changed database %s meanwhile; see cluster operation list", op->args.rs);
+			       "an operation has changed database %s meanwhile; see cluster operation list",
+			       op->args.rs);
 	return 0;
 }
 
@@ -47,9 +49,16 @@ static void drop_removed_databases(const struct rgm *rgm, json_t *table)
 int start_operation_begin(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	_cleanup_shape_ const struct operation_status *last = change_table(rgm, op);
-	const struct operation_status next = { .id = next_serial(rgm), .serial = next_serial(rgm), .database = op->args.rs,
-		.kind = op->args.kind, .state = OPERATION_RUNNING, .step = "", .doing = "beginning", .by = op->by,
-		.began = rgm->now_ms, .untold = last->untold };
+	const struct operation_status next = { .id = next_serial(rgm),
+					       .serial = next_serial(rgm),
+					       .database = op->args.rs,
+					       .kind = op->args.kind,
+					       .state = OPERATION_RUNNING,
+					       .step = "",
+					       .doing = "beginning",
+					       .by = op->by,
+					       .began = rgm->now_ms,
+					       .untold = last->untold };
 
 	if (!need_rs(rgm, op) || op_check_name(op, "operation", next.kind) < 0 || check_work(op) < 0)
 		return -EINVAL;

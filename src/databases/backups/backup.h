@@ -142,6 +142,7 @@ int restore_commit(struct instance *in, const json_t *request, json_t **ret, str
 int restore_yield(struct instance *in, const json_t *request, json_t **ret, struct err *err);
 int restore_install(struct instance *in, const json_t *request, json_t **ret, struct err *err);
 int restore_finish(struct instance *in, const json_t *request, json_t **ret, struct err *err);
+int restore_undo(struct instance *in, const json_t *request, json_t **ret, struct err *err);
 void restore_find_remains(const struct instance *in, char problem[static FINDING_BYTES]);
 char *time_text(int64_t seconds); /* in UTC; caller frees */
 

@@ -1,4 +1,4 @@
-/* The steps of a restore on one node.  Each may be repeated.  src/cmd/databases/database_recover.c has their
+/* The steps of a restore on one node.  Each may be repeated.  src/databases/operations/restore.c has their
  * order.
  *
  *     prepare   recovers a backup in DATA_DIR.restore, while the database runs
@@ -6,6 +6,8 @@
  *     yield     on the other nodes: their data count in no election until they have followed a primary
  *     install   exchanges the directories, or gives the data to a new database
  *     finish    forgets the restore
+ *     undo      takes back yield and install, unless there has been an election since
+ *     discard   ends the recovery, and deletes its data
  *
  * The file RESOURCE:restore beside the memory has the state on the node that prepares. */
 #include <errno.h>
@@ -100,15 +102,19 @@ void restore_find_remains(const struct instance *in, char problem[static FINDING
 		finding_add(problem, "a restore was not finished; run it again, or delete %s", stage);
 }
 
-static int read_term(const struct instance *in, int64_t *ret_term, int64_t *ret_major, struct err *err)
+struct terms {
+	int64_t open, elected; /* the last election that has begun, and the last one with a winner */
+	int64_t major;	       /* of that winner */
+};
+
+static int read_terms(const struct instance *in, struct terms *ret, struct err *err)
 {
 	_cleanup_shape_ const struct get_resource_reply *role = NULL;
 
 	if (ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(in->m, "Role", "")),
 		     get_resource_reply, &role, err) != SCHA_ERR_NOERR)
 		return -EIO;
-	*ret_term = role->election.term;
-	*ret_major = role->election.record.major;
+	*ret = (struct terms){ role->election.term, role->election.record.term, role->election.record.major };
 	return 0;
 }
 
@@ -116,15 +122,15 @@ static int read_term(const struct instance *in, int64_t *ret_term, int64_t *ret_
 int restore_state(struct instance *in, const json_t *request, json_t **ret, struct err *err)
 {
 	_cleanup_free_ char *stage = stage_dir(in);
-	int64_t term = 0, major = 0;
-	int r = read_term(in, &term, &major, err);
+	struct terms terms = { 0 };
+	int r = read_terms(in, &terms, err);
 
 	if (r < 0)
 		return r;
 	memory_load(in);
 	*ret = read_state(in, request) ?: json_object();
 	ju_set_bool(*ret, "is_prepared", ju_int(*ret, "inode", -1) == inode_of(stage));
-	ju_set_int(*ret, "used", MAX(major, in->memory.major_offset + term));
+	ju_set_int(*ret, "used", MAX(terms.major, in->memory.major_offset + terms.open));
 	return 0;
 }
 
@@ -147,6 +153,35 @@ static int check_room(const struct instance *in, uint64_t bytes, struct err *err
 		       above, (bytes + bytes / 8) >> 20);
 }
 
+static bool is_mount_point(const char *path)
+{
+	struct statx st;
+
+	return statx(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, 0, &st) == 0 &&
+	       (st.stx_attributes & STATX_ATTR_MOUNT_ROOT);
+}
+
+/* Tries it with two empty directories. */
+static int check_exchange(const struct instance *in, struct err *err)
+{
+	_cleanup_free_ char *a = xasprintf("%s.restore-XXXXXX", in->data_dir), *b = xstrdup(a);
+	bool is_unable = mkdtemp(a) && mkdtemp(b) && renameat2(AT_FDCWD, a, AT_FDCWD, b, RENAME_EXCHANGE) < 0;
+
+	(void)rmdir(a);
+	(void)rmdir(b);
+	if (is_mount_point(in->data_dir))
+		return err_set(err, -ENOTSUP,
+			       "%s is a mount point, so it cannot be exchanged; use --into NAME, or mount "
+			       "that disk one "
+			       "directory higher",
+			       in->data_dir);
+	if (is_unable)
+		return err_set(err, -ENOTSUP,
+			       "the file system of %s cannot swap two directories; use --into NAME",
+			       in->data_dir);
+	return 0;
+}
+
 static int check_target(struct instance *in, const json_t *request, const struct backup *backup,
 			struct err *err)
 {
@@ -154,7 +189,7 @@ static int check_target(struct instance *in, const json_t *request, const struct
 	_cleanup_free_ char *dir = into ? dir_beside(in, into) : NULL;
 	struct data_facts facts = { 0 };
 	struct stat st;
-	int r = into ? 0 : in->db->inspect(in, &facts, err);
+	int r = into ? 0 : check_exchange(in, err) ?: in->db->inspect(in, &facts, err);
 
 	if (into && (strchr(into, '/') || *into == '.'))
 		return err_set(err, -EINVAL, "%s is no name of a database", into);
@@ -266,6 +301,11 @@ static int recover(struct repository *repo, const struct recovery *plan, struct 
 	return r;
 }
 
+static int discard(struct instance *in, struct err *err)
+{
+	return write_state(in, NULL, err) ?: restore_remove_remains(in, NULL, err);
+}
+
 /* The result gets a major that neither an election nor the archive has. */
 int restore_prepare(struct instance *in, const json_t *request, struct err *err)
 {
@@ -276,6 +316,8 @@ int restore_prepare(struct instance *in, const json_t *request, struct err *err)
 	uint64_t archived = 0;
 	int r;
 
+	if (streq(ju_str(request, "do", ""), "discard"))
+		return discard(in, err);
 	r = repository_init(&repo, in, "restore.conf", err) ?: make_plan(&repo, request, &plan, err);
 	r = r ?: repository_newest_major(&repo, plan.backup.series, &archived, err);
 	r = r ?: write_state(in, NULL, err) ?: repository_remove_dir(&repo, stage, err);
@@ -319,16 +361,50 @@ static int lock_instance(struct instance *in, struct err *err)
 	return lock < 0 ? err_set(err, lock, "its instance still runs; run the command again") : lock;
 }
 
-/* From now on each promotion of this node gives a major above that of the restored data. */
-static int step_back(struct instance *in, int64_t major, struct err *err)
+/* {version, term, progress}: the data were complete in that term, until this node has stepped back. */
+static char *yielded_path(const struct instance *in)
 {
-	struct memory memory = in->memory;
-	int64_t term = 0, elected = 0;
-	int r = read_term(in, &term, &elected, err);
+	return xasprintf("/var/cluster/replicas/%s:yielded", in->m->rs);
+}
 
+static int note_yield(struct instance *in, int64_t term, struct err *err)
+{
+	_cleanup_json_ json_t *note = ju_pack("{si,sI,sI}", "version", STATE_VERSION, "term",
+					      (json_int_t)term, "progress", (json_int_t)in->memory.progress);
+	_cleanup_free_ char *path = yielded_path(in), *text = ju_dump(note);
+	struct data_facts facts = { 0 };
+
+	if (in->memory.state != DATA_COMPLETE || in->db->inspect(in, &facts, NULL) < 0 || facts.is_backup)
+		return 0;
+	return file_write(path, text, strlen(text), 0644, true, err);
+}
+
+/* A late request must not touch data that have been elected since. */
+static int need_same_term(const struct instance *in, const json_t *request, struct terms *ret,
+			  struct err *err)
+{
+	int r = read_terms(in, ret, err);
+
+	if (r == 0 && ret->elected != ju_int(request, "term", ret->elected))
+		return err_set(err, -ESTALE,
+			       "the database has had an election meanwhile; run the command again");
+	return r;
+}
+
+/* From now on each promotion of this node gives a major above that of the restored data. */
+static int step_back(struct instance *in, const json_t *request, struct err *err)
+{
+	_cleanup_json_ json_t *state = read_state(in, request);
+	struct memory memory = in->memory;
+	struct terms terms = { 0 };
+	int r = need_same_term(in, request, &terms, err);
+
+	if (r == 0 && inode_of(in->data_dir) != ju_int(state, "inode", -1))
+		r = note_yield(in, terms.elected, err);
 	memory.state = MIN(memory.state, (typeof(memory.state))DATA_BEHIND);
 	memory.progress = 0;
-	memory.major_offset = MAX(memory.major_offset, major - term);
+	memory.was_complete = false;
+	memory.major_offset = MAX(memory.major_offset, ju_int(request, "major", 0) - terms.open);
 	return r ?: memory_save(in, &memory, err);
 }
 
@@ -336,7 +412,7 @@ int restore_yield(struct instance *in, const json_t *request, json_t **ret, stru
 {
 	_cleanup_close_ int lock = lock_instance(in, err);
 
-	return lock < 0 ? lock : step_back(in, ju_int(request, "major", 0), err);
+	return lock < 0 ? lock : step_back(in, request, err);
 }
 
 /* The present data never have the name of the stage, which the next restore deletes. */
@@ -358,19 +434,25 @@ static int exchange(struct instance *in, const json_t *state, const char *kept, 
 	return 0;
 }
 
-static int install_in_place(struct instance *in, const json_t *state, char **ret_kept, struct err *err)
+static char *kept_dir(const struct instance *in, const json_t *state)
+{
+	return xasprintf("%s.before-restore-%" PRId64, in->data_dir, ju_int(state, "major", 0));
+}
+
+static int install_in_place(struct instance *in, const json_t *request, const json_t *state, char **ret_kept,
+			    struct err *err)
 {
 	_cleanup_close_ int lock = lock_instance(in, err);
-	int64_t major = ju_int(state, "major", 0);
 	struct memory memory;
-	int r = MIN(lock, 0) ?: step_back(in, major, err);
+	int r = MIN(lock, 0) ?: step_back(in, request, err);
 
-	*ret_kept = xasprintf("%s.before-restore-%" PRId64, in->data_dir, major);
+	*ret_kept = kept_dir(in, state);
 	r = r ?: exchange(in, state, *ret_kept, err) ?: sync_dir(in->data_dir, err);
 	if (r == 0 && in->db->backups->forget_data)
 		r = in->db->backups->forget_data(in, err);
 	memory = in->memory;
 	memory.state = DATA_COMPLETE;
+	memory.unchecked = false;
 	text_printf(memory.identity, sizeof memory.identity, "%s", ju_str(state, "identity", ""));
 	return r ?: memory_save(in, &memory, err);
 }
@@ -391,7 +473,7 @@ int restore_install(struct instance *in, const json_t *request, json_t **ret, st
 	_cleanup_free_ char *dir = into ? dir_beside(in, into) : NULL;
 	int r = need_state(in, request, ret, err);
 
-	r = r ?: into ? install_beside(in, *ret, dir, err) : install_in_place(in, *ret, &dir, err);
+	r = r ?: into ? install_beside(in, *ret, dir, err) : install_in_place(in, request, *ret, &dir, err);
 	if (r == 0)
 		ju_set_str(*ret, "dir", inode_of(dir) ? dir : "");
 	return r;
@@ -401,4 +483,44 @@ int restore_finish(struct instance *in, const json_t *request, json_t **ret, str
 {
 	*ret = read_state(in, request);
 	return *ret ? write_state(in, NULL, err) : 0;
+}
+
+/* ---- the way back ---- */
+
+static int exchange_back(struct instance *in, const json_t *state, struct err *err)
+{
+	_cleanup_free_ char *stage = stage_dir(in), *kept = kept_dir(in, state);
+	int64_t restored = ju_int(state, "inode", -1);
+
+	if (inode_of(in->data_dir) == restored) {
+		int r = instance_make_dir(in, kept, 0700, err);
+
+		if (r < 0 || renameat2(AT_FDCWD, kept, AT_FDCWD, in->data_dir, RENAME_EXCHANGE) < 0)
+			return r ?: fail_on("exchange", in->data_dir, err);
+	}
+	if (inode_of(kept) != restored)
+		return 0;
+	return rename(kept, stage) < 0 ? fail_on("make", stage, err) : sync_dir(stage, err);
+}
+
+/* Without an election no primary has run, so data that were complete still are. */
+int restore_undo(struct instance *in, const json_t *request, json_t **ret, struct err *err)
+{
+	_cleanup_close_ int lock = lock_instance(in, err);
+	_cleanup_json_ json_t *state = read_state(in, request), *note = NULL;
+	_cleanup_free_ char *path = yielded_path(in);
+	int r = MIN(lock, 0) ?: step_back(in, request, err) ?: exchange_back(in, state, err);
+	struct memory memory = in->memory;
+
+	note = json_load_file(path, 0, NULL);
+	if (r < 0 || memory.state != DATA_BEHIND || ju_int(note, "version", 0) != STATE_VERSION ||
+	    ju_int(note, "term", -1) != ju_int(request, "term", 0))
+		return r;
+	memory.state = DATA_COMPLETE;
+	memory.unchecked |= state != NULL; /* the installation may have cleared it */
+	memory.progress = (uint64_t)ju_int(note, "progress", 0);
+	r = memory_save(in, &memory, err);
+	if (r == 0)
+		(void)unlink(path); /* the next election makes it void anyway */
+	return r;
 }

@@ -29,6 +29,15 @@ static int list(struct instance *in, const json_t *request, json_t **ret, struct
 	return r;
 }
 
+/* A request with another id replaces the recovery. */
+static int discard(struct instance *in, const json_t *request, json_t **ret, struct err *err)
+{
+	_cleanup_json_ json_t *other = json_deep_copy(request);
+
+	ju_set_str(other, "id", "discard");
+	return task_await(in, "restore", other, ret, err);
+}
+
 int backup_tool_run(struct instance *in, struct err *err)
 {
 	static const char *const tasks[] = { "backup", "flush", "restore" };
@@ -43,6 +52,8 @@ int backup_tool_run(struct instance *in, struct err *err)
 		{ "yield", restore_yield },
 		{ "install", restore_install },
 		{ "finish", restore_finish },
+		{ "undo", restore_undo },
+		{ "discard", discard },
 	};
 	_cleanup_json_ json_t *request = json_loads(method_str(in->m, "Input", ""), 0, NULL), *answer = NULL;
 	_cleanup_free_ char *text = NULL;

@@ -13,9 +13,9 @@ replicas_rules = files('postgresql/rules.c')
 
 foreach name, row : {
   #              title         port    user        library              sources
-  'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls],
+  'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls, operations_dep],
     ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica', 'rest', 'rules', 'scram',
-     'certificate', 'peer_compare', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
+     'certificate', 'peer_compare', 'peer_fitness', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions', 'superseded',
      'server', 'sql', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
@@ -43,3 +43,6 @@ install_symlink('postgresql_replica_peer', install_dir: dir, pointing_to: 'postg
 install_data('postgresql/postgresql_upgrade', install_dir: dir, install_mode: 'rwxr-xr-x')
 install_symlink('postgresql_replica_upgrade', install_dir: dir, pointing_to: 'postgresql_replica')
 executable('mariadb_transfer', 'mariadb/transfer.c', include_directories: inc, dependencies: [base_dep, nettle], install: true, install_dir: dir)
+
+engine_profiles = static_library('engine_profiles', 'profile.c', 'mariadb/profile.c', 'postgresql/profile.c', include_directories: inc, dependencies: database_core_dep)
+engine_profiles_dep = declare_dependency(link_with: engine_profiles, dependencies: database_core_dep)

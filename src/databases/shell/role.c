@@ -24,6 +24,15 @@ pid_t role_ask_to_move(const struct get_resource_reply *role, const char *why, b
 	_exit(0);
 }
 
+/* A suspended group refuses the RESTART of an agent.  But the peer has stopped writing by now. */
+static scha_err_t restart_for_handover(const struct get_resource_reply *role, struct err *err)
+{
+	return ask_cluster(ASK_CLUSTER("Request"),
+			   ju_pack("{s{ss,ss,s[s]},ss}", "request", "op", "group_restart", "rg", role->group,
+				   "nodes", role->self, "cmd", "take the handover"),
+			   ASK_CONTROL_MS, NULL, err);
+}
+
 pid_t role_ask_to_restart(const struct get_resource_reply *role, json_t *handover)
 {
 	struct err err = { 0 };
@@ -38,7 +47,8 @@ pid_t role_ask_to_restart(const struct get_resource_reply *role, json_t *handove
 				    ju_pack("{so,ss}", "request", handover, "cmd", "take the handover"),
 				    ASK_CONTROL_MS, NULL, &err) != SCHA_ERR_NOERR)
 		log_err("the peer hands over, but the property Follows cannot be changed: %s", err.text);
-	else if (act_control("RESTART", role->group, role->name, NULL, &err) != SCHA_ERR_NOERR)
+	else if ((handover ? restart_for_handover(role, &err)
+			   : act_control("RESTART", role->group, role->name, NULL, &err)) != SCHA_ERR_NOERR)
 		log_err("the link to the peer has changed, but the role cannot restart: %s", err.text);
 	_exit(0);
 }

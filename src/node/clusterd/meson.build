@@ -23,7 +23,7 @@ executable('clusterd', source_commit,
   'network/knocker.c', 'network/waker.c',
   'ring/corosync_stats.c', 'ring/delay_watch.c', 'ring/hinter.c', 'ring/key_watch.c', 'ring/meshlink.c', 'ring/nodelist.c', 'ring/ring_mute.c',
   'jobs/boot_mounts.c', 'jobs/child.c', 'jobs/devices.c', 'jobs/fence.c', 'jobs/fence_watch.c', 'jobs/footprints.c', 'jobs/launch.c',
-  'jobs/methods.c', 'jobs/projects.c', 'jobs/remote_devices.c', 'jobs/shipped_types.c',
+  'jobs/methods.c', 'jobs/projects.c', 'jobs/remote_devices.c', 'jobs/runners.c', 'jobs/shipped_types.c',
   cluster_varlink,
   include_directories: inc, dependencies: [engine_dep, bus_dep, pmf_wire_dep, varlink_dep, line_stream_dep, failfast_client_dep, mesh_dep, node_panic_dep, libcfg, libcmap, nl3, nl_route, publicnet_dep, dispatch_dep, footprint_dep],
   install: true, install_dir: sc_dir)

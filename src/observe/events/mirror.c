@@ -49,7 +49,7 @@ static void on_connect(uv_timer_t *timer);
 
 static void disconnect(struct mirror *m, const char *why)
 {
-	replica_disconnect(m->replica, why);
+	replica_invalidate(m->replica, why);
 	vl_client_free(TAKE_PTR(m->client));
 	uv_timer_start(&m->connection, on_connect, RETRY_MS, 0);
 	state_changed(m);

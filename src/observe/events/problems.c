@@ -1,6 +1,7 @@
 #include "observe/events/problems.h"
 
 #include "base/fence_agent.h"
+#include "core/ops/operation_table.h"
 #include "observe/events/checks.h"
 #include "observe/events/patience_text.h"
 #include "observe/events/problem_search.h"
@@ -36,6 +37,14 @@ static void check_open_change(struct search *s)
 		add(s, MOTION, (struct draft) { text(s, "%s is changing %s", change->by, listing(s, &change->groups)),
 						  "It waits for a method of these groups. Until then, other changes of them are refused.",
 						  "Wait for that. cluster history shows its steps.", .groups = change->groups });
+}
+
+static void check_operation(struct search *s, const struct operation_status *one)
+{
+	if (operation_is_open(one))
+		add(s, MOTION, (struct draft) { text(s, "%s runs the operation %s on database %s", one->by, one->kind, one->database),
+						  text(s, "It is %s.", streq(one->state, OPERATION_UNDOING) ? "being undone" : one->doing),
+						  text(s, "Wait for that. cluster operation wait %s shows its progress.", one->database) });
 }
 
 /* ---- nodes and votes ---- */
@@ -482,6 +491,8 @@ json_t *problems_find(const struct status_reply *status, const json_t *explain)
 	FOR_ALL(v, status->containers)
 		check_container(&s, v);
 	check_open_change(&s);
+	FOR_ALL(v, status->operations)
+		check_operation(&s, v);
 	check_strangers(&s);
 	check_key(&s);
 	check_quorum(&s);

@@ -14,7 +14,7 @@ struct replica {
 	json_t  *sound_status, *sound_explain;  /* the last of them with a quorum: just before it parks, a node blames the others */
 };
 
-void replica_disconnect(struct replica *r, const char *why)
+void replica_invalidate(struct replica *r, const char *why)
 {
 	free(r->incomplete);
 	r->incomplete = xstrdup(why);
@@ -44,7 +44,7 @@ bool replica_apply(struct replica *r, const struct watch_reply *reply, int64_t w
 		r->n = reply->n;
 		json_object_clear(r->groups);
 		json_object_clear(r->explains);
-		replica_disconnect(r, "the state of the cluster is being read");
+		replica_invalidate(r, "the state of the cluster is being read");
 	} else if (reply->complete) {
 		free(TAKE_PTR(r->incomplete));
 	} else if (reply->head) {
@@ -143,7 +143,7 @@ struct replica *replica_new(void)
 
 	*r = (struct replica) { .head = status_reply_read(NULL), .stream = xstrdup(""), .groups = json_object(), .explains = json_object(),
 				.status = json_object(), .explain = json_object() };
-	replica_disconnect(r, "clusterd has not answered yet");
+	replica_invalidate(r, "clusterd has not answered yet");
 	return r;
 }
 

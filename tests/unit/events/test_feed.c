@@ -130,7 +130,7 @@ static void test_replica_keeps_what_it_knew_as_a_member(void **state)
 
 	expect(reader, replica, "state head web complete");
 	expect_web(replica, "");
-	replica_disconnect(replica, "gone");
+	replica_invalidate(replica, "gone");
 	expect_web(replica, "gone");
 	set_head(feed, false);
 	feed_remove_group(feed, "web");

@@ -23,6 +23,12 @@ void peer_add_settings(const struct instance *in, struct buf *text);
 char *peer_access_rules(const struct instance *in); /* PEER_HBA_LINES lines; caller frees */
 int peer_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err);
 
+/* ---- peer_fitness.c ---- */
+
+int fitness_answer(struct instance *in, struct err *err); /* on a standby leader; called often */
+void fitness_add_setting(struct buf *text);
+char *fitness_ask(struct instance *in, PGconn **leader); /* the obstacle; "": none.  Caller frees */
+
 /* ---- certificate.c ---- */
 
 int certificate_make(char **ret_pem, struct err *err); /* with its key; caller frees */
@@ -87,3 +93,5 @@ int peer_validate(struct instance *in, struct err *err);
 int peer_check_hosts(const struct instance *in, struct err *err);
 bool peer_is_promotion(const struct instance *in); /* the change is that, and nothing else */
 int peer_tool_run(struct instance *in, struct err *err);
+int peer_check_follow(struct instance *in,
+		      struct err *err); /* on the primary: as cluster database follow does */

@@ -114,6 +114,7 @@ void peer_add_settings(const struct instance *in, struct buf *text)
 	if (!*method_str(in->m, "Peer_password_file", ""))
 		return;
 	pg_add_line(text, "parhelion.digest", digest);
+	fitness_add_setting(text);
 	pg_add_line(text, "parhelion.leads", leads ? "yes" : "no");
 	buf_printf(text, "parhelion.ticket = '%" PRId64 "'\n", method_int(in->m, "Ticket", 0));
 	buf_printf(text, "parhelion.offer = '%" PRId64 " %" PRIu64 " %" PRIu64 " %" PRIu64 "'\n",
@@ -196,7 +197,7 @@ int peer_maintain(struct instance *in, bool primary, struct findings *ret, struc
 		absent_ms = 0;
 	}
 	if (!primary)
-		return 0;
+		return in->peer.leads && peer_is_cluster(in) ? fitness_answer(in, err) : 0;
 	r = pg_recall(in, look, &row, err);
 	if (r < 0)
 		return r;

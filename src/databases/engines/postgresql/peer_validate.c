@@ -1,6 +1,7 @@
 /* Validate: the properties of the peer, and the changes of direction. */
 #include <errno.h>
 
+#include "api/lib/ask.h"
 #include "databases/engines/postgresql/peer.h"
 
 #define LETTERS	       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_"
@@ -158,6 +159,24 @@ static int check_reach(struct instance *in, struct err *err)
 			  "postgres");
 }
 
+/* Whoever sets Follows gives up the commits that the peer lacks.  A handover gives up none. */
+static int check_demotion(struct instance *in, struct err *err)
+{
+	_cleanup_shape_ const struct get_resource_reply *role = NULL;
+
+	if (!changes(in, "Follows") || !method_bool(in->m, "Follows", false) ||
+	    (changes(in, "Handover") && *method_str(in->m, "Handover", "")))
+		return 0;
+	if (ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(in->m, "Role", "")),
+		     get_resource_reply, &role, err) != SCHA_ERR_NOERR)
+		return -EIO;
+	if (role->election.record.term && !*role->election.primary)
+		return err_set(err, -EAGAIN,
+			       "without a primary, the database cannot be compared with its peer; start it, "
+			       "and run cluster database follow");
+	return instance_node(in, role->election.primary) == in->self ? peer_check_follow(in, err) : 0;
+}
+
 int peer_validate(struct instance *in, struct err *err)
 {
 	int r = check_direction(in, err);
@@ -165,6 +184,7 @@ int peer_validate(struct instance *in, struct err *err)
 	if (r < 0 || peer_is_promotion(in))
 		return r;
 	r = peer_check_hosts(in, err) ?: check_login(in, err) ?: check_password(in, err);
+	r = r ?: check_demotion(in, err);
 	if (r < 0 || !in->m->create || !method_bool(in->m, "Follows", false) ||
 	    !*method_str(in->m, "First_node", ""))
 		return r;

@@ -50,8 +50,9 @@ extern struct pg {
 	int64_t eager_until_ms; /* so long it tries often to reach a primary that is being promoted */
 	int64_t shut_down_ms;
 	int64_t end_delays_ms; /* during a promotion: when it looks next for readers that are in the way */
-	bool hurries;	 /* it must connect to its primary, and only does so when it has replayed its log */
-	bool locked_out; /* the last login waited for a lock */
+	bool hurries;	   /* it must connect to its primary, and only does so when it has replayed its log */
+	bool locked_out;   /* the last login waited for a lock */
+	bool unauthorized; /* the last refusal of a login came from the access rules */
 	char verifier[256];   /* of the password that the user for replication was last given */
 	unsigned checkpoints; /* that must still end before the setting is in force */
 } pg;

@@ -71,10 +71,12 @@ static int refusal(PGconn **conn, struct err *err)
 	while ((state = strstr(state, ":  ")) &&
 	       (strspn(state += 3, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 5 || state[5] != ':'))
 		;
+	pg.unauthorized = PQconnectionNeedsPassword(*conn);
 	if (!state)
 		return fail(conn, -ECONNREFUSED, err);
 	for (size_t i = 0; i < ARRAY_SIZE(sick_classes); i++)
 		code = text_after(state, sick_classes[i]) ? -ECONNREFUSED : code;
+	pg.unauthorized = text_after(state, "28");
 	said = state + strlen("53300: ");
 	(void)err_set(err, code = text_after(state, "53300") ? -EMFILE : code,
 		      "the server refuses a login: %.*s", (int)strcspn(said, "\n"), said);

@@ -5,6 +5,7 @@ import { arcs } from '../parts/arcs.js';
 import { actionButton } from '../parts/command.js';
 import { backups } from '../parts/database_backups.js';
 import { databaseFacts, logLink, serverLog } from '../parts/database_details.js';
+import { operationNotice } from '../parts/database_operation.js';
 import { databaseSlots } from '../parts/database_slots.js';
 import { upgradeNotice } from '../parts/database_upgrade.js';
 import { commandForm, eachLine, option } from '../parts/form.js';
@@ -70,6 +71,7 @@ function database(resource, { status, explain }, route) {
         <div class="row">${peerButtons(resource)}${button('Compare the copies', 'compare')}${button('Restart', 'restart')}${button('Remove', 'remove')}</div>
       </div>
       ${waits.map(({ what, cure }) => html`<p><b>Waits:</b> ${what}<br><span class="dim">Cure: ${cure}</span></p>`)}`,
+    operationNotice(name, status),
     upgradeNotice(resource),
     databaseFacts(name),
     backups(resource),

@@ -1,0 +1,111 @@
+/* Begins an operation.  Below level 4 the cluster keeps no record, so the command has one of its own. */
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "cmd/common/client.h"
+#include "cmd/databases/operation.h"
+
+#define WEEK_S	 (7 * 86400)
+#define BEGIN_MS 30000
+
+struct cmdline cmdline_without_deadline(const struct cmdline *line)
+{
+	struct cmdline patient = *line;
+
+	if (!cmdline_has(line, OPT_DEADLINE)) {
+		patient.deadline_s = WEEK_S;
+		patient.deadline_ms = (uint64_t)monotonic_ms() + (uint64_t)WEEK_S * 1000;
+	}
+	return patient;
+}
+
+const struct operation_status *database_operation(const struct database_view *db)
+{
+	return FIND(db->cluster->operations, database, db->config->name) ?: &no_operation_status;
+}
+
+bool operation_preempts(const struct cmdline *line, const struct database_view *db,
+			const struct operation_order *order, int *ret_code)
+{
+	_cleanup_(driver_done) struct operation_driver driver = { .scene.database = db->config->name };
+	const struct operation_status *open = database_operation(db);
+	_cleanup_free_ char *what = xasprintf("%s database %s", order->kind->verb, db->config->name);
+	_cleanup_free_ char *why = xasprintf(OPERATION_BUSY_TEXT, open->kind, open->by, open->database);
+
+	*ret_code = client_need_current(line, what, db->cluster);
+	if (*ret_code == EXIT_OK && operation_is_open(open))
+		*ret_code = operation_look(line, &driver);
+	if (*ret_code != EXIT_OK || !operation_is_open(open))
+		return *ret_code != EXIT_OK;
+	if (driver.operation->id == open->id && streq(open->kind, order->kind->name) && driver.work->json &&
+	    streq(driver.work->goal, order->goal ?: "")) {
+		(void)printf("%s has begun this %s already; it goes on.\n", open->by, open->kind);
+		*ret_code = cmdline_has(line, OPT_ONLY_PRINT) ? EXIT_OK : operation_watch(line, &driver);
+		return true;
+	}
+	if (!order->replaces)
+		*ret_code = command_failed(line, EXIT_STATE, what, why);
+	return !order->replaces;
+}
+
+static json_t *private_table(const json_t *request)
+{
+	const struct operation_status operation = { .id = 1,
+						    .database = ju_str(request, "rs", ""),
+						    .kind = ju_str(request, "kind", ""),
+						    .state = OPERATION_RUNNING,
+						    .by = getenv("SUDO_USER") };
+	json_t *table = json_object();
+
+	operation_table_put(table, &operation, ju_str(request, "work", ""));
+	return table;
+}
+
+/* The operation that is replaced may have taken steps since the checks; a later one is not replaced. */
+static int begin(const struct cmdline *given, const struct database_view *db,
+		 const struct operation_order *order, json_t *request, struct operation_driver *driver)
+{
+	const struct operation_status *last = database_operation(db);
+	bool replaces = order->replaces && operation_is_open(last);
+	struct cmdline line = *given;
+	int r = replaces ? operation_look(&line, driver) : EXIT_OK;
+
+	if (r == EXIT_OK && replaces && driver->operation->id == last->id) {
+		command_note(&line, "This ends the operation %s of %s", last->kind, last->by);
+		ju_set_int(request, "base", driver->operation->serial);
+		ju_set_bool(request, "force", true);
+	}
+	line.deadline_ms = MAX(line.deadline_ms, (uint64_t)monotonic_ms() + BEGIN_MS);
+	return r
+		       ?: request_run(&line, json_incref(request), "%s database %s", order->kind->verb,
+				      db->config->name);
+}
+
+int operation_run(const struct cmdline *line, const struct database_view *db,
+		  const struct operation_order *order)
+{
+	const struct operation_work work = { .goal = order->goal,
+					     .run = line->run,
+					     .cmd = line->text,
+					     .message = cmdline_get(line, OPT_MESSAGE),
+					     .facts = order->facts };
+	_cleanup_json_ json_t *request = operation_begin_request(
+		order->kind, line->operands.v[0], &work,
+		FIND(db->cluster->operations, database, line->operands.v[0]) ?: &no_operation_status);
+	_cleanup_(driver_done) struct operation_driver driver = { .scene.database = line->operands.v[0],
+								  .scene.only_prints =
+									  cmdline_has(line, OPT_ONLY_PRINT) };
+	int r = EXIT_OK;
+
+	(void)fflush(stdout);
+	driver.is_private = driver.scene.only_prints || db->cluster->level < OPERATION_LEVEL;
+	if (driver.is_private)
+		driver.table = private_table(request);
+	else
+		r = begin(line, db, order, request, &driver);
+	r = r ?: operation_look(line, &driver);
+	if (r == EXIT_OK && driver.work->run != line->run)
+		return command_failed(line, EXIT_STATE, "watch the operation",
+				      "another one has taken its place; see cluster operation list");
+	return r ?: operation_watch(line, &driver);
+}

@@ -1,0 +1,38 @@
+#include "databases/engines/profile.h"
+
+#include "databases/core/settings.h"
+
+#define CONNECTOR_J_LIMITS "connectTimeout=2000&socketTimeout=30000&tcpKeepAlive=true"
+/* MariaDB's connectors do not look for the primary.  On a replica this assignment fails, and so the login. */
+#define CONNECTOR_J_PRIMARY "sessionVariables=tx_read_only=2*@@read_only"
+
+static void add_connection_strings(json_t *strings, const struct client_hosts *hosts)
+{
+	connection_string_add(strings, "Connector/J", "writers",
+			      "jdbc:mariadb:sequential://%s/?" CONNECTOR_J_PRIMARY "&" CONNECTOR_J_LIMITS,
+			      hosts->writers_with_port);
+	if (!hosts->readers)
+		return;
+	connection_string_add(strings, "Connector/J", "readers",
+			      "jdbc:mariadb:loadbalance://%s/?" CONNECTOR_J_LIMITS, hosts->readers_with_port);
+	connection_string_add(strings, "Connector/C", "readers", "--host=%s --connect-timeout=2",
+			      hosts->readers_with_port);
+}
+
+const struct engine_profile mariadb_profile = {
+	.name = "mariadb",
+	.title = "MariaDB",
+	.type = "PARHELION.mariadb_replica",
+	.data_dir = "/var/lib/mariadb-cluster/",
+	.lacks.access_rules = "--access is for PostgreSQL; MariaDB has its rules in its accounts",
+	.lacks.peer = "only PostgreSQL can follow a server outside the cluster",
+	.lacks.upgrade = "this command upgrades only PostgreSQL; for MariaDB, make a new database with the "
+			 "new version, and load a dump into it",
+	.lacks.slots = "MariaDB has none; a consumer of its binary log keeps its place as a GTID",
+	.lacks.fractions_of_seconds = "the log of MariaDB has whole seconds; leave out the fraction",
+	.lacks.several_acks = "A MariaDB commit waits for one replica at most.  ",
+	.idle = { "event_scheduler", "OFF", "events" },
+	.setting_loses_commits = settings_mariadb_loses_commits,
+	.add_connection_strings = add_connection_strings,
+	.client_advice = "Connector/C cannot find the primary; its writers need a load balancer.",
+};
