@@ -282,6 +282,7 @@ void acknowledge(uint32_t id, const json_t *answer)
 	if (ju_int(answer, "code", 1) == 0 && ju_bool(a, "forbidden", false))
 		fail("request %s at node%u has succeeded, but had to be refused", key, id);
 	change_answered(a, answer);
+	operation_request_answered(answer);
 	database_answered(id, (uint64_t)ju_int(answer, "client", 0), ju_int(answer, "code", 1));
 	w.drops += ju_int(answer, "code", 1) == 0 && ju_bool(a, "drops", false);
 	w.confirmed |= ju_int(answer, "code", 1) == 0 && ju_bool(a, "confirms", false);

@@ -92,6 +92,11 @@ void db_note_record(const struct replica_record *record)
 	for (size_t i = 0; winner->answered_term >= record->term && i < winner->answered.len; i++)
 		db.was_chosen[winner->answered.entry[i].id] |= winner->answered.entry[i].term < record->term;
 	db.newest_serial = MAX(db.newest_serial, record->serial);
+	if (db.takes_back && record->position.major == db.restored_major && record->term > db.loss_term) {
+		db.loss_term = record->term;
+		db.acked.len = db_common_length(&db.acked, &db.backup.log);
+		w.losses++;
+	}
 	if (record->forced <= db.loss_term)
 		return;
 	if (!db.loss_asked)
@@ -142,7 +147,8 @@ static void check_record(void)
 				    *record = &newest;
 	int64_t lacking = 0;
 
-	if (!role || db.is_async || record->serial < db.newest_serial || record->forced > db.loss_term ||
+	if (!role || db.is_async || db.takes_back || record->serial < db.newest_serial ||
+	    record->forced > db.loss_term ||
 	    strieq(rs_prop(rs_find(role->rg->rgm, INSTANCE), "Follows"), "TRUE"))
 		return;
 	FOR_EACH_NODE(id, record->members) {

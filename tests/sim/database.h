@@ -79,6 +79,10 @@ extern struct sim_database {
 	uint64_t newest_serial;		/* of the records that a keeper has seen */
 	bool loss_asked;
 	uint64_t next_repair;
+	/* Of the operation: */
+	struct db_copy backup;
+	uint64_t restored_major;
+	bool takes_back; /* so some nodes have older data on purpose */
 } db;
 
 /* database.c: the servers, their faults, and what must hold */
@@ -105,6 +109,12 @@ void db_wake_keeper(uint32_t id);
 void db_kill_keeper(uint32_t id); /* it starts again */
 void db_forget_keeper(uint32_t id);
 bool db_can_ask_cluster(uint32_t id);
+bool db_keeper_has_lock(uint32_t id);
+bool db_ask_for_copy(uint32_t id); /* false: no keeper runs */
+
+/* database_tools.c */
+void db_tools_begin(void);
+json_t *db_run_tool(uint32_t id, const char *tool, const char *input); /* its output; NULL: it fails */
 
 /* database_admin.c */
 bool db_removes_role(void);

@@ -34,6 +34,7 @@ static char *declare_properties(void)
 		{ "Handover", "" },
 		{ "Promotion", "" },
 		{ "Upgrade", "" },
+		{ "Backup", "/backups" },
 	};
 	struct buf text = { 0 };
 
@@ -44,13 +45,14 @@ static char *declare_properties(void)
 	return buf_take(&text);
 }
 
-static void put_type(json_t *disk, const char *name, const char *methods, const char *properties)
+static void put_type(json_t *disk, const char *vendor, const char *name, const char *methods,
+		     const char *properties)
 {
-	_cleanup_free_ char *table = xasprintf("rgm_rt_SIM.%s", name);
+	_cleanup_free_ char *table = xasprintf("rgm_rt_%s.%s", vendor, name);
 	_cleanup_free_ char *rtr =
-		xasprintf("RESOURCE_TYPE = %s; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim; %s %s"
+		xasprintf("RESOURCE_TYPE = %s; VENDOR_ID = %s; RT_BASEDIR = /opt/sim; %s %s"
 			  "{ PROPERTY = Failover_mode; DEFAULT = SOFT; } %s",
-			  name, methods, w.boots ? "INIT = init; BOOT = boot;" : "", properties);
+			  name, vendor, methods, w.boots ? "INIT = init; BOOT = boot;" : "", properties);
 
 	put_table(disk, table, ju_pack("{ss}", "rtr", rtr));
 }
@@ -61,8 +63,8 @@ void put_database(json_t *disk)
 
 	if (!has_database())
 		return;
-	put_type(disk, "instance", "START = start; STOP = stop;", properties);
-	put_type(disk, "role",
+	put_type(disk, "SIM", "instance", "START = start; STOP = stop;", properties);
+	put_type(disk, "PARHELION", "primary",
 		 "FAILOVER = TRUE; POSITION = position; PRENET_START = promote; STOP = demote; POSTNET_STOP "
 		 "= demote;",
 		 "");
@@ -73,7 +75,7 @@ void put_database(json_t *disk)
 	put_table(disk, "rgm_rg_" ROLES,
 		  ju_pack("{ss,ss,ss,ss,ss}", "rg.managed", "TRUE", "rg.prop.RG_affinities", "++" INSTANCES,
 			  "rg.prop.Failback", w.seed / 8 % 4 ? "FALSE" : "TRUE", "rs." ROLE ".type",
-			  "SIM.role", "rs." ROLE ".enabled", "TRUE"));
+			  "PARHELION.primary", "rs." ROLE ".enabled", "TRUE"));
 }
 
 static json_t *of_group(const char *op, const char *rg, const char *node)
@@ -83,8 +85,8 @@ static json_t *of_group(const char *op, const char *rg, const char *node)
 
 static json_t *add_role(void)
 {
-	return ju_pack("{ss,ss,ss,ss,sb}", "op", "resource_add", "rg", ROLES, "rs", ROLE, "type", "SIM.role",
-		       "enabled", true);
+	return ju_pack("{ss,ss,ss,ss,sb}", "op", "resource_add", "rg", ROLES, "rs", ROLE, "type",
+		       "PARHELION.primary", "enabled", true);
 }
 
 static json_t *accept_loss(const struct rgm_rs *rs)

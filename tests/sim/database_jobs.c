@@ -24,6 +24,8 @@ static void swap_copies(struct db_node *n)
 
 	n->data = n->spare;
 	n->spare = data;
+	if (data.disabled && n->data.log.len) /* the switch of an upgrade has chosen the converted data */
+		db.was_chosen[n->data.log.entry[n->data.log.len - 1].id] = true;
 }
 
 static void begin_job(uint32_t id, const struct keeper_action *a)

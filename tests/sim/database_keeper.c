@@ -30,7 +30,7 @@ static struct process {
 	uint64_t request, asking;
 	int request_result;
 	enum keeper_action_kind asked;
-	bool restart_is_due;
+	bool restart_is_due, copy_is_due;
 } processes[NODES_MAX + 1];
 
 static char *const names[PEER + 1] = { [1] = (char[]){ "node1" }, (char[]){ "node2" },
@@ -55,6 +55,20 @@ bool db_can_ask_cluster(uint32_t id)
 bool db_keeper_runs(uint32_t id)
 {
 	return processes[id].should_run;
+}
+
+bool db_keeper_has_lock(uint32_t id)
+{
+	return processes[id].keeper;
+}
+
+bool db_ask_for_copy(uint32_t id)
+{
+	for (processes[id].copy_is_due = true;
+	     processes[id].copy_is_due && processes[id].keeper && !w.failure[0];)
+		run_until(w.now + 10);
+	processes[id].copy_is_due = false;
+	return processes[id].keeper;
 }
 
 static void wake_at(uint32_t id, uint64_t at)
@@ -405,7 +419,8 @@ static void bring_event(uint32_t id)
 	} else if (keeper_awaits_winner(p->keeper, keeper_clock(id))) {
 		wake_at(id, w.now + rnd_range(10, 100));
 		step(id, &(struct keeper_event){ KEEPER_NEWS });
-	} else if (!w.calm && rnd_upto(500) == 0) {
+	} else if (p->copy_is_due || (!w.calm && rnd_upto(500) == 0)) {
+		p->copy_is_due = false;
 		serve(id, 0, KEEPER_RECOPY);
 	} else {
 		wake_at(id, p->tick_at);

@@ -55,7 +55,7 @@ static void report_sessions(void)
 }
 
 /* A node without a public network may have to end, which would be a second fault. */
-static bool plug_in_cables(void)
+bool plug_in_cables(void)
 {
 	for (uint32_t id = 1; id <= w.nodes && !w.failure[0]; id++)
 		if (!has_public_network(id) && (w.node[id].engine || await_recovery())) {

@@ -176,7 +176,7 @@ static void world_done(void)
 #define SEED_SECONDS_MAX 60u    /* of processor time; no seed needs this much */
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
-	     CHANGES, PLANS_UNDONE, STARTS_AHEAD, DROPS, HINTS, LONG_TOKENS, PAUSES,
+	     CHANGES, PLANS_UNDONE, STARTS_AHEAD, DROPS, HINTS, LONG_TOKENS, PAUSES, OPERATIONS_DONE, OPERATIONS_UNDONE,
 	     TOTALS };
 
 static void choose_timers(void)
@@ -298,6 +298,7 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	if (await_recovery()) {
 		check_dropped_node();
 		try_pauses();
+		try_operations();
 	}
 	memcpy(failure, w.failure, sizeof w.failure);
 	totals[DELIVERIES] += w.deliveries;
@@ -321,6 +322,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	totals[PROMOTIONS] += w.promotions;
 	totals[RECORDS] += w.records;
 	totals[LOSSES] += w.losses;
+	totals[OPERATIONS_DONE] += w.operations_done;
+	totals[OPERATIONS_UNDONE] += w.operations_undone;
 	world_done();
 	return !failure[0];
 }
@@ -430,6 +433,7 @@ int main(int argc, char **argv)
 		failed += !WIFEXITED(status) || WEXITSTATUS(status) != 0;
 	printf("databases: %" PRIu64 " commits, %" PRIu64 " promotions, %" PRIu64 " changes of the record, %" PRIu64 " accepted losses\n",
 	       totals[COMMITS], totals[PROMOTIONS], totals[RECORDS], totals[LOSSES]);
+	printf("operations: %" PRIu64 " done, %" PRIu64 " undone\n", totals[OPERATIONS_DONE], totals[OPERATIONS_UNDONE]);
 	printf("changes of several tables: %" PRIu64 " made, %" PRIu64 " plans undone, %" PRIu64 " starts ahead of a plan, %" PRIu64
 	       " nodes dropped\n", totals[CHANGES], totals[PLANS_UNDONE], totals[STARTS_AHEAD], totals[DROPS]);
 	printf("calm rings: %" PRIu64 " hints, %" PRIu64 " waits for the long token\n", totals[HINTS], totals[LONG_TOKENS]);

@@ -206,7 +206,7 @@ struct world {
 	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone, starts_ahead, drops;
 	uint64_t runs, pauses;          /* of methods; pauses that patience had to cover */
 	uint64_t hints, long_tokens;    /* how many gathers a hint has started; how many the end of the long token has */
-	uint64_t commits, promotions, records, losses;  /* of the database */
+	uint64_t commits, promotions, records, losses, operations_done, operations_undone;  /* of the database */
 	bool     verbose;
 	uint64_t seed;
 	char     failure[600];
@@ -344,6 +344,8 @@ char *end_database_method(uint32_t id, uint64_t run, int *code);                
 void database_answered(uint32_t id, uint64_t request, int64_t code);                    /* any request */
 json_t *database_request(uint32_t id, const char *node);                                /* of an administrator; may be NULL */
 void check_database_converged(void);
+void try_operations(void);
+void operation_request_answered(const json_t *answer);                                  /* any request */
 
 /* faults.c */
 void fault(void);
@@ -377,6 +379,7 @@ bool await_recovery(void);                              /* false: the seed has f
 
 /* pauses.c */
 void put_patience(json_t *infra);
+bool plug_in_cables(void);                              /* false: the seed has failed */
 void try_pauses(void);
 
 /* tally.c */
