@@ -200,6 +200,8 @@ int peer_compare(struct instance *in, uint32_t upstream, bool own, struct compar
 
 	if (r < 0)
 		return r;
+	if (!own && pg.upstream == PEER) /* nothing follows that would free this WAL sender of the peer */
+		pg_close(&pg.remote);
 	*ret = (struct comparison){ .fit = FIT_FOLLOWS };
 	pg_set_position(&ret->primary, facts.timeline, facts.lsn);
 	if (upstream == PEER && facts.in_recovery) {
