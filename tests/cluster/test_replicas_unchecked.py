@@ -36,7 +36,7 @@ def test_a_former_primary_is_closed_until_its_log_is_judged(make_cluster, reques
 
     def strand_a_row(number):
         assert doors() == [True, True]
-        run("clrg", "offline", "-n", ",".join(replicas), "db-instances-rg")
+        run("clresource", "disable", "-n", ",".join(replicas), "db", "db-primary")
         commit = db.lab.popen(old, *client, f"insert into {table} values ({number})",
                               stderr=subprocess.DEVNULL)
         until(lambda: db.sql(old, waiting) == "1", db.story)
@@ -46,7 +46,7 @@ def test_a_former_primary_is_closed_until_its_log_is_judged(make_cluster, reques
         until(lambda: not db.status().get("primary"), db.story)
         run("clrg", "offline", "db-rg")
         db.cluster.mend(60)
-        run("clrg", "online", "-n", ",".join(db.cluster.nodes()), "db-instances-rg")
+        run("clresource", "enable", "db", "db-primary")
         until(lambda: all(db.values(node).get("ready") == "yes" for node in db.cluster.nodes()), db.story)
         assert doors() == [False, False]
         assert "closed to clients" in db.story()
