@@ -74,7 +74,7 @@ PAIRS = {
     "rsyncd": ("conffile=/srv/#/rsyncd.conf", listener(873)),
     "tomcat": (f"{TOMCAT} catalina_pid=/run/tomcat#.pid statusurl=http://127.0.0.1:807#", listener(807)),
 }
-# type: properties with which the agent confuses the two, and the one to change.
+# By type: properties with which the agent confuses the two, and the one to change.
 # @: only the second has a prefix
 TWINS = {
     "SUNW.oracle": (f"{ORACLE} ORACLE_SID=@shop", "ORACLE_SID"),
