@@ -13,7 +13,7 @@ enum step_result create_start(struct runner *r)
 	if (group_why_offline(group) == REASON_GIVEN_UP)
 		return runner_fail(r, SCHA_ERR_FAIL, "resource group %s does not start: %s", group->name,
 				   group->why);
-	return group_bring_online(r, group->name) ?: elect_primary(r, NULL);
+	return group_bring_online(r, group->name) ?: elect_first_primary(r);
 }
 
 enum step_result create_end_adoption(struct runner *r)

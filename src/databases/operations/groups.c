@@ -169,3 +169,15 @@ enum step_result elect_primary(struct runner *r, const char *winner)
 					     "term", (json_int_t)election->term));
 	return await_primary(r);
 }
+
+/* A database that has never run will not start at a second attempt.  The refusal has the cause. */
+enum step_result elect_first_primary(struct runner *r)
+{
+	enum step_result result = elect_primary(r, NULL);
+
+	if (result == STEP_DONE || r->effect->request || !all_are_members(r) ||
+	    runner_request(r, online_request(r->db.role_config->group), NULL) != STEP_FAILED)
+		return result;
+	r->failure.is_refusal = false;
+	return STEP_FAILED;
+}

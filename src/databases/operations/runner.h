@@ -85,6 +85,7 @@ enum step_result group_delete(struct runner *r, const char *group);
 /* Asks for an election, and waits until there is a primary.  winner: NULL, or the node with the wanted data;
  * once it has answered, the commits of the other nodes are given up. */
 enum step_result elect_primary(struct runner *r, const char *winner);
+enum step_result elect_first_primary(struct runner *r);
 
 /* ---- waits.c; each fails if an instance stays faulted ---- */
 
