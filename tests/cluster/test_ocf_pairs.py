@@ -55,7 +55,7 @@ def listener(port):
     return rf"ss -Hltnp sport {port}# | grep -oP 'pid=\K\d+' | sort -n | grep -m1 ."
 
 
-# type: its properties, and a script that identifies the running server
+# By type: its properties, and a script that identifies the running server
 PAIRS = {
     "SUNW.oracle_server": (f"{ORACLE} ORACLE_SID=shop#", stand_in("shop")),
     "SUNW.oracle_listener": ("ORACLE_HOME=/opt/db LISTENER_NAME=ear#", stand_in("ear")),

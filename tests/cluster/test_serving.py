@@ -26,8 +26,8 @@ guest ok = yes
 NGINX = "events {}\nhttp { access_log off; server { listen 80; return 200; } }\n"
 MARIADB_SETUP = (f"cat >my.cnf; {ADD_USER}; "
                  "mariadb-install-db --defaults-file=$PWD/my.cnf --user=mysql --datadir=$PWD/data")
-# By type: its daemon, its options, a script that stores the configuration, that configuration, and a command of
-# sed after which the server runs but does not answer
+# By type: its daemon, its options, a script that stores the configuration, that configuration, and
+# a command of sed after which the server runs but does not answer
 SITES = {
     "nginx": ("nginx", "--port 80", "cat >nginx.conf", NGINX, "s/listen 80/listen 81/"),
     "samba": ("smbd", "--port 445", "cat >smb.conf; mkdir -m 700 state",

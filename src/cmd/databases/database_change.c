@@ -184,7 +184,8 @@ int cluster_database_restart(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	config = ju_dump(db.config->json);
-	order.goal = goal = xasprintf("%llx", (unsigned long long)hash_text(HASH_START, config));
+	goal = xasprintf("%llx", (unsigned long long)hash_text(HASH_START, config));
+	order.goal = goal;
 	if (operation_preempts(line, &db, &order, &r))
 		return r;
 	if (!db.primary)

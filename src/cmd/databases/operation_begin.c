@@ -33,10 +33,11 @@ bool operation_preempts(const struct cmdline *line, const struct database_view *
 	_cleanup_free_ char *why = xasprintf(OPERATION_BUSY_TEXT, open->kind, open->by, open->database);
 
 	*ret_code = client_need_current(line, what, db->cluster);
-	if (*ret_code == EXIT_OK && operation_is_open(open))
-		*ret_code = operation_look(line, &driver);
 	if (*ret_code != EXIT_OK || !operation_is_open(open))
 		return *ret_code != EXIT_OK;
+	*ret_code = operation_look(line, &driver);
+	if (*ret_code != EXIT_OK)
+		return true;
 	if (driver.operation->id == open->id && streq(open->kind, order->kind->name) && driver.work->json &&
 	    streq(driver.work->goal, order->goal ?: "")) {
 		(void)printf("%s has begun this %s already; it goes on.\n", open->by, open->kind);

@@ -156,7 +156,7 @@ int cluster_operation_cancel(const struct cmdline *given)
 	bool force = cmdline_has(&line, 'F');
 	int r = find_operation(&line, what, &driver);
 
-	if (r != EXIT_OK)
+	if (r != EXIT_OK || !driver.operation)
 		return r;
 	if (operation_is_open(driver.operation) && driver.work->is_final && !force)
 		return command_failed(&line, EXIT_STATE, what,

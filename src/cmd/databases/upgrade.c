@@ -18,10 +18,12 @@ static void run_done(struct upgrade_run *run)
 
 static int look(struct upgrade_run *run)
 {
-	int r = database_read(&run->line, "upgrade", &run->objects, &run->db);
+	struct database_view db;
+	int r = database_read(&run->line, "upgrade", &run->objects, &db);
 
 	if (r != EXIT_OK)
 		return r;
+	run->db = db;
 	run->state = database_upgrade(&run->db);
 	run->title = database_engine(&run->db)->title;
 	return upgrade_check_kind(run);
