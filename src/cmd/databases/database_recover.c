@@ -339,6 +339,7 @@ static int find_interrupted(struct restore *p)
 		if (state->has.term &&
 		    (p->into || record->term == state->term || record->major >= state->major)) {
 			facts->is_stopped = true;
+			facts->position = 1; /* nodes may have yielded */
 			facts->term = state->term;
 			facts->major = state->major;
 		}

@@ -72,12 +72,23 @@ enum step_result group_take_offline(struct runner *r, const char *name, bool is_
 	return runner_request(r, group_request("group_offline", name), cmd);
 }
 
+static bool is_yet_to_start(const struct runner *r, const struct group_status *group)
+{
+	FOR_ALL(on, group->nodes)
+		if (group_is_on(r, group->name, on->node))
+			return false;
+	return !r->scene->only_prints;
+}
+
+/* The request names all nodes.  Just after a reboot of the cluster, it would keep the others offline. */
 enum step_result group_set_online(struct runner *r, const char *group, const char *node, bool online)
 {
 	json_t *nodes;
 
 	if (group_is_on(r, group, node) == online)
 		return STEP_DONE;
+	if (is_yet_to_start(r, database_group(&r->db, group)))
+		return STEP_WAITS;
 	nodes = online ? ju_pack("[s]", node) : json_array();
 	FOR_ALL(on, database_group(&r->db, group)->nodes)
 		if (!streq(on->node, node) && group_is_on(r, group, on->node))

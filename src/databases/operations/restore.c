@@ -17,6 +17,8 @@ static enum step_result run_tool(struct runner *r, const char *node, const char 
 	json_t *request = tool_request(r);
 
 	ju_set_str(request, "do", action);
+	if (streq(action, "undo") && !r->facts->position) /* no node has the major, so none must skip it */
+		ju_set_int(request, "major", 0);
 	return runner_tool(r, &(struct tool_run){ "backup", node, action, runner_dump(r, request) }, ret);
 }
 
@@ -197,6 +199,8 @@ static enum step_result exchange(struct runner *r)
 	enum step_result result = need_no_election(r) ?: stop_groups(r);
 
 	result = result ?: run_tool(r, r->facts->node, "commit", NULL);
+	if (!result)
+		r->facts->position = 1; /* the first node may yield */
 	FOR_ALL(on, r->db.instances->nodes) {
 		if (result || streq(on->node, r->facts->node))
 			continue;
