@@ -16,11 +16,9 @@ struct call {
 };
 
 static struct process {
-	bool should_run;
 	struct keeper *keeper;
 	struct keeper_setup setup;
 	const struct keeper_effects *effects; /* whose action is due; NULL: the keeper waits for an event */
-	enum keeper_state state;
 	struct keeper_report pulse;
 	uint64_t due, tick_at;
 	uint64_t looked_at; /* view_fingerprint() at the last look */
@@ -31,6 +29,8 @@ static struct process {
 	int request_result;
 	enum keeper_action_kind asked;
 	bool restart_is_due, copy_is_due;
+	bool should_run;
+	enum keeper_state state;
 } processes[NODES_MAX + 1];
 
 static char *const names[PEER + 1] = { [1] = (char[]){ "node1" }, (char[]){ "node2" },

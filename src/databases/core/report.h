@@ -51,7 +51,7 @@ struct figure {
 #define COPY_NONE    "none"
 #define COPY_UNKNOWN "unknown"
 
-struct instance_report {
+struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): grouped by meaning */
 	char elected_by[REPORT_TEXT_BYTES]; /* the resource of the role; "": this is no database */
 	enum instance_role role;
 	enum readers serves;

@@ -93,7 +93,8 @@ int fitness_answer(struct instance *in, struct err *err)
 	asked.is_answered = true;
 	text_printf(asked.answer, sizeof asked.answer, "%s %s", asked.question, obstacle);
 	for (char *c = asked.answer; *c; c++)
-		*c = *c >= ' ' && *c <= '~' ? *c : '?';
+		if (*c < ' ' || *c > '~')
+			*c = '?';
 	return pg_configure(in, err);
 }
 
