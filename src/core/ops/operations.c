@@ -1,4 +1,4 @@
-/* Requests about the operations of replicated databases.  They keep the record, and know no steps. */
+/* The requests that store the record of a database operation.  The steps are in src/databases/operations. */
 #include <errno.h>
 
 #include "core/ccr/ccr.h"

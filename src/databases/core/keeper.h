@@ -132,7 +132,6 @@ enum keeper_action_kind {
 	DO_REFUSE_WRITES,
 	DO_PREPARE_STOP, /* end_ms -> yes: each commit in the log is acknowledged */
 	DO_END_SESSIONS, /* end_ms -> yes: no client is left */
-	DO_COUNT
 };
 
 struct keeper_action {

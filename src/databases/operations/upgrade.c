@@ -11,7 +11,7 @@ static struct major_upgrade plan_of(const struct runner *r)
 {
 	struct major_upgrade plan;
 
-	(void)upgrade_parse(r->facts->plan, &plan, NULL); /* the command has made it */
+	(void)upgrade_parse(r->facts->plan, &plan, NULL); /* upgrade_format() wrote the plan */
 	return plan;
 }
 

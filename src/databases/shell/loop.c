@@ -129,7 +129,7 @@ int keeper_print_position(struct instance *in, struct err *err)
 
 /* ---- the events ---- */
 
-/* A request interrupts what a tick asks of a database. */
+/* During a tick, a request of a method interrupts any query to a database server. */
 static void tick(struct shell *s)
 {
 	rest_notice_signs(s);
