@@ -57,9 +57,7 @@ static void hold_group(struct rgm_rg *rg, nodeset nodes, const struct rgm_hold *
 		if (RG_MASK_HERE & IN(on->state))
 			rg_because(rg, REASON_EVACUATED, FIELDS(.node = rgm_node_name(rg->rgm, hold->node), .detail = hold->why));
 	}
-	rg->all.intent_nodes &= ~nodes;
-	if (!rg->all.intent_nodes)
-		rg->all.intent = INTENT_NONE;
+	switch_without(rg, nodes);
 }
 
 /* The node is evacuated: for a while no group comes to it by itself. */

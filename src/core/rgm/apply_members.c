@@ -19,9 +19,7 @@ static void clear_node(struct rgm *rgm, uint32_t id)
 		election_forget_node(rg, id);
 		rg->all.on[id] = (struct rg_node){ .state = RG_OFFLINE };
 		rg->all.restart &= ~node_bit(id);
-		rg->all.intent_nodes &= ~node_bit(id);
-		if (!rg->all.intent_nodes)
-			rg->all.intent = INTENT_NONE;
+		switch_without(rg, node_bit(id));
 		for (size_t i = 0; i < rg->rs_count; i++)
 			rs_node_clear(&rg->rs[i]->all.on[id]);
 	}
