@@ -339,7 +339,8 @@ static int find_interrupted(struct restore *p)
 		if (state->has.term &&
 		    (p->into || record->term == state->term || record->major >= state->major)) {
 			facts->is_stopped = true;
-			facts->position = 1; /* nodes may have yielded */
+			facts->position =
+				record->term == state->term ? SOME_MAY_HAVE_YIELDED : ALL_HAVE_YIELDED;
 			facts->term = state->term;
 			facts->major = state->major;
 		}

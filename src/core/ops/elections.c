@@ -1,4 +1,5 @@
-/* Requests about elected resources: the primary changes its record; an administrator accepts a loss. */
+/* Requests about elected resources: the primary changes its record; a restore skips terms; an administrator
+ * accepts a loss. */
 #include <errno.h>
 #include <inttypes.h>
 
@@ -41,6 +42,29 @@ int start_record_write(struct rgm *rgm, struct op *op, struct core_update *u)
 	record.members = members;
 	record.acks = op->args.acks;
 	record.at = rgm->now_ms;
+	op->table = record_table(rs->name);
+	op->data = record_to_table(&record);
+	return 0;
+}
+
+/* As if the holder had won each election up to that term, and had never started. */
+int start_record_skip(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	const struct rgm_rs *rs = need_elected(rgm, op);
+	struct replica_record record;
+
+	if (!rs)
+		return -EINVAL;
+	record = record_of(rs);
+	if (!record.term || !rs->rg->all.admin_offline || rs->rg->all.elected || rs->rg->all.term ||
+	    rs->rg->president.election_tx[0])
+		return op_fail(op, SCHA_ERR_STATE,
+			       "resource %s must have a record, and its group must be switched off",
+			       rs->name);
+	if (op->args.term <= (int64_t)record.term || op->args.term > INT32_MAX)
+		return op_fail(op, SCHA_ERR_INVAL, "the new term must be between %" PRIu64 " and %d",
+			       record.term + 1, INT32_MAX);
+	record.term = (uint64_t)op->args.term;
 	op->table = record_table(rs->name);
 	op->data = record_to_table(&record);
 	return 0;

@@ -9,7 +9,7 @@
 
 #define RESTARTS_KEPT	   32 /* restart times remembered per resource and node */
 #define LOST_ROUTE_LEVEL   4u
-#define SWITCH_ENDS_LEVEL 4u
+#define SWITCH_ENDS_LEVEL  4u
 #define QUIESCE_ENDS_LEVEL 4u
 
 static void add_restart(json_t **times, int64_t at)
@@ -94,8 +94,8 @@ static void do_switch(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decis
 void switch_without(struct rgm_rg *rg, nodeset nodes)
 {
 	rg->all.intent_nodes &= ~nodes;
-	if (rg->rgm->level >= SWITCH_ENDS_LEVEL && rg->all.intent_nodes && !rg_nodes_in(rg, RG_MASK_PENDING) &&
-	    rg_nodes_in(rg, RG_MASK_ONLINE) == rg->all.intent_nodes) {
+	if (rg->rgm->level >= SWITCH_ENDS_LEVEL && rg->all.intent_nodes &&
+	    !rg_nodes_in(rg, RG_MASK_PENDING) && rg_nodes_in(rg, RG_MASK_ONLINE) == rg->all.intent_nodes) {
 		rg->all.intent_nodes = 0;
 		rg_raise_version(rg);
 	}

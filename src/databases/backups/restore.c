@@ -3,7 +3,7 @@
  *
  *     prepare   recovers a backup in DATA_DIR.restore, while the database runs
  *     commit    notes that the database is stopped for it
- *     yield     on the other nodes: their data count in no election until they have followed a primary
+ *     yield     on each node: its data count in no election until they have followed a primary
  *     install   exchanges the directories, or gives the data to a new database
  *     finish    forgets the restore
  *     undo      takes back yield and install, unless there has been an election since

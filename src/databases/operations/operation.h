@@ -44,6 +44,9 @@ extern const struct operation_kind operation_create, operation_add_node, operati
 	operation_upgrade_confirm, operation_restore, operation_restore_into, operation_restore_anew,
 	operation_follow, operation_promote, operation_handover;
 
+/* How far the exchange of a restore has come: `position` in its facts. */
+enum { NONE_HAS_YIELDED, SOME_MAY_HAVE_YIELDED, ALL_HAVE_YIELDED };
+
 /* With the database, its engine, the new version and the node of the old copy. */
 #define UPGRADE_CHOICE_TEXT                                                                          \
 	"Database %1$s runs %2$s %3$" PRId64 ".  The old copy stays on %4$s until you run one of:\n" \

@@ -3,6 +3,8 @@
  * work on the nodes. */
 #include "databases/operations/runner.h"
 
+#define OVERTAKEN "the database has had too many elections meanwhile; run the command again"
+
 static json_t *tool_request(const struct runner *r)
 {
 	const struct operation_facts *f = r->facts;
@@ -17,7 +19,7 @@ static enum step_result run_tool(struct runner *r, const char *node, const char 
 	json_t *request = tool_request(r);
 
 	ju_set_str(request, "do", action);
-	if (streq(action, "undo") && !r->facts->position) /* no node has the major, so none must skip it */
+	if (streq(action, "undo") && r->facts->position == NONE_HAS_YIELDED)
 		ju_set_int(request, "major", 0);
 	return runner_tool(r, &(struct tool_run){ "backup", node, action, runner_dump(r, request) }, ret);
 }
@@ -103,10 +105,9 @@ static enum step_result prove(struct runner *r)
 	if (result)
 		return result;
 	if (!major)
-		return runner_fail(
-			r, SCHA_ERR_STATE,
-			"the database has had too many elections meanwhile; run the command again");
+		return runner_fail(r, SCHA_ERR_STATE, OVERTAKEN);
 	r->facts->major = major;
+	r->facts->term = r->db.role->election.term + major - used; /* would give that major */
 	r->facts->had_primary |= r->db.primary != NULL;
 	r->facts->was_off = database_group(&r->db, r->db.role_config->group)->admin_offline;
 	return STEP_DONE;
@@ -121,16 +122,16 @@ static bool is_stopped(const struct runner *r)
 
 static bool has_had_election(const struct runner *r)
 {
-	return r->facts->is_stopped && r->db.role->election.record.term != r->facts->term;
+	return r->facts->is_stopped && r->db.role->election.record.term > r->facts->term;
 }
 
-/* Once the former data are back, their promotions give higher majors, too. */
+/* Promotions of the former data give higher majors, too. */
 static bool is_elected(const struct runner *r)
 {
 	int64_t major = r->db.role->election.record.major;
+	bool has_no_rival = !runner_undoes(r) && r->facts->position == ALL_HAVE_YIELDED;
 
-	return has_had_election(r) &&
-	       (runner_undoes(r) ? major == r->facts->major : major >= r->facts->major);
+	return has_had_election(r) && (has_no_rival ? major >= r->facts->major : major == r->facts->major);
 }
 
 /* A reboot of the cluster starts the groups, whatever the step is. */
@@ -159,10 +160,34 @@ static enum step_result start_groups(struct runner *r, const char *winner)
 static enum step_result stop(struct runner *r)
 {
 	enum step_result result = need_node(r) ?: stop_groups(r);
+	int64_t term = r->db.role->election.record.term;
 
-	r->facts->term = r->db.role->election.record.term;
-	r->facts->is_stopped = result == STEP_DONE;
-	return result;
+	if (result)
+		return result;
+	if (!term || r->db.cluster->level < OPERATION_LEVEL)
+		r->facts->term = term;
+	else if (term >= r->facts->term)
+		return runner_fail(r, SCHA_ERR_STATE, OVERTAKEN);
+	r->facts->is_stopped = true;
+	return STEP_DONE;
+}
+
+static bool is_in_own_term(const struct runner *r)
+{
+	return r->facts->is_stopped && r->db.role->election.record.term == r->facts->term;
+}
+
+/* From then on each promotion gives a major above that of the recovered data, also on a node that is down
+ * now. */
+static enum step_result skip_terms(struct runner *r)
+{
+	if (is_in_own_term(r))
+		return STEP_DONE;
+	return runner_request(r,
+			      ju_pack("{ss,ss,sI}", "op", "record_skip", "rs", r->db.role->name, "term",
+				      (json_int_t)r->facts->term),
+			      NULL)
+		       ?: STEP_WAITS;
 }
 
 /* Until an election is over, each node that returns gets its former data back, too. */
@@ -171,7 +196,7 @@ static enum step_result go_back(struct runner *r)
 	enum step_result result = STEP_DONE;
 
 	FOR_ALL(on, r->db.instances->nodes) {
-		if (!r->facts->is_stopped || has_had_election(r) || !database_has_member(&r->db, on->node))
+		if (!is_in_own_term(r) || !database_has_member(&r->db, on->node))
 			continue;
 		if (!result && !runner_has_run(r, &(struct tool_run){ "backup", on->node, "undo" }))
 			result = stop_groups(r);
@@ -193,22 +218,25 @@ static enum step_result install(struct runner *r)
 	return result;
 }
 
-/* The other nodes yield first, so that they know the major of the restored data if their node is lost. */
+static enum step_result yield(struct runner *r, const char *node)
+{
+	if (database_has_member(&r->db, node))
+		return run_tool(r, node, "yield", NULL);
+	runner_note(r, "%s is not a member; it gets a new copy when it returns", node);
+	return STEP_DONE;
+}
+
 static enum step_result exchange(struct runner *r)
 {
-	enum step_result result = need_no_election(r) ?: stop_groups(r);
+	enum step_result result = need_no_election(r) ?: stop_groups(r) ?: skip_terms(r);
 
 	result = result ?: run_tool(r, r->facts->node, "commit", NULL);
 	if (!result)
-		r->facts->position = 1; /* the first node may yield */
-	FOR_ALL(on, r->db.instances->nodes) {
-		if (result || streq(on->node, r->facts->node))
-			continue;
-		if (database_has_member(&r->db, on->node))
-			result = run_tool(r, on->node, "yield", NULL);
-		else
-			runner_note(r, "%s is not a member; it gets a new copy when it returns", on->node);
-	}
+		r->facts->position = r->facts->position ?: SOME_MAY_HAVE_YIELDED;
+	FOR_ALL(on, r->db.instances->nodes)
+		result = result ?: yield(r, on->node);
+	if (!result)
+		r->facts->position = ALL_HAVE_YIELDED;
 	return result ?: install(r);
 }
 

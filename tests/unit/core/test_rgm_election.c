@@ -329,6 +329,22 @@ static void test_refusals(void **state)
 	refused("{'op':'accept_loss','rs':'r','term':2}", SCHA_ERR_STATE, "node1 has all commits");
 }
 
+static void test_terms_are_skipped_only_while_the_group_is_off(void **state)
+{
+	json_t *infrastructure;
+
+	begin();
+	infrastructure = json_deep_copy(world_table("infrastructure"));
+	infra_set_cluster(infrastructure, CLUSTER_LEVEL, "4");
+	world_load("infrastructure", infrastructure);
+	refused("{'op':'record_skip','rs':'r','term':20}", SCHA_ERR_STATE, "switched off");
+	must(OFF("g"));
+	must("{'op':'record_skip','rs':'r','term':20}");
+	refused("{'op':'record_skip','rs':'r','term':19}", SCHA_ERR_INVAL, "between 21 and");
+	must(BRING("g"));
+	assert_int_equal(record().term, 21);
+}
+
 static void test_level_1_has_no_elections(void **state)
 {
 	world_new(2, "g: a svc");
