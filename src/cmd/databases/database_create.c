@@ -329,8 +329,9 @@ static int configure_and_start(struct plan *p, const struct cmdline *patient)
 {
 	const char *groups[] = { p->group, p->instances_group,
 				 cmdline_has(p->line, OPT_READERS) ? p->readers_group : "", NULL };
+	bool has_started = false;
 	const struct operation_order order = {
-		&operation_create, .replaces = true,
+		&operation_create, .replaces = true, .ret_is_final = &has_started,
 		.facts = { .node = p->first, .groups = { (char **)groups, ARRAY_SIZE(groups) - 1 } }
 	};
 	_cleanup_(objects_done) struct objects objects = { 0 };
@@ -350,6 +351,8 @@ static int configure_and_start(struct plan *p, const struct cmdline *patient)
 			     "and run: clresourcegroup online -eM %s; clresource set -p First_node= -p "
 			     "Adopt=FALSE %s",
 			     p->first, p->group, p->name);
+	if (p->line->batch->changed && !has_started && (r == EXIT_TIMEOUT || exit_is_hopeless(r)))
+		return EXIT_NUMBER + 1; /* as released */
 	return r;
 }
 

@@ -11,6 +11,7 @@ struct operation_order {
 	const char *goal; /* equal in two commands that ask for the same; NULL: they all do */
 	bool replaces;	  /* an open operation of another kind or goal */
 	struct operation_facts facts;
+	bool *ret_is_final; /* it was seen past its point of no return; may be NULL */
 };
 
 /* For the checks and questions before an operation: only the option --deadline limits them. */

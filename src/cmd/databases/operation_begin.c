@@ -108,5 +108,8 @@ int operation_run(const struct cmdline *line, const struct database_view *db,
 	if (r == EXIT_OK && driver.work->run != line->run)
 		return command_failed(line, EXIT_STATE, "watch the operation",
 				      "another one has taken its place; see cluster operation list");
-	return r ?: operation_watch(line, &driver);
+	r = r ?: operation_watch(line, &driver);
+	if (order->ret_is_final)
+		*order->ret_is_final = driver.work && driver.work->is_final;
+	return r;
 }
