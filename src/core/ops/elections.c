@@ -56,11 +56,12 @@ int start_record_skip(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (!rs)
 		return -EINVAL;
 	record = record_of(rs);
-	if (!record.term || !rs->rg->all.admin_offline || rs->rg->all.elected || rs->rg->all.term ||
+	if (!record.term || !rs->rg->all.admin_offline || rs->rg->all.elected ||
 	    rs->rg->president.election_tx[0])
 		return op_fail(op, SCHA_ERR_STATE,
 			       "resource %s must have a record, and its group must be switched off",
 			       rs->name);
+	record.term = MAX(record.term, rs->rg->all.term);
 	if (op->args.term <= (int64_t)record.term || op->args.term > INT32_MAX)
 		return op_fail(op, SCHA_ERR_INVAL, "the new term must be between %" PRIu64 " and %d",
 			       record.term + 1, INT32_MAX);

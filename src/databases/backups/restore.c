@@ -114,7 +114,8 @@ static int read_terms(const struct instance *in, struct terms *ret, struct err *
 	if (ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(in->m, "Role", "")),
 		     get_resource_reply, &role, err) != SCHA_ERR_NOERR)
 		return -EIO;
-	*ret = (struct terms){ role->election.term, role->election.record.term, role->election.record.major };
+	*ret = (struct terms){ MAX(role->election.term, role->election.record.term),
+			       role->election.record.term, role->election.record.major };
 	return 0;
 }
 

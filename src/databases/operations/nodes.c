@@ -235,9 +235,21 @@ const struct operation_kind operation_add_node = { "add-node", "add a node to", 
 
 /* ---- recopy ---- */
 
+/* A reboot makes the keeper forget the request.  So the step lasts until the data are given up, or are new.
+ */
 static enum step_result ask_for_copy(struct runner *r)
 {
-	return runner_tool(r, &(struct tool_run){ "recopy", r->facts->node }, NULL);
+	enum step_result result = runner_tool(r, &(struct tool_run){ "recopy", r->facts->node }, NULL);
+	const struct instance_report report = database_report(&r->db, r->facts->node);
+
+	if (result || report.complete == SAID_NO)
+		return result;
+	if (report.role == INSTANCE_PRIMARY)
+		return runner_fail(
+			r, SCHA_ERR_STATE,
+			"%s has become the primary meanwhile; switch to another node, and repeat the command",
+			r->facts->node);
+	return await_node(r);
 }
 
 static enum step_result await_copy(struct runner *r)

@@ -99,6 +99,7 @@ static enum step_result discard(struct runner *r)
 
 static enum step_result prove(struct runner *r)
 {
+	const struct election *election = &r->db.role->election;
 	int64_t used = 0, major = 0;
 	enum step_result result = need_node(r) ?: survey(r, &used, &major);
 
@@ -107,7 +108,8 @@ static enum step_result prove(struct runner *r)
 	if (!major)
 		return runner_fail(r, SCHA_ERR_STATE, OVERTAKEN);
 	r->facts->major = major;
-	r->facts->term = r->db.role->election.term + major - used; /* would give that major */
+	r->facts->term =
+		MAX(election->term, election->record.term) + major - used; /* would give that major */
 	r->facts->had_primary |= r->db.primary != NULL;
 	r->facts->was_off = database_group(&r->db, r->db.role_config->group)->admin_offline;
 	return STEP_DONE;

@@ -375,6 +375,7 @@ int main(void)
 		T(test_a_deleted_resource_leaves_nothing),
 		T(test_the_removal_of_a_record_is_repeated),
 		T(test_refusals),
+		T(test_terms_are_skipped_only_while_the_group_is_off),
 		T(test_level_1_has_no_elections),
 	};
 
