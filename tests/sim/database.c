@@ -97,6 +97,13 @@ void db_note_record(const struct replica_record *record)
 		db.acked.len = db_common_length(&db.acked, &db.backup.log);
 		w.losses++;
 	}
+	if (db.goes_back && winner->answered_term == record->term &&
+	    winner->answered_version < db.backup.version) {
+		db.goes_back = false;
+		db.loss_term = record->term;
+		db.acked.len = db_common_length(&db.acked, &winner->answered);
+		w.losses++;
+	}
 	if (record->forced <= db.loss_term)
 		return;
 	if (!db.loss_asked)
@@ -255,32 +262,6 @@ void db_end_server(uint32_t id)
 		db.node[k].server.known[id] = 0;
 }
 
-/* The peer writes, then hands over, and may later be promoted by force. */
-static void work_as_peer(void)
-{
-	struct db_node *p = &db.peer;
-
-	if (!w.calm && chance(1))
-		p->lags_until = w.now + rnd_range(100, 2000);
-	if (p->server.promoted && chance(20))
-		db_write(PEER);
-	if (p->server.promoted && !p->stance.offer.ticket && db.newest_serial &&
-	    rnd_upto(w.calm ? 10 : 60) == 0) {
-		trace("the peer hands over after %zu entries", p->data.log.len);
-		p->stance.offer = (struct offer){ DB_TICKET, 1, p->data.log.len, 5 };
-		p->server.promoted = false;
-		db.acked = p->data.log;
-		db.last_major = 4;
-		for (uint32_t id = 1; id <= w.nodes; id++)
-			if (db.node[id].server.upstream == PEER)
-				db.node[id].server.receiver++;
-	} else if (!p->server.promoted && db.last_term && !w.calm && rnd_upto(200) == 0) {
-		trace("the peer is promoted by force");
-		p->server.promoted = true;
-		p->server.major = 1000;
-	}
-}
-
 /* ---- faults ---- */
 
 static void lose_data(uint32_t id)
@@ -347,7 +328,7 @@ void database_step(uint32_t keeper)
 	}
 	schedule(w.now + rnd_range(5, 80), EV_DATABASE, 0, 0, NULL);
 	if (db.has_peer)
-		work_as_peer();
+		db_work_as_peer();
 	for (uint32_t id = 1; id <= w.nodes; id++) {
 		work(id);
 		if (!w.calm)

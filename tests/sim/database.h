@@ -10,7 +10,13 @@
 #define ROLES	  "vr"
 #define ROLE	  "vr-primary"
 
-enum { DB_LOG_MAX = 2048, DB_ENTRIES_MAX = 8192, DB_FIRST_VERSION = 15, DB_TICKET = 7 };
+enum {
+	DB_LOG_MAX = 2048,
+	DB_ENTRIES_MAX = 8192,
+	DB_FIRST_VERSION = 15,
+	DB_TICKET = 7,
+	DB_UNSEEN_MAJORS = 100
+};
 
 /* The minor position is the length. */
 struct db_log {
@@ -59,16 +65,17 @@ struct db_node {
 		uint64_t ends_at;
 	} job;
 	struct stance stance;
-	uint64_t lags_until, unfit_until;
+	uint64_t lags_until, unfit_until, copied_at;
 	uint32_t seen_term; /* of the role, at the keeper's last look */
 	uint32_t answered_term;
 	struct db_log answered; /* its log then */
+	int64_t answered_version;
 };
 
 extern struct sim_database {
 	struct db_node node[NODES_MAX + 1], peer;
 	struct engine_traits traits;
-	bool is_async, has_peer;
+	bool is_async, has_peer, peer_awaits_commands;
 	struct db_log acked;
 	bool was_chosen[DB_ENTRIES_MAX]; /* by id: it is acknowledged, or the winner of a later election has
 					    had it */
@@ -83,6 +90,7 @@ extern struct sim_database {
 	struct db_copy backup;
 	uint64_t restored_major;
 	bool takes_back; /* so some nodes have older data on purpose */
+	bool goes_back;	 /* until the old version has won an election */
 } db;
 
 /* database.c: the servers, their faults, and what must hold */
@@ -103,6 +111,7 @@ int db_act_on_data(uint32_t id, const struct keeper_action *action, struct keepe
 void db_identity(const struct db_copy *copy, char ret[static IDENTITY_BYTES]);
 
 /* database_keeper.c: the process of the keeper, and the methods */
+extern char *const db_names[PEER + 1];
 const struct rgm_rs *db_role(uint32_t id); /* as the node knows it; NULL: deleted, or no member */
 bool db_keeper_runs(uint32_t id);
 void db_wake_keeper(uint32_t id);
@@ -112,11 +121,18 @@ bool db_can_ask_cluster(uint32_t id);
 bool db_keeper_has_lock(uint32_t id);
 bool db_ask_for_copy(uint32_t id); /* false: no keeper runs */
 
+/* database_peer.c */
+void db_work_as_peer(void);
+void db_make_peer_follow(void);
+void db_promote_peer(uint32_t major);
+json_t *db_report_on_peer(uint32_t id); /* the tool "peer" */
+
 /* database_tools.c */
 void db_tools_begin(void);
 json_t *db_run_tool(uint32_t id, const char *tool, const char *input); /* its output; NULL: it fails */
 
 /* database_admin.c */
+json_t *db_add_role(void); /* the request */
 bool db_removes_role(void);
 bool db_begins_restored(void);
 void db_write_wrongly(uint32_t id);

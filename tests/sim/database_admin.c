@@ -30,6 +30,7 @@ static char *declare_properties(void)
 		{ "Max_loss", "1" },
 		{ "Follows", db.has_peer ? "TRUE" : "FALSE" },
 		{ "Peer", db.has_peer ? "peer" : "" },
+		{ "Adopt", "FALSE" },
 		{ "Ticket", "0" },
 		{ "Handover", "" },
 		{ "Promotion", "" },
@@ -83,7 +84,7 @@ static json_t *of_group(const char *op, const char *rg, const char *node)
 	return ju_pack("{ss,ss,so*}", "op", op, "rg", rg, "nodes", node ? ju_pack("[s]", node) : NULL);
 }
 
-static json_t *add_role(void)
+json_t *db_add_role(void)
 {
 	return ju_pack("{ss,ss,ss,ss,sb}", "op", "resource_add", "rg", ROLES, "rs", ROLE, "type",
 		       "PARHELION.primary", "enabled", true);
@@ -127,7 +128,7 @@ json_t *database_request(uint32_t id, const char *node)
 	if (!engine_is_ready(w.node[id].engine) || !chance(60))
 		return NULL;
 	if (!rs)
-		return add_role();
+		return db_add_role();
 	if (!switch_nodes(rs, &rs->enabled))
 		return chance(70) ? ju_pack("{ss,ss}", "op", "resource_remove", "rs", ROLE)
 				  : of_group("group_bring", ROLES, NULL);
@@ -179,7 +180,7 @@ void db_repair(void)
 		return;
 	db.next_repair = w.now + 1500;
 	if (!rs)
-		admin_request(id, add_role(), NULL);
+		admin_request(id, db_add_role(), NULL);
 	else if (rs->rg->all.admin_offline || !switch_nodes(rs, &rs->enabled))
 		admin_request(id, of_group("group_bring", ROLES, NULL), NULL);
 	else if (rs->rg->all.term && accepts_losses())

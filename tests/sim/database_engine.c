@@ -56,6 +56,7 @@ static int read_position(uint32_t id, struct log_position *ret)
 	*ret = db_position(&n->data.log);
 	ret->differs = db.traits.asks_for_position && goes_wrong();
 	n->answered = n->data.log;
+	n->answered_version = n->data.version;
 	n->answered_term = n->seen_term;
 	return 0;
 }

@@ -84,6 +84,8 @@ static int finish_job(struct db_node *n)
 		return finish_upgrade_job(n);
 	if (n->job.kind == JOB_CREATE && !n->data.version)
 		db_make_data(&n->data, DB_FIRST_VERSION);
+	if (n->job.kind == JOB_COPY)
+		n->copied_at = w.now;
 	return n->job.kind >= JOB_REWIND ? fetch(&n->data, db_node(n->job.source)) : 0;
 }
 

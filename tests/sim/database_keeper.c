@@ -33,9 +33,10 @@ static struct process {
 	enum keeper_state state;
 } processes[NODES_MAX + 1];
 
-static char *const names[PEER + 1] = { [1] = (char[]){ "node1" }, (char[]){ "node2" },
-				       (char[]){ "node3" },	  (char[]){ "node4" },
-				       (char[]){ "node5" },	  [PEER] = (char[]){ "peer" } };
+char *const db_names[PEER + 1] = {
+	[1] = (char[]){ "node1" }, (char[]){ "node2" }, (char[]){ "node3" },
+	(char[]){ "node4" },	   (char[]){ "node5" }, [PEER] = (char[]){ "peer" }
+};
 
 const struct rgm_rs *db_role(uint32_t id)
 {
@@ -390,7 +391,7 @@ static void go_without_keeper(uint32_t id, struct call *call)
 	struct process *p = &processes[id];
 
 	if (p->should_run || (call && call->kind == KEEPER_POSITION)) {
-		p->setup = (struct keeper_setup){ id, names, INSTANCE, ROLE, "/data", db.traits };
+		p->setup = (struct keeper_setup){ id, db_names, INSTANCE, ROLE, "/data", db.traits };
 		p->keeper = keeper_new(&p->setup);
 		p->tick_at = p->should_run;
 		serve(id, p->should_run ? 0 : call->run, p->should_run ? KEEPER_BEGIN : KEEPER_POSITION);

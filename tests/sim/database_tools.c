@@ -111,6 +111,8 @@ json_t *db_run_tool(uint32_t id, const char *tool, const char *input)
 	_cleanup_json_ json_t *request = json_loads(input, 0, NULL);
 	const char *action = ju_str(request, "do", "");
 
+	if (streq(tool, "peer"))
+		return db_report_on_peer(id);
 	if (streq(tool, "backup"))
 		return run_backup_tool(id, action, request);
 	if (streq(tool, "recopy") ? !db_ask_for_copy(id) : streq(action, "clean") && !clean_upgrade(id))

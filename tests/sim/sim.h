@@ -344,7 +344,7 @@ char *end_database_method(uint32_t id, uint64_t run, int *code);                
 void database_answered(uint32_t id, uint64_t request, int64_t code);                    /* any request */
 json_t *database_request(uint32_t id, const char *node);                                /* of an administrator; may be NULL */
 void check_database_converged(void);
-void try_operations(void);
+void try_operations(bool sweeps);
 void operation_request_answered(const json_t *answer);                                  /* any request */
 
 /* faults.c */

@@ -1,0 +1,54 @@
+/* Operations on a database that has recovered.  Their steps are those of src/databases/operations. */
+#pragma once
+#include "database.h"
+#include "databases/operations/operation.h"
+
+#define OPERATION_MS 150000 /* with its faults */
+#define LOOK_MS	     250
+
+/* ---- database_runner.c: the runner, and its faults ---- */
+
+enum mishap {
+	POWER_CUT,
+	RUNNER_CRASHES,
+	NODE_CRASHES,
+	RUNNER_ENDS,
+	CANCELLATION,
+	TOOLS_FAIL,
+	RIVALS,
+	MISHAP_COUNT
+};
+
+/* What the president had at the last look. */
+extern struct db_sight {
+	struct operation_scene scene;
+	struct database_view view;
+	const struct operation_status *operation;
+} seen;
+
+bool db_look(void); /* false: there is no president now */
+bool db_await(bool (*holds)(void), uint64_t ms);
+int64_t db_ask(json_t *request); /* its code; SCHA_ERR_RECONF: no answer */
+/* Calls meanwhile() when the effect is on its way.  False: the operation only waits. */
+bool db_take_turn(void (*meanwhile)(void));
+void db_cause(enum mishap mishap);
+void db_end_runner(void);
+void db_runner_done(void);
+
+/* ---- database_commands.c: when a kind may begin, and how its result looks ---- */
+
+enum { DB_COMMANDS = 13 };
+
+extern const struct db_command {
+	const struct operation_kind *kind;
+	unsigned effects; /* about so many it has */
+	bool (*is_allowed)(const char *node);
+	bool (*shows)(const char *node);     /* true if it is done, and only then; may be NULL */
+	void (*set_scene)(const char *node); /* may be NULL */
+	bool loses;
+} db_commands[DB_COMMANDS];
+
+struct db_node *db_node_named(const char *name);
+const char *db_choose_node(const struct db_command *command); /* NULL: it is not allowed now */
+bool db_begin(const struct db_command *command, const char *node);
+const struct db_command *db_replacement(void); /* that may end the open operation now, or NULL */
