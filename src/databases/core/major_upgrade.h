@@ -27,7 +27,7 @@ struct major_upgrade {
 	int64_t from, to; /* major versions */
 	int64_t began;	  /* seconds of the wall clock; it tells one upgrade from the next */
 	int64_t end;	  /* the last checkpoint of the old primary; 0: there was no switch */
-	int64_t term;	  /* of the record when the database went back */
+	int64_t term;	  /* the last election that had begun when the database went back */
 	char identity[UPGRADE_TEXT_BYTES];			       /* of the old data */
 	char node[UPGRADE_TEXT_BYTES];				       /* converts its data */
 	char kept[UPGRADE_TEXT_BYTES];				       /* keeps its old data */

@@ -14,6 +14,9 @@ void role_check_elected(struct keeper *k)
 		(void)err_set(&k->err, -EPERM, "this node was not elected");
 	else if (k->role.term == k->holder.term || holds_role(k))
 		(void)err_set(&k->err, -EPERM, "each promotion needs an election of its own");
+	else if (k->view.upgrade.phase == UPGRADE_BACK && k->view.upgrade.end &&
+		 k->role.term == k->view.upgrade.term)
+		(void)err_set(&k->err, -EPERM, "this election began before the upgrade was taken back");
 	else if (has_job(k))
 		(void)err_set(&k->err, -ENODATA, "this node is %s", keeper_states[k->state].meaning);
 }

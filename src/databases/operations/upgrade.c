@@ -48,7 +48,7 @@ static enum step_result enter(struct runner *r, enum upgrade_phase phase)
 	if (phase_of(r) == phase)
 		return STEP_DONE;
 	u.phase = phase;
-	u.term = phase == UPGRADE_BACK ? r->db.role->election.record.term : 0;
+	u.term = phase == UPGRADE_BACK ? r->db.role->election.term : 0;
 	return need_phase(r, phase_of(r)) ?: store(r, &u);
 }
 
@@ -139,7 +139,7 @@ static bool swaps_data(const struct runner *r, const char *node)
 static enum step_result start_old_version(struct runner *r)
 {
 	const struct major_upgrade u = database_upgrade(&r->db);
-	const char *winner = u.end && r->db.role->election.record.term == u.term ? u.kept : NULL;
+	const char *winner = u.end && r->db.role->election.record.term <= u.term ? u.kept : NULL;
 	bool swaps = swaps_data(r, u.node) || swaps_data(r, u.kept);
 	enum step_result result;
 
