@@ -119,7 +119,7 @@ void db_kill_keeper(uint32_t id); /* it starts again */
 void db_forget_keeper(uint32_t id);
 bool db_can_ask_cluster(uint32_t id);
 bool db_keeper_has_lock(uint32_t id);
-bool db_ask_for_copy(uint32_t id); /* false: no keeper runs */
+bool db_ask_for_copy(uint32_t id); /* false: it is refused */
 
 /* database_peer.c */
 void db_work_as_peer(void);

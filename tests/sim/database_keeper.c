@@ -29,6 +29,7 @@ static struct process {
 	int request_result;
 	enum keeper_action_kind asked;
 	bool restart_is_due, copy_is_due;
+	enum said copy_answer;
 	bool should_run;
 	enum keeper_state state;
 } processes[NODES_MAX + 1];
@@ -65,11 +66,13 @@ bool db_keeper_has_lock(uint32_t id)
 
 bool db_ask_for_copy(uint32_t id)
 {
-	for (processes[id].copy_is_due = true;
-	     processes[id].copy_is_due && processes[id].keeper && !w.failure[0];)
+	struct process *p = &processes[id];
+
+	p->copy_answer = SAID_UNKNOWN;
+	for (p->copy_is_due = true; p->copy_answer == SAID_UNKNOWN && p->keeper && !w.failure[0];)
 		run_until(w.now + 10);
-	processes[id].copy_is_due = false;
-	return processes[id].keeper;
+	p->copy_is_due = false;
+	return p->copy_answer == SAID_YES;
 }
 
 static void wake_at(uint32_t id, uint64_t at)
@@ -355,6 +358,8 @@ static void act(uint32_t id)
 		step(id, &event);
 	} else if (a->what == DO_ANSWER) {
 		answer(id, p->served ? find_call(p, p->served) : NULL, a->ok, a->text);
+		if (!p->served && !p->copy_is_due && p->copy_answer == SAID_UNKNOWN)
+			p->copy_answer = a->ok ? SAID_YES : SAID_NO;
 		if (p->tick_at)
 			step(id, &event);
 		else

@@ -53,6 +53,7 @@ int start_record_skip(struct rgm *rgm, struct op *op, struct core_update *u)
 	const struct rgm_rs *rs = need_elected(rgm, op);
 	struct replica_record record;
 
+	op->rg[0] = '\0'; /* nothing changes for the group, so the answer does not wait for it */
 	if (!rs)
 		return -EINVAL;
 	record = record_of(rs);

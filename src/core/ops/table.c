@@ -141,7 +141,7 @@ static const struct op_kind kinds[] = {
 	{ { "accept_loss", "rs term", "an election that waits takes the best node that has answered, which may lack commits; needs level 2",
 	    CONFIG }, start_accept_loss, outcome_online, .level = 2 },
 	{ { "record_skip", "rs term", "raises the term of the record while its group is switched off; needs level 4", CONFIG }, start_record_skip,
-	  outcome_none, .level = 4 },
+	  outcome_none, .level = 4, .ignores_group = true },
 	{ { "operation_begin", "rs kind work base force?", "begins an operation of a database; base: the serial of its last one, or 0; force: "
 	    "replaces an open one; cluster-operate may begin a restart; needs level 4", CONFIG }, start_operation_begin, outcome_none, .level = 4,
 	  .ignores_group = true },

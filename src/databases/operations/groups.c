@@ -1,7 +1,8 @@
 /* Steps that start, stop and change the groups of a database.  Pure. */
 #include "databases/operations/runner.h"
 
-#define ACCEPT_MS 200 /* between two attempts to accept a loss */
+#define ACCEPT_MS 200	/* between two attempts to accept a loss */
+#define BOOT_MS	  10000 /* from the join of a node to the start of its instance */
 
 bool group_has_node(const struct runner *r, const char *group, const char *node)
 {
@@ -72,22 +73,28 @@ enum step_result group_take_offline(struct runner *r, const char *name, bool is_
 	return runner_request(r, group_request("group_offline", name), cmd);
 }
 
-static bool is_yet_to_start(const struct runner *r, const struct group_status *group)
+static bool is_yet_to_start(struct runner *r, const struct group_status *group, const char *node)
 {
-	FOR_ALL(on, group->nodes)
-		if (group_is_on(r, group->name, on->node))
-			return false;
-	return !r->scene->only_prints;
+	bool runs = false, lacks_member = false;
+
+	FOR_ALL(on, group->nodes) {
+		runs |= group_is_on(r, group->name, on->node);
+		lacks_member |= !group_is_on(r, group->name, on->node) && !streq(on->node, node) &&
+				database_has_member(&r->db, on->node) &&
+				!*status_machine(r->db.cluster, on->node)->standby;
+	}
+	return !r->scene->only_prints &&
+	       (!runs || lacks_member != runner_lasts(r, "boot", lacks_member, BOOT_MS));
 }
 
-/* The request names all nodes.  Just after a reboot of the cluster, it would keep the others offline. */
+/* The request names all nodes.  So it would keep the group away from a node that has just joined. */
 enum step_result group_set_online(struct runner *r, const char *group, const char *node, bool online)
 {
 	json_t *nodes;
 
 	if (group_is_on(r, group, node) == online)
 		return STEP_DONE;
-	if (is_yet_to_start(r, database_group(&r->db, group)))
+	if (is_yet_to_start(r, database_group(&r->db, group), node))
 		return STEP_WAITS;
 	nodes = online ? ju_pack("[s]", node) : json_array();
 	FOR_ALL(on, database_group(&r->db, group)->nodes)

@@ -215,10 +215,19 @@ static void walk(struct runner *r)
 	}
 }
 
+/* Until all members of a new cluster have joined, its groups look as if somebody had switched them off. */
+static bool is_forming(const struct status_reply *status)
+{
+	FOR_ALL(group, status->groups)
+		if (!group->admin_offline || group->moved_at)
+			return false;
+	return FIND(status->nodes, state, "JOINING");
+}
+
 /* A node that is being stopped sees services go down, and would take that for a failure. */
 static bool can_judge(const struct status_reply *status)
 {
-	return status_is_current(status) && *status->president &&
+	return status_is_current(status) && *status->president && !is_forming(status) &&
 	       !status_machine(status, status->self)->leaving;
 }
 
