@@ -1,10 +1,11 @@
 """An operation belongs to the cluster: it outlasts its terminal and its runner, and goes back by itself."""
 import contextlib
 import json
+import time
 
 import pytest
 from backup_lab import shared_directory
-from database_lab import Database, until
+from database_lab import HOST_VERSION, Database, until
 from operation_lab import Terminal, await_end, await_step, control, operation, signal_runner
 from test_database_backup import await_sound, command, mark, rows
 
@@ -170,3 +171,50 @@ def test_an_operator_may_begin_only_a_restart(db):
     done = as_user(db, "cluster-operate", "database", "restart", "db")
     assert done.returncode == 0 and f"restart -n {replica}" in done.stdout, done.stdout + done.stderr
     assert operation(db)["by"] == "nobody@node1"
+
+
+@contextlib.contextmanager
+def slowed(db, node, program, script):
+    """The script runs in place of the program, which is $real."""
+    db.lab.sh(node, f"mv {program} {program}.real; install /dev/stdin {program}",
+              input=f"#!/bin/bash\nreal={program}.real\n{script}\n")
+    began = time.monotonic()
+    try:
+        yield
+    finally:
+        db.lab.sh(node, f"mv {program}.real {program}")
+    assert time.monotonic() - began > 300
+
+
+@pytest.mark.timeout(700)
+def test_a_new_copy_may_take_longer_than_a_command_usually_waits(db):
+    primary = db.settle()
+    node = next(node for node in db.cluster.nodes() if node != primary)
+    rate = int(db.sql(primary, "select sum(pg_database_size(oid)) from pg_database")) // 1024 // 310
+    program = f"/usr/lib/postgresql/{HOST_VERSION}/bin/pg_basebackup"
+    with slowed(db, node, program, f'exec $real --max-rate={rate}k "$@"'):
+        terminal = Terminal(db, primary, "recopy", "-n", node)
+        assert terminal.wait() == 0 and "%" in terminal.said, terminal.said
+    assert rows(db, node) == rows(db)
+
+
+@pytest.mark.timeout(700)
+def test_so_may_a_restore(db):
+    words, primary = restore_between(db, 60), db.settle()
+    with slowed(db, primary, "/usr/bin/pgbackrest", '[[ $* != *" restore "* ]] || sleep 305; exec $real "$@"'):
+        terminal = Terminal(db, primary, *words)
+        assert terminal.wait() == 0, terminal.said
+    assert rows(db) & {60, 61} == {60}
+
+
+def test_a_creation_outlasts_its_deadline(db):
+    other = Database(db.cluster, "other", None)
+    for node in db.cluster.nodes():
+        initdb = f"/usr/lib/postgresql/{HOST_VERSION}/bin/initdb"
+        db.lab.sh(node, f": >/run/slow; mv {initdb} {initdb}.real; install /dev/stdin {initdb}",
+                  input=f"""#!/bin/bash
+                  while [[ $* = *other* && -e /run/slow ]]; do sleep 0.1; done; exec {initdb}.real "$@" """)
+    assert other.command("create", "--port", "5440", "--deadline", "25", check=False).returncode == 1
+    for node in db.cluster.nodes():
+        db.lab.sh(node, "rm /run/slow")
+    assert await_end(other) == "done"
