@@ -19,6 +19,7 @@ from typing import Callable
 
 sys.path.insert(0, os.path.join(sys.argv[1] if len(sys.argv) > 1 else "build", "tools/lab"))
 
+from backup_lab import shared_directory  # noqa: E402
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import LabError  # noqa: E402
 from database_disks import OUTPUT, Disks  # noqa: E402
@@ -26,6 +27,7 @@ from database_lab import until  # noqa: E402
 from databases import history  # noqa: E402
 from databases.engines import ENGINES, Engine  # noqa: E402
 from databases.machines import Machines  # noqa: E402
+from databases.operations import Operations  # noqa: E402
 from databases.sites import Sites  # noqa: E402
 from databases.users import USERS  # noqa: E402
 from proving_lab import NoEffect, ProvingLab, prove  # noqa: E402
@@ -38,6 +40,7 @@ TAKEOVER_S = 40
 PROMISES = ("safe", "loses")
 WHOLE_S = 180          # MariaDB looks for free space only once a minute
 OF_PROCESSES = ("kill_server", "kill_keeper", "stop_server")    # the node is sound, and may win again
+OF_MACHINES = ("crash", "power_cut", "partition", "pause", "kill_server", "kill_keeper")
 SICK = ("hung_disk", "full_disk", "stop_server")
 
 
@@ -60,7 +63,8 @@ class Run:
         self.users = USERS[args.engine](engine, self.rng)
         self.counts: collections.Counter[str] = collections.Counter()
         self.forecasts: collections.Counter[str] = collections.Counter()
-        self.missed = 0
+        self.operations, self.missed = Operations(self.machines, self.rng), 0
+        self.outcomes: collections.Counter[str] = collections.Counter()
         self.set_up()
         self.primary = self.mend()
         self.sample = self.db.sql(self.primary, engine.sample)
@@ -71,7 +75,7 @@ class Run:
         for node in self.db.cluster.nodes():
             self.disks.prove_forgetful(node)
         self.engine.create("-p", f"Durability={self.args.durability}",
-                           "-p", f"Probe_timeout={PROBE_TIMEOUT_S}")
+                           "-p", f"Probe_timeout={PROBE_TIMEOUT_S}", *shared_directory(self.db, "backups"))
         self.db.cluster.cmd("node1", "clrg", "set", "-p", "Pingpong_interval=1", "db-rg", check=True)
 
     def replicas(self) -> list[str]:
@@ -170,6 +174,37 @@ class Run:
             self.count(kind, node, shown)
             time.sleep(self.rng.uniform(0.2, 0.45) if self.rng.random() < 0.7 else self.rng.uniform(0, 1.2))
 
+    def operate(self, kind: str, node: str, disturbs: bool = True) -> bool:
+        """Returns whether the operation is done.  Nobody helps it."""
+        operations, had_fault = self.operations, False
+        operations.begin(kind, node)
+        self.count(kind, node)
+        operations.let_it_run()
+        faults = [name for name in operations.faults if self.rng.random() < (0.15 if name == "cancel" else 0.4)]
+        faults += [self.rng.choice(OF_MACHINES)] if self.rng.random() < 0.6 else []
+        for fault in faults if disturbs else ():
+            victim = self.rng.choice((node, self.primary))
+            self.count(fault, victim, (operations.faults | self.machines.kinds)[fault](victim))
+            had_fault |= fault in ("cancel", *OF_MACHINES)
+        time.sleep(self.rng.choice((0, 4)) * had_fault)
+        self.db.cluster.mend(timeout=90)
+        state = operations.await_end(had_fault)
+        self.outcomes[state] += 1
+        print(state, end=", ", flush=True)
+        return state == "done"
+
+    def test_operation(self) -> None:
+        kind = self.rng.choice(self.allowed([*Operations.KINDS, "restore"]))
+        node = self.rng.choice(self.replicas() if kind == "recopy" else self.db.cluster.nodes())
+        if kind == "restore":
+            until(lambda: (backup := self.db.status()["backup"])["last_backup_at"] and not backup["tasks"],
+                  self.db.story, WHOLE_S)
+        if self.operate(kind, node) and kind == "remove-node":
+            for disturbs in True, False:
+                self.primary = self.db.settle([other for other in self.db.cluster.nodes() if other != node])
+                if self.operate("add-node", node, disturbs):
+                    break
+
     def story(self) -> str:
         return "".join(self.db.cluster.cmd(self.replicas()[0], *command).stdout for command in (
             ("cluster", "database", "status"), ("clrg", "explain", "db-rg")))
@@ -201,18 +236,26 @@ class Run:
         primary = self.db.settled_primary(nodes)
         return primary if primary and not any(self.machines.sh(node, stopped) for node in nodes) else None
 
-    def run_round(self) -> None:
-        before, began = self.counts.total(), time.monotonic()
-        print(f"{before:4} primary {self.primary}: ", end="", flush=True)
+    def strike(self) -> None:
+        before = self.counts.total()
+        operates = self.allowed(list(Operations.KINDS)) and (self.args.only or self.rng.random() < 0.3)
+        if operates:
+            self.test_operation()
+            return
         self.let_users_in()
         if self.args.sites and self.rng.random() < 0.5:
             self.test_large_loss()
+            return
+        self.fill_pools()
+        if self.rng.random() < (0.3 if self.args.sites else 0.6):
+            self.test_forecast()
         else:
-            self.fill_pools()
-            if self.rng.random() < (0.3 if self.args.sites else 0.6):
-                self.test_forecast()
-            else:
-                self.strike_at_random(wipes=self.counts.total() == before)
+            self.strike_at_random(wipes=self.counts.total() == before)
+
+    def run_round(self) -> None:
+        began = time.monotonic()
+        print(f"{self.counts.total():4} primary {self.primary}: ", end="", flush=True)
+        self.strike()
         struck = time.monotonic()
         self.primary = self.mend()
         self.writers[0].commit_after(time.monotonic())
@@ -224,7 +267,10 @@ class Run:
 
     def check(self) -> int:
         commits = [commit for writer in self.writers for commit in list(writer.commits)]
-        found = history.violations(commits, self.engine.read_rows(self.primary))
+        rows = self.engine.read_rows(self.primary)
+        found = history.violations(list(filter(self.operations.must_be_kept, commits)), rows)
+        found += [f"a restore has not taken back {commit}" for commit in commits
+                  if self.operations.must_be_gone(commit) and commit.number in rows][:1]
         found += [f"{node}: {line}" for node in self.db.cluster.nodes() for line in self.lab.sh(
             node, f"grep -qa replica_keeper {OUTPUT} && {{ grep -a 'Assertion .* failed' {OUTPUT} || true; }}"
         ).splitlines()]
@@ -248,6 +294,7 @@ class Run:
         self.db.command("compare")
         print(", ".join(f"{n} {kind}" for kind, n in sorted(self.counts.items())))
         print(f"{self.missed} more hit nothing, and do not count")
+        print("operations:", dict(self.outcomes))
         print("forecasts before a failure of the primary:", dict(self.forecasts))
         if self.args.sites:
             print(f"{self.survived} times a site or a minority was lost, and clients went on by themselves")
