@@ -101,7 +101,7 @@ int db_act_on_data(uint32_t id, const struct keeper_action *action, struct keepe
 		return 0;
 	case DO_SAVE_MEMORY:
 		if (!w.calm && chance(2))
-			return -ENOSPC;
+			return -EIO;
 		n->memory = action->memory;
 		n->loss_is_unseen = false;
 		return 0;

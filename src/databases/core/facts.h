@@ -32,11 +32,12 @@ struct memory {
 	enum { DATA_BROKEN, DATA_BEHIND, DATA_COMPLETE } state; /* only complete data count in elections */
 	char identity[64];
 	uint64_t progress;
-	int64_t major_offset; /* `major` of a term, less that term */
-	int64_t promotion;    /* the id of the property Promotion for which that was learnt */
-	bool unchecked;	      /* the log may end with commits of this node that nobody has acknowledged */
-	bool creating;	      /* the directory was empty, so whatever it has comes from JOB_CREATE */
-	bool was_complete;    /* broken only by a copy that leaves the data alone until its end */
+	int64_t major_offset;	 /* `major` of a term, less that term */
+	int64_t promotion;	 /* the id of the property Promotion for which that was learnt */
+	uint64_t promoted_major; /* of the last promotion that this node has begun */
+	bool unchecked;		 /* the log may end with commits of this node that nobody has acknowledged */
+	bool creating;		 /* the directory was empty, so whatever it has comes from JOB_CREATE */
+	bool was_complete;	 /* broken only by a copy that leaves the data alone until its end */
 };
 
 /* What a check of a running server has found.  An empty text: nothing.  Each becomes a value of the instance.

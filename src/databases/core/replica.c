@@ -72,10 +72,18 @@ bool replica_fits_winner(const struct keeper *k)
 	       k->answer.minor <= record->minor;
 }
 
+/* Rule 7: a replica must know the major of each term before it can get into the record. */
+static bool lacks_offset(const struct keeper *k)
+{
+	return is_complete(k) && !k->stance.follows_peer &&
+	       k->facts.memory.promotion == k->stance.promotion.id &&
+	       k->facts.memory.major_offset + k->role.term <= (int64_t)k->role.record.major;
+}
+
 static bool may_follow_winner(const struct keeper *k)
 {
 	return k->state == KEEPER_DETACHED && k->facts.server && is_complete(k) && !k->replica.recopy_ms &&
-	       replica_fits_winner(k);
+	       replica_fits_winner(k) && !lacks_offset(k);
 }
 
 void replica_follow_winner(struct keeper *k)
@@ -102,6 +110,15 @@ static void claim_unknown(struct keeper *k)
 			      k->setup.data_dir);
 }
 
+static void learn_offset(struct keeper *k)
+{
+	struct memory memory = k->facts.memory;
+
+	memory.major_offset = (int64_t)k->replica.compared.primary.major - k->role.term;
+	k->replica.try_ms = 0;
+	data_remember(k, memory, keeper_note_trouble);
+}
+
 static bool needs_new_data(const struct keeper *k)
 {
 	return k->data.standing < STANDING_BEHIND || k->replica.recopy_ms ||
@@ -119,6 +136,8 @@ static void act_on_fit(struct keeper *k, enum fit fit)
 	} else if (k->state == KEEPER_UNCHECKED) {
 		k->data.unchecked = false;
 		keeper_chain(k, server_keep_running, keeper_hurry);
+	} else if (lacks_offset(k)) {
+		learn_offset(k);
 	} else if (k->facts.server) {
 		replica_follow(k, k->done.node);
 	}

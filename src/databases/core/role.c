@@ -4,6 +4,7 @@
 #define ASK_AGAIN_MS  3000 /* after the cluster has refused to move the role */
 #define STAND_BACK_MS 300
 #define UNSEEN_TERMS  100 /* that a node which a forced first election left out may be ahead */
+#define ONE_PROMOTION "each promotion needs an election of its own"
 #define PROMOTING     "the server replays its log, and then becomes the primary"
 
 /* ---- promotion ---- */
@@ -13,7 +14,7 @@ void role_check_elected(struct keeper *k)
 	if (k->role.primary != k->setup.self || k->role.term < k->promised)
 		(void)err_set(&k->err, -EPERM, "this node was not elected");
 	else if (k->role.term == k->holder.term || holds_role(k))
-		(void)err_set(&k->err, -EPERM, "each promotion needs an election of its own");
+		(void)err_set(&k->err, -EPERM, ONE_PROMOTION);
 	else if (k->view.upgrade.phase == UPGRADE_BACK && k->view.upgrade.end &&
 		 k->role.term == k->view.upgrade.term)
 		(void)err_set(&k->err, -EPERM, "this election began before the upgrade was taken back");
@@ -80,11 +81,8 @@ static void promote(struct keeper *k)
 	      .end_ms = k->agenda.end_ms);
 }
 
-/* Only a new offset must be on the disk. */
 static void start_to_promote(struct keeper *k)
 {
-	if (k->facts.memory.major_offset == k->done.memory.major_offset)
-		k->err.code = 0;
 	if (k->err.code || k->facts.server) {
 		promote(k);
 		return;
@@ -106,6 +104,12 @@ static void choose_major(struct keeper *k)
 		memory.major_offset =
 			(int64_t)record->major + 1 - record->term + (record->forced ? UNSEEN_TERMS : 0);
 	k->holder.major = (uint64_t)(memory.major_offset + record->term);
+	if (k->holder.major == memory.promoted_major && memory.major_offset == k->facts.memory.major_offset) {
+		(void)err_set(&k->err, -EPERM, ONE_PROMOTION);
+		fail_promotion(k);
+		return;
+	}
+	memory.promoted_major = k->holder.major;
 	k->data.unchecked = true;
 	k->replica.recopy_ms = 0;
 	keeper_enter(k, KEEPER_PROMOTING);
