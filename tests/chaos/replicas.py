@@ -180,7 +180,8 @@ class Run:
         operations.begin(kind, node)
         self.count(kind, node)
         operations.let_it_run()
-        faults = [name for name in operations.faults if self.rng.random() < (0.15 if name == "cancel" else 0.4)]
+        faults = [name for name in operations.faults
+                  if self.rng.random() < (0.15 if name == "cancel" else 0.4)]
         faults += [self.rng.choice(OF_MACHINES)] if self.rng.random() < 0.6 else []
         for fault in faults if disturbs else ():
             victim = self.rng.choice((node, self.primary))

@@ -201,7 +201,8 @@ def test_a_new_copy_may_take_longer_than_a_command_usually_waits(db):
 @pytest.mark.timeout(700)
 def test_so_may_a_restore(db):
     words, primary = restore_between(db, 60), db.settle()
-    with slowed(db, primary, "/usr/bin/pgbackrest", '[[ $* != *" restore "* ]] || sleep 305; exec $real "$@"'):
+    with slowed(db, primary, "/usr/bin/pgbackrest",
+                '[[ $* != *" restore "* ]] || sleep 305; exec $real "$@"'):
         terminal = Terminal(db, primary, *words)
         assert terminal.wait() == 0, terminal.said
     assert rows(db) & {60, 61} == {60}
