@@ -2,7 +2,7 @@
  * must stay the same when they are stored in the property Access_rules, or joined in one file. */
 #include <ctype.h>
 
-#include "databases/core/hba.h"
+#include "databases/engines/postgresql/hba.h"
 #include "databases/engines/postgresql/rules.h"
 #include "input.h"
 #include "scratch.h"

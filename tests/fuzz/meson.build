@@ -2,7 +2,7 @@
 keeper_headers = method_dep.partial_dependency(compile_args: true, includes: true, sources: true)
 foreach name, row : {
   #               more sources, and libraries beside base
-  'access_rules': [['scratch.c', replicas_rules, replicas_wal], [keeper_headers, database_core_dep]],
+  'access_rules': [['scratch.c', replicas_rules, replicas_wal], [keeper_headers, engine_profiles_dep]],
   'binlog':       [['scratch.c', replicas_binlog, replicas_gtid], keeper_headers],
   'cfs':          [[], cfs_link_dep],
   'cib':          [[], [pacemaker_dep, ccr_dep]],

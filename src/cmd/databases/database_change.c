@@ -10,8 +10,8 @@
 #include "cmd/databases/backup.h"
 #include "cmd/databases/operation.h"
 #include "cmd/groups/steps.h"
-#include "databases/core/hba.h"
 #include "databases/core/settings.h"
+#include "databases/engines/postgresql/hba.h"
 
 #define LOOK_MS	     50
 #define CONFIGURE_MS 10000

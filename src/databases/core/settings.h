@@ -9,9 +9,3 @@ int settings_parse(const char *text, json_t **ret, struct err *err);
 /* Sets one that is given as "name=value", where a backslash is an ordinary character. */
 int settings_set(json_t *settings, const char *assignment, struct err *err);
 char *settings_format(const json_t *settings); /* caller frees */
-
-/* MariaDB reads "loose-a-b" as a_b.  Caller frees. */
-char *settings_mariadb_name(const char *spelled);
-/* Can this setting keep commits from a replica, as a replication filter does?  Release 0.2.0 accepted such
- * names if they were spelled with dashes. */
-bool settings_mariadb_loses_commits(const char *spelled);

@@ -11,6 +11,10 @@ replicas_wal = files('postgresql/wal.c')
 replicas_binlog = files('mariadb/binlog.c')
 replicas_rules = files('postgresql/rules.c')
 
+engine_profiles = static_library('engine_profiles', 'profile.c', 'mariadb/profile.c', 'mariadb/setting_names.c', 'postgresql/hba.c', 'postgresql/profile.c',
+  include_directories: inc, dependencies: database_core_dep)
+engine_profiles_dep = declare_dependency(link_with: engine_profiles, dependencies: database_core_dep)
+
 foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls, operations_dep],
@@ -29,7 +33,7 @@ foreach name, row : {
     sources += name / source + '.c'
   endforeach
   sources += name / 'compare.c'
-  executable(name + '_replica', sources, include_directories: inc, link_with: [database_shell, dsdl_static],
+  executable(name + '_replica', sources, include_directories: inc, link_with: [database_shell, engine_profiles, dsdl_static],
     dependencies: [method_dep, pmf_wire_dep, row[3]], install: true, install_dir: dir)
   foreach method : ['start', 'stop', 'archiver', 'backup', 'validate', 'position', 'keeper', 'probe', 'recopy']
     install_symlink(name + '_replica_' + method, install_dir: dir, pointing_to: name + '_replica')
@@ -43,6 +47,3 @@ install_symlink('postgresql_replica_peer', install_dir: dir, pointing_to: 'postg
 install_data('postgresql/postgresql_upgrade', install_dir: dir, install_mode: 'rwxr-xr-x')
 install_symlink('postgresql_replica_upgrade', install_dir: dir, pointing_to: 'postgresql_replica')
 executable('mariadb_transfer', 'mariadb/transfer.c', include_directories: inc, dependencies: [base_dep, nettle], install: true, install_dir: dir)
-
-engine_profiles = static_library('engine_profiles', 'profile.c', 'mariadb/profile.c', 'postgresql/profile.c', include_directories: inc, dependencies: database_core_dep)
-engine_profiles_dep = declare_dependency(link_with: engine_profiles, dependencies: database_core_dep)

@@ -1,12 +1,12 @@
 test('replicas', executable('test_replicas', 'test_replicas.c', include_directories: [inc, types_inc],
-  dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
+  dependencies: [engine_profiles_dep, cmocka]), suite: ['unit', 'replicas'])
 test('wal', executable('test_wal', 'test_wal.c', replicas_wal, include_directories: [inc, types_inc],
   dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
 test('slot', executable('test_slot', 'test_slot.c', replicas_slot, include_directories: [inc, types_inc],
   dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
 test('backup', executable('test_backup', 'test_backup.c', replicas_backup_pure, meson.project_source_root() / 'src/cmd/databases/moment.c',
   include_directories: [inc, types_inc], dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
-test('hba', executable('test_hba', 'test_hba.c', dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
+test('hba', executable('test_hba', 'test_hba.c', dependencies: [engine_profiles_dep, cmocka]), suite: ['unit', 'replicas'])
 test('major_upgrade', executable('test_major_upgrade', 'test_major_upgrade.c', dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
 test('gtid', executable('test_gtid', 'test_gtid.c', replicas_gtid, include_directories: inc,
   dependencies: [method_dep, cmocka]), suite: ['unit', 'replicas'])

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "databases/core/hba.h"
+#include "databases/engines/postgresql/hba.h"
 
 static void files_become_properties(void **state)
 {

@@ -9,6 +9,7 @@
 #include "databases/core/lag_clock.h"
 #include "databases/core/settings.h"
 #include "databases/core/waited_set.h"
+#include "databases/engines/mariadb/setting_names.h"
 
 enum { NODES = 4, SUBSETS = 1 << NODES, SETS = SUBSETS * (NODES + 1) };
 

@@ -6,6 +6,7 @@
 #include "base/file.h"
 #include "databases/core/settings.h"
 #include "databases/engines/mariadb/maria.h"
+#include "databases/engines/mariadb/setting_names.h"
 
 #define DEFAULT_PORT 3306
 #define SETTINGS_MAX (1 << 20)

@@ -1,6 +1,7 @@
 #include "databases/engines/profile.h"
 
 #include "databases/core/settings.h"
+#include "databases/engines/mariadb/setting_names.h"
 
 #define CONNECTOR_J_LIMITS "connectTimeout=2000&socketTimeout=30000&tcpKeepAlive=true"
 /* MariaDB's connectors do not look for the primary.  On a replica this assignment fails, and so the login. */

@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
-#include "databases/core/hba.h"
+#include "databases/engines/postgresql/hba.h"
 #include "databases/engines/postgresql/peer.h"
 #include "databases/engines/postgresql/rules.h"
 

@@ -16,8 +16,8 @@
 
 #include "base/file.h"
 #include "base/log.h"
-#include "databases/core/hba.h"
 #include "databases/engines/postgresql/adoption_plan.h"
+#include "databases/engines/postgresql/hba.h"
 #include "databases/engines/postgresql/old_server.h"
 #include "databases/engines/postgresql/pg.h"
 

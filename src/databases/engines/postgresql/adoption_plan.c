@@ -5,7 +5,7 @@
 
 #include "base/file.h"
 #include "base/text.h"
-#include "databases/core/hba.h"
+#include "databases/engines/postgresql/hba.h"
 #include "databases/engines/postgresql/old_server.h"
 #include "databases/engines/postgresql/pg.h"
 #include "databases/engines/postgresql/rules.h"

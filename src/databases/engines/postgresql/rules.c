@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 
 #include "base/file.h"
-#include "databases/core/hba.h"
+#include "databases/engines/postgresql/hba.h"
 #include "databases/engines/postgresql/wal.h"
 
 #define DEPTH_MAX 10 /* as in the server */

@@ -1,4 +1,4 @@
-#include "databases/core/hba.h"
+#include "databases/engines/postgresql/hba.h"
 
 #include <errno.h>
 

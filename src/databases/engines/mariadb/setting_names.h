@@ -1,0 +1,9 @@
+/* How MariaDB reads the name of a setting.  Pure. */
+#pragma once
+#include <stdbool.h>
+
+/* MariaDB reads "loose-a-b" as a_b.  Caller frees. */
+char *settings_mariadb_name(const char *spelled);
+/* Can this setting keep commits from a replica, as a replication filter does?  Release 0.2.0 accepted such
+ * names if they were spelled with dashes. */
+bool settings_mariadb_loses_commits(const char *spelled);
