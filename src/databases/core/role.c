@@ -102,7 +102,7 @@ static void choose_major(struct keeper *k)
 		memory.major_offset = promotion->timeline - promotion->term;
 	if (memory.major_offset + record->term <= (int64_t)record->major)
 		memory.major_offset =
-			(int64_t)record->major + 1 - record->term + (record->forced ? UNSEEN_TERMS : 0);
+			(int64_t)record->major + (record->forced ? UNSEEN_TERMS : 1 - record->term);
 	k->holder.major = (uint64_t)(memory.major_offset + record->term);
 	if (k->holder.major == memory.promoted_major && memory.major_offset == k->facts.memory.major_offset) {
 		(void)err_set(&k->err, -EPERM, ONE_PROMOTION);
