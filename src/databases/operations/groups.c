@@ -78,10 +78,11 @@ static bool is_yet_to_start(struct runner *r, const struct group_status *group, 
 	bool runs = false, lacks_member = false;
 
 	FOR_ALL(on, group->nodes) {
+		const struct node_status *machine = status_machine(r->db.cluster, on->node);
+
 		runs |= group_is_on(r, group->name, on->node);
 		lacks_member |= !group_is_on(r, group->name, on->node) && !streq(on->node, node) &&
-				database_has_member(&r->db, on->node) &&
-				!*status_machine(r->db.cluster, on->node)->standby;
+				!*machine->standby && (machine->member || machine->reachable);
 	}
 	return !r->scene->only_prints &&
 	       (!runs || lacks_member != runner_lasts(r, "boot", lacks_member, BOOT_MS));

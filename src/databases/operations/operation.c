@@ -116,8 +116,12 @@ static void refresh_memory(struct runner *r)
 {
 	struct operation_memory *m = r->memory;
 	bool is_new = !m->step;
+	unsigned members = 0;
 
-	if (m->step == r->step && m->undoes == runner_undoes(r) && m->epoch == r->scene->status->epoch)
+	FOR_ALL(node, r->scene->status->nodes)
+		members += node->member; /* a node of the epoch becomes one when it has joined */
+	if (m->step == r->step && m->undoes == runner_undoes(r) && m->epoch == r->scene->status->epoch &&
+	    m->members == members)
 		return;
 	operation_memory_done(m);
 	*m = (struct operation_memory){ .answers = json_object(),
@@ -126,6 +130,7 @@ static void refresh_memory(struct runner *r)
 					.undoes = runner_undoes(r),
 					.is_resumed = is_new ? *r->stored->step != '\0' : m->is_resumed,
 					.epoch = r->scene->status->epoch,
+					.members = members,
 					.acted_ms = r->scene->now_ms,
 					.began_ms = is_new ? r->scene->now_ms : m->began_ms };
 }

@@ -86,7 +86,7 @@ struct operation_memory {
 	const struct operation_step *step;
 	bool undoes, is_resumed;
 	int64_t epoch, began_ms, acted_ms, retry_ms;
-	unsigned retries;
+	unsigned members, retries;
 };
 
 enum operation_effect_kind {
