@@ -20,6 +20,7 @@ again.
 The fault monitor probes the service, and notices at once when it dies. A probe result is a number from 0 (good) to 100 (dead); 201 requests an immediate
 failover. The results add up over Retry_interval. At 100 the resource is restarted on its node. If that has happened
 Retry_count times within the interval, its group fails over instead. A probe that exceeds Probe_timeout counts as 50, the death of the service as 100.
+After a result of 50 or more, the status is degraded until a probe succeeds.
 If the service keeps dying and no other node can take it, the monitor waits before each restart: 1, 2, 4 ... 60 seconds.
 
 To stop the service, the cluster runs Stop_command or sends Stop_signal to all processes of the service. It kills the remaining processes when

@@ -238,3 +238,12 @@ def test_a_slow_stop_in_a_change_holds_up_nothing_else(cluster):
     sh(cluster, KILL)
     cluster.wait_for(lambda s: "open_change" not in s)
     assert "node3" not in sh(cluster, "cluster export --text | grep Nodelist")
+
+
+def test_half_a_failure_is_a_problem_before_anything_restarts(cluster):
+    sh(cluster, "clrs set -p Outage_limit=0 -p Thorough_probe_interval=5 "
+                "-p Probe_command='rm /run/broken || exit 0; exit 50' app")
+    before = sh(cluster, "pgrep -of '^sh /opt/[a]pp'; touch /run/broken")
+    until(cluster, STATUS, "degraded")
+    until(cluster, "clrs status app", "Service is online")
+    assert sh(cluster, "pgrep -of '^sh /opt/[a]pp'") == before

@@ -151,6 +151,8 @@ static scha_err_t act(struct scds *s, int status, struct tree *tree)
 		status_send(&s->status, &s->m, SCHA_RSSTATUS_OK, "Service is online.");
 	else
 		log_notice("Probe status %d; action: %s.", status, fm_action_names[action]);
+	if (status >= FM_COMPLETE / 2 && action == FM_NOTHING && is_inspected(s))       /* such as a probe that has timed out */
+		status_send(&s->status, &s->m, SCHA_RSSTATUS_DEGRADED, "Service is degraded.");
 	return action == FM_RESTART && tree && s->tree_count > 1 ? do_restart_tree(s, tree) : actions[action](s);
 }
 
