@@ -149,6 +149,10 @@ def test_a_data_directory_that_is_a_mount_point_is_refused_first(db):
 
 def test_a_node_that_gets_no_copy_is_taken_out_again(db):
     command(db, "remove-node", "-n", "node3")
+    for _ in range(2):      # the primary lacks histories since the last backup, as if it were a copy
+        db.settle(["node1", "node2"])
+        command(db, "switch")
+    db.lab.sh(db.settle(["node1", "node2"]), f"ls {db.data_dir}/pg_wal/*.history | head -n -1 | xargs rm")
     db.lab.sh("node3", f"mv {db.data_dir} {db.data_dir}.aside")
     with contextlib.ExitStack() as stack:
         db.lab.sh("node3", "nft add table inet t; nft add chain inet t o '{ type filter hook output priority"
