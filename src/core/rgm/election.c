@@ -94,6 +94,11 @@ static bool is_last_resort(const struct rgm_rg *rg, const struct replica_record 
 	return (rg->rgm->node[id].cut_off && rg_needs_network(rg)) || rg->all.on[id].gave_over > record->at;
 }
 
+static bool is_kept_free(const struct rgm_rg *rg, uint32_t id)
+{
+	return rg->rgm->node[id].standby || rg->all.on[id].held_until > rg->rgm->now_ms;
+}
+
 static bool is_switched_to(const struct rgm_rg *rg, uint32_t id)
 {
 	return rg->all.intent == INTENT_SWITCH && nodeset_has(rg->all.intent_nodes, id);
@@ -104,6 +109,7 @@ static bool is_better(const struct rgm_rg *rg, const struct replica_record *reco
 	int r = is_switched_to(rg, a) - is_switched_to(rg, b);
 
 	r = r ?: is_last_resort(rg, record, b) - is_last_resort(rg, record, a);
+	r = r ?: is_kept_free(rg, b) - is_kept_free(rg, a);
 	if (!r &&
 	    !election_takes_any_answer(rg_elected_resource(rg))) /* both have every acknowledged commit */
 		r = site_count(rg->rgm, a, rg_home(rg)) - site_count(rg->rgm, b, rg_home(rg));

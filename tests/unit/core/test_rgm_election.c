@@ -345,6 +345,21 @@ static void test_terms_are_skipped_only_while_the_group_is_off(void **state)
 	assert_int_equal(record().term, 21);
 }
 
+/* As after a demotion with Durability=ASYNC: the record has no member, but the others are as far. */
+static void test_a_holder_in_standby_loses_a_tie(void **state)
+{
+	json_t *infrastructure;
+
+	begin();
+	must(OFF("g"));
+	infrastructure = json_deep_copy(world_table("infrastructure"));
+	ju_set_str(infrastructure, "cluster.nodes.1.properties.standby", "yes");
+	world_load("infrastructure", infrastructure);
+	assert_true(world_rgm(2)->node[1].standby);
+	must(BRING("g"));
+	assert_int_equal(record().holder, 2);
+}
+
 static void test_level_1_has_no_elections(void **state)
 {
 	world_new(2, "g: a svc");
@@ -375,6 +390,7 @@ int main(void)
 		T(test_a_deleted_resource_leaves_nothing),
 		T(test_the_removal_of_a_record_is_repeated),
 		T(test_refusals),
+		T(test_a_holder_in_standby_loses_a_tie),
 		T(test_terms_are_skipped_only_while_the_group_is_off),
 		T(test_level_1_has_no_elections),
 	};
