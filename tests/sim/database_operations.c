@@ -225,6 +225,8 @@ void try_operations(bool sweeps)
 	if (!has_database() || db.peer.server.promoted || db.is_async || w.stepped || !plug_in_cables())
 		return;
 	db.next_repair = db.restored_major = UINT64_MAX;
+	for (uint32_t id = 1; id <= w.nodes; id++)
+		db.node[id].lags_until = 0; /* an upgrade would rightly go back */
 	db_tools_begin();
 	db_make_peer_follow();
 	goes_on = db_await(is_whole, 1000);

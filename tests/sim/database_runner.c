@@ -122,6 +122,18 @@ int64_t db_ask(json_t *request)
 	return await_answer();
 }
 
+/* The answer of a tool comes through the ordered log, behind what its node has reported.  So does this
+ * refusal. */
+static void await_reports(uint32_t id)
+{
+	json_decref(TAKE_PTR(t.answer));
+	t.request = w.counter + 1;
+	admin_request(id, ju_pack("{ss,ss,si}", "op", "operation_cancel", "rs", INSTANCE, "base", 0), NULL);
+	while (!t.answer && runner_lives() && db_can_ask_cluster(id))
+		run_until(w.now + 5);
+	t.request = 0;
+}
+
 /* A tool on a lost node ends when that node is dead. */
 static void run_tool(const struct operation_effect *effect)
 {
@@ -137,6 +149,8 @@ static void run_tool(const struct operation_effect *effect)
 	if (status->member) {
 		output = db_run_tool(id, ju_str(effect->request, "tool", ""),
 				     ju_str(effect->request, "tool_input", ""));
+		if (streq(ju_str(effect->request, "tool", ""), "recopy") && db_can_ask_cluster(id))
+			await_reports(id);
 		text = output ? ju_dump(output) : xstrdup("it is refused");
 		reply = ju_pack("{s[{ss,sb,ss}]}", "tool_output", "node", node, "ok",
 				output && !t.failing_tools, "output", text);
