@@ -385,3 +385,26 @@ def test_two_replicated_databases(cluster, engine):
     assert sh(cluster, process, 2) == first
     for said in (sh(cluster, f"{create} --port 5501", 3), findings(cluster)):         # the port is free now
         assert "cannot share a node" in said and "another port" in said, said
+
+
+def test_two_cluster_file_systems_and_their_users(cluster):
+    write = "cd /global/fs#; test $(cat name) = data#; date >time; sync time"
+    sh(cluster, "clrt register SUNW.HAStorage")
+    for n in (3, 4):
+        cluster.lab.disk_add(f"files{n}", "100M", kind="scsi", wwid=f"naa.600140500000000{n}")
+        sh(cluster, "cldevice populate")
+        for node in cluster.nodes():
+            until(cluster, "mkdir -p /global/fs#; test -e /dev/did/dsk/d#", n, node)
+        sh(cluster, """mkfs.ext4 -q -b 4096 /dev/did/dsk/d#; cluster mount d# /global/fs#
+            echo data# >/global/fs#/name; clrg switch -n node1 global-fs#-rg; clrg create user#-rg
+            clrs create -g user#-rg -t SUNW.HAStorage -p ServicePaths=/global/fs# user#
+            clrg online -M -n node1 user#-rg""", n)
+    for n in (3, 4):
+        for move in (*MOVES, "clrg restart user#-rg"):
+            sh(cluster, move.format(group="global-fs#-rg"), n)
+            for node in cluster.nodes():
+                sh(cluster, write, 3, node)
+                sh(cluster, write, 4, node)
+    sh(cluster, "clrg delete -F user3-rg; cluster umount /global/fs3")
+    sh(cluster, write, 4)
+    sh(cluster, "clrg delete -F user4-rg; cluster umount /global/fs4")
