@@ -83,6 +83,15 @@ def test_a_failed_probe_moves_a_program_that_ignores_sigterm(cluster):
     cluster.wait_online("app-rg", "node2")
 
 
+def test_half_a_failure_is_a_problem_before_anything_restarts(cluster):
+    sh(cluster, "clrs set -p Outage_limit=0 -p Thorough_probe_interval=5 "
+                "-p Probe_command='rm /run/broken || exit 0; exit 50' app")
+    before = sh(cluster, "pgrep -of '^sh /opt/[a]pp'; touch /run/broken")
+    until(cluster, STATUS, "degraded")
+    until(cluster, "clrs status app", "Service is online")
+    assert sh(cluster, "pgrep -of '^sh /opt/[a]pp'") == before
+
+
 def test_a_start_that_stalls_is_given_up(cluster):
     crash_into(cluster, "broken deaf")
     cluster.wait_online("app-rg", "node2")
@@ -207,7 +216,7 @@ def test_a_server_of_a_shipped_type_that_hangs_moves(made, kind):
 
 
 def test_two_sambas_share_a_node(made):
-    sh(made, "clrt register PARHELION.samba")
+    sh(made, "clrt list PARHELION.samba || clrt register PARHELION.samba")
     for n in (1, 2):
         made.lab.sh("node1", f"mkdir -m 700 /srv/smb{n}; cat >/srv/smb{n}/smb.conf", input=SMB.format(n))
         sh(made, f"clrg create -n node1 smb{n}-rg; clrslh create -g smb{n}-rg -h 10.88.0.20{n} ip{n}; "
@@ -238,12 +247,3 @@ def test_a_slow_stop_in_a_change_holds_up_nothing_else(cluster):
     sh(cluster, KILL)
     cluster.wait_for(lambda s: "open_change" not in s)
     assert "node3" not in sh(cluster, "cluster export --text | grep Nodelist")
-
-
-def test_half_a_failure_is_a_problem_before_anything_restarts(cluster):
-    sh(cluster, "clrs set -p Outage_limit=0 -p Thorough_probe_interval=5 "
-                "-p Probe_command='rm /run/broken || exit 0; exit 50' app")
-    before = sh(cluster, "pgrep -of '^sh /opt/[a]pp'; touch /run/broken")
-    until(cluster, STATUS, "degraded")
-    until(cluster, "clrs status app", "Service is online")
-    assert sh(cluster, "pgrep -of '^sh /opt/[a]pp'") == before
