@@ -134,7 +134,7 @@ static void configure_anew(const char *first)
 	must(ju_pack("{ss,ss}", "op", "resource_remove", "rs", ROLE));
 	must(ju_pack("{ss,ss,s{ss,ss,ss}}", "op", "resource_change", "rs", INSTANCE, "ext", "First_node",
 		     first, "Peer", "", "Promotion", ""));
-	run_until(w.now + 2 * RECORD_PAUSE_MS);
+	run_until(w.now + UINT64_C(2) * RECORD_PAUSE_MS);
 	memset(db.node, 0, sizeof db.node);
 	db.acked.len = db.loss_term = db.last_major = db.last_term = 0;
 	db_tools_begin();

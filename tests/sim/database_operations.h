@@ -41,7 +41,7 @@ enum { DB_COMMANDS = 13 };
 
 extern const struct db_command {
 	const struct operation_kind *kind;
-	unsigned effects; /* about so many it has */
+	uint64_t effects; /* about so many it has */
 	bool (*is_allowed)(const char *node);
 	bool (*shows)(const char *node);     /* true if it is done, and only then; may be NULL */
 	void (*set_scene)(const char *node); /* may be NULL */
