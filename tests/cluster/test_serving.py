@@ -84,8 +84,8 @@ def test_a_failed_probe_moves_a_program_that_ignores_sigterm(cluster):
 
 
 def test_half_a_failure_is_a_problem_before_anything_restarts(cluster):
-    sh(cluster, "clrs set -p Outage_limit=0 -p Thorough_probe_interval=5 "
-                "-p Probe_command='rm /run/broken || exit 0; exit 50' app")
+    sh(cluster, "clrs disable app; clrs set -p Outage_limit=0 -p Thorough_probe_interval=5 "
+                "-p Probe_command='rm /run/broken || exit 0; exit 50' app; clrs enable app")
     before = sh(cluster, "pgrep -of '^sh /opt/[a]pp'; touch /run/broken")
     until(cluster, STATUS, "degraded")
     until(cluster, "clrs status app", "Service is online")
