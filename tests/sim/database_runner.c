@@ -187,7 +187,7 @@ void db_cause(enum mishap mishap)
 				      (json_int_t)seen.operation->id),
 			      NULL);
 	if (mishap == TOOLS_FAIL)
-		t.failing_tools = 6; /* all tries of an exchange; any other tool fails once */
+		t.failing_tools = 6; /* outlasts the retries of "exchange"; other steps fail once */
 	for (size_t i = 0; i < DB_COMMANDS && mishap == RIVALS && runner_lives(); i++)
 		admin_request(t.host,
 			      operation_begin_request(db_commands[i].kind, INSTANCE, work, seen.operation),

@@ -15,7 +15,7 @@ void on_container(struct rgm *rgm, const struct message *message, struct core_up
 void on_decision(struct rgm *rgm, const struct message *message, struct core_update *u);
 /* As the decisions "auto" and "off" of this user. */
 void rg_switch_with_commit(struct rgm_rg *rg, bool online, const char *by);
-void switch_without(struct rgm_rg *rg, nodeset nodes); /* they are lost, or evacuated */
+void switch_without(struct rgm_rg *rg, nodeset nodes); /* drops lost or evacuated nodes from a switch */
 void clear_failures(struct rgm_rg *rg);
 void end_quiesce_if_online(struct rgm_rg *rg); /* it must not prevent the recovery from a later fault */
 

@@ -119,7 +119,7 @@ static void refresh_memory(struct runner *r)
 	unsigned members = 0;
 
 	FOR_ALL(node, r->scene->status->nodes)
-		members += node->member; /* a node of the epoch becomes one when it has joined */
+		members += node->member; /* a joining node becomes a member without a new epoch */
 	if (m->step == r->step && m->undoes == runner_undoes(r) && m->epoch == r->scene->status->epoch &&
 	    m->members == members)
 		return;

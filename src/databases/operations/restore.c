@@ -108,8 +108,8 @@ static enum step_result prove(struct runner *r)
 	if (!major)
 		return runner_fail(r, SCHA_ERR_STATE, OVERTAKEN);
 	r->facts->major = major;
-	r->facts->term =
-		MAX(election->term, election->record.term) + major - used; /* would give that major */
+	/* The term in which a promotion would get the major of the recovered data. */
+	r->facts->term = MAX(election->term, election->record.term) + major - used;
 	r->facts->had_primary |= r->db.primary != NULL;
 	r->facts->was_off = database_group(&r->db, r->db.role_config->group)->admin_offline;
 	return STEP_DONE;

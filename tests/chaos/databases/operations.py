@@ -23,7 +23,7 @@ class Operations:
         self.taken_back: list[tuple[float, int]] = []       # from this moment on, and below this timeline
 
     def choose_moment(self) -> str:
-        """MariaDB knows only whole seconds, by a coarse clock."""
+        """The target time of a restore: a whole second, because the binary log has no fractions."""
         time.sleep(2 - time.time() % 1)
         wall = time.time()
         timeline = max(int(one["values"]["timeline"]) for one in self.db.status()["instances"])
