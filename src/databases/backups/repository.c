@@ -10,6 +10,7 @@
 
 #include "base/file.h"
 #include "databases/backups/backup.h"
+#include "databases/instance/dirs.h"
 
 #define OUTPUT_MAX_BYTES (256 << 20)
 #define LOGGED_BYTES	 4096
@@ -92,12 +93,8 @@ int repository_run(struct repository *repo, const char *const argv[], char **ret
 int repository_remove_dir(struct repository *repo, const char *dir, struct err *err)
 {
 	const char *const argv[] = { "/usr/bin/find", dir, "-xdev", "-mindepth", "1", "-delete", NULL };
-	int r;
 
-	if (access(dir, F_OK) < 0)
-		return 0;
-	r = repository_run(repo, argv, NULL, err);
-	return r ?: rmdir(dir) < 0 ? err_set(err, -errno, "cannot remove %s: %s", dir, strerror(errno)) : 0;
+	return access(dir, F_OK) < 0 ? 0 : repository_run(repo, argv, NULL, err) ?: dir_remove(dir, err);
 }
 
 /* ---- lineages ---- */

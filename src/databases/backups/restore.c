@@ -25,6 +25,7 @@
 #include "base/scan.h"
 #include "databases/backups/backup.h"
 #include "databases/instance/control.h"
+#include "databases/instance/dirs.h"
 #include "databases/instance/memory.h"
 
 #define STATE_VERSION 1
@@ -165,11 +166,12 @@ static bool is_mount_point(const char *path)
 /* Tries it with two empty directories. */
 static int check_exchange(const struct instance *in, struct err *err)
 {
-	_cleanup_free_ char *a = xasprintf("%s.restore-XXXXXX", in->data_dir), *b = xstrdup(a);
-	bool is_unable = mkdtemp(a) && mkdtemp(b) && renameat2(AT_FDCWD, a, AT_FDCWD, b, RENAME_EXCHANGE) < 0;
+	_cleanup_free_ char *a = xasprintf("%s.restore-%d", in->data_dir, getpid()), *b = xasprintf("%sb", a);
+	int r = dir_make(a, 0700, 0, 0, err) ?: dir_make(b, 0700, 0, 0, err);
+	bool is_unable = r == 0 && dir_rename(a, b, RENAME_EXCHANGE, NULL) < 0;
 
-	(void)rmdir(a);
-	(void)rmdir(b);
+	(void)dir_remove(a, NULL);
+	(void)dir_remove(b, NULL);
 	if (is_mount_point(in->data_dir))
 		return err_set(err, -ENOTSUP,
 			       "%s is a mount point, so it cannot be exchanged; use --into NAME, or mount "
@@ -180,7 +182,7 @@ static int check_exchange(const struct instance *in, struct err *err)
 		return err_set(err, -ENOTSUP,
 			       "the file system of %s cannot swap two directories; use --into NAME",
 			       in->data_dir);
-	return 0;
+	return r;
 }
 
 static int check_target(struct instance *in, const json_t *request, const struct backup *backup,
@@ -425,14 +427,13 @@ static int exchange(struct instance *in, const json_t *state, const char *kept, 
 
 	if (r < 0 || inode_of(in->data_dir) == restored)
 		return r;
-	if (inode_of(stage) == restored && renameat2(AT_FDCWD, stage, AT_FDCWD, kept, RENAME_NOREPLACE) < 0)
-		return fail_on("make", kept, err);
+	if (inode_of(stage) == restored && (r = dir_rename(stage, kept, RENAME_NOREPLACE, err)) < 0)
+		return r;
 	if (inode_of(kept) != restored)
 		return err_set(err, -ENOENT, "%s is gone; restore on another node, with -n", stage);
-	if (renameat2(AT_FDCWD, kept, AT_FDCWD, in->data_dir, RENAME_EXCHANGE) < 0)
-		return fail_on("exchange", in->data_dir, err);
-	(void)rmdir(kept); /* if there were no data */
-	return 0;
+	r = dir_rename(kept, in->data_dir, RENAME_EXCHANGE, err);
+	(void)dir_remove(kept, NULL); /* if there were no data */
+	return r;
 }
 
 static char *kept_dir(const struct instance *in, const json_t *state)
@@ -461,10 +462,9 @@ static int install_in_place(struct instance *in, const json_t *request, const js
 static int install_beside(const struct instance *in, const json_t *state, const char *dir, struct err *err)
 {
 	_cleanup_free_ char *stage = stage_dir(in);
+	int r = inode_of(dir) == ju_int(state, "inode", -1) ? 0 : dir_rename(stage, dir, 0, err);
 
-	if (inode_of(dir) != ju_int(state, "inode", -1) && rename(stage, dir) < 0)
-		return fail_on("make", dir, err);
-	return sync_dir(dir, err);
+	return r ?: sync_dir(dir, err);
 }
 
 /* `dir`: that of the new database, or the one that has the former data; "": there were none. */
@@ -492,16 +492,14 @@ static int exchange_back(struct instance *in, const json_t *state, struct err *e
 {
 	_cleanup_free_ char *stage = stage_dir(in), *kept = kept_dir(in, state);
 	int64_t restored = ju_int(state, "inode", -1);
+	int r = 0;
 
-	if (inode_of(in->data_dir) == restored) {
-		int r = instance_make_dir(in, kept, 0700, err);
-
-		if (r < 0 || renameat2(AT_FDCWD, kept, AT_FDCWD, in->data_dir, RENAME_EXCHANGE) < 0)
-			return r ?: fail_on("exchange", in->data_dir, err);
-	}
-	if (inode_of(kept) != restored)
-		return 0;
-	return rename(kept, stage) < 0 ? fail_on("make", stage, err) : sync_dir(stage, err);
+	if (inode_of(in->data_dir) == restored)
+		r = instance_make_dir(in, kept, 0700, err)
+			    ?: dir_rename(kept, in->data_dir, RENAME_EXCHANGE, err);
+	if (r < 0 || inode_of(kept) != restored)
+		return r;
+	return dir_rename(kept, stage, 0, err) ?: sync_dir(stage, err);
 }
 
 /* Without an election no primary has run, so data that were complete still are. */

@@ -17,6 +17,7 @@
 #include "databases/core/settings.h"
 #include "databases/instance/control.h"
 #include "databases/instance/database.h"
+#include "databases/instance/dirs.h"
 #include "network/net/private.h"
 
 #define LOG_DIR	   "/var/cluster/logs"
@@ -163,17 +164,9 @@ int instance_write(const struct instance *in, const char *name, const char *text
 	return 1;
 }
 
-/* The user may not write the directory above. */
 int instance_make_dir(const struct instance *in, const char *path, mode_t mode, struct err *err)
 {
-	for (const char *slash = path; (slash = strchr(slash + 1, '/'));) {
-		_cleanup_free_ char *above = xstrndup(path, (size_t)(slash - path));
-
-		(void)mkdir(above, 0755);
-	}
-	if (mkdir(path, mode) == 0 ? lchown(path, in->uid, in->gid) < 0 : errno != EEXIST)
-		return err_set(err, -errno, "cannot create %s: %s", path, strerror(errno));
-	return 0;
+	return dir_make(path, mode, in->uid, in->gid, err);
 }
 
 /* ---- the user ---- */

@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "databases/instance/dirs.h"
+
 struct major_upgrade upgrade_read(const struct instance *in)
 {
 	struct major_upgrade upgrade;
@@ -53,9 +55,12 @@ char *spare_path(const struct instance *in, const char *name)
 static int open_top(const struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *path = xasprintf("%s.upgrade", in->data_dir);
-	_cleanup_close_ int fd = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	_cleanup_close_ int parent = dir_open_parent(path, err), fd = -1;
 	struct stat st;
 
+	if (parent < 0)
+		return parent;
+	fd = openat(parent, dir_last_name(path), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 	if (fd < 0 || fstat(fd, &st) < 0)
 		return err_set(err, -EIO, "cannot open %s: %s", path, strerror(errno));
 	return st.st_uid ? err_set(err, -EEXIST, "the cluster has not made %s; move it away", path)
@@ -83,11 +88,8 @@ static int sync_dirs(int top, struct err *err)
 int spare_make_dirs(const struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *path = xasprintf("%s.upgrade", in->data_dir);
-	_cleanup_close_ int top = -1;
+	_cleanup_close_ int top = dir_make(path, 0755, 0, 0, err) ?: open_top(in, err);
 
-	if (mkdir(path, 0755) < 0 && errno != EEXIST)
-		return err_set(err, -EIO, "cannot create %s: %s", path, strerror(errno));
-	top = open_top(in, err);
 	if (top < 0)
 		return top;
 	(void)fchmod(top, 0755); /* whatever the umask is */
@@ -96,23 +98,24 @@ int spare_make_dirs(const struct instance *in, struct err *err)
 
 void spare_remove_dirs(const struct instance *in)
 {
-	_cleanup_free_ char *path = spare_path(in, "");
+	_cleanup_free_ char *path = xasprintf("%s.upgrade", in->data_dir);
 	_cleanup_close_ int top = open_top(in, NULL);
 
 	if (top < 0)
 		return;
 	(void)unlinkat(top, "data", AT_REMOVEDIR);
 	(void)unlinkat(top, "work", AT_REMOVEDIR);
-	(void)rmdir(path);
+	(void)dir_remove(path, NULL);
 }
 
 int spare_swap(const struct instance *in, struct err *err)
 {
-	_cleanup_close_ int top = open_top(in, err);
+	_cleanup_close_ int top = open_top(in, err),
+			    parent = top < 0 ? top : dir_open_parent(in->data_dir, err);
 
-	if (top < 0)
-		return top;
-	if (renameat2(top, "data", AT_FDCWD, in->data_dir, RENAME_EXCHANGE) < 0)
+	if (parent < 0)
+		return parent;
+	if (renameat2(top, "data", parent, dir_last_name(in->data_dir), RENAME_EXCHANGE) < 0)
 		return err_set(err, -EIO, "cannot swap %1$s and %1$s.upgrade/data: %2$s", in->data_dir,
 			       strerror(errno));
 	return sync_dirs(top, err);

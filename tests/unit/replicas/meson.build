@@ -14,3 +14,4 @@ test('verdict', executable('test_verdict', 'test_verdict.c', health_check_pure, 
   dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
 test('keeper_states', executable('test_states', 'test_states.c', dependencies: [database_core_dep, cmocka]),
   args: meson.project_source_root() / 'src/databases/core/README.md', suite: ['unit', 'replicas'])
+test('dirs', executable('test_dirs', 'test_dirs.c', replicas_dirs, dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
