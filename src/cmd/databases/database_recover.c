@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <time.h>
 
 #include "base/clock.h"
 #include "base/json.h"
@@ -61,6 +62,10 @@ static int read_time(struct restore *p)
 	if (r == -ENOTUNIQ)
 		return refuse(p, EXIT_INVALID,
 			      "the clock has shown that time twice; add its offset, such as +02");
+	if (r == -ENOENT)
+		return refuse(p, EXIT_INVALID,
+			      "that time zone is unknown or ambiguous; use a name such as Europe/Berlin, or "
+			      "an offset");
 	if (r < 0)
 		return refuse(p, EXIT_INVALID,
 			      "--to takes a time such as \"2030-01-31 14:05:00\" or 2030-01-31T13:05:00Z, or "
@@ -68,8 +73,10 @@ static int read_time(struct restore *p)
 	if (to_us / 1000 > realtime_ms())
 		return refuse(p, EXIT_INVALID,
 			      "that time is still to come; check its time zone, or use --to latest");
-	if (to_us % 1000000 && database_engine(&p->db)->lacks.fractions_of_seconds)
-		return refuse(p, EXIT_INVALID, "%s", database_engine(&p->db)->lacks.fractions_of_seconds);
+	if (to_us % 1000000 && database_engine(&p->db)->lacks.fractions_of_seconds) {
+		command_note(p->line, "%s", database_engine(&p->db)->lacks.fractions_of_seconds);
+		to_us -= to_us % 1000000;
+	}
 	id = xasprintf("%" PRId64 " %s", to_us, p->into ?: "");
 	p->request = ju_pack("{ss,ss*}", "id", id, "into", p->into);
 	if (to_us)
@@ -239,6 +246,17 @@ static int plan_new_database(struct restore *p)
 
 /* ---- a new restore ---- */
 
+static void print_zone(int64_t to_us)
+{
+	time_t when = (time_t)(to_us / 1000000);
+	char local[64] = "", utc[64] = "";
+	struct tm tm = { 0 };
+
+	(void)strftime(utc, sizeof utc, "%F %T UTC", gmtime_r(&when, &tm) ?: &tm);
+	(void)strftime(local, sizeof local, "%F %T %Z", localtime_r(&when, &tm) ?: &tm);
+	(void)printf("That is %s%s%s.\n", local, tm.tm_gmtoff ? ", or " : "", tm.tm_gmtoff ? utc : "");
+}
+
 static int print_plan(struct restore *p)
 {
 	_cleanup_json_ json_t *plan = NULL;
@@ -251,6 +269,8 @@ static int print_plan(struct restore *p)
 	(void)printf("%s recovers the backup %s (%" PRId64 " MiB, of %s) to %s.\n", p->node,
 		     ju_str(plan, "label", ""), ju_int(plan, "bytes", 0) >> 20, ended,
 		     cmdline_get(p->line, OPT_TO));
+	if (p->order.facts.to_us)
+		print_zone(p->order.facts.to_us);
 	if (ju_bool(plan, "restored_since", false))
 		(void)puts("A later restore was followed by no backup, so this is the state before that "
 			   "restore.");

@@ -1,9 +1,21 @@
 #include "cmd/databases/moment.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <time.h>
 
 #include "base/buf.h"
+#include "base/scan.h"
+
+/* Others, such as CST and IST, mean several zones. */
+static const struct {
+	const char *name;
+	int hours;
+} abbreviations[] = {
+	{ "Z", 0 },    { "UTC", 0 },  { "GMT", 0 },  { "WET", 0 },  { "WEST", 1 }, { "CET", 1 },
+	{ "CEST", 2 }, { "EET", 2 },  { "EEST", 3 }, { "JST", 9 },  { "EST", -5 }, { "EDT", -4 },
+	{ "MST", -7 }, { "MDT", -6 }, { "PST", -8 }, { "PDT", -7 },
+};
 
 /* Reads the separator `before` (0: none), then a number of exactly `digits` digits. */
 static bool read_field(const char **text, char before, size_t digits, int *ret)
@@ -18,12 +30,14 @@ static bool read_field(const char **text, char before, size_t digits, int *ret)
 	return true;
 }
 
+/* Rounds down. */
 static int64_t read_fraction_us(const char **text)
 {
+	char before = **text == ',' ? ',' : '.';
 	int64_t us = 0;
 	int digit;
 
-	for (int worth = 100000; worth && read_field(text, worth == 100000 ? '.' : 0, 1, &digit); worth /= 10)
+	for (int worth = 100000; read_field(text, before, 1, &digit); worth /= 10, before = 0)
 		us += (int64_t)digit * worth;
 	return us;
 }
@@ -33,9 +47,11 @@ static bool read_offset(const char *text, int *ret_s)
 	char sign = *text;
 	int hours = 0, minutes = 0;
 
-	*ret_s = 0;
-	if (streq(text, "Z") || streq(text, "UTC"))
-		return true;
+	for (size_t i = 0; i < ARRAY_SIZE(abbreviations); i++) {
+		*ret_s = abbreviations[i].hours * 3600;
+		if (streq(text, abbreviations[i].name))
+			return true;
+	}
 	if ((sign != '+' && sign != '-') || !read_field(&text, sign, 2, &hours) ||
 	    (*text && !read_field(&text, *text == ':' ? ':' : 0, 2, &minutes)))
 		return false;
@@ -50,7 +66,8 @@ static bool is_same(const struct tm *a, const struct tm *b)
 	       a->tm_hour == b->tm_hour && a->tm_min == b->tm_min && a->tm_sec == b->tm_sec;
 }
 
-static int from_local(const struct tm *given, time_t *ret)
+/* abbreviation: that the local zone must have at that time; "": any. */
+static int from_local(const struct tm *given, const char *abbreviation, time_t *ret)
 {
 	int found = 0;
 
@@ -60,7 +77,8 @@ static int from_local(const struct tm *given, time_t *ret)
 
 		tm.tm_isdst = is_summer;
 		seconds = mktime(&tm);
-		if (is_same(&tm, given) && (!found || seconds != *ret)) {
+		if (is_same(&tm, given) && (!*abbreviation || streq(tm.tm_zone, abbreviation)) &&
+		    (!found || seconds != *ret)) {
 			*ret = seconds;
 			found++;
 		}
@@ -68,12 +86,45 @@ static int from_local(const struct tm *given, time_t *ret)
 	return found == 1 ? 0 : found ? -ENOTUNIQ : -EINVAL;
 }
 
+/* The C library would take an unknown zone for UTC. */
+static int from_zone(const struct tm *given, const char *zone, time_t *ret)
+{
+	const char *tz = getenv("TZ");
+	_cleanup_free_ char *local = tz ? xstrdup(tz) : NULL,
+			    *path = xasprintf("/usr/share/zoneinfo/%s", zone);
+	char magic[8] = "";
+	int r;
+
+	if (!strchr(zone, '.'))
+		(void)scan_text(magic, sizeof magic, "%s", path);
+	if (!text_after(magic, "TZif"))
+		return -ENOENT;
+	(void)setenv("TZ", path, 1);
+	r = from_local(given, "", ret);
+	(void)(local ? setenv("TZ", local, 1) : unsetenv("TZ"));
+	tzset();
+	return r;
+}
+
+static int to_seconds(const struct tm *given, const char *zone, time_t *ret)
+{
+	int offset_s = 0, r = from_local(given, zone, ret);
+	struct tm tm = *given;
+
+	if (r == 0 || !*zone)
+		return r;
+	if (!read_offset(zone, &offset_s))
+		return isalpha((unsigned char)*zone) ? from_zone(given, zone, ret) : -EINVAL;
+	*ret = timegm(&tm) - offset_s;
+	return is_same(&tm, given) ? 0 : -EINVAL;
+}
+
 int moment_parse(const char *text, int64_t *ret_us)
 {
-	struct tm given = { 0 }, tm;
+	struct tm given = { 0 };
 	int64_t fraction_us = 0;
 	time_t seconds = 0;
-	int offset_s = 0, r;
+	int r;
 
 	if (!read_field(&text, 0, 4, &given.tm_year) || !read_field(&text, '-', 2, &given.tm_mon) ||
 	    !read_field(&text, '-', 2, &given.tm_mday) ||
@@ -84,14 +135,8 @@ int moment_parse(const char *text, int64_t *ret_us)
 		fraction_us = read_fraction_us(&text);
 	given.tm_year -= 1900;
 	given.tm_mon--;
-	tm = given;
-	if (*text) {
-		seconds = timegm(&tm);
-		r = read_offset(text + (*text == ' '), &offset_s) && is_same(&tm, &given) ? 0 : -EINVAL;
-	} else {
-		r = from_local(&given, &seconds);
-	}
+	r = to_seconds(&given, text + (*text == ' '), &seconds);
 	if (r == 0)
-		*ret_us = ((int64_t)seconds - offset_s) * 1000000 + fraction_us;
+		*ret_us = (int64_t)seconds * 1000000 + fraction_us;
 	return r;
 }

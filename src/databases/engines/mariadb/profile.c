@@ -30,7 +30,7 @@ const struct engine_profile mariadb_profile = {
 	.lacks.upgrade = "this command upgrades only PostgreSQL; for MariaDB, make a new database with the "
 			 "new version, and load a dump into it",
 	.lacks.slots = "MariaDB has none; a consumer of its binary log keeps its place as a GTID",
-	.lacks.fractions_of_seconds = "the log of MariaDB has whole seconds; leave out the fraction",
+	.lacks.fractions_of_seconds = "The binlog has whole seconds, so the time is rounded down",
 	.lacks.several_acks = "A MariaDB commit waits for one replica at most.  ",
 	.idle = { "event_scheduler", "OFF", "events" },
 	.setting_loses_commits = settings_mariadb_loses_commits,
