@@ -71,7 +71,7 @@ def test_a_follower_goes_back_in_time_with_its_peer(sides):
 
 def test_backups_go_on_after_an_upgrade(sides):
     east, west = sides
-    assert "needs pgBackRest 2.52" in command(east, "upgrade", "--to", "17", ok=False)
+    assert "needs pgBackRest 2.53.1" in command(east, "upgrade", "--to", "17", ok=False)
     install_pgbackrest(east, debian_13())
     old_moment = mark(east, 5)
     writer = Writer(east.lab, "app1", pause_ms=20)

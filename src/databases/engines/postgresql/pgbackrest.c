@@ -31,16 +31,17 @@ int pgbackrest_run(struct repository *repo, const char *const arguments[], char 
 /* An older one would only say that it finds no primary. */
 int pgbackrest_check_version(const struct instance *in, long server_version, struct err *err)
 {
-	int needed = server_version >= 18 ? 55 : server_version == 17 ? 52 : server_version == 16 ? 46 : 0;
+	const char *needed = server_version >= 18   ? "2.55"
+			     : server_version == 17 ? "2.53.1"
+			     : server_version == 16 ? "2.46"
+						    : NULL;
 	_cleanup_free_ char *said = NULL;
-	const char *minor;
 
 	if (!needed || instance_run(in, (const char *const[]){ PROGRAM, "version", NULL }, &said, NULL) != 0)
 		return 0;
-	minor = text_after(said, "pgBackRest 2.");
-	if (minor && strtol(minor, NULL, 10) < needed)
+	if (strverscmp(text_after(said, "pgBackRest ") ?: needed, needed) < 0)
 		return err_set(err, -ENOTSUP,
-			       "PostgreSQL %ld needs pgBackRest 2.%d for its backups, and this node has %s; "
+			       "PostgreSQL %ld needs pgBackRest %s for its backups, and this node has %s; "
 			       "install a newer one",
 			       server_version, needed, said);
 	return 0;
