@@ -228,12 +228,15 @@ static const struct form database_restore_forms[] = {
 };
 static const struct option_info database_backup_options[] = {
 	{ 'F', "full", NULL, "copy all data, not only what has changed since the last full backup" },
+	{ 'O', "take-over", NULL, "make this cluster the owner of the repository" }, { 'y', "yes", NULL, "do not ask" },
 	{ 'l', "list", NULL, "list the backups" }, { OPT_JSON, "json", NULL, "print as JSON" },
 	{ '5', "dry-run", NULL, "only check, and say what would happen" },
 };
 static const struct form database_backup_forms[] = {
 	{ "", "F5", NULL, PRIVILEGE_CHANGE, "take a backup now", cluster_database_backup, NULL, DATABASE },
 	{ "l", "2", NULL, PRIVILEGE_NONE, "list the backups, as an administrator", cluster_database_list_backups, NULL, DATABASE },
+	{ "O", "y", NULL, PRIVILEGE_CHANGE, "go on with the repository of a lost cluster, or an emptied one", cluster_database_take_over, NULL,
+	  DATABASE },
 };
 static const struct option_info database_upgrade_options[] = {
 	{ '5', "dry-run", NULL, "only check, and say what would happen" }, { 't', "to", "VERSION", "the new major version of PostgreSQL" },

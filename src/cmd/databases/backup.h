@@ -20,6 +20,7 @@ int backup_prepare_set(const struct cmdline *line, const struct objects *objects
 void backup_add_to_json(const struct database_view *db, json_t *database);
 void backup_print_status(const struct database_view *db);
 int cluster_database_backup(const struct cmdline *line);
+int cluster_database_take_over(const struct cmdline *line);
 int cluster_database_list_backups(const struct cmdline *line);
 
 /* ---- database_recover.c ---- */

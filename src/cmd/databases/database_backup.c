@@ -6,11 +6,13 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/plain.h"
+#include "cmd/cluster/cluster.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
 #include "cmd/databases/backup.h"
+#include "cmd/databases/operation.h"
 
 #define LEVEL 3
 
@@ -195,6 +197,33 @@ int cluster_database_backup(const struct cmdline *line)
 	return r;
 }
 
+int cluster_database_take_over(const struct cmdline *line)
+{
+	_cleanup_free_ char *what = xasprintf("take over the repository of database %s", line->operands.v[0]);
+	_cleanup_free_ char *id = xasprintf("%" PRId64, line->run);
+	_cleanup_json_ json_t *request = ju_pack("{ss}", "id", id);
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	struct database_view db;
+	int r = database_read(line, "back up", &objects, &db) ?: backup_need_place(line, what, &objects, &db);
+
+	r = r ?: client_need_level(line, what, objects.status, OPERATION_LEVEL);
+	r = r ?: database_need_primary(line, "back up", &db) ?: backup_need_writable(line, what, &db);
+	if (r != EXIT_OK)
+		return r;
+	(void)printf("This cluster becomes the only one that writes backups of %s to %s.\n"
+		     "It will delete those that are older than Backup_keep needs.\n",
+		     db.config->name, place_of(&db));
+	(void)fflush(stdout);
+	if (!cmdline_has(line, 'y') && !cluster_ask_to_continue())
+		return command_failed(line, EXIT_REFUSED, what, "it was not confirmed; nothing was changed");
+	r = run_task(line, what, db.primary, "take-over", request);
+	ju_set_bool(request, "if_needed", true);
+	r = r ?: run_task(line, what, db.primary, "backup", request);
+	if (r == EXIT_OK)
+		(void)puts("This cluster owns the repository, and has a backup there.");
+	return r;
+}
+
 /* ---- set and status ---- */
 
 int backup_prepare_set(const struct cmdline *line, const struct objects *objects, char **ret_key_file)
@@ -246,7 +275,9 @@ void backup_print_status(const struct database_view *db)
 
 	if (status && database_follows(db))
 		(void)printf("Backups to %s rest while the database follows its peer.\n", place_of(db));
-	if (!status || database_follows(db))
+	if (streq(archive, "foreign"))
+		(void)printf("This database takes NO backups: another cluster owns %s.\n", place_of(db));
+	if (!status || database_follows(db) || streq(archive, "foreign"))
 		return;
 	(void)printf("%s %s. %s%s.\n",
 		     streq(archive, "ok")	 ? "The log is archived to"

@@ -1,7 +1,8 @@
 /* The table OPERATION_TABLE has the last operation of each replicated database.  It is no configuration.
  *
- *     DATABASE        an OperationStatus, as JSON
- *     DATABASE.work   a text that only src/databases/operations understands; it may quote a server
+ *     DATABASE          an OperationStatus, as JSON
+ *     DATABASE.work     a text that only src/databases/operations understands; it may quote a server
+ *     cluster.identity  a random name.  It is here because no export has this table
  *
  * A table that is only read may be NULL. */
 #pragma once
@@ -9,6 +10,8 @@
 
 #define OPERATION_LEVEL	       4
 #define OPERATION_OF_OPERATORS "restart" /* the one kind that the group cluster-operate may begin */
+
+#define CLUSTER_IDENTITY "cluster.identity"
 
 #define OPERATION_RUNNING "running"
 #define OPERATION_UNDOING "undoing"

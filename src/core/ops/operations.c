@@ -7,11 +7,16 @@
 
 #define WORK_MAX_BYTES (512u << 10)
 
-/* Puts a copy of the table into the request.  Returns the last operation of its database. */
-static const struct operation_status *change_table(const struct rgm *rgm, struct op *op)
+static void copy_table(const struct rgm *rgm, struct op *op)
 {
 	op->table = xstrdup(OPERATION_TABLE);
 	op->data = json_deep_copy(ccr_table(rgm->ccr, OPERATION_TABLE)) ?: json_object();
+}
+
+/* Puts a copy of the table into the request.  Returns the last operation of its database. */
+static const struct operation_status *change_table(const struct rgm *rgm, struct op *op)
+{
+	copy_table(rgm, op);
 	return operation_table_get(op->data, op->args.rs);
 }
 
@@ -99,5 +104,16 @@ int start_operation_cancel(struct rgm *rgm, struct op *op, struct core_update *u
 		next.ended = rgm->now_ms;
 	}
 	operation_table_put(op->data, &next, NULL);
+	return 0;
+}
+
+int start_identity_set(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	if (json_object_get(ccr_table(rgm->ccr, OPERATION_TABLE), CLUSTER_IDENTITY))
+		return op_fail(op, SCHA_ERR_STATE, "the cluster has an identity already");
+	if (op_check_name(op, "identity", op->args.name) < 0)
+		return -EINVAL;
+	copy_table(rgm, op);
+	ju_set_str(op->data, CLUSTER_IDENTITY, op->args.name);
 	return 0;
 }

@@ -149,6 +149,8 @@ static const struct op_kind kinds[] = {
 	  start_operation_write, outcome_none, .level = 4, .ignores_group = true },
 	{ { "operation_cancel", "rs base force?", "asks its runner to undo it; base: its id; force: ends it where it is; needs level 4", CONFIG },
 	  start_operation_cancel, outcome_none, .level = 4, .ignores_group = true },
+	{ { "identity_set", "name", "gives the cluster the identity by which it owns backups, unless it has one; needs level 4", CONFIG },
+	  start_identity_set, outcome_none, .level = 4, .ignores_group = true },
 	{ { "table_change", "table base data check? types? groups?", "replaces a table of the repository, with the checks of the other requests",
 	    CONFIG },
 	  start_table_change, outcome_none },

@@ -6,6 +6,9 @@
 #include "databases/instance/database.h"
 
 #define RESTORE_TO_END INT64_MAX
+#define LEDGER_LEVEL   4
+#define MARK_FILE      "parhelion-repository"
+#define NOT_OWNER      (-EREMCHG) /* this cluster may only read the repository */
 
 /* The place that the property Backup names. */
 struct repository {
@@ -14,6 +17,8 @@ struct repository {
 	char *bucket, *path;	   /* bucket NULL: the path is a directory */
 	char *key_id, *key_secret; /* for S3 */
 	char *config;		   /* the file for the programs that use it */
+	int config_fd;		   /* not 0: that file is only in memory */
+	char identity[40];	   /* of this cluster; "": it has none */
 	/* Called each second while such a program runs.  May be NULL. */
 	void (*tick)(struct repository *repo);
 	const void *tick_data;
@@ -52,6 +57,8 @@ struct backup_engine {
 	int (*open)(struct repository *repo, struct source *ret, struct err *err);
 	/* Called each second.  1: the archive has all finished files of the log. */
 	int (*archive)(struct repository *repo, const struct source *source, struct err *err);
+	/* Called in its place without the ownership: the server must not keep its log.  May be NULL. */
+	void (*drop_log)(const struct instance *in);
 	/* Commits a transaction, and finishes the present file of the log. */
 	int (*finish_file)(struct instance *in, struct err *err);
 	/* On a replica, called each second.  May be NULL. */
@@ -86,7 +93,7 @@ static inline bool backup_is_active(const struct instance *in)
 
 /* ---- repository.c ---- */
 
-/* name: of the file of the configuration in run_dir; NULL: one for this process, which is removed again. */
+/* name: of the file of the configuration in run_dir; NULL: one that ends with this process. */
 int repository_init(struct repository *repo, struct instance *in, const char *name, struct err *err);
 void repository_done(struct repository *repo);
 char *repository_work_dir(const struct instance *in); /* the user may write it; caller frees */
@@ -104,7 +111,32 @@ int repository_plan(struct repository *repo, int64_t to_us, struct recovery *ret
 int place_parse(struct repository *repo, struct err *err);
 /* A text that is equal on the nodes that see the same directory; "" for S3.  Caller frees. */
 int place_read_mark(const struct repository *repo, char **ret, struct err *err);
+int place_make_mark(const struct repository *repo, struct err *err);
+int place_refuse_strangers(struct instance *in, const struct backups *backups, struct err *err);
 int backup_validate(struct instance *in, struct err *err);
+
+/* ---- ledger.c ---- */
+
+void ledger_add_config(const struct repository *repo, struct buf *text);
+/* *ret NULL: there is no such file; caller decrefs. */
+int ledger_read(struct repository *repo, const char *name, json_t **ret, struct err *err);
+int ledger_write(struct repository *repo, const char *name, json_t *json /* taken */, struct err *err);
+
+/* ---- owner.c ---- */
+
+struct owner {
+	bool is_us;
+	bool is_offered; /* or it has no owner: a database that descends from its newest backup may have it */
+	char cluster[48];
+};
+int owner_load_identity(struct repository *repo, bool creates, struct err *err);
+int owner_read(struct repository *repo, struct owner *ret, struct err *err);
+int owner_refuse(const struct repository *repo, const struct owner *owner, struct err *err);
+int owner_check(struct repository *repo, struct err *err);
+/* The engine's open(), if this cluster owns the repository, or may have it. */
+int owner_open(struct repository *repo, struct source *ret, struct err *err);
+int owner_take_over(struct repository *repo, struct err *err);
+int owner_offer(struct instance *in, const json_t *request, json_t **ret, struct err *err);
 
 /* ---- task.c: work in a child process, which a command asks for and watches through files in run_dir ---- */
 
@@ -117,6 +149,7 @@ void task_progress(const char *fmt, ...) _printf_(1, 2); /* within a task */
 json_t *task_report(const struct instance *in, const char *name);
 bool task_is_running(const struct instance *in, const char *name);
 json_t *task_take_request(const struct instance *in, const char *name); /* NULL: none; caller decrefs */
+/* Without a code, the text of err is a remark for the user. */
 void task_answer(const struct instance *in, const char *name, const json_t *request, const struct err *err);
 /* Sends the request if it is new, and returns the report when its text differs from `seen`. */
 int task_await(const struct instance *in, const char *name, const json_t *request, json_t **ret,

@@ -10,8 +10,7 @@
 #include "base/scan.h"
 #include "databases/backups/backup.h"
 
-#define LETTERS	  "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-#define MARK_FILE "parhelion-repository"
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
 static const char *const place_properties[] = { "Backup", "Backup_endpoint", "Backup_region",
 						"Backup_key_file", "Backup_ca_file" };
@@ -102,20 +101,24 @@ int place_read_mark(const struct repository *repo, char **ret, struct err *err)
 	}
 	SCAN_LINE(id, sizeof id, "%s", path);
 	if (!has_only(id, LETTERS) || stat(path, &st) < 0)
-		return err_set(err, -ENOENT, "%s is missing on this node; mount the directory of the backups",
-			       path);
+		return err_set(err, -ENOENT,
+			       "%s is missing on this node; mount the directory of the backups, or if it was "
+			       "emptied, run cluster database backup --take-over %s",
+			       path, repo->in->m->rs);
 	*ret = xasprintf("%s-%lld", id, (long long)st.st_ctime);
 	return 0;
 }
 
 /* All nodes do this at the same time.  If they share the directory, only one link succeeds. */
-static int make_mark(const struct repository *repo, struct err *err)
+int place_make_mark(const struct repository *repo, struct err *err)
 {
 	_cleanup_free_ char *path = xasprintf("%s/" MARK_FILE, repo->path), *text = NULL;
 	uint64_t id = 0;
 	int r;
 	AS_USER(repo->in);
 
+	if (repo->bucket)
+		return 0;
 	if (faccessat(AT_FDCWD, repo->path, W_OK | X_OK, AT_EACCESS) < 0)
 		return err_set(err, -EACCES,
 			       "the user %s cannot write %s (%s); mount a shared directory there on each "
@@ -131,7 +134,7 @@ static int make_mark(const struct repository *repo, struct err *err)
 }
 
 /* The retention would delete them. */
-static int refuse_strangers(struct instance *in, const struct backups *backups, struct err *err)
+int place_refuse_strangers(struct instance *in, const struct backups *backups, struct err *err)
 {
 	struct data_facts facts = { 0 };
 	bool is_new = in->m->create && *method_str(in->m, "First_node", "");
@@ -146,6 +149,17 @@ static int refuse_strangers(struct instance *in, const struct backups *backups, 
 		       method_str(in->m, "Backup", ""), in->m->rs);
 }
 
+static void warn_of_owner(struct repository *repo)
+{
+	struct err why = { 0 };
+	struct owner owner;
+
+	if (owner_read(repo, &owner, &why) == 0 && !owner.is_us && !owner.is_offered)
+		(void)owner_refuse(repo, &owner, &why);
+	if (why.code)
+		(void)printf("caution: %s\n", why.text);
+}
+
 static int check_place(struct instance *in, struct err *err)
 {
 	_cleanup_(repository_done) struct repository repo = { 0 };
@@ -155,14 +169,19 @@ static int check_place(struct instance *in, struct err *err)
 	int r = repository_init(&repo, in, NULL, err) ?: in->db->backups->validate(&repo, err);
 
 	if (r == 0 && !repo.bucket)
-		r = make_mark(&repo, err) ?: place_read_mark(&repo, &mark, err);
+		r = place_make_mark(&repo, err) ?: place_read_mark(&repo, &mark, err);
 	if (r == 0 && (r = in->db->backups->list(&repo, &backups, err)) < 0)
 		return err_prefix(err, r, "cannot read %s", repo.place);
 	if (r == 0 && in->db->backups->check_recovery(in, NULL, &limit) < 0)
 		(void)printf("caution: restore --to will refuse: %s\n", limit.text);
+	if (r == 0 && backup_is_active(in))
+		warn_of_owner(&repo);
 	if (r == 0 && mark)
 		(void)printf("same: %s, which all nodes must share, is the directory %s\n", repo.path, mark);
-	return r ?: streq(method_old(in->m, "Backup"), repo.place) ? 0 : refuse_strangers(in, &backups, err);
+	return r
+		       ?: streq(method_old(in->m, "Backup"), repo.place)
+			  ? 0
+			  : place_refuse_strangers(in, &backups, err);
 }
 
 static int check_durations(const struct method *m, struct err *err)

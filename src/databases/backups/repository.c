@@ -15,32 +15,48 @@
 #define OUTPUT_MAX_BYTES (256 << 20)
 #define LOGGED_BYTES	 4096
 #define TICK_MS		 1000
-#define OWN_CONFIG	 "repository-"
 
 char *repository_work_dir(const struct instance *in)
 {
 	return xasprintf("%s/backup", in->run_dir);
 }
 
+/* The text may have keys, and Validate may be killed.  The programs inherit the descriptor. */
+static int keep_config_in_memory(struct repository *repo, const struct buf *text, struct err *err)
+{
+	_cleanup_close_ int fd = memfd_create("repository", 0);
+
+	if (fd < 0 || file_write_fd(fd, text->s, text->len) < 0)
+		return err_set(err, -EIO, "cannot make a file in memory: %s", strerror(errno));
+	repo->config = xasprintf("/proc/self/fd/%d", fd);
+	repo->config_fd = TAKE_FD(fd);
+	return 0;
+}
+
 int repository_init(struct repository *repo, struct instance *in, const char *name, struct err *err)
 {
-	_cleanup_free_ char *own = xasprintf(OWN_CONFIG "%d.conf", getpid()), *work = repository_work_dir(in);
+	_cleanup_free_ char *work = repository_work_dir(in);
 	_cleanup_(buf_done) struct buf text = { 0 };
 	int r;
 
 	*repo = (struct repository){ .in = in, .place = xstrdup(method_str(in->m, "Backup", "")) };
 	r = place_parse(repo, err) ?: instance_make_dir(in, work, 0700, err);
+	r = r ?: owner_load_identity(repo, name != NULL, err);
 	if (r < 0)
 		return r;
 	in->db->backups->add_config(repo, &text);
-	repo->config = xasprintf("%s/%s", in->run_dir, name ?: own);
-	return MIN(instance_write(in, name ?: own, text.s, err), 0);
+	ledger_add_config(repo, &text);
+	if (!name)
+		return keep_config_in_memory(repo, &text, err);
+	r = instance_write(in, name, text.s, err);
+	repo->config = r < 0 ? NULL : xasprintf("%s/%s", in->run_dir, name);
+	return MIN(r, 0);
 }
 
 void repository_done(struct repository *repo)
 {
-	if (repo->config && text_after(strrchr(repo->config, '/') + 1, OWN_CONFIG))
-		(void)unlink(repo->config);
+	if (repo->config_fd)
+		close(repo->config_fd);
 	free(repo->place);
 	free(repo->bucket);
 	free(repo->path);

@@ -46,6 +46,11 @@ static bool is_primary(const struct schedule *s)
 	return ju_int(s->duty, "primary", 0) == s->in->self;
 }
 
+static bool is_list_due(const struct schedule *s)
+{
+	return is_primary(s) && !s->backup && monotonic_ms() >= s->list_ms;
+}
+
 /* ---- the archive ---- */
 
 /* Older data that somebody has put back by hand would write other log under the names of the archive. */
@@ -68,7 +73,7 @@ static int claim_major(struct schedule *s, struct err *err)
 
 static int open_archive(struct schedule *s, struct err *err)
 {
-	int r = s->engine->open(&s->repo, &s->source, err) ?: claim_major(s, err);
+	int r = owner_open(&s->repo, &s->source, err) ?: claim_major(s, err);
 
 	/* The archive can follow a failover only when it has the first file of the new major. */
 	if (r == 0 && is_primary(s))
@@ -78,21 +83,67 @@ static int open_archive(struct schedule *s, struct err *err)
 	return r;
 }
 
+static void close_archive(struct schedule *s)
+{
+	lineage_done(&s->source.lineage);
+	s->newest = (struct backup){ 0 };
+	s->listed = s->covered = false;
+	s->list_ms = s->retry_ms = 0;
+	*s->failure = '\0';
+}
+
+/* The commit of an upgrade gives the cluster its identity. */
+static int prepare_repository(struct schedule *s, struct err *err)
+{
+	instance_load_level(s->in);
+	if (s->repo.config && (*s->repo.identity || s->in->level < LEDGER_LEVEL))
+		return 0;
+	close_archive(s);
+	repository_done(&s->repo);
+	return repository_init(&s->repo, s->in, "archive.conf", err);
+}
+
+static void take_over_if_asked(struct schedule *s)
+{
+	_cleanup_json_ json_t *request = task_take_request(s->in, "take-over");
+	struct err err = { 0 };
+
+	if (request && owner_take_over(&s->repo, &err) == 0) {
+		log_notice("this cluster has taken over %s", s->repo.place);
+		close_archive(s);
+	}
+	if (request)
+		task_answer(s->in, "take-over", request, &err);
+}
+
+/* Somebody has taken the repository over, or has deleted its backups. */
+static bool has_lost_repository(struct schedule *s)
+{
+	_cleanup_(backups_done) struct backups backups = { 0 };
+	int r = owner_check(&s->repo, NULL);
+
+	if (r < 0 || !s->trouble.code || !s->newest.ended)
+		return r == NOT_OWNER;
+	return s->engine->list(&s->repo, &backups, NULL) == 0 && !backups.n;
+}
+
 static int tend_archive(struct schedule *s, struct err *err)
 {
 	uint32_t primary = (uint32_t)ju_int(s->duty, "primary", 0);
-	int r = 0;
+	int r = prepare_repository(s, err);
 
-	if (!s->repo.config) {
-		repository_done(&s->repo);
-		r = repository_init(&s->repo, s->in, "archive.conf", err);
-	}
+	if (r == 0 && is_primary(s))
+		take_over_if_asked(s);
 	free(TAKE_PTR(s->mark));
 	r = r ?: place_read_mark(&s->repo, &s->mark, err);
 	if (r == 0 && !ju_bool(s->duty, "archives", false))
 		return s->engine->stand_by && primary ? s->engine->stand_by(&s->repo, primary, err) : 0;
+	if (r == 0 && s->source.lineage.n && (s->trouble.code || is_list_due(s)) && has_lost_repository(s))
+		close_archive(s);
 	if (r == 0 && !s->source.lineage.n)
 		r = open_archive(s, err);
+	if (r == NOT_OWNER && s->engine->drop_log)
+		s->engine->drop_log(s->in);
 	if (r == 0 && !s->flush && is_primary(s) && (s->flush = task_take_request(s->in, "flush")))
 		r = s->engine->finish_file(s->in, err);
 	return r ?: s->engine->archive(&s->repo, &s->source, err);
@@ -144,7 +195,8 @@ static int take_backup(struct instance *in, const json_t *request, struct err *e
 
 	s->repo.tick = tell_time;
 	s->repo.tick_data = &began_ms;
-	r = s->engine->take(&s->repo, &s->source, s->needs_full || ju_bool(request, "full", false), err);
+	r = owner_check(&s->repo, err) ?: claim_major(s, err);
+	r = r ?: s->engine->take(&s->repo, &s->source, s->needs_full || ju_bool(request, "full", false), err);
 	s->repo.tick = NULL;
 	r = r ?: s->engine->list(&s->repo, &backups, err);
 	/* Backup_keep may have been raised during the backup.  Delete nothing if it cannot be read. */
@@ -154,7 +206,7 @@ static int take_backup(struct instance *in, const json_t *request, struct err *e
 	if (!expired)
 		return 0;
 	task_progress("deleting %zu old backups", expired);
-	r = s->engine->expire(&s->repo, &backups, expired, err);
+	r = owner_check(&s->repo, err) ?: s->engine->expire(&s->repo, &backups, expired, err);
 	return r < 0 ? err_prefix(err, r, "the backup is good, but old ones cannot be deleted") : 0;
 }
 
@@ -192,19 +244,38 @@ static void begin_backup(struct schedule *s)
 
 /* ---- the loop ---- */
 
-static void refuse_requests(const struct schedule *s)
+/* An operation goes on in a cluster that takes no backups. */
+static void refuse_request(const struct schedule *s, const char *name)
 {
-	static const char *const names[] = { "flush", "backup" };
+	_cleanup_json_ json_t *request = task_take_request(s->in, name);
 	struct err why = s->trouble;
 
 	if (!is_primary(s))
 		(void)err_set(&why, -EPERM, "this node is not the primary any more; run the command again");
-	for (size_t i = 0; i < ARRAY_SIZE(names) - !!s->backup; i++) {
-		_cleanup_json_ json_t *request = task_take_request(s->in, names[i]);
+	else if (why.code == NOT_OWNER && ju_bool(request, "if_needed", false))
+		(void)err_set(&why, 0, "Warning: %s.", s->trouble.text);
+	else if (why.code == NOT_OWNER && !streq(name, "backup"))
+		why = (struct err){ 0 };
+	if (request)
+		task_answer(s->in, name, request, &why);
+}
 
-		if (request)
-			task_answer(s->in, names[i], request, &why);
-	}
+static void refuse_requests(const struct schedule *s)
+{
+	refuse_request(s, "flush");
+	if (!s->backup)
+		refuse_request(s, "backup");
+	if (!is_primary(s) || !s->repo.config)
+		refuse_request(s, "take-over");
+}
+
+static enum archive_state state_of_archive(const struct schedule *s)
+{
+	if (s->trouble.code)
+		return s->trouble.code == -EAGAIN     ? ARCHIVE_OFF
+		       : s->trouble.code == NOT_OWNER ? ARCHIVE_FOREIGN
+						      : ARCHIVE_FAILING;
+	return s->listed || !is_primary(s) ? ARCHIVE_OK : ARCHIVE_UNKNOWN;
 }
 
 static void write_report(const struct schedule *s)
@@ -212,7 +283,9 @@ static void write_report(const struct schedule *s)
 	char problem[FINDING_BYTES] = "";
 	_cleanup_json_ json_t *report = NULL;
 
-	if (s->trouble.code)
+	if (s->trouble.code == NOT_OWNER)
+		finding_add(problem, "%s", s->trouble.text);
+	else if (s->trouble.code)
 		finding_add(problem, "the log is not archived: %s", s->trouble.text);
 	else if (s->listed && !s->newest.ended)
 		finding_add(problem, "there is no backup yet");
@@ -222,22 +295,20 @@ static void write_report(const struct schedule *s)
 	restore_find_remains(s->in, problem);
 	report = ju_pack("{sI,sI,ss,ss,ss,sI}", "since_ms", (json_int_t)ju_int(s->duty, "since_ms", 0),
 			 "at_ms", (json_int_t)monotonic_ms(), "archive",
-			 s->trouble.code == -EAGAIN    ? "off"
-			 : s->trouble.code	       ? "failing"
-			 : s->listed || !is_primary(s) ? "ok"
-						       : "unknown",
-			 "problem", problem, "mark", s->mark ?: "", "backup_at", (json_int_t)s->newest.ended);
+			 archive_state_name(state_of_archive(s)), "problem", problem, "mark", s->mark ?: "",
+			 "backup_at", (json_int_t)s->newest.ended);
 	run_file_write(s->in, "archive", "report", report);
 }
 
 static void run_round(struct schedule *s)
 {
 	struct err err = { 0 };
-	int r = tend_archive(s, &err);
+	int r;
 
-	s->drained = r == 1;
 	notice_end_of_backup(s);
-	if (r >= 0 && is_primary(s) && !s->backup && monotonic_ms() >= s->list_ms)
+	r = tend_archive(s, &err);
+	s->drained = r == 1;
+	if (r >= 0 && is_list_due(s))
 		r = read_list(s, &err);
 	if (r < 0 && !streq(err.text, s->trouble.code ? s->trouble.text : ""))
 		log_err("the log is not archived: %s", err.text);

@@ -53,7 +53,7 @@ static void write_report(const struct instance *in, const char *name, const json
 
 void task_answer(const struct instance *in, const char *name, const json_t *request, const struct err *err)
 {
-	write_report(in, name, request, err->code ? "failed" : "done", err->code ? err->text : "");
+	write_report(in, name, request, err->code ? "failed" : "done", err->text);
 }
 
 void task_progress(const char *fmt, ...)
@@ -112,6 +112,8 @@ static int work_and_answer(struct instance *in, const char *name, task_fn *work,
 	err.code = MIN(r, 0);
 	if (r < 0)
 		log_err("%s: %s", name ?: "archive", err.text);
+	else
+		*err.text = '\0';
 	if (name)
 		task_answer(in, name, request, &err);
 	return r < 0;

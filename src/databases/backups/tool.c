@@ -40,12 +40,13 @@ static int discard(struct instance *in, const json_t *request, json_t **ret, str
 
 int backup_tool_run(struct instance *in, struct err *err)
 {
-	static const char *const tasks[] = { "backup", "flush", "restore" };
+	static const char *const tasks[] = { "backup", "flush", "restore", "take-over" };
 	static const struct {
 		const char *name;
 		int (*run)(struct instance *in, const json_t *request, json_t **ret, struct err *err);
 	} steps[] = {
 		{ "list", list },
+		{ "offer", owner_offer },
 		{ "plan", restore_plan },
 		{ "state", restore_state },
 		{ "commit", restore_commit },

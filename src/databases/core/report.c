@@ -12,7 +12,7 @@ static const char *const roles[] = { "",	"primary",   "standby_leader", "replica
 static const char *const said[] = { "", "no", "yes", "unknown", NULL };
 static const char *const readers[] = { "", "no", "yes", "last", NULL };
 static const char *const links[] = { "", "streaming", "absent", NULL };
-static const char *const archives[] = { "", "ok", "off", "failing", "unknown", NULL };
+static const char *const archives[] = { "", "ok", "off", "failing", "unknown", "foreign", NULL };
 static const char *const tasks[] = { "", "backup", "restore", NULL };
 static const char *const steps[] = { "",	"serving", "stopping", "stopped", "converting", "converted",
 				     "waiting", "working", "failed",   "done",	  NULL };

@@ -23,6 +23,8 @@ enum step_result backup_task(struct runner *r, const char *node, const char *tas
 		run.input = runner_dump(r, json_incref(request));
 		result = runner_tool(r, &run, &output);
 		answer = task_answer_read(output);
+		if (streq(answer->state, "done") && *answer->text)
+			runner_say(r, "%s", answer->text);
 		if (result || streq(answer->state, "done"))
 			return result;
 		if (!streq(answer->state, "running")) {
@@ -56,4 +58,20 @@ enum step_result backup_if_needed(struct runner *r)
 	return await_primary(r)
 		       ?: backup_task(r, r->db.primary, "backup",
 				      ju_pack("{ss,sb}", "id", task_id(r), "if_needed", true));
+}
+
+enum step_result backup_offer(struct runner *r)
+{
+	const char *node = NULL;
+
+	FOR_ALL(on, r->db.instances->nodes)
+		node = node ?: database_has_member(&r->db, on->node) ? on->node : NULL;
+	if (!*database_value(&r->db, "Backup") || r->db.cluster->level < OPERATION_LEVEL ||
+	    r->scene->only_prints)
+		return STEP_DONE;
+	return runner_await(r, node)
+		       ?: runner_only_warn(r, runner_tool(r,
+							  &(struct tool_run){ "backup", node, "offer",
+									      "{\"do\":\"offer\"}" },
+							  NULL));
 }

@@ -99,7 +99,8 @@ static enum step_result finish(struct runner *r)
 
 static const struct operation_step follow_steps[] = {
 	{ "turn", "checking the peer", NULL, follow },
-	{ "lead", "connecting to the peer", NULL, await_turn, NULL, SHOWS_HOLDER, .is_final = true },
+	{ "repository", "offering the repository to the peer", NULL, backup_offer, .is_final = true },
+	{ "lead", "connecting to the peer", NULL, await_turn, NULL, SHOWS_HOLDER },
 	{ "replicas", "waiting for the replicas", NULL, finish, NULL, SHOWS_REPLICAS },
 	{ 0 },
 };
@@ -108,8 +109,8 @@ static const struct operation_step follow_steps[] = {
 static const struct operation_step handover_steps[] = {
 	{ "archive", "archiving the last commits", NULL, backup_flush },
 	{ "turn", "checking the peer", NULL, hand_over },
-	{ "lead", "waiting for the peer to take over", NULL, await_turn, NULL, SHOWS_HOLDER,
-	  .is_final = true },
+	{ "repository", "offering the repository to the peer", NULL, backup_offer, .is_final = true },
+	{ "lead", "waiting for the peer to take over", NULL, await_turn, NULL, SHOWS_HOLDER },
 	{ "replicas", "waiting for the replicas", NULL, finish, NULL, SHOWS_REPLICAS },
 	{ 0 },
 };

@@ -75,6 +75,12 @@ static int write_gate(const struct instance *in, const char *segment, const stru
 	return MIN(instance_write(in, GATE, text.s, err), 0);
 }
 
+/* A gate without a lineage. */
+void pg_drop_log(const struct instance *in)
+{
+	(void)instance_write(in, GATE, "FFFFFFFFFFFFFFFFFFFFFFFF\n", NULL); /* the next round tries again */
+}
+
 /* The oldest segment that waits for the command; "": none.  Returns for how many seconds. */
 static int64_t find_backlog(const struct instance *in, char ret[static SEGMENT_NAME_BYTES])
 {
@@ -124,13 +130,15 @@ static int check_settings(struct instance *in, struct err *err)
 int pg_open_archive(struct repository *repo, struct source *ret, struct err *err)
 {
 	struct instance *in = repo->in;
-	_cleanup_free_ char *history = NULL;
+	_cleanup_free_ char *history = NULL, *work = repository_work_dir(in),
+			    *error = xasprintf("%s/push.error", work);
 	uint32_t timeline;
 	int r = check_settings(in, err) ?: pgbackrest_open_stanza(repo, ret->series, err);
 	AS_USER(in);
 
 	if (r < 0)
 		return r;
+	(void)unlink(error);
 	timeline = wal_newest_timeline(in->data_dir) ?: 1;
 	history = history_read(in->data_dir, timeline);
 	lineage_parse(history ?: "", timeline, &ret->lineage);

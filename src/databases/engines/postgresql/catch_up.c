@@ -138,7 +138,7 @@ static int take_from_archive(struct catch_up *c, uint32_t primary, struct err *e
 {
 	int r = repository_init(&c->repo, c->in, "catch-up.conf", err) ?: look_at_primary(c, primary, err);
 
-	r = r ?: plan(c, err);
+	r = r ?: owner_check(&c->repo, err) ?: plan(c, err);
 	if (r == 0 && !c->with->own.minor)
 		r = pgbackrest_unpack(&c->repo, &c->newest.backup, c->in->data_dir, err);
 	r = r ?: pg_connect_remote(c->in, primary, err) ?: copy_small_files(c, err);

@@ -314,6 +314,7 @@ const struct backup_engine pg_backups = {
 	.write_history = write_history,
 	.open = pg_open_archive,
 	.archive = pg_archive,
+	.drop_log = pg_drop_log,
 	.finish_file = pg_finish_segment,
 	.stand_by = pg_stand_by,
 	.has_log_since = pg_has_log_since,

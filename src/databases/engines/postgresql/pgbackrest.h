@@ -46,6 +46,7 @@ void pg_stop_archiving(const struct instance *in);
 int pg_keep_last_segment(const struct instance *in, const struct log_position *end, struct err *err);
 int pg_open_archive(struct repository *repo, struct source *ret, struct err *err);
 int pg_archive(struct repository *repo, const struct source *source, struct err *err);
+void pg_drop_log(const struct instance *in);
 int pg_finish_segment(struct instance *in, struct err *err);
 int pg_stand_by(struct repository *repo, uint32_t primary, struct err *err);
 int pg_has_log_since(struct repository *repo, const struct source *source, const struct backup *backup,

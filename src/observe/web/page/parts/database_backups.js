@@ -6,6 +6,7 @@ const ARCHIVE = {
   ok: 'The log is archived.',
   failing: 'The log is NOT archived.',
   off: 'The log is NOT archived until the servers restart.',
+  foreign: 'This database takes NO backups: another cluster owns the repository.',
   unknown: 'It is not known whether the log is archived.',
 };
 
