@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "databases/engines/mariadb/binlog.h"
+#include "databases/engines/mariadb/event_status.h"
 #include "input.h"
 #include "scratch.h"
 
@@ -67,6 +68,18 @@ static void read_binlog(const struct input *file)
 	check_position(&log.state);
 }
 
+static void read_statements(void)
+{
+	_cleanup_free_ char *path = scratch_path("binlog");
+	_cleanup_(binlog_done) struct binlog log = { 0 };
+	_cleanup_json_ json_t *statuses = json_object();
+	struct statement statement;
+	int r = binlog_open(path, &log, NULL);
+
+	while (r >= 0 && (r = binlog_next_statement(&log, &statement, NULL)) == 1)
+		event_status_follow(statuses, statement.database, statement.text);
+}
+
 static void read_lists(struct input in)
 {
 	_cleanup_free_ char *logged = input_take_text(&in), *applied = input_take_text(&in);
@@ -79,6 +92,7 @@ static void read_lists(struct input in)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	read_binlog(&(struct input){ data, size });
+	read_statements();
 	read_lists((struct input){ data, size });
 	return 0;
 }

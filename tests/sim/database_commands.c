@@ -175,6 +175,7 @@ const struct db_command db_commands[DB_COMMANDS] = {
 	{ &operation_follow, 6, may_follow, follows, force_peer, .loses = true },
 	{ &operation_handover, 8, may_follow, follows },
 	{ &operation_promote, 5, follows, writes, lose_peer },
+	{ &operation_verify, 4, writes },
 };
 
 /* ---- the beginning ---- */
@@ -242,17 +243,19 @@ bool db_begin(const struct db_command *command, const char *node)
 	_cleanup_free_ char *plan =
 		kind == &operation_upgrade ? plan_upgrade() : xstrdup(database_value(&seen.view, "Upgrade"));
 	const char *groups[] = { ROLES, INSTANCES };
-	const struct operation_work work = { .goal = id,
-					     .facts = { .node = kind == &operation_restart ? NULL : node,
-							.groups = { (char **)groups, 2 },
-							.id = id,
-							.is_reusable = true,
-							.is_new = true,
-							.may_lose = true,
-							.plan = plan,
-							.hosts = "peer",
-							.ticket = id,
-							.promotion = promotion } };
+	const struct operation_work work = {
+		.goal = id,
+		.facts = { .node = kind == &operation_restart || kind == &operation_verify ? NULL : node,
+			   .groups = { (char **)groups, 2 },
+			   .id = id,
+			   .is_reusable = true,
+			   .is_new = true,
+			   .may_lose = true,
+			   .plan = plan,
+			   .hosts = "peer",
+			   .ticket = id,
+			   .promotion = promotion }
+	};
 	json_t *request;
 
 	note_data(command);

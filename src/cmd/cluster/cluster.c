@@ -214,6 +214,7 @@ static const struct option_info database_restore_options[] = {
 	{ '8', "adopt", "NODE", "begin with the backup that is in the data directory of this node" },
 	{ 'E', "empty", NULL, "begin with an empty database, for a dump" },
 	{ 'T', "to", "TIME", "go back to this time, such as \"2030-01-31 14:05:00\"; latest: to the end of the archive" },
+	{ OPT_BACKUP, "backup", "LABEL", "begin with this backup (default: the newest sound one before that time)" },
 	{ 'I', "into", "NAME", "make a new database of the result, and leave this one as it is" },
 	{ '3', "address", "HOST", "host name for the writers of the new database (default: none)" },
 	{ '4', "port", "PORT", "port of the new database (default: the next one after those in use)" },
@@ -223,8 +224,8 @@ static const struct option_info database_restore_options[] = {
 static const struct form database_restore_forms[] = {
 	{ "", "8", NULL, PRIVILEGE_CHANGE, "go on from the newest copy, or from a backup", cluster_database_restore, NULL, DATABASE },
 	{ "E", "", NULL, PRIVILEGE_CHANGE, "begin anew, if no node has a copy", cluster_database_restore, NULL, DATABASE },
-	{ "T", "ny5", NULL, PRIVILEGE_CHANGE, "go back in time, by the backups and the archived log", cluster_database_recover, NULL, DATABASE },
-	{ "TI", "n345", NULL, PRIVILEGE_CHANGE, "the same into a new database beside this one", cluster_database_recover, NULL, DATABASE },
+	{ "T", "Bny5", NULL, PRIVILEGE_CHANGE, "go back in time, by the backups and the archived log", cluster_database_recover, NULL, DATABASE },
+	{ "TI", "Bn345", NULL, PRIVILEGE_CHANGE, "the same into a new database beside this one", cluster_database_recover, NULL, DATABASE },
 };
 static const struct option_info database_backup_options[] = {
 	{ 'F', "full", NULL, "copy all data, not only what has changed since the last full backup" },
@@ -237,6 +238,13 @@ static const struct form database_backup_forms[] = {
 	{ "l", "2", NULL, PRIVILEGE_NONE, "list the backups, as an administrator", cluster_database_list_backups, NULL, DATABASE },
 	{ "O", "y", NULL, PRIVILEGE_CHANGE, "go on with the repository of a lost cluster, or an emptied one", cluster_database_take_over, NULL,
 	  DATABASE },
+};
+static const struct option_info database_verify_options[] = {
+	{ OPT_BACKUP, "backup", "LABEL", "try this backup (default: the newest one)" },
+	{ 'n', "node", "NODE", "the node that restores it (default: that of a replica)" },
+};
+static const struct form database_verify_forms[] = {
+	{ "", "Bn", NULL, PRIVILEGE_CHANGE, "restore a backup on trial, check it, and delete the result", cluster_database_verify, NULL, DATABASE },
 };
 static const struct option_info database_upgrade_options[] = {
 	{ '5', "dry-run", NULL, "only check, and say what would happen" }, { 't', "to", "VERSION", "the new major version of PostgreSQL" },
@@ -476,6 +484,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster database switch", "move the primary of a database", TABLE(database_switch_options, database_switch_forms),
 	  .manager = MANAGER_ANY },
 	{ "cluster database upgrade", "take a database to a new major version", TABLE(database_upgrade_options, database_upgrade_forms) },
+	{ "cluster database verify", "try a backup of a database", TABLE(database_verify_options, database_verify_forms) },
 	{ "cluster diff",          "show the changes between two commits",               NULL, 0, diff_forms, ARRAY_SIZE(diff_forms) },
 	{ "cluster export",        "export the configuration as XML or text",     TABLE(export_options, export_forms) },
 	{ "cluster force-quorum",  "go on without a majority that is gone for good",  TABLE(force_options, force_forms), .manager = MANAGER_NEVER },

@@ -2,6 +2,7 @@
 #pragma once
 #include "cmd/databases/database.h"
 
+#define OPT_BACKUP     'B'
 #define OPT_BACKUP_KEY 'K'
 
 /* ---- database_backup.c ---- */
@@ -26,3 +27,9 @@ int cluster_database_list_backups(const struct cmdline *line);
 /* ---- database_recover.c ---- */
 
 int cluster_database_recover(const struct cmdline *line);
+
+/* ---- database_verify.c ---- */
+
+int cluster_database_verify(const struct cmdline *line);
+void verify_add_to_json(const struct instance_report *primary, json_t *backup);
+void verify_print_status(const struct database_view *db);

@@ -127,7 +127,8 @@ static int read_list(const struct cmdline *line, const char *what, const struct 
 static void print_list(const struct database_view *db, const json_t *list)
 {
 	static const struct cl_column columns[] = { { "Backup", 35 }, { "Kind", 14 },	  { "Ended", 26 },
-						    { "Size", 12 },   { "Timeline", 10 }, { "Version", 7 } };
+						    { "Size", 12 },   { "Timeline", 10 }, { "Version", 9 },
+						    { "Trial", 7 } };
 	_cleanup_free_ char *title = xasprintf("Backups of %s in %s", db->config->name, place_of(db));
 	struct cl_table table = { columns, ARRAY_SIZE(columns) };
 	const json_t *backup;
@@ -139,8 +140,8 @@ static void print_list(const struct database_view *db, const json_t *list)
 		_cleanup_free_ char *size = xasprintf("%" PRId64 " MiB", ju_int(backup, "bytes", 0) >> 20);
 		_cleanup_free_ char *timeline = xasprintf("%" PRId64, ju_int(backup, "timeline", 0));
 		const char *const cells[] = {
-			ju_str(backup, "label", ""),  ju_str(backup, "kind", ""), ended, size, timeline,
-			ju_str(backup, "version", "")
+			ju_str(backup, "label", ""),   ju_str(backup, "kind", ""), ended, size, timeline,
+			ju_str(backup, "version", ""), ju_str(backup, "trial", "")
 		};
 
 		for (size_t cell = 0; cell < ARRAY_SIZE(cells); cell++)
@@ -245,7 +246,7 @@ static json_t *status_json(const struct database_view *db)
 {
 	const struct instance_report primary = database_report(db, db->primary);
 	int64_t last = primary.backup_at;
-	json_t *tasks;
+	json_t *tasks, *status;
 
 	if (!*place_of(db))
 		return NULL;
@@ -253,10 +254,12 @@ static json_t *status_json(const struct database_view *db)
 	FOR_ALL(on, db->instances->nodes)
 		if (report_read(on->values).backup_task)
 			ju_set_str(tasks, on->node, backup_task_name(report_read(on->values).backup_task));
-	return ju_pack("{ss,ss,so?,so}", "place", place_of(db), "archive",
-		       database_follows(db) ? "rests"
-					    : archive_state_name(primary.archive ?: ARCHIVE_UNKNOWN),
-		       "last_backup_at", last ? json_integer(last) : NULL, "tasks", tasks);
+	status = ju_pack("{ss,ss,so?,so}", "place", place_of(db), "archive",
+			 database_follows(db) ? "rests"
+					      : archive_state_name(primary.archive ?: ARCHIVE_UNKNOWN),
+			 "last_backup_at", last ? json_integer(last) : NULL, "tasks", tasks);
+	verify_add_to_json(&primary, status);
+	return status;
 }
 
 void backup_add_to_json(const struct database_view *db, json_t *database)
@@ -288,4 +291,5 @@ void backup_print_status(const struct database_view *db)
 		     has_backup ? last : "");
 	json_object_foreach(ju_obj(status, "tasks"), node, task)
 		(void)printf("A %s runs on %s.\n", json_string_value(task), node);
+	verify_print_status(db);
 }

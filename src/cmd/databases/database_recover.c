@@ -54,7 +54,7 @@ static int refuse(const struct restore *p, enum command_exit code, const char *f
 
 static int read_time(struct restore *p)
 {
-	const char *text = cmdline_get(p->line, OPT_TO);
+	const char *text = cmdline_get(p->line, OPT_TO), *backup = cmdline_get(p->line, OPT_BACKUP);
 	_cleanup_free_ char *id = NULL;
 	int64_t to_us = 0;
 	int r = streq(text, "latest") ? 0 : moment_parse(text, &to_us);
@@ -77,13 +77,16 @@ static int read_time(struct restore *p)
 		command_note(p->line, "%s", database_engine(&p->db)->lacks.fractions_of_seconds);
 		to_us -= to_us % 1000000;
 	}
-	id = xasprintf("%" PRId64 " %s", to_us, p->into ?: "");
-	p->request = ju_pack("{ss,ss*}", "id", id, "into", p->into);
+	if (backup && !*backup)
+		return refuse(p, EXIT_INVALID, "--backup takes a label; see cluster database backup --list");
+	id = xasprintf("%" PRId64 " %s%s%s", to_us, p->into ?: "", backup ? " " : "", backup ?: "");
+	p->request = ju_pack("{ss,ss*,ss*}", "id", id, "into", p->into, "backup", backup);
 	if (to_us)
 		ju_set_int(p->request, "to_us", to_us);
 	p->order.goal = ju_str(p->request, "id", "");
-	p->order.facts =
-		(struct operation_facts){ .id = p->order.goal, .to = text, .to_us = to_us, .into = p->into };
+	p->order.facts = (struct operation_facts){
+		.id = p->order.goal, .to = text, .to_us = to_us, .into = p->into, .backup = backup
+	};
 	return EXIT_OK;
 }
 
@@ -271,9 +274,16 @@ static int print_plan(struct restore *p)
 		     cmdline_get(p->line, OPT_TO));
 	if (p->order.facts.to_us)
 		print_zone(p->order.facts.to_us);
+	if (streq(ju_str(plan, "verdict", ""), "failed"))
+		(void)puts("Warning: that backup has failed its trial.");
+	if (streq(ju_str(plan, "verdict", ""), "damaged"))
+		(void)puts("Warning: that backup has damaged data.");
 	if (ju_bool(plan, "restored_since", false))
-		(void)puts("A later restore was followed by no backup, so this is the state before that "
-			   "restore.");
+		(void)puts(p->order.facts.backup ? "The database was restored after that backup; this is the "
+						   "state before that restore."
+						 : "A later restore was followed by no backup, so this is "
+						   "the state before that "
+						   "restore.");
 	if (p->into)
 		(void)printf("The result becomes the new database %s; %s stays as it is.\n", p->into,
 			     p->db.config->name);
@@ -398,6 +408,8 @@ int cluster_database_recover(const struct cmdline *given)
 	int r = database_read(line, "restore", &p.objects, &p.db)
 			?: backup_need_place(line, p.what, &p.objects, &p.db);
 
+	if (r == EXIT_OK && cmdline_has(line, OPT_BACKUP))
+		r = client_need_level(line, p.what, p.objects.status, OPERATION_LEVEL);
 	r = r ?: read_time(&p) ?: backup_need_writable(line, p.what, &p.db);
 	if (r != EXIT_OK)
 		return r;

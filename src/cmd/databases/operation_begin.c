@@ -19,16 +19,28 @@ struct cmdline cmdline_without_deadline(const struct cmdline *line)
 	return patient;
 }
 
+static const struct operation_status *last_of(const struct database_view *db, const char *name)
+{
+	return FIND(db->cluster->operations, database, name) ?: &no_operation_status;
+}
+
 const struct operation_status *database_operation(const struct database_view *db)
 {
-	return FIND(db->cluster->operations, database, db->config->name) ?: &no_operation_status;
+	return last_of(db, db->config->name);
+}
+
+static const char *record_name(const struct cmdline *line, const struct database_view *db,
+			       const struct operation_order *order)
+{
+	return order->facts.of ? db->role_config->name : line->operands.v[0];
 }
 
 bool operation_preempts(const struct cmdline *line, const struct database_view *db,
 			const struct operation_order *order, int *ret_code)
 {
-	_cleanup_(driver_done) struct operation_driver driver = { .scene.database = db->config->name };
-	const struct operation_status *open = database_operation(db);
+	_cleanup_(driver_done) struct operation_driver driver = { .scene.database =
+									  record_name(line, db, order) };
+	const struct operation_status *open = last_of(db, driver.scene.database);
 	_cleanup_free_ char *what = xasprintf("%s database %s", order->kind->verb, db->config->name);
 	_cleanup_free_ char *why = xasprintf(OPERATION_BUSY_TEXT, open->kind, open->by, open->database);
 
@@ -66,7 +78,7 @@ static json_t *private_table(const json_t *request)
 static int begin(const struct cmdline *given, const struct database_view *db,
 		 const struct operation_order *order, json_t *request, struct operation_driver *driver)
 {
-	const struct operation_status *last = database_operation(db);
+	const struct operation_status *last = last_of(db, driver->scene.database);
 	bool replaces = order->replaces && operation_is_open(last);
 	struct cmdline line = *given;
 	int r = replaces ? operation_look(&line, driver) : EXIT_OK;
@@ -90,10 +102,9 @@ int operation_run(const struct cmdline *line, const struct database_view *db,
 					     .cmd = line->text,
 					     .message = cmdline_get(line, OPT_MESSAGE),
 					     .facts = order->facts };
-	_cleanup_json_ json_t *request = operation_begin_request(
-		order->kind, line->operands.v[0], &work,
-		FIND(db->cluster->operations, database, line->operands.v[0]) ?: &no_operation_status);
-	_cleanup_(driver_done) struct operation_driver driver = { .scene.database = line->operands.v[0],
+	const char *name = record_name(line, db, order);
+	_cleanup_json_ json_t *request = operation_begin_request(order->kind, name, &work, last_of(db, name));
+	_cleanup_(driver_done) struct operation_driver driver = { .scene.database = name,
 								  .scene.only_prints =
 									  cmdline_has(line, OPT_ONLY_PRINT) };
 	int r = EXIT_OK;

@@ -207,7 +207,8 @@ int operation_watch(const struct cmdline *line, struct operation_driver *d)
 	_cleanup_(watch_done) struct watch w = { line,
 						 d,
 						 xasprintf("%s database %s", kind ? kind->verb : "change",
-							   d->scene.database),
+							   *d->work->facts.of ? d->work->facts.of
+									      : d->scene.database),
 						 .said = json_object(),
 						 .faulted_ms = json_object(),
 						 .current_ms = d->scene.now_ms,

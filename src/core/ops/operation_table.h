@@ -10,6 +10,7 @@
 
 #define OPERATION_LEVEL	       4
 #define OPERATION_OF_OPERATORS "restart" /* the one kind that the group cluster-operate may begin */
+#define OPERATION_VERIFY       "verify"	 /* routine work, and no problem of the status */
 
 #define CLUSTER_IDENTITY "cluster.identity"
 

@@ -1,5 +1,6 @@
 /* The archiver runs beside the keeper, under pmfd, because a store may hang.  It touches no store itself, but
- * starts two tasks: the schedule, anew for each role and each place, and the preparation of a restore. */
+ * starts two tasks: the schedule, anew for each role and each place, and a recovery for a restore or a trial.
+ */
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
@@ -8,6 +9,7 @@
 #include "api/lib/ask.h"
 #include "api/lib/group_watch.h"
 #include "base/clock.h"
+#include "base/log.h"
 #include "databases/backups/backup.h"
 #include "databases/instance/health.h"
 
@@ -21,8 +23,9 @@ struct archiver {
 	const struct get_resource_reply *role; /* NULL: the cluster must be asked */
 	json_t *duty;			       /* the request of the schedule; NULL: none is wanted */
 	int64_t start_ms;
-	pid_t schedule, restore;
-	json_t *next_restore;
+	pid_t schedule, recovery;
+	enum { CLEANS, RESTORES, TRIES } work; /* of `recovery` */
+	json_t *next_restore, *next_trial;
 };
 
 static char *archiver_tag(const struct method *m)
@@ -99,14 +102,39 @@ static void supervise_schedule(struct archiver *a)
 	}
 }
 
-/* A request for another restore replaces the one that is being prepared. */
-static void supervise_restore(struct archiver *a)
+static void take_requests(struct archiver *a)
 {
-	if (!a->next_restore && (a->next_restore = task_take_request(a->in, "restore")) && a->restore)
-		(void)kill(a->restore, SIGTERM);
-	if (task_has_ended(&a->restore) && a->next_restore) {
-		a->restore = task_start(a->in, "restore", restore_prepare, a->next_restore);
+	a->next_restore = a->next_restore ?: task_take_request(a->in, "restore");
+	a->next_trial = a->next_trial ?: task_take_request(a->in, "trial");
+	if (a->next_trial && (a->next_restore || a->work == RESTORES)) {
+		task_answer(a->in, "trial", a->next_trial,
+			    &(struct err){ -EBUSY, "a restore runs on this node" });
+		json_decref(TAKE_PTR(a->next_trial));
+	}
+}
+
+/* A request replaces the running task, but a trial never replaces a restore. */
+static void supervise_recovery(struct archiver *a)
+{
+	bool is_full = a->work == TRIES && trial_fills_disk(a->in), has_tried = a->work == TRIES;
+
+	a->work = task_has_ended(&a->recovery) ? CLEANS : a->work;
+	take_requests(a);
+	if (a->recovery) {
+		if (is_full)
+			log_warn("the disk is almost full, so the trial of the backup ends");
+		if (is_full || a->next_restore || a->next_trial)
+			(void)kill(a->recovery, SIGTERM);
+	} else if (a->next_restore) {
+		a->work = RESTORES;
+		a->recovery = task_start(a->in, "restore", restore_prepare, a->next_restore);
 		json_decref(TAKE_PTR(a->next_restore));
+	} else if (a->next_trial) {
+		a->work = trial_fills_disk(a->in) ? CLEANS : TRIES; /* without room it unpacks nothing */
+		a->recovery = task_start(a->in, "trial", trial_run, a->next_trial);
+		json_decref(TAKE_PTR(a->next_trial));
+	} else if (has_tried) {
+		a->recovery = task_start(a->in, NULL, restore_remove_remains, NULL);
 	}
 }
 
@@ -115,12 +143,12 @@ int archiver_run(struct instance *in, struct err *err)
 	struct archiver a = { .in = in };
 
 	(void)signal(SIGPIPE, SIG_IGN);
-	a.restore = task_start(in, NULL, restore_remove_remains, NULL);
+	a.recovery = task_start(in, NULL, restore_remove_remains, NULL);
 	for (;; (void)poll(NULL, 0, LOOK_MS)) {
 		if (look_at_cluster(&a) < 0)
 			continue;
 		if (a.role)
 			supervise_schedule(&a);
-		supervise_restore(&a);
+		supervise_recovery(&a);
 	}
 }

@@ -30,12 +30,21 @@ struct source {
 	struct lineage lineage;
 };
 
+static inline bool source_has(const struct source *source, const struct backup *backup)
+{
+	return streq(backup->series, source->series) &&
+	       lineage_has(&source->lineage, backup->major, backup->last);
+}
+
 struct recovery {
 	struct backup backup;
 	struct lineage lineage; /* of the log that is replayed */
 	int64_t to_us;		/* or RESTORE_TO_END */
 	uint64_t major;		/* of the result */
 	const char *dir;	/* of the result */
+	uint64_t reach; /* a backup from before to_us ends at this `minor`, so the log must not end earlier */
+	struct backups spares; /* that give the same result, the best one first */
+	bool is_trial;
 };
 
 /* All of these may take any time, and never run in the keeper. */
@@ -48,6 +57,7 @@ struct backup_engine {
 	int (*list)(struct repository *repo, struct backups *ret, struct err *err);
 	/* Appends the names in the directory of a series, among them MAJOR.history in hexadecimal. */
 	int (*list_series)(struct repository *repo, const char *series, struct strlist *ret, struct err *err);
+	uint64_t (*major_of_log)(const char *name); /* of one of these names; 0: it is no log */
 	int (*read_history)(struct repository *repo, const char *series, uint64_t major, char **ret,
 			    struct err *err);
 	int (*write_history)(struct repository *repo, const struct source *source, struct err *err);
@@ -74,8 +84,12 @@ struct backup_engine {
 	 * backup NULL: of any backup. */
 	int (*check_recovery)(struct instance *in, const struct backup *backup, struct err *err);
 	int (*unpack)(struct repository *repo, const struct recovery *recovery, struct err *err);
-	/* Replays the log, and leaves a database that was shut down in order. */
+	/* Replays the log, and leaves a database that was shut down in order.  -ENODATA: the log is at fault.
+	 */
 	int (*replay)(struct repository *repo, const struct recovery *recovery, struct err *err);
+	/* After replay(): logs in to each database, and runs the checks of the server.  -EUCLEAN: they fail.
+	 */
+	int (*check_data)(struct repository *repo, const struct recovery *recovery, struct err *err);
 	/* Other data have replaced those of the instance.  May be NULL. */
 	int (*forget_data)(struct instance *in, struct err *err);
 };
@@ -100,11 +114,33 @@ char *repository_work_dir(const struct instance *in); /* the user may write it; 
 /* Runs a program as the user of the database.  *ret_output (may be NULL): all that it has printed. */
 int repository_run(struct repository *repo, const char *const argv[], char **ret_output, struct err *err);
 int repository_remove_dir(struct repository *repo, const char *dir, struct err *err); /* on this node */
+int repository_list(struct repository *repo, struct backups *ret, struct err *err);   /* with the verdicts */
+
+/* ---- plan.c ---- */
+
 int repository_newest_major(struct repository *repo, const char *series, uint64_t *ret, struct err *err);
 int repository_read_lineage(struct repository *repo, const char *series, uint64_t major, struct lineage *ret,
 			    struct err *err);
-/* The newest backup that has ended before to_us, and the lineage that went on from it. */
-int repository_plan(struct repository *repo, int64_t to_us, struct recovery *ret, struct err *err);
+#define NEWEST_BACKUP "" /* as a label: whatever its verdict */
+/* The best backup that has ended before to_us, and the lineage that went on from it.  With a label there is
+ * no choice, and there are no spares. */
+int repository_plan(struct repository *repo, int64_t to_us, const char *label, struct recovery *ret,
+		    struct err *err);
+void recovery_done(struct recovery *recovery);
+
+/* ---- recover.c ---- */
+
+struct room {
+	uint64_t free, size; /* bytes */
+};
+struct room recovery_room(const struct instance *in); /* beside its data */
+int recovery_check_room(const struct instance *in, uint64_t bytes, struct err *err);
+int recovery_unpack(struct repository *repo, const struct recovery *plan, struct err *err); /* anew */
+/* Unpacks and replays.  plan->backup may become one of the spares.  A failure leaves no directory. */
+int recovery_run(struct repository *repo, struct recovery *plan, struct err *err);
+/* As instance_spawn(), but in an empty network namespace.  -ENOTSUP: this node cannot make one. */
+pid_t spawn_without_network(const struct instance *in, const char *const argv[], struct err *err);
+int sync_dir(const char *dir, struct err *err);
 
 /* ---- place.c ---- */
 
@@ -121,6 +157,9 @@ void ledger_add_config(const struct repository *repo, struct buf *text);
 /* *ret NULL: there is no such file; caller decrefs. */
 int ledger_read(struct repository *repo, const char *name, json_t **ret, struct err *err);
 int ledger_write(struct repository *repo, const char *name, json_t *json /* taken */, struct err *err);
+int ledger_read_trials(struct repository *repo, struct backups *backups, struct err *err);
+int ledger_note_trial(struct repository *repo, const char *label, const struct trial_result *result,
+		      struct err *err);
 
 /* ---- owner.c ---- */
 
@@ -145,6 +184,7 @@ typedef int task_fn(struct instance *in, const json_t *request, struct err *err)
 pid_t task_start(struct instance *in, const char *name, task_fn *work, const json_t *request);
 bool task_has_ended(pid_t *pid);			 /* then *pid is 0 */
 void task_progress(const char *fmt, ...) _printf_(1, 2); /* within a task */
+void task_remark(const char *fmt, ...) _printf_(1, 2);	 /* for the user, if the task succeeds */
 /* {id, state, text, pid}; the state is "running", "done" or "failed".  NULL: none.  Caller decrefs. */
 json_t *task_report(const struct instance *in, const char *name);
 bool task_is_running(const struct instance *in, const char *name);
@@ -165,6 +205,33 @@ int archiver_stop(const struct method *m, struct err *err);
 int archiver_run(struct instance *in, struct err *err);
 /* The request: {since_ms, archives, primary}; `primary` is the id of a node. */
 task_fn schedule_run;
+
+/* ---- trial.c, trial_schedule.c ---- */
+
+task_fn trial_run;			    /* the request: {backup}, or {"do": "end-trial"} */
+char *trial_dir(const struct instance *in); /* caller frees */
+bool trial_fills_disk(const struct instance *in);
+
+#define DAMAGED_TEXT                                                                                    \
+	"the backup %s has damaged data; check the primary with cluster database compare, switch to a " \
+	"sound copy, and take a new backup"
+
+/* What the primary knows of the trials. */
+struct trials {
+	struct backup full;	     /* the newest full backup of its lineage; ended 0: none */
+	struct backup judged;	     /* the newest backup from that one on that has a verdict */
+	struct backup proved;	     /* the newest one of the lineage that has passed */
+	int64_t good_at;	     /* the end of the newest one that is not bad */
+	size_t held;		     /* outdated backups that must stay */
+	char untried[FINDING_BYTES]; /* why `full` is */
+	bool is_pending;
+	int64_t look_ms;
+};
+void trials_survey(struct trials *t, const struct backups *backups, const struct source *source,
+		   int64_t oldest);
+void trials_begin_if_due(struct trials *t, const struct instance *in);
+void trials_add_problems(const struct trials *t, const struct instance *in,
+			 char problem[static FINDING_BYTES]);
 
 /* ---- restore.c ---- */
 

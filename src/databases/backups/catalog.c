@@ -20,19 +20,51 @@ void backups_done(struct backups *backups)
 	*backups = (struct backups){ 0 };
 }
 
-size_t backups_expired(const struct backups *backups, int64_t oldest)
+static const char *const verdicts[] = { "untried", "skipped", "proved", "failed", "damaged" };
+
+const char *verdict_name(enum verdict verdict)
 {
-	size_t expired = 0;
+	return verdicts[verdict];
+}
+
+enum verdict verdict_of(const char *name)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(verdicts); i++)
+		if (streq(verdicts[i], name))
+			return (enum verdict)i;
+	return VERDICT_UNTRIED;
+}
+
+bool backup_is_bad(const struct backup *backup)
+{
+	return backup->trial.verdict >= VERDICT_FAILED;
+}
+
+size_t backups_outdated(const struct backups *backups, int64_t oldest)
+{
+	size_t outdated = 0;
 
 	for (size_t i = 0; i < backups->n && backups->v[i].ended < oldest; i++)
 		if (backups->v[i].full)
-			expired = i;
-	return expired;
+			outdated = i;
+	return outdated;
+}
+
+size_t backups_expired(const struct backups *backups, int64_t oldest)
+{
+	size_t outdated = backups_outdated(backups, oldest), kept = outdated;
+
+	for (size_t i = 0; i < backups->n; i++)
+		if (backups->v[i].trial.verdict == VERDICT_PROVED)
+			kept = MIN(i, outdated);
+	while (kept && (!backups->v[kept].full || backup_is_bad(&backups->v[kept])))
+		kept--;
+	return kept;
 }
 
 bool backups_need_full(const struct backups *backups, int64_t now, int64_t interval_s)
 {
-	for (size_t i = backups->n; i--;)
+	for (size_t i = backups->n; i-- && !backup_is_bad(&backups->v[i]);)
 		if (backups->v[i].full)
 			return now - backups->v[i].began >= INTERVALS_PER_FULL * interval_s;
 	return true;

@@ -1,9 +1,11 @@
 /* The ledger: small files of JSON in PLACE/parhelion/DATABASE, which backup_ledger reads and writes. */
 #include <errno.h>
 
+#include "base/plain.h"
 #include "databases/backups/backup.h"
 
 #define LEDGER_VERSION 1
+#define TRIALS_MAX     300 /* the file is one argument of a program */
 
 /* To the other programs these lines are comments. */
 void ledger_add_config(const struct repository *repo, struct buf *text)
@@ -54,4 +56,54 @@ int ledger_write(struct repository *repo, const char *name, json_t *json, struct
 	text = ju_dump(json);
 	json_decref(json);
 	return run(repo, name, text, NULL, err);
+}
+
+/* ---- the file "trials": {backups: {LABEL: {verdict, at, seconds, why}}} ---- */
+
+/* A differential backup is no better than its full one. */
+int ledger_read_trials(struct repository *repo, struct backups *backups, struct err *err)
+{
+	_cleanup_json_ json_t *json = NULL;
+	int r = repo->in->level >= LEDGER_LEVEL && backups->n ? ledger_read(repo, "trials", &json, err) : 0;
+	const struct backup *full = NULL;
+
+	for (struct backup *b = backups->v; b < backups->v + backups->n; b++) {
+		const json_t *one = ju_obj(ju_obj(json, "backups"), b->label);
+
+		b->trial.verdict =
+			b->has_bad_pages ? VERDICT_DAMAGED : verdict_of(ju_str(one, "verdict", ""));
+		b->trial.at = ju_int(one, "at", 0);
+		b->trial.seconds = ju_int(one, "seconds", 0);
+		plain_copy(b->trial.why, sizeof b->trial.why, ju_str(one, "why", ""));
+		full = b->full ? b : full;
+		if (!b->trial.verdict && full && backup_is_bad(full))
+			b->trial.verdict = full->trial.verdict;
+	}
+	return r;
+}
+
+/* A skipped trial does not replace a verdict. */
+int ledger_note_trial(struct repository *repo, const char *label, const struct trial_result *result,
+		      struct err *err)
+{
+	_cleanup_(backups_done) struct backups backups = { 0 };
+	_cleanup_json_ json_t *all = json_object();
+	int r = owner_check(repo, err) ?: repository_list(repo, &backups, err);
+	bool has_proved = false;
+
+	for (size_t i = backups.n; i--;) {
+		const struct trial_result *t = &backups.v[i].trial;
+
+		if (streq(backups.v[i].label, label) &&
+		    (result->verdict > VERDICT_SKIPPED || t->verdict <= VERDICT_SKIPPED))
+			t = result;
+		if (t->at &&
+		    (json_object_size(all) < TRIALS_MAX || (t->verdict == VERDICT_PROVED && !has_proved)))
+			ju_set_new(all, backups.v[i].label,
+				   ju_pack("{ss,sI,sI,ss}", "verdict", verdict_name(t->verdict), "at",
+					   (json_int_t)t->at, "seconds", (json_int_t)t->seconds, "why",
+					   t->why));
+		has_proved |= t->verdict == VERDICT_PROVED;
+	}
+	return r ?: ledger_write(repo, "trials", ju_pack("{sO}", "backups", all), err);
 }

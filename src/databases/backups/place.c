@@ -187,10 +187,15 @@ static int check_place(struct instance *in, struct err *err)
 static int check_durations(const struct method *m, struct err *err)
 {
 	static const char *const names[] = { "Backup_interval", "Backup_keep" };
+	const char *keep = method_str(m, "Backup_keep", "");
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		if (!duration_parse(method_str(m, names[i], "1d")))
 			return err_set(err, -EINVAL, "%s must be a time such as 30m, 12h or 7d", names[i]);
+	if (text_ends_with(keep, "m") && !streq(keep, method_old(m, "Backup_keep")))
+		(void)printf("caution: Backup_keep=%s counts minutes, so the next backup deletes older ones; "
+			     "a month is 30d\n",
+			     keep);
 	return 0;
 }
 

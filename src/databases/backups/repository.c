@@ -1,7 +1,6 @@
-/* Runs the programs that use the repository, and finds in it what a restore needs. */
+/* Runs the programs that use the repository. */
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/mman.h>
@@ -73,7 +72,7 @@ static int explain_failure(const struct instance *in, const char *output, size_t
 {
 	_cleanup_close_ int log = open(in->log_path, O_WRONLY | O_APPEND | O_CLOEXEC);
 	const char *tail = output + len - MIN(len, (size_t)LOGGED_BYTES);
-	const char *line = strstr(tail, "ERROR") ?: strstr(tail, "error:") ?: tail;
+	const char *line = strstr(tail, "ERROR") ?: strstr(tail, "error:") ?: tail + strspn(tail, "\n");
 
 	(void)file_write_fd(log, tail, strlen(tail)); /* err has the main part */
 	return err_set(err, -EIO, "%.*s", *line ? (int)strcspn(line, "\n") : 64,
@@ -113,90 +112,7 @@ int repository_remove_dir(struct repository *repo, const char *dir, struct err *
 	return access(dir, F_OK) < 0 ? 0 : repository_run(repo, argv, NULL, err) ?: dir_remove(dir, err);
 }
 
-/* ---- lineages ---- */
-
-/* The highest major below `limit` that has a history; 0: none. */
-static uint64_t major_below(const struct strlist *names, uint64_t limit)
+int repository_list(struct repository *repo, struct backups *ret, struct err *err)
 {
-	uint64_t found = 0;
-
-	FOR_ALL(name, *names) {
-		uint64_t major = text_ends_with(name, ".history") ? strtoull(name, NULL, 16) : 0;
-
-		found = major < limit ? MAX(found, major) : found;
-	}
-	return found;
-}
-
-int repository_newest_major(struct repository *repo, const char *series, uint64_t *ret, struct err *err)
-{
-	_cleanup_(strlist_done) struct strlist names = { 0 };
-	int r = repo->in->db->backups->list_series(repo, series, &names, err);
-
-	if (r == 0)
-		*ret = major_below(&names, UINT64_MAX);
-	return r;
-}
-
-int repository_read_lineage(struct repository *repo, const char *series, uint64_t major, struct lineage *ret,
-			    struct err *err)
-{
-	_cleanup_free_ char *text = NULL;
-	int r = major > 1 ? repo->in->db->backups->read_history(repo, series, major, &text, err) : 0;
-
-	if (r == 0)
-		lineage_parse(text ?: "", major, ret);
-	return r;
-}
-
-/* A later major replaces an earlier one, unless a restore lies between them: then they begin differently. */
-static int find_last_lineage(struct repository *repo, const struct backup *backup, struct lineage *ret,
-			     struct err *err)
-{
-	_cleanup_(lineage_done) struct lineage own = { 0 };
-	_cleanup_(strlist_done) struct strlist names = { 0 };
-	int r = repo->in->db->backups->list_series(repo, backup->series, &names, err);
-
-	r = r ?: repository_read_lineage(repo, backup->series, backup->major, &own, err);
-	for (uint64_t major = UINT64_MAX; r == 0;) {
-		major = MAX(major_below(&names, major), backup->major);
-		r = repository_read_lineage(repo, backup->series, major, ret, err);
-		if (r == 0 && ret->v[0].major == own.v[0].major)
-			return 0;
-		lineage_done(ret);
-	}
-	return r;
-}
-
-static int refuse_time(const struct repository *repo, const struct backups *backups, struct err *err)
-{
-	_cleanup_free_ char *first = backups->n ? time_text(backups->v[0].ended + 1) : NULL;
-
-	if (!first)
-		return err_set(err, -ENOENT, "%s has no backup of this database", repo->place);
-	return err_set(err, -ENOENT, "no usable backup has ended before that time; the earliest time is %s",
-		       first);
-}
-
-/* A backup is passed over if its end was never acknowledged, so that the next primary did not have it. */
-int repository_plan(struct repository *repo, int64_t to_us, struct recovery *ret, struct err *err)
-{
-	_cleanup_(backups_done) struct backups backups = { 0 };
-	_cleanup_free_ char *mark = NULL;
-	int r = place_read_mark(repo, &mark, err) ?: repo->in->db->backups->list(repo, &backups, err);
-
-	for (size_t i = backups.n; r == 0 && i--;) {
-		const struct backup *backup = &backups.v[i];
-
-		if (backup->ended >= to_us / 1000000)
-			continue;
-		r = find_last_lineage(repo, backup, &ret->lineage, err);
-		if (r == 0 && lineage_has(&ret->lineage, backup->major, backup->last)) {
-			ret->backup = *backup;
-			ret->to_us = to_us;
-			return 0;
-		}
-		lineage_done(&ret->lineage);
-	}
-	return r ?: refuse_time(repo, &backups, err);
+	return repo->in->db->backups->list(repo, ret, err) ?: ledger_read_trials(repo, ret, err);
 }

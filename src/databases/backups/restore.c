@@ -12,11 +12,9 @@
  * The file RESOURCE:restore beside the memory has the state on the node that prepares. */
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <time.h>
 
 #include "api/lib/ask.h"
@@ -31,7 +29,6 @@
 #define STATE_VERSION 1
 #define SPARE_MAJORS  20 /* for elections while the restore is prepared */
 #define ABANDONED_S   120
-#define OPEN_DIRS     16
 
 char *time_text(int64_t seconds)
 {
@@ -46,11 +43,6 @@ char *time_text(int64_t seconds)
 static char *stage_dir(const struct instance *in)
 {
 	return xasprintf("%s.restore", in->data_dir);
-}
-
-static int fail_on(const char *verb, const char *path, struct err *err)
-{
-	return err_set(err, -errno, "cannot %s %s: %s", verb, path, strerror(errno));
 }
 
 static int64_t inode_of(const char *path)
@@ -90,7 +82,9 @@ static int write_state(const struct instance *in, const json_t *state, struct er
 
 	if (state)
 		return file_write(path, text, strlen(text), 0644, true, err);
-	return unlink(path) < 0 && errno != ENOENT ? fail_on("remove", path, err) : 0;
+	if (unlink(path) < 0 && errno != ENOENT)
+		return err_set(err, -errno, "cannot remove %s: %s", path, strerror(errno));
+	return 0;
 }
 
 void restore_find_remains(const struct instance *in, char problem[static FINDING_BYTES])
@@ -142,17 +136,6 @@ int restore_state(struct instance *in, const json_t *request, json_t **ret, stru
 static char *dir_beside(const struct instance *in, const char *name)
 {
 	return xasprintf("%.*s/%s", (int)(strrchr(in->data_dir, '/') - in->data_dir), in->data_dir, name);
-}
-
-static int check_room(const struct instance *in, uint64_t bytes, struct err *err)
-{
-	_cleanup_free_ char *above = dir_beside(in, "");
-	struct statvfs space;
-
-	if (statvfs(above, &space) < 0 || space.f_bavail * space.f_frsize > bytes + bytes / 8)
-		return 0;
-	return err_set(err, -ENOSPC, "the disk of %s has no room for %" PRIu64 " MiB beside the present data",
-		       above, (bytes + bytes / 8) >> 20);
 }
 
 static bool is_mount_point(const char *path)
@@ -212,15 +195,11 @@ static int check_target(struct instance *in, const json_t *request, const struct
 static int make_plan(struct repository *repo, const json_t *request, struct recovery *ret, struct err *err)
 {
 	struct instance *in = repo->in;
-	int r = repository_plan(repo, ju_int(request, "to_us", RESTORE_TO_END), ret, err);
+	int r = repository_plan(repo, ju_int(request, "to_us", RESTORE_TO_END),
+				ju_str(request, "backup", NULL), ret, err);
 
 	r = r ?: in->db->backups->check_recovery(in, &ret->backup, err);
 	return r ?: check_target(in, request, &ret->backup, err);
-}
-
-static void recovery_done(struct recovery *recovery)
-{
-	lineage_done(&recovery->lineage);
 }
 
 /* `restored_since`: the database was restored once more, and the archive has no usable backup of that. */
@@ -234,73 +213,13 @@ int restore_plan(struct instance *in, const json_t *request, json_t **ret, struc
 
 	if (r == 0 && plan.to_us == RESTORE_TO_END)
 		r = repository_newest_major(&repo, plan.backup.series, &newest, err);
-	if (r == 0 && !inode_of(stage))
-		r = check_room(in, plan.backup.bytes, err);
+	if (r == 0 && !inode_of(stage) && !task_is_running(in, "trial"))
+		r = recovery_check_room(in, plan.backup.bytes, err);
 	if (r == 0)
-		*ret = ju_pack("{sb,ss,sI,sI}", "restored_since", newest > lineage_major(&plan.lineage),
-			       "label", plan.backup.label, "ended", (json_int_t)plan.backup.ended, "bytes",
+		*ret = ju_pack("{ss,sb,ss,sI,sI}", "verdict", verdict_name(plan.backup.trial.verdict),
+			       "restored_since", newest > lineage_major(&plan.lineage), "label",
+			       plan.backup.label, "ended", (json_int_t)plan.backup.ended, "bytes",
 			       (json_int_t)plan.backup.bytes);
-	return r;
-}
-
-static uint64_t counted_bytes; /* nftw() passes no context */
-
-static int count_file(const char *path, const struct stat *st, int type, struct FTW *ftw)
-{
-	counted_bytes += type == FTW_F ? (uint64_t)st->st_blocks * 512 : 0;
-	return 0;
-}
-
-static void tell_percent(struct repository *repo)
-{
-	const struct recovery *plan = repo->tick_data;
-
-	counted_bytes = 0;
-	(void)nftw(plan->dir, count_file, OPEN_DIRS, FTW_PHYS);
-	task_progress("unpacking the backup: %" PRIu64 " %%",
-		      MIN(counted_bytes * 100 / (plan->backup.bytes + 1), UINT64_C(99)));
-}
-
-/* Certificates, keys and the configuration do not go back in time. */
-static int copy_own_files(struct repository *repo, const struct recovery *plan, struct err *err)
-{
-	static const char *const ends[] = { ".conf", ".crl", ".crt", ".key", ".keytab", ".pem" };
-	struct data_facts facts = { 0 };
-	int r = repo->in->db->inspect(repo->in, &facts, err);
-
-	FOR_NAMES(name, "%s", repo->in->data_dir) {
-		_cleanup_free_ char *path = xasprintf("%s/%s", repo->in->data_dir, name);
-
-		if (r == 0 && streq(facts.identity, plan->backup.identity) && strrchr(name, '.') &&
-		    IS_ONE_OF(strrchr(name, '.'), ends))
-			r = repository_run(repo,
-					   (const char *const[]){ "/bin/cp", "-d", "--remove-destination",
-								  "--preserve=mode", path, plan->dir, NULL },
-					   NULL, err);
-	}
-	return r;
-}
-
-static int sync_dir(const char *dir, struct err *err)
-{
-	_cleanup_close_ int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-	return fd < 0 || syncfs(fd) < 0 ? fail_on("sync", dir, err) : 0;
-}
-
-static int recover(struct repository *repo, const struct recovery *plan, struct err *err)
-{
-	const struct backup_engine *engine = repo->in->db->backups;
-	int r = check_room(repo->in, plan->backup.bytes, err)
-			?: instance_make_dir(repo->in, plan->dir, 0700, err);
-
-	repo->tick = tell_percent;
-	repo->tick_data = plan;
-	r = r ?: engine->unpack(repo, plan, err);
-	repo->tick = NULL;
-	r = r ?: copy_own_files(repo, plan, err) ?: engine->replay(repo, plan, err) ?: sync_dir(plan->dir, err);
-	if (r < 0)
-		(void)repository_remove_dir(repo, plan->dir, NULL); /* the first error counts */
 	return r;
 }
 
@@ -323,9 +242,9 @@ int restore_prepare(struct instance *in, const json_t *request, struct err *err)
 		return discard(in, err);
 	r = repository_init(&repo, in, "restore.conf", err) ?: make_plan(&repo, request, &plan, err);
 	r = r ?: repository_newest_major(&repo, plan.backup.series, &archived, err);
-	r = r ?: write_state(in, NULL, err) ?: repository_remove_dir(&repo, stage, err);
+	r = r ?: discard(in, err);
 	plan.major = MAX(archived, (uint64_t)ju_int(request, "used", 0)) + SPARE_MAJORS;
-	r = r ?: recover(&repo, &plan, err);
+	r = r ?: recovery_run(&repo, &plan, err) ?: sync_dir(stage, err);
 	if (r < 0)
 		return r;
 	state = ju_pack("{si,ss,sI,ss,sI}", "version", STATE_VERSION, "id", ju_str(request, "id", ""),
@@ -337,10 +256,12 @@ int restore_prepare(struct instance *in, const json_t *request, struct err *err)
 /* Without a state, the directory is what a recovery has left when its node failed. */
 int restore_remove_remains(struct instance *in, const json_t *request, struct err *err)
 {
-	_cleanup_free_ char *stage = stage_dir(in), *state = state_path(in);
+	_cleanup_free_ char *stage = stage_dir(in), *state = state_path(in), *trial = trial_dir(in);
+	struct repository local = { .in = in };
 
-	return access(state, F_OK) == 0 ? 0
-					: repository_remove_dir(&(struct repository){ .in = in }, stage, err);
+	return repository_remove_dir(&local, trial, err)
+		       ?: access(state, F_OK) == 0 ? 0
+						   : repository_remove_dir(&local, stage, err);
 }
 
 /* ---- the database is stopped ---- */

@@ -30,6 +30,7 @@ struct schedule {
 	struct backup newest; /* of this lineage; ended 0: none */
 	bool covered;	      /* the archive has all log since `newest` */
 	bool needs_full;
+	struct trials trials;
 
 	pid_t backup;
 	int64_t retry_ms;
@@ -39,6 +40,11 @@ struct schedule {
 static int64_t duration_s(const struct instance *in, const char *property)
 {
 	return duration_parse(method_str(in->m, property, ""));
+}
+
+static int64_t oldest_to_keep(const struct instance *in)
+{
+	return realtime_ms() / 1000 - duration_s(in, "Backup_keep");
 }
 
 static bool is_primary(const struct schedule *s)
@@ -87,6 +93,7 @@ static void close_archive(struct schedule *s)
 {
 	lineage_done(&s->source.lineage);
 	s->newest = (struct backup){ 0 };
+	s->trials = (struct trials){ 0 };
 	s->listed = s->covered = false;
 	s->list_ms = s->retry_ms = 0;
 	*s->failure = '\0';
@@ -152,12 +159,11 @@ static int tend_archive(struct schedule *s, struct err *err)
 static int read_list(struct schedule *s, struct err *err)
 {
 	_cleanup_(backups_done) struct backups backups = { 0 };
-	int r = s->engine->list(&s->repo, &backups, err);
+	int r = repository_list(&s->repo, &backups, err);
 	const struct backup *newest = NULL;
 
 	for (size_t i = 0; i < backups.n; i++)
-		if (streq(backups.v[i].series, s->source.series) &&
-		    lineage_has(&s->source.lineage, backups.v[i].major, backups.v[i].last))
+		if (source_has(&s->source, &backups.v[i]))
 			newest = &backups.v[i];
 	if (r == 0 && newest)
 		r = s->engine->has_log_since(&s->repo, &s->source, newest, err);
@@ -168,6 +174,7 @@ static int read_list(struct schedule *s, struct err *err)
 	s->needs_full =
 		!s->engine->has_differential || !s->covered || newest != &backups.v[backups.n - 1] ||
 		backups_need_full(&backups, realtime_ms() / 1000, duration_s(s->in, "Backup_interval"));
+	trials_survey(&s->trials, &backups, &s->source, oldest_to_keep(s->in));
 	s->listed = true;
 	s->list_ms = monotonic_ms() + LIST_MS;
 	return 0;
@@ -198,11 +205,13 @@ static int take_backup(struct instance *in, const json_t *request, struct err *e
 	r = owner_check(&s->repo, err) ?: claim_major(s, err);
 	r = r ?: s->engine->take(&s->repo, &s->source, s->needs_full || ju_bool(request, "full", false), err);
 	s->repo.tick = NULL;
-	r = r ?: s->engine->list(&s->repo, &backups, err);
+	r = r ?: repository_list(&s->repo, &backups, err);
+	if (r == 0 && backups.n && backups.v[backups.n - 1].has_bad_pages)
+		return err_set(err, -EUCLEAN, DAMAGED_TEXT, backups.v[backups.n - 1].label);
 	/* Backup_keep may have been raised during the backup.  Delete nothing if it cannot be read. */
 	if (r < 0 || method_load(in->m, NULL) < 0)
 		return r;
-	expired = backups_expired(&backups, realtime_ms() / 1000 - duration_s(in, "Backup_keep"));
+	expired = backups_expired(&backups, oldest_to_keep(in));
 	if (!expired)
 		return 0;
 	task_progress("deleting %zu old backups", expired);
@@ -291,20 +300,26 @@ static void write_report(const struct schedule *s)
 		finding_add(problem, "there is no backup yet");
 	else if (s->listed && !s->covered)
 		finding_add(problem, "the archive has a gap since the last backup");
-	finding_add(problem, "%s", s->failure);
+	trials_add_problems(&s->trials, s->in, problem);
+	finding_add(problem, "%s", s->newest.has_bad_pages ? "" : s->failure);
 	restore_find_remains(s->in, problem);
 	report = ju_pack("{sI,sI,ss,ss,ss,sI}", "since_ms", (json_int_t)ju_int(s->duty, "since_ms", 0),
 			 "at_ms", (json_int_t)monotonic_ms(), "archive",
 			 archive_state_name(state_of_archive(s)), "problem", problem, "mark", s->mark ?: "",
-			 "backup_at", (json_int_t)s->newest.ended);
+			 "backup_at", (json_int_t)s->trials.good_at);
+	ju_set_int(report, "restored_at", s->trials.proved.trial.at);
+	ju_set_int(report, "restore_seconds", s->trials.proved.trial.seconds);
+	ju_set_str(report, "untried", s->in->level < LEDGER_LEVEL ? "" : s->trials.untried);
 	run_file_write(s->in, "archive", "report", report);
 }
 
 static void run_round(struct schedule *s)
 {
+	_cleanup_json_ json_t *relist = task_take_request(s->in, "relist");
 	struct err err = { 0 };
 	int r;
 
+	s->list_ms = relist ? 0 : s->list_ms;
 	notice_end_of_backup(s);
 	r = tend_archive(s, &err);
 	s->drained = r == 1;
@@ -318,7 +333,11 @@ static void run_round(struct schedule *s)
 		task_answer(s->in, "flush", s->flush, &s->trouble);
 		json_decref(TAKE_PTR(s->flush));
 	}
+	if (r >= 0 && is_primary(s))
+		trials_begin_if_due(&s->trials, s->in);
 	write_report(s);
+	if (relist)
+		task_answer(s->in, "relist", relist, &(struct err){ 0 });
 	if (r < 0 || !is_primary(s))
 		refuse_requests(s);
 	else if (!s->backup)

@@ -21,6 +21,7 @@ static struct {
 	const struct instance *in;
 	const char *name;
 	const json_t *request;
+	struct err remark;
 } current;
 
 json_t *run_file_read(const struct instance *in, const char *name, const char *suffix)
@@ -62,6 +63,13 @@ void task_progress(const char *fmt, ...)
 
 	if (current.name)
 		write_report(current.in, current.name, current.request, "running", text);
+}
+
+void task_remark(const char *fmt, ...)
+{
+	_cleanup_free_ char *text = XFORMAT(fmt);
+
+	(void)err_set(&current.remark, 0, "%s", text);
 }
 
 /* The worker may write its last report and end between the two looks, so the file is read again. */
@@ -113,7 +121,7 @@ static int work_and_answer(struct instance *in, const char *name, task_fn *work,
 	if (r < 0)
 		log_err("%s: %s", name ?: "archive", err.text);
 	else
-		*err.text = '\0';
+		err = current.remark;
 	if (name)
 		task_answer(in, name, request, &err);
 	return r < 0;

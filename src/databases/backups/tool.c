@@ -15,16 +15,18 @@ static int list(struct instance *in, const json_t *request, json_t **ret, struct
 	size_t left_out;
 
 	r = r ?: in->db->backups->list(&repo, &backups, err);
+	(void)ledger_read_trials(&repo, &backups, NULL); /* the status reports a failure */
 	left_out = backups.n - MIN(backups.n, (size_t)LISTED_MAX);
 	*ret = ju_pack("{s[],sI}", "backups", "left_out", (json_int_t)left_out);
 	for (size_t i = left_out; i < backups.n; i++) {
 		const struct backup *b = &backups.v[i];
 
 		ju_push(ju_arr(*ret, "backups"),
-			ju_pack("{ss,ss,sI,sI,sI,sI,ss}", "label", b->label, "kind",
+			ju_pack("{ss,ss,sI,sI,sI,sI,ss,ss}", "label", b->label, "kind",
 				b->full ? "full" : "differential", "began", (json_int_t)b->began, "ended",
 				(json_int_t)b->ended, "bytes", (json_int_t)b->bytes, "timeline",
-				(json_int_t)b->major, "version", b->version));
+				(json_int_t)b->major, "version", b->version, "trial",
+				verdict_name(b->trial.verdict)));
 	}
 	return r;
 }
@@ -35,12 +37,13 @@ static int discard(struct instance *in, const json_t *request, json_t **ret, str
 	_cleanup_json_ json_t *other = json_deep_copy(request);
 
 	ju_set_str(other, "id", "discard");
-	return task_await(in, "restore", other, ret, err);
+	return task_await(in, streq(ju_str(request, "do", ""), "discard") ? "restore" : "trial", other, ret,
+			  err);
 }
 
 int backup_tool_run(struct instance *in, struct err *err)
 {
-	static const char *const tasks[] = { "backup", "flush", "restore", "take-over" };
+	static const char *const tasks[] = { "backup", "flush", "relist", "restore", "take-over", "trial" };
 	static const struct {
 		const char *name;
 		int (*run)(struct instance *in, const json_t *request, json_t **ret, struct err *err);
@@ -55,6 +58,7 @@ int backup_tool_run(struct instance *in, struct err *err)
 		{ "finish", restore_finish },
 		{ "undo", restore_undo },
 		{ "discard", discard },
+		{ "end-trial", discard },
 	};
 	_cleanup_json_ json_t *request = json_loads(method_str(in->m, "Input", ""), 0, NULL), *answer = NULL;
 	_cleanup_free_ char *text = NULL;

@@ -89,8 +89,8 @@ struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): gr
 
 	enum archive_state archive;
 	enum backup_task backup_task;
-	int64_t backup_at;
-	char backup_mark[REPORT_TEXT_BYTES];
+	int64_t backup_at, restored_at, restore_seconds;
+	char backup_mark[REPORT_TEXT_BYTES], untried[REPORT_TEXT_BYTES];
 
 	enum upgrade_phase upgrade;
 	enum upgrade_step upgrade_step;

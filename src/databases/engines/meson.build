@@ -1,14 +1,16 @@
 dir = replicas_dir
 replicas_backup_of = {
   'postgresql': files('postgresql/archive.c', 'postgresql/catch_up.c', 'postgresql/pgbackrest.c', 'postgresql/recovery.c', 'postgresql/segments.c'),
-  'mariadb': files('mariadb/archive.c', 'mariadb/binlog.c', 'mariadb/recovery.c', 'mariadb/store.c'),
+  'mariadb': files('mariadb/archive.c', 'mariadb/binlog.c', 'mariadb/event_status.c', 'mariadb/recovery.c', 'mariadb/recovery_server.c',
+    'mariadb/store.c'),
 }
-install_data('postgresql/postgresql_pgbackrest', 'mariadb/mariadb_store', install_dir: dir, install_mode: 'rwxr-xr-x')
+install_data('postgresql/postgresql_check', 'postgresql/postgresql_pgbackrest', 'mariadb/mariadb_store', install_dir: dir, install_mode: 'rwxr-xr-x')
 
 replicas_slot = files('postgresql/slot.c')
 replicas_gtid = files('mariadb/gtid.c')
 replicas_wal = files('postgresql/wal.c')
 replicas_binlog = files('mariadb/binlog.c')
+replicas_event_status = files('mariadb/event_status.c')
 replicas_rules = files('postgresql/rules.c')
 
 engine_profiles = static_library('engine_profiles', 'profile.c', 'mariadb/profile.c', 'mariadb/setting_names.c', 'postgresql/hba.c', 'postgresql/profile.c',
@@ -22,7 +24,7 @@ foreach name, row : {
      'certificate', 'peer_compare', 'peer_fitness', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions', 'superseded',
      'server', 'sql', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
-  'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
+  'mariadb':    ['MariaDB',    '3306', 'mysql',    [dependency('libmariadb', include_type: 'system'), dependency('zlib')],
     ['accounts', 'adopt', 'config', 'copy', 'damage', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
      'server', 'sessions', 'sql', 'validate']],
 }

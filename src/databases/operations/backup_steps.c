@@ -39,7 +39,7 @@ enum step_result backup_task(struct runner *r, const char *node, const char *tas
 	}
 }
 
-static const char *task_id(struct runner *r)
+const char *backup_task_id(struct runner *r)
 {
 	return runner_text(r, "%" PRId64 " %s", r->work.run, r->step->name);
 }
@@ -48,7 +48,8 @@ enum step_result backup_flush(struct runner *r)
 {
 	if (!r->db.primary || !*database_value(&r->db, "Backup") || database_follows(&r->db))
 		return STEP_DONE;
-	return runner_only_warn(r, backup_task(r, r->db.primary, "flush", ju_pack("{ss}", "id", task_id(r))));
+	return runner_only_warn(
+		r, backup_task(r, r->db.primary, "flush", ju_pack("{ss}", "id", backup_task_id(r))));
 }
 
 enum step_result backup_if_needed(struct runner *r)
@@ -57,7 +58,7 @@ enum step_result backup_if_needed(struct runner *r)
 		return STEP_DONE;
 	return await_primary(r)
 		       ?: backup_task(r, r->db.primary, "backup",
-				      ju_pack("{ss,sb}", "id", task_id(r), "if_needed", true));
+				      ju_pack("{ss,sb}", "id", backup_task_id(r), "if_needed", true));
 }
 
 enum step_result backup_offer(struct runner *r)

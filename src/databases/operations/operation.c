@@ -19,7 +19,7 @@ static const struct operation_kind *const kinds[] = {
 	&operation_create,  &operation_add_node,     &operation_remove_node,  &operation_recopy,
 	&operation_restart, &operation_upgrade,	     &operation_upgrade_back, &operation_upgrade_confirm,
 	&operation_restore, &operation_restore_into, &operation_restore_anew, &operation_follow,
-	&operation_promote, &operation_handover,
+	&operation_promote, &operation_handover,     &operation_verify,
 };
 
 const struct operation_kind *operation_kind_find(const char *name)
@@ -140,9 +140,10 @@ static void refresh_memory(struct runner *r)
 static bool look(struct runner *r)
 {
 	const struct operation_scene *scene = r->scene;
+	const char *name = *r->facts->of ? r->facts->of : scene->database;
 
-	return database_view_find(scene->config, scene->status,
-				  r->step->is_of_copy ? r->facts->into : scene->database, &r->db);
+	return database_view_find(scene->config, scene->status, r->step->is_of_copy ? r->facts->into : name,
+				  &r->db);
 }
 
 static void pass_point_of_no_return(struct runner *r)

@@ -9,9 +9,9 @@ static json_t *tool_request(const struct runner *r)
 {
 	const struct operation_facts *f = r->facts;
 
-	return ju_pack("{ss,ss*,so*,sI,sI}", "id", f->id, "into", *f->into ? f->into : NULL, "to_us",
-		       f->to_us ? json_integer(f->to_us) : NULL, "major", (json_int_t)f->major, "term",
-		       (json_int_t)f->term);
+	return ju_pack("{ss,ss*,ss*,so*,sI,sI}", "id", f->id, "backup", *f->backup ? f->backup : NULL, "into",
+		       *f->into ? f->into : NULL, "to_us", f->to_us ? json_integer(f->to_us) : NULL, "major",
+		       (json_int_t)f->major, "term", (json_int_t)f->term);
 }
 
 static enum step_result run_tool(struct runner *r, const char *node, const char *action, const json_t **ret)

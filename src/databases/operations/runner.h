@@ -99,7 +99,8 @@ step_fn await_data;	  /* until that node can answer in an election */
 
 /* A task of the archiver.  Takes the request. */
 enum step_result backup_task(struct runner *r, const char *node, const char *task, json_t *request);
-step_fn backup_flush; /* archives the last commits; a failure is only a warning */
+const char *backup_task_id(struct runner *r); /* the same whenever this step runs */
+step_fn backup_flush;			      /* archives the last commits; a failure is only a warning */
 step_fn backup_if_needed;
 step_fn backup_offer; /* lets the peer have the repository, if it names the same one */
 

@@ -59,6 +59,9 @@ void backup_add_status(struct shell *s, const struct keeper_action *action,
 
 	in->report.archive = !is_primary ? ARCHIVE_NONE : archive_state_of(is_fresh ? ju_str(report, "archive", "") : "") ?: ARCHIVE_UNKNOWN;
 	in->report.backup_at = ju_int(report, "backup_at", 0);
+	in->report.restored_at = ju_int(report, "restored_at", 0);
+	in->report.restore_seconds = ju_int(report, "restore_seconds", 0);
+	text_printf(in->report.untried, sizeof in->report.untried, "%s", ju_str(report, "untried", ""));
 	text_printf(in->report.backup_mark, sizeof in->report.backup_mark, "%s",
 		    is_primary ? ju_str(report, "mark", "") : "");
 	in->report.backup_task = is_set ? running_task(in) : TASK_NONE;

@@ -41,7 +41,7 @@ static void check_open_change(struct search *s)
 
 static void check_operation(struct search *s, const struct operation_status *one)
 {
-	if (operation_is_open(one))
+	if (operation_is_open(one) && !streq(one->kind, OPERATION_VERIFY))
 		add(s, MOTION, (struct draft) { text(s, "%s runs the operation %s on database %s", one->by, one->kind, one->database),
 						  text(s, "It is %s.", streq(one->state, OPERATION_UNDOING) ? "being undone" : one->doing),
 						  text(s, "Wait for that. cluster operation wait %s shows its progress.", one->database) });

@@ -15,3 +15,5 @@ test('verdict', executable('test_verdict', 'test_verdict.c', health_check_pure, 
 test('keeper_states', executable('test_states', 'test_states.c', dependencies: [database_core_dep, cmocka]),
   args: meson.project_source_root() / 'src/databases/core/README.md', suite: ['unit', 'replicas'])
 test('dirs', executable('test_dirs', 'test_dirs.c', replicas_dirs, dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
+test('event_status', executable('test_event_status', 'test_event_status.c', replicas_event_status,
+  dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])

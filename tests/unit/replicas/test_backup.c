@@ -1,4 +1,5 @@
 /* Backups: lineages, the schedule and the retention, and times. */
+#include <ctype.h>
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -59,6 +60,33 @@ static void test_durations(void **state)
 		assert_int_equal(duration_parse(bad[i]), 0);
 }
 
+/* A letter is a verdict; capitals are full backups.  All are older than the time to keep. */
+static void test_proved_and_sound_backups_stay(void **state)
+{
+	static const char letters[] = "uspfd";
+	static const struct {
+		const char *backups;
+		size_t expired;
+		bool needs_full;
+	} cases[] = {
+		{ "UUU", 2 },	     { "PPP", 2 },	 { "PPU", 1 },	{ "PSS", 0 },	     { "PUpuU", 1 },
+		{ "UUDD", 1, true }, { "DDD", 0, true }, { "PFFP", 3 }, { "PPfu", 1, true },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_(backups_done) struct backups backups = { 0 };
+
+		for (const char *c = cases[i].backups; *c; c++)
+			backups_add(&backups,
+				    &(struct backup){ .full = isupper(*c),
+						      .trial.verdict = (enum verdict)(
+							      strchr(letters, tolower(*c)) - letters) });
+		if (backups_expired(&backups, 1) != cases[i].expired ||
+		    backups_need_full(&backups, 1, 1) != cases[i].needs_full)
+			fail_msg("%s", cases[i].backups);
+	}
+}
+
 static void test_moments(void **state)
 {
 	static const struct {
@@ -101,6 +129,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_lineage_skips_unused_majors_and_begins_at_a_restore),
 		cmocka_unit_test(test_the_full_backup_before_the_oldest_time_stays),
+		cmocka_unit_test(test_proved_and_sound_backups_stay),
 		cmocka_unit_test(test_durations),
 		cmocka_unit_test(test_moments),
 	};

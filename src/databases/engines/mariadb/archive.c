@@ -83,7 +83,7 @@ static int find_first_needed(struct repository *repo, const struct source *sourc
 		r = read_beginning(repo->in, files.v[files.n - 1], &present, err);
 	archive.done = present.minor;
 	for (const struct backup *b = backups.v; b < backups.v + backups.n; b++)
-		if (streq(b->series, source->series) && lineage_has(&source->lineage, b->major, b->last))
+		if (source_has(source, b))
 			archive.done = MIN(archive.done, b->first);
 	return r;
 }

@@ -1,17 +1,17 @@
 /* The file has four bytes of magic, and then events.  All numbers are little-endian.
  *
  *     event       time 4, type 1, server 4, size 4, next 4, flags 2, and its body
+ *     FORMAT      ..., kind of checksum 1, checksum 4; with a kind, each event ends with 4 bytes of checksum
+ *     QUERY       8, length of the database 1, 2, length of the variables 2, variables, database, NUL, text
  *     GTID        number 8, domain 4
  *     GTID_LIST   count 4, of which 28 bits count; for each: domain 4, server 4, number 8 */
 #include "databases/engines/mariadb/binlog.h"
 
 #include <errno.h>
-
-#define MAGIC  \
-	"\xFE" \
-	"bin"
+#include <zlib.h>
 
 enum { HEADER_BYTES = 19, EVENT_GTID = 162, EVENT_GTID_LIST = 163, EVENT_START_ENCRYPTION = 164 };
+enum { EVENT_QUERY = 2, EVENT_FORMAT = 15, EVENT_PACKED_QUERY = 165, CHECKSUM_BYTES = 4 };
 
 struct binlog_event {
 	uint64_t offset;
@@ -99,20 +99,29 @@ static int read_gtid_list(struct binlog *log, struct err *err)
 	return has_overrun(log) ? refuse_damage(err) : 0;
 }
 
+static void read_format(struct binlog *log)
+{
+	log->format_end = log->offset;
+	log->has_checksums = fseeko(log->file, (off_t)log->offset - CHECKSUM_BYTES - 1, SEEK_SET) == 0 &&
+			     read_number(log, 1);
+}
+
 int binlog_open(const char *path, struct binlog *ret, struct err *err)
 {
-	char magic[sizeof MAGIC] = "";
+	char magic[sizeof BINLOG_MAGIC] = "";
 	struct binlog_event event = { 0 };
 	int r;
 
-	*ret = (struct binlog){ .file = fopen(path, "re"), .offset = strlen(MAGIC) };
+	*ret = (struct binlog){ .file = fopen(path, "re"), .offset = strlen(BINLOG_MAGIC) };
 	if (!ret->file)
 		return err_set(err, -errno, "cannot read %s: %s", path, strerror(errno));
-	if (fread(magic, strlen(MAGIC), 1, ret->file) != 1 || !streq(magic, MAGIC))
+	if (fread(magic, strlen(BINLOG_MAGIC), 1, ret->file) != 1 || !streq(magic, BINLOG_MAGIC))
 		return refuse_damage(err);
 	while ((r = read_event(ret, &event, err)) == 1) {
 		if (event.type == EVENT_START_ENCRYPTION)
 			return err_set(err, -ENOTSUP, "backups do not work with encrypt_binlog");
+		if (event.type == EVENT_FORMAT)
+			read_format(ret);
 		if (event.type == EVENT_GTID_LIST)
 			return read_gtid_list(ret, err);
 	}
@@ -134,6 +143,45 @@ int binlog_next(struct binlog *log, struct transaction *ret, struct err *err)
 	ret->gtid.number = read_number(log, 8);
 	ret->gtid.domain = (uint32_t)read_number(log, 4);
 	return has_overrun(log) || !gtid_state_add(&log->state, ret->gtid) ? refuse_damage(err) : 1;
+}
+
+/* With log_bin_compress.  The low bits of the first byte count the bytes of the length that follows. */
+static void unpack_text(char text[static STATEMENT_BYTES], size_t len)
+{
+	size_t header = MIN(len, (size_t)1 + (*text & 7));
+	char plain[STATEMENT_BYTES] = "";
+
+	(void)uncompress((Bytef *)plain, &(uLongf){ sizeof plain - 1 }, (const Bytef *)text + header,
+			 len - header);
+	memcpy(text, plain, sizeof plain);
+}
+
+int binlog_next_statement(struct binlog *log, struct statement *ret, struct err *err)
+{
+	struct binlog_event event = { 0 };
+	size_t name_len, len;
+	int64_t left;
+	int r;
+
+	while ((r = read_event(log, &event, err)) == 1 && event.type != EVENT_QUERY &&
+	       event.type != EVENT_PACKED_QUERY)
+		if (event.type == EVENT_FORMAT)
+			read_format(log);
+	if (r <= 0)
+		return r;
+	(void)read_number(log, 8);
+	name_len = read_number(log, 3) & 0xFF;
+	if (fseeko(log->file, (off_t)read_number(log, 2), SEEK_CUR) < 0 ||
+	    fread(ret->database, name_len + 1, 1, log->file) != 1)
+		return refuse_damage(err);
+	left = (int64_t)log->offset - ftello(log->file) - (log->has_checksums ? CHECKSUM_BYTES : 0);
+	if (left < 0)
+		return refuse_damage(err);
+	len = fread(ret->text, 1, MIN((size_t)left, sizeof ret->text - 1), log->file);
+	ret->database[name_len] = ret->text[len] = '\0';
+	if (event.type == EVENT_PACKED_QUERY)
+		unpack_text(ret->text, len);
+	return 1;
 }
 
 void binlog_done(struct binlog *log)

@@ -5,7 +5,9 @@
 
 #include "databases/engines/mariadb/gtid.h"
 
-#define DOMAINS_MAX 256
+#define BINLOG_MAGIC	"\376bin"
+#define DOMAINS_MAX	256
+#define STATEMENT_BYTES 16384
 
 /* The last GTID of each domain. */
 struct gtid_state {
@@ -17,7 +19,9 @@ struct log_position gtid_state_position(const struct gtid_state *state); /* with
 
 struct binlog {
 	FILE *file;
-	uint64_t offset;	 /* of the next event */
+	uint64_t offset;     /* of the next event */
+	uint64_t format_end; /* of the first event, which says how to read the others */
+	bool has_checksums;
 	struct gtid_state state; /* after the last transaction that was read; at first: before the file */
 };
 
@@ -27,7 +31,12 @@ struct transaction {
 	struct gtid gtid;
 };
 
+struct statement {
+	char database[256], text[STATEMENT_BYTES]; /* a longer one is cut */
+};
+
 int binlog_open(const char *path, struct binlog *ret, struct err *err);
 /* 1: there is one more; 0: the file ends. */
 int binlog_next(struct binlog *log, struct transaction *ret, struct err *err);
+int binlog_next_statement(struct binlog *log, struct statement *ret, struct err *err); /* likewise */
 void binlog_done(struct binlog *log);

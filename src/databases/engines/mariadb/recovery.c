@@ -1,48 +1,36 @@
-/* Recovers a backup beside the data of the instance, by a server that no client can reach. */
+/* Recovers a backup beside the data of the instance.  The wanted parts of the archived binlogs become a relay
+ * log, and the server's own applier replays it: unlike a client, it knows who ran each statement. */
+#include "databases/engines/mariadb/recovery.h"
+
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
-#include <poll.h>
-#include <signal.h>
-#include <sys/wait.h>
+#include <sys/sendfile.h>
 
 #include "base/file.h"
 #include "base/scan.h"
 #include "databases/engines/mariadb/binlog.h"
-#include "databases/engines/mariadb/store.h"
+#include "databases/engines/mariadb/event_status.h"
 
-#define LOOK_MS 100
-
-/* They follow the settings of the database, and so win over them. */
-static const char *const private_settings[] = {
-	"--skip-networking",
-	"--skip-log-bin",
-	"--skip-slave-start",
-	"--event_scheduler=OFF",
-	"--general_log=OFF",
-	"--slow_query_log=OFF",
-	"--max_allowed_packet=1G",
-	"--max_statement_time=0",
-	"--innodb_buffer_pool_size=128M",
-	"--innodb_flush_log_at_trx_commit=0",
-};
+#define BATCH_BYTES (256 << 20) /* of the relay log; each batch costs a start of the server */
 
 struct replay {
 	struct repository *repo;
 	const struct recovery *plan;
-	struct instance stage; /* the instance, with the log of the recovery */
-	char *socket, *pid_file, *binlog;
+	struct recovery_server server;
+	char *binlog, *relay;
+	uint64_t relay_bytes;
 	struct log_files files;
-	struct gtid_state state; /* of the data */
-	int64_t last_time;	 /* of the last transaction; 0: none was replayed */
+	struct gtid_state state; /* of the data, with the relay log */
+	int64_t last_time;	 /* of the last transaction; 0: there is none */
 	bool reached;
 };
 
 static void replay_done(struct replay *p)
 {
-	free(p->stage.log_path);
-	free(p->socket);
-	free(p->pid_file);
+	recovery_server_done(&p->server);
 	free(p->binlog);
+	free(p->relay);
 	log_files_done(&p->files);
 }
 
@@ -71,68 +59,103 @@ int maria_forget_data(struct instance *in, struct err *err)
 	return maria_note_receiving(in, false, err);
 }
 
-/* ---- the server ---- */
-
-static int spawn_server(struct replay *p, struct err *err)
+static int put_file(const struct replay *p, const char *name, const char *text, struct err *err)
 {
-	const struct instance *in = p->repo->in;
-	_cleanup_free_ char *account = maria_keeper_account_sql(in);
-	_cleanup_(strlist_done) struct strlist argv = { 0 };
-	int r = instance_write(in, "recovery.sql", account, err);
+	_cleanup_free_ char *path = xasprintf("%s/%s", p->plan->dir, name);
+	AS_USER(p->repo->in);
 
-	strlist_take(&argv, maria_program(in, "mariadbd"));
-	strlist_add(&argv, "--no-defaults");
-	strlist_add(&argv, "--character_set_server=utf8mb4");
-	r = r < 0 ? r : maria_add_settings(in, false, &argv, err);
-	if (r < 0)
-		return r;
-	for (size_t i = 0; i < ARRAY_SIZE(private_settings); i++)
-		strlist_add(&argv, private_settings[i]);
-	strlist_take(&argv, xasprintf("--datadir=%s", p->plan->dir));
-	strlist_take(&argv, xasprintf("--socket=%s", p->socket));
-	strlist_take(&argv, xasprintf("--pid_file=%s", p->pid_file));
-	strlist_take(&argv, xasprintf("--init_file=%s/recovery.sql", in->run_dir));
-	(void)unlink(p->stage.log_path);
-	p->stage.server = instance_spawn(&p->stage, (const char *const *)argv.v, NULL, SIGKILL, err);
-	return MIN(p->stage.server, 0);
+	return file_write(path, text, strlen(text), 0600, true, err);
 }
 
-static int explain_end(const struct replay *p, struct err *err)
+/* ---- the applier ---- */
+
+static int predict_events(struct replay *p, json_t *statuses, struct err *err)
 {
-	_cleanup_free_ char *why = server_last_error(&p->stage);
+	_cleanup_(binlog_done) struct binlog log = { .offset = strlen(BINLOG_MAGIC) };
+	_cleanup_rows_ MYSQL_RES *rows = NULL;
+	int r = recovery_server_ask(&p->server, "select db, name, status from mysql.event", &rows, err);
+	struct statement statement;
+	AS_USER(p->repo->in);
 
-	return err_set(err, -EIO, "the server of the recovery has failed: %s", why);
-}
-
-static int start_server(struct replay *p, struct err *err)
-{
-	int r = spawn_server(p, err);
-
-	task_progress("starting a server on the backup");
-	for (; r == 0 && STORE(p->repo, NULL, NULL, "ping", p->socket) < 0; (void)poll(NULL, 0, LOOK_MS))
-		if (waitpid(p->stage.server, NULL, WNOHANG) != 0)
-			return explain_end(p, err);
+	for (MYSQL_ROW row; r == 0 && (row = mysql_fetch_row(rows));)
+		event_status_set(statuses, row[0], row[1], row[2]);
+	log.file = fopen(p->relay, "re");
+	if (!log.file)
+		return err_set(err, -EIO, "cannot read %s: %s", p->relay, strerror(errno));
+	while (r >= 0 && (r = binlog_next_statement(&log, &statement, err)) == 1)
+		event_status_follow(statuses, statement.database, statement.text);
 	return r;
 }
 
-static int stop_server(const struct replay *p, struct err *err)
+/* An event whose status is unknown stays off, and the keeper reports it. */
+static int correct_events(struct replay *p, const json_t *statuses, struct err *err)
 {
-	int status = 0;
+	static const char list[] =
+		"select db, name, hex(db), hex(name) from mysql.event where status = 'SLAVESIDE_DISABLED'";
+	_cleanup_rows_ MYSQL_RES *rows = NULL;
+	int r = recovery_server_ask(&p->server, list, &rows, err);
 
-	task_progress("writing the recovered data");
-	(void)kill(p->stage.server, SIGTERM);
-	return waitpid(p->stage.server, &status, 0) < 0 || status != 0 ? explain_end(p, err) : 0;
+	for (MYSQL_ROW row; r == 0 && (row = mysql_fetch_row(rows));) {
+		_cleanup_free_ char *sql = xasprintf(
+			"update mysql.event set status = '%s', created = created where hex(db) = '%s' and "
+			"hex(name) = '%s'",
+			event_status_get(statuses, row[0], row[1]) ?: "SLAVESIDE_DISABLED", row[2], row[3]);
+
+		r = recovery_server_ask(&p->server, sql, NULL, err);
+	}
+	return r;
+}
+
+static void remove_relay_log(struct replay *p)
+{
+	AS_USER(p->repo->in);
+
+	FOR_NAMES(name, "%s", p->plan->dir) {
+		_cleanup_free_ char *path = xasprintf("%s/%s", p->plan->dir, name);
+
+		if (text_after(text_after(name, "multi-") ?: name, RELAY_NAME "."))
+			(void)unlink(path);
+	}
+	p->relay_bytes = 0;
+}
+
+/* Without a relay log, this only shows that a server starts on the data. */
+static int apply_batch(struct replay *p, struct err *err)
+{
+	_cleanup_json_ json_t *statuses = json_object();
+	int r = put_file(p, RELAY_NAME ".index", p->relay_bytes ? "./" RELAY_FILE "\n" : "", err);
+
+	r = r ?: recovery_server_start(&p->server, err);
+	if (r == 0 && p->relay_bytes)
+		r = predict_events(p, statuses, err) ?: recovery_server_apply(&p->server, err) ?: correct_events(p, statuses, err);
+	r = r ?: recovery_server_stop(&p->server, err);
+	remove_relay_log(p);
+	return r;
 }
 
 /* ---- the log ---- */
 
-/* Finds the part of the file that follows the data, up to `end` or the time.  *ret_start 0: it is empty. */
-static int find_part(struct replay *p, uint64_t end, uint64_t *ret_start, uint64_t *ret_stop, struct err *err)
+static int add_to_relay(struct replay *p, const struct binlog *log, uint64_t start, uint64_t stop,
+			struct err *err)
 {
-	uint64_t applied = gtid_state_position(&p->state).minor;
+	_cleanup_close_ int fd = open(p->relay, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+
+	for (off_t at = (off_t)start; (uint64_t)at < stop;)
+		if (fd < 0 || lseek(fd, 0, SEEK_END) < 0 ||
+		    sendfile(fd, fileno(log->file), &at, stop - (uint64_t)at) <= 0)
+			return err_set(err, errno == ENOSPC ? -ENOSPC : -EIO, "cannot write %s: %s", p->relay,
+				       strerror(errno));
+	p->relay_bytes += stop - start;
+	return 0;
+}
+
+/* Takes the part of the file that follows the data, up to `end` or the time. */
+static int take_part(struct replay *p, uint64_t end, struct err *err)
+{
+	uint64_t applied = gtid_state_position(&p->state).minor, start = 0;
 	_cleanup_(binlog_done) struct binlog log = { 0 };
 	struct transaction next;
-	AS_USER(&p->stage);
+	AS_USER(p->repo->in);
 	int r = binlog_open(p->binlog, &log, err);
 
 	while (r >= 0 && (r = binlog_next(&log, &next, err)) == 1) {
@@ -143,35 +166,38 @@ static int find_part(struct replay *p, uint64_t end, uint64_t *ret_start, uint64
 		p->reached = minor <= end && next.time >= p->plan->to_us / 1000000;
 		if (minor > end || p->reached)
 			break;
-		*ret_start = *ret_start ?: next.offset;
+		start = start ?: next.offset;
 		p->last_time = next.time;
 		(void)gtid_state_add(&p->state, next.gtid); /* the file has the same domains */
 	}
-	*ret_stop = r == 1 ? next.offset : log.offset;
-	return MIN(r, 0);
+	if (r < 0 || !start)
+		return r < 0 ? -ENODATA : 0;
+	return add_to_relay(p, &log, p->relay_bytes ? strlen(BINLOG_MAGIC) : 0, log.format_end, err)
+		       ?: add_to_relay(p, &log, start, r == 1 ? next.offset : log.offset, err);
 }
 
-static int replay_file(struct replay *p, const struct log_file *file, struct err *err)
+static int take_file(struct replay *p, const struct log_file *file, struct err *err)
 {
-	_cleanup_free_ char *path = log_file_path(p->plan->backup.series, file), *from = NULL, *to = NULL;
-	uint64_t end = log_file_end(file, &p->plan->lineage), start = 0, stop = 0;
-	int r = STORE(p->repo, NULL, err, "get", path, p->binlog) ?: find_part(p, end, &start, &stop, err);
+	_cleanup_free_ char *path = log_file_path(p->plan->backup.series, file);
+	uint64_t end = log_file_end(file, &p->plan->lineage);
+	struct err why = { 0 };
+	int r;
 
+	if (STORE(p->repo, NULL, &why, "get", path, p->binlog) < 0)
+		return err_set(err, -ENODATA, "%s in the archive cannot be read (%s); choose an earlier time",
+			       path, why.text);
+	r = take_part(p, end, err);
 	if (r == 0 && !p->reached && gtid_state_position(&p->state).minor != end)
-		return err_set(err, -EBADMSG, "%s in the archive lacks transactions; choose an earlier time",
+		return err_set(err, -ENODATA, "%s in the archive lacks transactions; choose an earlier time",
 			       path);
-	if (r < 0 || !start)
-		return r;
-	from = xasprintf("%" PRIu64, start);
-	to = xasprintf("%" PRIu64, stop);
-	return STORE(p->repo, NULL, err, "replay", p->binlog, from, to, p->socket);
+	return r;
 }
 
 static int check_end(const struct replay *p, struct err *err)
 {
 	_cleanup_free_ char *last = time_text(p->last_time ?: p->plan->backup.ended);
 	uint64_t minor = gtid_state_position(&p->state).minor;
-	bool has_later = false, is_complete = false;
+	bool has_later = minor < p->plan->reach, is_complete = false;
 
 	for (const struct log_file *file = p->files.v; file < p->files.v + p->files.n; file++) {
 		has_later |= log_file_end(file, &p->plan->lineage) > minor;
@@ -198,17 +224,9 @@ static int replay_files(struct replay *p, struct err *err)
 		_cleanup_free_ char *at = time_text(p->last_time ?: p->plan->backup.ended);
 
 		task_progress("replaying the log: %s", at);
-		r = replay_file(p, file, err);
+		r = (p->relay_bytes > BATCH_BYTES ? apply_batch(p, err) : 0) ?: take_file(p, file, err);
 	}
-	return r ?: check_end(p, err);
-}
-
-static int put_file(const struct replay *p, const char *name, const char *text, struct err *err)
-{
-	_cleanup_free_ char *path = xasprintf("%s/%s", p->plan->dir, name);
-	AS_USER(&p->stage);
-
-	return file_write(path, text, strlen(text), 0600, true, err);
+	return r ?: check_end(p, err) ?: apply_batch(p, err);
 }
 
 /* A server without a log takes its position from binlog.state. */
@@ -222,32 +240,27 @@ static int write_position(struct replay *p, struct err *err)
 	for (const struct gtid *gtid = p->state.v; gtid < p->state.v + p->state.n; gtid++)
 		if (gtid->domain != MARIA_OWN_DOMAIN)
 			buf_printf(&text, "%u-%u-%" PRIu64 "\n", gtid->domain, gtid->server, gtid->number);
-	{
-		AS_USER(&p->stage);
-
-		(void)unlink(p->binlog);
-	}
 	return put_file(p, "binlog.state", text.s ?: "", err)
 		       ?: put_file(p, "parhelion_identity", identity, err);
 }
 
 int maria_replay(struct repository *repo, const struct recovery *recovery, struct err *err)
 {
-	_cleanup_free_ char *work = repository_work_dir(repo->in), *gtids = NULL;
+	_cleanup_free_ char *gtids = NULL;
 	_cleanup_(replay_done) struct replay p = { .repo = repo,
 						   .plan = recovery,
-						   .stage = *repo->in,
-						   .socket = xasprintf("%s/sock", work),
-						   .pid_file = xasprintf("%s/pid", work),
-						   .binlog = xasprintf("%s/replayed.binlog", recovery->dir) };
+						   .server = recovery_server_of(repo, recovery),
+						   .relay = xasprintf("%s/" RELAY_FILE, recovery->dir),
+						   .binlog = xasprintf("%s/" RELAY_NAME ".binlog",
+								       recovery->dir) };
 	struct gtid gtid;
 	int r;
 
-	p.stage.log_path = xasprintf("%s.restore", repo->in->log_path);
+	(void)unlink(p.server.stage.log_path);
 	r = store_read_gtids(repo, &recovery->backup, &gtids, err);
 	for (const char *list = gtids ?: ""; r == 0 && gtid_next(&list, &gtid);)
 		if (!gtid_state_add(&p.state, gtid))
 			r = err_set(err, -E2BIG, "the backup has more than %d domains", DOMAINS_MAX);
-	r = r ?: store_list_log(repo, recovery->backup.series, &p.files, err) ?: start_server(&p, err);
-	return r ?: replay_files(&p, err) ?: stop_server(&p, err) ?: write_position(&p, err);
+	r = r ?: store_list_log(repo, recovery->backup.series, &p.files, err);
+	return r ?: replay_files(&p, err) ?: write_position(&p, err);
 }

@@ -119,6 +119,13 @@ static bool parse_log_name(const char *name, struct log_file *ret)
 	return streq(end, ".gz");
 }
 
+static uint64_t major_of_log(const char *name)
+{
+	struct log_file file;
+
+	return parse_log_name(name, &file) ? file.major : 0;
+}
+
 int store_list_log(struct repository *repo, const char *series, struct log_files *ret, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
@@ -176,7 +183,8 @@ static int parse_description(const char *line, struct backups *backups, struct e
 				 .bytes = (uint64_t)ju_int(json, "bytes", 0),
 				 .major = at.major,
 				 .first = at.minor,
-				 .last = at.minor };
+				 .last = at.minor,
+				 .unlogged = gtid_find(ju_str(json, "gtids", ""), MARIA_OWN_DOMAIN).server };
 
 	if (ju_int(json, "version", 0) != FORMAT_VERSION)
 		return err_set(err, -EBADMSG,
@@ -306,6 +314,7 @@ const struct backup_engine maria_backups = {
 	.add_config = add_config,
 	.list = list,
 	.list_series = list_series,
+	.major_of_log = major_of_log,
 	.read_history = read_history,
 	.write_history = write_history,
 	.open = maria_open_archive,
@@ -317,5 +326,6 @@ const struct backup_engine maria_backups = {
 	.check_recovery = maria_check_recovery,
 	.unpack = maria_unpack,
 	.replay = maria_replay,
+	.check_data = maria_check_data,
 	.forget_data = maria_forget_data,
 };

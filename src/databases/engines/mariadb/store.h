@@ -53,9 +53,10 @@ int maria_finish_file(struct instance *in, struct err *err);
 int maria_has_log_since(struct repository *repo, const struct source *source, const struct backup *backup,
 			struct err *err);
 
-/* ---- recovery.c ---- */
+/* ---- recovery.c, recovery_server.c ---- */
 
 int maria_check_recovery(struct instance *in, const struct backup *backup, struct err *err);
 int maria_unpack(struct repository *repo, const struct recovery *recovery, struct err *err);
 int maria_replay(struct repository *repo, const struct recovery *recovery, struct err *err);
+int maria_check_data(struct repository *repo, const struct recovery *recovery, struct err *err);
 int maria_forget_data(struct instance *in, struct err *err);

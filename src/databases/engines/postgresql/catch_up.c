@@ -53,7 +53,7 @@ static int plan(struct catch_up *c, struct err *err)
 	char missing[SEGMENT_NAME_BYTES];
 	struct statvfs space;
 	uint64_t bytes;
-	int r = repository_plan(&c->repo, RESTORE_TO_END, &c->newest, err);
+	int r = repository_plan(&c->repo, RESTORE_TO_END, NULL, &c->newest, err);
 
 	if (r < 0)
 		return r;
@@ -100,22 +100,6 @@ static int copy_small_files(const struct catch_up *c, struct err *err)
 	return r;
 }
 
-/* The server wants a history for each number up to the last, though it reads only that one.  A primary that
- * began as a copy lacks the old ones. */
-static int fill_histories(const struct catch_up *c, struct err *err)
-{
-	int r = 0;
-
-	for (uint64_t timeline = 2; r == 0 && timeline < c->with->primary.major; timeline++) {
-		_cleanup_free_ char *name = xasprintf("pg_wal/%08X.history", (unsigned)timeline);
-		AS_USER(c->in);
-		_cleanup_free_ char *history = history_read(c->in->data_dir, (uint32_t)timeline);
-
-		r = history ? 0 : pg_put_file(c->in, name, "# A later history has this one.\n", err);
-	}
-	return r;
-}
-
 static int fetch_segments(struct catch_up *c, struct err *err)
 {
 	_cleanup_free_ char *log = xasprintf("%s/pg_wal/", c->in->data_dir);
@@ -142,7 +126,7 @@ static int take_from_archive(struct catch_up *c, uint32_t primary, struct err *e
 	if (r == 0 && !c->with->own.minor)
 		r = pgbackrest_unpack(&c->repo, &c->newest.backup, c->in->data_dir, err);
 	r = r ?: pg_connect_remote(c->in, primary, err) ?: copy_small_files(c, err);
-	return r ?: fill_histories(c, err) ?: fetch_segments(c, err);
+	return r ?: pg_fill_histories(c->in, c->with->primary.major, err) ?: fetch_segments(c, err);
 }
 
 /* This process is a fork of the keeper.  It leaves the keeper's connections alone, and frees nothing. */

@@ -158,6 +158,7 @@ static int list(struct repository *repo, struct backups *ret, struct err *err)
 		const json_t *database = find_database(info, ju_int(ju_obj(item, "database"), "id", 0));
 		struct backup backup = {
 			.full = streq(ju_str(item, "type", ""), "full"),
+			.has_bad_pages = ju_bool(item, "error", false),
 			.began = ju_int(ju_obj(item, "timestamp"), "start", 0),
 			.ended = ju_int(ju_obj(item, "timestamp"), "stop", 0),
 			.bytes = (uint64_t)ju_int(ju_obj(item, "info"), "size", 0),
@@ -188,13 +189,28 @@ static int list_series(struct repository *repo, const char *series, struct strli
 	return r;
 }
 
+/* A directory of segments. */
+static uint64_t major_of_log(const char *name)
+{
+	return strspn(name, "0123456789ABCDEF") == 16 ? strtoull(name, NULL, 16) >> 32 : 0;
+}
+
+/* The file has no checksum.  If it named no parent, it would look like that of a restore. */
 static int read_history(struct repository *repo, const char *series, uint64_t major, char **ret,
 			struct err *err)
 {
 	_cleanup_free_ char *path =
 		xasprintf("archive/%s/%s/%08X.history", repo->in->m->rs, series, (unsigned)major);
+	_cleanup_(lineage_done) struct lineage lineage = { 0 };
+	int r = PGBACKREST(repo, ret, err, "repo-get", path);
 
-	return PGBACKREST(repo, ret, err, "repo-get", path);
+	if (r < 0)
+		return r;
+	lineage_parse(*ret, major, &lineage);
+	if (lineage.n == 1 && !strstr(*ret, LINEAGE_RESTORED))
+		return err_set(err, -ENODATA, "%s in the repository is damaged; delete it, and take a backup",
+			       path);
+	return 0;
 }
 
 static int write_history(struct repository *repo, const struct source *source, struct err *err)
@@ -310,6 +326,7 @@ const struct backup_engine pg_backups = {
 	.add_config = add_config,
 	.list = list,
 	.list_series = list_series,
+	.major_of_log = major_of_log,
 	.read_history = read_history,
 	.write_history = write_history,
 	.open = pg_open_archive,
@@ -323,4 +340,5 @@ const struct backup_engine pg_backups = {
 	.check_recovery = pg_check_recovery,
 	.unpack = pg_unpack,
 	.replay = pg_replay,
+	.check_data = pg_check_data,
 };

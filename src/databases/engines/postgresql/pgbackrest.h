@@ -26,11 +26,12 @@ int pgbackrest_unpack(struct repository *repo, const struct backup *backup, cons
 struct segments {
 	const struct lineage *lineage;
 	uint64_t size;
-	uint64_t first, missing; /* the archive has those from `first` up to `missing` */
-	bool has_later;		 /* and some after that one */
+	uint64_t first, missing;		 /* the archive has those from `first` up to `missing` */
+	bool has_later;				 /* and some after that one */
+	char last_file[SEGMENT_NAME_BYTES + 41]; /* SEGMENT-SHA1 of the one before `missing` */
 };
 void segment_name(const struct segments *segments, uint64_t number, char ret[static SEGMENT_NAME_BYTES]);
-/* Sets `missing` and `has_later`. */
+/* Sets `missing` and what follows it. */
 int segments_find(struct repository *repo, const char *series, struct segments *segments, struct err *err);
 /* For postgresql_pgbackrest: a line for each timeline, with its first segment that a later one replaces. */
 void segments_add_limits(const struct lineage *lineage, uint64_t size, struct buf *text);
@@ -58,6 +59,9 @@ int pg_read_primary_lineage(struct instance *in, uint64_t timeline, struct linea
 int pg_check_recovery(struct instance *in, const struct backup *backup, struct err *err);
 int pg_unpack(struct repository *repo, const struct recovery *recovery, struct err *err);
 int pg_replay(struct repository *repo, const struct recovery *recovery, struct err *err);
+int pg_check_data(struct repository *repo, const struct recovery *recovery, struct err *err);
+/* Writes an empty history for each timeline below `end` that has none. */
+int pg_fill_histories(const struct instance *in, uint64_t end, struct err *err);
 
 /* ---- catch_up.c ---- */
 

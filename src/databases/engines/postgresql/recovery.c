@@ -90,41 +90,57 @@ int pg_unpack(struct repository *repo, const struct recovery *recovery, struct e
 	return pgbackrest_unpack(repo, &recovery->backup, recovery->dir, err);
 }
 
-static int put_history(const struct replay *p, uint64_t timeline, const char *text, struct err *err)
+static int put_history(const struct instance *in, uint64_t timeline, const char *text, struct err *err)
 {
 	_cleanup_free_ char *name = xasprintf("pg_wal/%08X.history", (unsigned)timeline);
 
-	return pg_put_file(&p->stage, name, text, err);
+	return pg_put_file(in, name, text, err);
 }
 
-/* The server takes the first timeline after its target that has no history.  A replica that was absent asks
- * for the history of each number. */
-static int put_histories(const struct replay *p, struct err *err)
+/* A promotion takes the first timeline after its target that has no history.  A replica wants the history of
+ * each number up to the last, though it reads only that one. */
+int pg_fill_histories(const struct instance *in, uint64_t end, struct err *err)
 {
-	uint64_t target = lineage_major(&p->plan->lineage);
 	int r = 0;
+	AS_USER(in);
 
-	for (uint64_t timeline = 2; r == 0 && timeline < p->plan->major; timeline++)
-		r = put_history(p, timeline,
-				timeline == target ? p->plan->lineage.text : "# This number is not used.\n",
-				err);
+	for (uint64_t timeline = 2; r == 0 && timeline < end; timeline++) {
+		_cleanup_free_ char *history = history_read(in->data_dir, (uint32_t)timeline);
+
+		r = history ? 0 : put_history(in, timeline, "# This number is not used.\n", err);
+	}
 	return r;
+}
+
+/* A trial ends where the archive has ended at its beginning, so that a busy primary cannot outrun it. */
+static int write_limits(const struct replay *p, struct err *err)
+{
+	_cleanup_(lineage_done) struct lineage lineage = { 0 };
+	_cleanup_(buf_done) struct buf limits = { 0 };
+
+	lineage_parse(p->plan->lineage.text, lineage_major(&p->plan->lineage), &lineage);
+	if (p->plan->is_trial)
+		lineage.v[lineage.n - 1].end = p->segments.missing * p->segments.size;
+	segments_add_limits(&lineage, p->segments.size, &limits);
+	return MIN(instance_write(&p->stage, "restore.limits", limits.s, err), 0)
+		       ?: MIN(instance_write(&p->stage, "restore.last", p->segments.last_file, err), 0);
 }
 
 static int write_files(struct replay *p, struct err *err)
 {
 	const struct instance *in = p->repo->in;
 	_cleanup_free_ char *theirs = xasprintf("%s/postgresql.conf", p->plan->dir);
-	_cleanup_(buf_done) struct buf settings = { 0 }, limits = { 0 };
+	_cleanup_(buf_done) struct buf settings = { 0 };
+	_cleanup_free_ char *access = xasprintf("local all \"%s\" peer\n", in->user);
+	uint64_t target = lineage_major(&p->plan->lineage);
 	int r;
 
 	pg_add_line(&settings, "include_if_exists", theirs);
-	segments_add_limits(&p->plan->lineage, p->segments.size, &limits);
 	r = pg_add_settings(in, &settings, err)
 		    ?: MIN(instance_write(in, "recovery.conf", settings.s, err), 0);
-	r = r ?: MIN(instance_write(in, "recovery.hba", "local all all reject\n", err), 0);
-	r = r ?: MIN(instance_write(in, "restore.limits", limits.s, err), 0);
-	return r ?: put_histories(p, err) ?: pg_put_file(&p->stage, "recovery.signal", "", err);
+	r = r ?: MIN(instance_write(in, "recovery.hba", access, err), 0) ?: write_limits(p, err);
+	r = r ?: target > 1 ? put_history(&p->stage, target, p->plan->lineage.text, err) : 0;
+	return r ?: pg_fill_histories(&p->stage, p->plan->major, err) ?: pg_put_file(&p->stage, "recovery.signal", "", err);
 }
 
 static char *target_option(int64_t to_us)
@@ -134,8 +150,9 @@ static char *target_option(int64_t to_us)
 	return xasprintf("--recovery_target_time=%.19s.%06d+00", seconds, (int)(to_us % 1000000));
 }
 
-/* The target timeline is named, because the search for the latest one ends at the first unused number. */
-static int start_server(struct replay *p, struct err *err)
+/* The target timeline is named, because the search for the latest one ends at the first unused number.
+ * A server that replays needs the network for its restore_command, but runs no session or worker. */
+static int start_server(struct replay *p, bool replays, struct err *err)
 {
 	const struct instance *in = p->repo->in;
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
@@ -150,14 +167,15 @@ static int start_server(struct replay *p, struct err *err)
 	strlist_take(&argv, xasprintf("--hba_file=%s/recovery.hba", in->run_dir));
 	strlist_take(&argv, xasprintf("--ident_file=%s/pg_ident.conf", p->plan->dir));
 	strlist_take(&argv, xasprintf("--unix_socket_directories=%s", p->work));
+	strlist_take(&argv, xasprintf("--port=%d", in->port));
 	strlist_take(&argv, xasprintf("--restore_command=%s/postgresql_pgbackrest get %s %s %%f %%p",
 				      in->m->bin_dir, in->run_dir, in->m->rs));
 	strlist_take(&argv,
 		     xasprintf("--recovery_target_timeline=%" PRIu64, lineage_major(&p->plan->lineage)));
 	if (p->plan->to_us != RESTORE_TO_END)
 		strlist_take(&argv, target_option(p->plan->to_us));
-	(void)unlink(p->stage.log_path);
-	p->stage.server = instance_spawn(&p->stage, (const char *const *)argv.v, NULL, SIGQUIT, err);
+	p->stage.server = replays ? instance_spawn(&p->stage, (const char *const *)argv.v, NULL, SIGQUIT, err)
+				  : spawn_without_network(&p->stage, (const char *const *)argv.v, err);
 	return MIN(p->stage.server, 0);
 }
 
@@ -187,8 +205,17 @@ static int explain_end(const struct replay *p, struct err *err)
 {
 	_cleanup_free_ char *why = server_last_error(&p->stage), *log = NULL;
 	const char *last;
+	char segment[SEGMENT_NAME_BYTES + 1];
 	size_t len;
+	{
+		AS_USER(&p->stage);
 
+		SCAN_LINE(segment, sizeof segment, "%s/parhelion_unreadable", p->plan->dir);
+	}
+	if (*segment)
+		return err_set(err, -ENODATA,
+			       "the segment %s of the archive cannot be read (%s); choose an earlier time",
+			       segment, p->stage.log_path);
 	if (file_read(p->stage.log_path, LOG_MAX, &log, &len, NULL) < 0 || !strstr(log, NOT_REACHED))
 		return err_set(err, -EIO, "the recovery has failed: %s", why);
 	if (p->segments.has_later)
@@ -200,18 +227,26 @@ static int explain_end(const struct replay *p, struct err *err)
 		*last ? ", its last one is of " : "", (int)strcspn(last, "\n"), last);
 }
 
-static int run_server(struct replay *p, struct err *err)
+static int run_server(struct replay *p, bool replays, struct err *err)
 {
-	int status = 0;
+	int r = start_server(p, replays, err);
 
-	for (bool promoted = false; !promoted; (void)poll(NULL, 0, LOOK_MS)) {
+	for (bool promoted = false; r == 0 && !promoted; (void)poll(NULL, 0, LOOK_MS)) {
 		_cleanup_free_ char *state = pg_pid_file_line(&p->stage, STATUS_LINE);
 
 		if (waitpid(p->stage.server, NULL, WNOHANG) != 0)
 			return explain_end(p, err);
-		tell_progress(p);
+		if (replays)
+			tell_progress(p);
 		promoted = text_after(state, "ready");
 	}
+	return r;
+}
+
+static int stop_server(const struct replay *p, struct err *err)
+{
+	int status = 0;
+
 	task_progress("writing the recovered data");
 	(void)kill(p->stage.server, SIGINT);
 	return waitpid(p->stage.server, &status, 0) < 0 || status != 0 ? explain_end(p, err) : 0;
@@ -238,28 +273,59 @@ static int check_result(const struct replay *p, struct err *err)
 		return err_set(err, -ENODATA, "the log is damaged at " LSN_FORMAT "; name a time before that",
 			       LSN(end));
 	marked = xasprintf("%s" LINEAGE_RESTORED "\n", history);
-	return put_history(p, p->plan->major, marked, err);
+	return put_history(&p->stage, p->plan->major, marked, err);
+}
+
+static struct replay replay_of(struct repository *repo, const struct recovery *recovery)
+{
+	const struct instance *in = repo->in;
+	struct replay p = { .repo = repo,
+			    .plan = recovery,
+			    .stage = *in,
+			    .bin_dir = bin_dir_for(in, &recovery->backup),
+			    .work = repository_work_dir(in),
+			    .segments.lineage = &recovery->lineage };
+
+	p.stage.data_dir = (char *)recovery->dir;
+	p.stage.log_path = xasprintf("%s.restore", in->log_path);
+	return p;
 }
 
 int pg_replay(struct repository *repo, const struct recovery *recovery, struct err *err)
 {
-	const struct instance *in = repo->in;
-	_cleanup_(replay_done) struct replay p = { .repo = repo,
-						   .plan = recovery,
-						   .stage = *in,
-						   .bin_dir = bin_dir_for(in, &recovery->backup),
-						   .work = repository_work_dir(in),
-						   .segments.lineage = &recovery->lineage };
-	int r;
+	_cleanup_(replay_done) struct replay p = replay_of(repo, recovery);
+	int r = pg_read_segment_size(repo, p.bin_dir, recovery->dir, &p.segments.size, err);
 
-	p.stage.data_dir = (char *)recovery->dir;
-	p.stage.log_path = xasprintf("%s.restore", in->log_path);
-	r = pg_read_segment_size(repo, p.bin_dir, recovery->dir, &p.segments.size, err);
 	if (r < 0)
 		return r;
+	(void)unlink(p.stage.log_path);
 	p.segments.first = recovery->backup.first / p.segments.size;
 	r = segments_find(repo, recovery->backup.series, &p.segments, err);
-	if (r == 0 && recovery->to_us == RESTORE_TO_END && p.segments.has_later)
+	if (r == 0 && (p.segments.missing * p.segments.size < recovery->reach ||
+		       (recovery->to_us == RESTORE_TO_END && p.segments.has_later)))
 		return refuse_gap(&p, err);
-	return r ?: write_files(&p, err) ?: start_server(&p, err) ?: run_server(&p, err) ?: check_result(&p, err);
+	r = r ?: write_files(&p, err) ?: run_server(&p, true, err);
+	return r ?: stop_server(&p, err) ?: check_result(&p, err);
+}
+
+static int run_check(const struct replay *p, const char *action, const char *dir, struct err *err)
+{
+	_cleanup_free_ char *program = xasprintf("%s/postgresql_check", p->stage.m->bin_dir),
+			    *port = xasprintf("%d", p->stage.port);
+	const char *const argv[] = { program, action, p->bin_dir, dir, port, NULL };
+
+	return repository_run(p->repo, argv, NULL, err) < 0 ? -EUCLEAN : 0;
+}
+
+int pg_check_data(struct repository *repo, const struct recovery *recovery, struct err *err)
+{
+	_cleanup_(replay_done) struct replay p = replay_of(repo, recovery);
+	int r = run_check(&p, "pages", recovery->dir, err) ?: run_server(&p, false, err);
+
+	if (r < 0)
+		return r;
+	r = run_check(&p, "databases", p.work, err);
+	(void)kill(p.stage.server, SIGQUIT);
+	(void)waitpid(p.stage.server, NULL, 0);
+	return r;
 }

@@ -47,7 +47,7 @@ static void note_files(const struct segments *segments, const struct strlist *fi
 		number = (part_of(file, 8) << 32) / segments->size + part_of(file, 16);
 		segment_name(segments, number, wanted);
 		if (number >= segments->first && text_after(file, wanted))
-			ju_set_bool(found, wanted, true);
+			ju_set_str(found, wanted, file);
 	}
 }
 
@@ -69,8 +69,10 @@ int segments_find(struct repository *repo, const char *series, struct segments *
 			r = pg_backups.list_series(repo, path, &files, err);
 		note_files(segments, &files, found);
 	}
-	for (segments->missing = segments->first; json_object_get(found, name);)
+	for (segments->missing = segments->first; json_object_get(found, name);) {
+		text_printf(segments->last_file, sizeof segments->last_file, "%s", ju_str(found, name, ""));
 		segment_name(segments, ++segments->missing, name);
+	}
 	segments->has_later = json_object_size(found) > segments->missing - segments->first;
 	return r;
 }
