@@ -63,6 +63,13 @@ int pg_check_data(struct repository *repo, const struct recovery *recovery, stru
 /* Writes an empty history for each timeline below `end` that has none. */
 int pg_fill_histories(const struct instance *in, uint64_t end, struct err *err);
 
+/* ---- recovery_tail.c ---- */
+
+bool pg_may_have_half_dropped(struct instance *stage); /* a database; asks the server of the recovery */
+/* Where the last commit before `end` begins; 0: there is none since the backup.  It spoils plan->dir. */
+int pg_find_last_commit(struct repository *repo, const struct recovery *plan, const struct segments *segments,
+			uint64_t end, uint64_t *ret, struct err *err);
+
 /* ---- catch_up.c ---- */
 
 /* Starts the job of a copy.  It takes the data or the missing log from the archive if it can, and otherwise

@@ -51,6 +51,8 @@ struct replay {
 	struct instance stage; /* the instance, with the directory and the log of the recovery */
 	char *bin_dir, *work;
 	struct segments segments;
+	char *target; /* an option of the server; NULL: it replays all */
+	uint64_t end; /* of the log that it has replayed */
 };
 
 static void replay_done(struct replay *p)
@@ -58,6 +60,7 @@ static void replay_done(struct replay *p)
 	free(p->stage.log_path);
 	free(p->bin_dir);
 	free(p->work);
+	free(p->target);
 }
 
 /* The backup may be older than the last upgrade.  Caller frees. */
@@ -172,8 +175,8 @@ static int start_server(struct replay *p, bool replays, struct err *err)
 				      in->m->bin_dir, in->run_dir, in->m->rs));
 	strlist_take(&argv,
 		     xasprintf("--recovery_target_timeline=%" PRIu64, lineage_major(&p->plan->lineage)));
-	if (p->plan->to_us != RESTORE_TO_END)
-		strlist_take(&argv, target_option(p->plan->to_us));
+	if (p->target)
+		strlist_add(&argv, p->target);
 	p->stage.server = replays ? instance_spawn(&p->stage, (const char *const *)argv.v, NULL, SIGQUIT, err)
 				  : spawn_without_network(&p->stage, (const char *const *)argv.v, err);
 	return MIN(p->stage.server, 0);
@@ -253,12 +256,11 @@ static int stop_server(const struct replay *p, struct err *err)
 }
 
 /* The server takes a damaged record for the end of the log. */
-static int check_result(const struct replay *p, struct err *err)
+static int check_result(struct replay *p, struct err *err)
 {
 	const struct control control = pg_read_control(&p->stage);
 	_cleanup_(lineage_done) struct lineage lineage = { 0 };
 	_cleanup_free_ char *history = NULL, *marked = NULL;
-	uint64_t end;
 	AS_USER(&p->stage);
 
 	history = history_read(p->plan->dir, (uint32_t)p->plan->major);
@@ -268,10 +270,10 @@ static int check_result(const struct replay *p, struct err *err)
 		return err_set(err, -ENOTSUP,
 			       "at that time the database had tablespaces; restore it by hand");
 	lineage_parse(history, p->plan->major, &lineage);
-	end = lineage.n > 1 ? lineage.v[lineage.n - 2].end : 0;
-	if (p->plan->to_us == RESTORE_TO_END && end / p->segments.size + 1 < p->segments.missing)
+	p->end = lineage.n > 1 ? lineage.v[lineage.n - 2].end : 0;
+	if (p->plan->to_us == RESTORE_TO_END && p->end / p->segments.size + 1 < p->segments.missing)
 		return err_set(err, -ENODATA, "the log is damaged at " LSN_FORMAT "; name a time before that",
-			       LSN(end));
+			       LSN(p->end));
 	marked = xasprintf("%s" LINEAGE_RESTORED "\n", history);
 	return put_history(&p->stage, p->plan->major, marked, err);
 }
@@ -291,10 +293,27 @@ static struct replay replay_of(struct repository *repo, const struct recovery *r
 	return p;
 }
 
+static int replay_again(struct replay *p, struct err *err)
+{
+	uint64_t commit = 0;
+	int r = pg_find_last_commit(p->repo, p->plan, &p->segments, p->end, &commit, err);
+
+	free(p->target);
+	p->target = commit >= p->plan->backup.last
+			    ? xasprintf("--recovery_target_lsn=" LSN_FORMAT, LSN(commit))
+			    : xstrdup("--recovery_target=immediate");
+	r = r ?: recovery_unpack(p->repo, p->plan, err) ?: write_files(p, err) ?: run_server(p, true, err);
+	if (r == 0 && pg_may_have_half_dropped(&p->stage))
+		task_remark("Warning: a DROP DATABASE may have been under way at that time; if you need that "
+			    "database, restore an earlier time.");
+	return r ?: stop_server(p, err) ?: check_result(p, err);
+}
+
 int pg_replay(struct repository *repo, const struct recovery *recovery, struct err *err)
 {
 	_cleanup_(replay_done) struct replay p = replay_of(repo, recovery);
 	int r = pg_read_segment_size(repo, p.bin_dir, recovery->dir, &p.segments.size, err);
+	bool went_too_far;
 
 	if (r < 0)
 		return r;
@@ -304,8 +323,11 @@ int pg_replay(struct repository *repo, const struct recovery *recovery, struct e
 	if (r == 0 && (p.segments.missing * p.segments.size < recovery->reach ||
 		       (recovery->to_us == RESTORE_TO_END && p.segments.has_later)))
 		return refuse_gap(&p, err);
+	p.target = recovery->to_us == RESTORE_TO_END ? NULL : target_option(recovery->to_us);
 	r = r ?: write_files(&p, err) ?: run_server(&p, true, err);
-	return r ?: stop_server(&p, err) ?: check_result(&p, err);
+	went_too_far = r == 0 && p.target && pg_may_have_half_dropped(&p.stage);
+	r = r ?: stop_server(&p, err) ?: check_result(&p, err);
+	return r ?: went_too_far ? replay_again(&p, err) : 0;
 }
 
 static int run_check(const struct replay *p, const char *action, const char *dir, struct err *err)

@@ -10,6 +10,7 @@
 
 enum { PAGE = 8192, PAGE_HEADER = 24, LONG_PAGE_HEADER = 40, SEGMENT_NAME = 24, ANCESTORS_MAX = 64 };
 enum { PAGE_CONTINUES = 0x1, PAGE_OVERWRITES = 0x8, XLOG_MANAGER = 0, XLOG_SWITCH = 0x40 };
+enum { XACT_MANAGER = 1, XACT_KIND = 0x70, XACT_COMMIT = 0x00, XACT_COMMIT_PREPARED = 0x30 };
 enum { SEGMENT_MAX = 1 << 30 }; /* bytes, as in the server */
 #define ALIGNED(lsn) (((lsn) + 7) & ~UINT64_C(7))
 
@@ -163,9 +164,10 @@ struct reader {
 	size_t line_count;
 	int fd, error;
 	uint64_t segment, page_at;
-	size_t opened; /* index in `line` of the timeline of that file */
-	uint64_t at;   /* the next byte */
-	uint64_t link; /* where the record before the last one began */
+	size_t opened;	/* index in `line` of the timeline of that file */
+	uint64_t at;	/* the next byte */
+	uint64_t link;	/* where the record before the last one began */
+	bool is_commit; /* the last record */
 	union {
 		struct page_header header;
 		char bytes[PAGE];
@@ -304,6 +306,8 @@ static enum found read_record(struct reader *r, uint64_t *previous)
 		return TORN;
 	*previous = begin;
 	r->link = header.previous;
+	r->is_commit = header.manager == XACT_MANAGER && ((header.info & XACT_KIND) == XACT_COMMIT ||
+							  (header.info & XACT_KIND) == XACT_COMMIT_PREPARED);
 	r->at = ALIGNED(r->at);
 	if (header.manager == XLOG_MANAGER && (header.info & 0xF0) == XLOG_SWITCH)
 		r->at = (r->at + r->segment_size - 1) / r->segment_size * r->segment_size;
@@ -382,6 +386,26 @@ int wal_find_end(const char *data_dir, uint64_t from, struct wal_end *ret, struc
 		return err_set(err, found, "cannot read the log in %s/pg_wal: %s", data_dir,
 			       found == -ENODATA ? "the last checkpoint is missing" : strerror(-found));
 	return r;
+}
+
+int wal_find_last_commit(const char *data_dir, uint32_t timeline, uint64_t segment, uint64_t limit,
+			 uint64_t *ret, struct err *err)
+{
+	_cleanup_(reader_done) struct reader r;
+	uint64_t begin = 0;
+	enum found found = TORN;
+
+	reader_init(&r, data_dir, timeline);
+	r.at = segment * r.segment_size;
+	limit = MIN(limit, r.at + r.segment_size);
+	if (r.segment_size && load_page(&r))
+		found = read_part(&r, r.page.header.info & PAGE_CONTINUES ? r.page.header.rest : 0, NULL,
+				  &(uint32_t){ 0 });
+	*ret = 0;
+	for (r.at = ALIGNED(r.at); found != TORN && r.at < limit;)
+		if ((found = read_record(&r, &begin)) == FOUND && r.is_commit && begin < limit)
+			*ret = begin;
+	return found == TORN ? err_set(err, -EIO, "cannot read the log at " LSN_FORMAT, LSN(r.at)) : 0;
 }
 
 int wal_read_tail(const char *data_dir, struct wal_end end, uint64_t limit, struct wal_tail *ret,

@@ -39,6 +39,9 @@ struct wal_end {
 /* The end of the last whole record, which is on the disk afterwards.  from: the end of some record; 0:
  * unknown. */
 int wal_find_end(const char *data_dir, uint64_t from, struct wal_end *ret, struct err *err);
+/* Where the last commit begins, of those that begin in this segment and before `limit`; 0: there is none. */
+int wal_find_last_commit(const char *data_dir, uint32_t timeline, uint64_t segment, uint64_t limit,
+			 uint64_t *ret, struct err *err);
 struct wal_tail {
 	uint64_t from;
 	size_t len;
