@@ -216,6 +216,7 @@ static const struct option_info database_restore_options[] = {
 	{ 'T', "to", "TIME", "go back to this time, such as \"2030-01-31 14:05:00\"; latest: to the end of the archive" },
 	{ OPT_BACKUP, "backup", "LABEL", "begin with this backup (default: the newest sound one before that time)" },
 	{ 'I', "into", "NAME", "make a new database of the result, and leave this one as it is" },
+	{ 'N', "single", NULL, "give the new database no replicas" },
 	{ '3', "address", "HOST", "host name for the writers of the new database (default: none)" },
 	{ '4', "port", "PORT", "port of the new database (default: the next one after those in use)" },
 	{ 'n', "node", "NODE", "the node that recovers the backup, and becomes the primary (default: the last primary)" },
@@ -225,7 +226,7 @@ static const struct form database_restore_forms[] = {
 	{ "", "8", NULL, PRIVILEGE_CHANGE, "go on from the newest copy, or from a backup", cluster_database_restore, NULL, DATABASE },
 	{ "E", "", NULL, PRIVILEGE_CHANGE, "begin anew, if no node has a copy", cluster_database_restore, NULL, DATABASE },
 	{ "T", "Bny5", NULL, PRIVILEGE_CHANGE, "go back in time, by the backups and the archived log", cluster_database_recover, NULL, DATABASE },
-	{ "TI", "Bn345", NULL, PRIVILEGE_CHANGE, "the same into a new database beside this one", cluster_database_recover, NULL, DATABASE },
+	{ "TI", "BNn345", NULL, PRIVILEGE_CHANGE, "the same into a new database beside this one", cluster_database_recover, NULL, DATABASE },
 };
 static const struct option_info database_backup_options[] = {
 	{ 'F', "full", NULL, "copy all data, not only what has changed since the last full backup" },

@@ -88,7 +88,7 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 	}
 	p->nodes = strlist_join(&nodes, ",");
 	p->node_count = nodes.n;
-	if (nodes.n < 2)
+	if (nodes.n < 2 && !p->line->batch->is_open) /* restore --into may make a single copy */
 		return command_failed(p->line, EXIT_INVALID, what,
 				      "a replicated database needs two nodes at least");
 	if (p->first)

@@ -19,7 +19,7 @@
 #include "core/rgm/rt_impl.h"
 #include "databases/core/settings.h"
 
-enum { OPT_TO = 'T', OPT_INTO = 'I', OPT_NEW_ADDRESS = '3', OPT_NEW_PORT = '4' };
+enum { OPT_TO = 'T', OPT_INTO = 'I', OPT_NEW_ADDRESS = '3', OPT_NEW_PORT = '4', OPT_SINGLE = 'N' };
 
 struct restore {
 	const struct cmdline *line;
@@ -227,7 +227,8 @@ static int plan_new_database(struct restore *p)
 	if (r != EXIT_OK)
 		return r;
 	FOR_ALL(on, p->db.instances->nodes)
-		if (database_has_member(&p->db, on->node))
+		if (cmdline_has(p->line, OPT_SINGLE) ? streq(on->node, p->node)
+						     : database_has_member(&p->db, on->node))
 			strlist_add(&nodes, on->node);
 	node_list = strlist_join(&nodes, ",");
 	step_words(&words, "cluster database create");

@@ -81,6 +81,8 @@ enum step_result await_protection(struct runner *r)
 {
 	size_t running = 0;
 
+	if (r->db.instances->nodes.n == 1)
+		return await_replicas(r);
 	FOR_ALL(on, r->db.instances->nodes)
 		running += instance_is_up(&r->db, on->node);
 	if (runner_lasts(r, "alone", running < 2, ABSENCE_MS))
