@@ -36,6 +36,9 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 	For S3: HOST[:PORT], which speaks HTTPS; the region, by default us-east-1; a file with the line KEY\_ID:SECRET, which *cluster database set --backup-key* gives to all nodes;
 	the certificate of the authority, by default those of the system.
 
+*Backup_passphrase_file*
+	A file with the passphrase that encrypts the backups. *cluster database set --backup-passphrase* gives it to all nodes. Default: empty; no encryption.
+
 *Wait_for*
 	Which replica a commit waits for; MariaDB cannot wait for several. ONE_REPLICA, the default of the type: any one. ENOUGH_REPLICAS, which *cluster database
 	create* sets: one in another site, while there is one. OWN_SITE: one in the site of the primary, while there is one.

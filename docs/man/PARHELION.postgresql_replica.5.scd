@@ -48,6 +48,9 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	For S3: HOST[:PORT], which speaks HTTPS; the region, by default us-east-1; a file with the line KEY\_ID:SECRET, which *cluster database set --backup-key* gives to all nodes;
 	the certificate of the authority, by default those of the system.
 
+*Backup_passphrase_file*
+	A file with the passphrase that encrypts the backups. *cluster database set --backup-passphrase* gives it to all nodes. Default: empty; no encryption.
+
 *Wait_for*
 	Which replicas a commit waits for. ONE_REPLICA, the default of the type: any one. ENOUGH_REPLICAS, which *cluster database create* sets: so many that
 	the loss of a site, or of a minority of the copies, needs no person. OWN_SITE: one in the site of the primary, while there is one.

@@ -181,9 +181,10 @@ static const struct form database_create_forms[] = {
 static const struct option_info database_set_options[] = {
 	SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, PEER_LOGIN, OF_INSTANCES, ONLY_CHECK,
 	{ OPT_BACKUP_KEY, "backup-key", "FILE", "a file with the line KEY_ID:SECRET for the S3 store of the backups" },
+	{ OPT_BACKUP_PASSPHRASE, "backup-passphrase", "FILE", "a file with the passphrase that encrypts the backups" },
 };
 static const struct form database_set_forms[] = {
-	{ "", "suapGPK52", "suapGPK", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
+	{ "", "suapGPKE52", "suapGPKE", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
 };
 static const struct option_info database_switch_options[] = {
 	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: a ready replica with the least lag)" },

@@ -2,8 +2,9 @@
 #pragma once
 #include "cmd/databases/database.h"
 
-#define OPT_BACKUP     'B'
-#define OPT_BACKUP_KEY 'K'
+#define OPT_BACKUP	      'B'
+#define OPT_BACKUP_KEY	      'K'
+#define OPT_BACKUP_PASSPHRASE 'E'
 
 /* ---- database_backup.c ---- */
 
@@ -18,6 +19,7 @@ int backup_need_writable(const struct cmdline *line, const char *what, const str
 char *backup_time_text(int64_t seconds); /* in the local time zone; caller frees */
 /* For cluster database set.  *ret_key_file: the value of Backup_key_file, or NULL; caller frees. */
 int backup_prepare_set(const struct cmdline *line, const struct objects *objects, char **ret_key_file);
+int backup_add_passphrase(const struct cmdline *line, const struct objects *objects, struct strlist *words);
 void backup_add_to_json(const struct database_view *db, json_t *database);
 void backup_print_status(const struct database_view *db);
 int cluster_database_backup(const struct cmdline *line);

@@ -13,6 +13,7 @@
 #include "cmd/common/view.h"
 #include "cmd/databases/backup.h"
 #include "cmd/databases/operation.h"
+#include "cmd/groups/steps.h"
 
 #define LEVEL 3
 
@@ -239,6 +240,24 @@ int backup_prepare_set(const struct cmdline *line, const struct objects *objects
 	return client_need_level(line, "set up backups", objects->status, LEVEL)
 		       ?: key ? database_store_secret(line, key, false, ret_key_file)
 			      : EXIT_OK;
+}
+
+int backup_add_passphrase(const struct cmdline *line, const struct objects *objects, struct strlist *words)
+{
+	const char *file = cmdline_get(line, OPT_BACKUP_PASSPHRASE);
+	_cleanup_free_ char *path = NULL;
+	int r;
+
+	if (!file)
+		return EXIT_OK;
+	r = client_need_level(line, "encrypt the backups", objects->status, OPERATION_LEVEL);
+	r = r ?: database_store_secret(line, file, cmdline_has(line, OPT_ONLY_PRINT), &path);
+	if (r != EXIT_OK)
+		return r;
+	command_note(line, "Keep this passphrase outside the cluster, too.  No export has it, and no backup "
+			   "can be restored without it");
+	step_property(words, "Backup_passphrase_file", path);
+	return EXIT_OK;
 }
 
 /* NULL: the database has no backups. */

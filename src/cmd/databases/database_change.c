@@ -95,6 +95,7 @@ int cluster_database_set(const struct cmdline *line)
 	r = r ?: database_access(line, database_engine(&db), &access);
 	step_words(&words, "clresource set");
 	r = r ?: database_add_peer_login(line, &objects, database_engine(&db), &words);
+	r = r ?: backup_add_passphrase(line, &objects, &words);
 	if (r != EXIT_OK)
 		return r;
 	steps_begin(line);

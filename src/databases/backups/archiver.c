@@ -59,12 +59,12 @@ static json_t *find_duty(struct instance *in, const struct get_resource_reply *r
 
 	if (!backup_is_active(in) || !keeper.server)
 		return NULL;
-	return ju_pack("{sI,si,sb,si,s[sssss]}", "since_ms", (json_int_t)keeper.since_ms, "server",
+	return ju_pack("{sI,si,sb,si,s[ssssss]}", "since_ms", (json_int_t)keeper.since_ms, "server",
 		       keeper.server, "archives", keeper.primary || was_last, "primary",
 		       keeper.primary ? in->self : instance_node(in, election->primary), "place",
 		       method_str(m, "Backup", ""), method_str(m, "Backup_endpoint", ""),
 		       method_str(m, "Backup_region", ""), method_str(m, "Backup_key_file", ""),
-		       method_str(m, "Backup_ca_file", ""));
+		       method_str(m, "Backup_ca_file", ""), method_str(m, "Backup_passphrase_file", ""));
 }
 
 static int look_at_cluster(struct archiver *a)

@@ -16,6 +16,7 @@ struct repository {
 	char *place;
 	char *bucket, *path;	   /* bucket NULL: the path is a directory */
 	char *key_id, *key_secret; /* for S3 */
+	char *passphrase;	   /* NULL: it is not encrypted */
 	char *config;		   /* the file for the programs that use it */
 	int config_fd;		   /* not 0: that file is only in memory */
 	char identity[40];	   /* of this cluster; "": it has none */
@@ -145,6 +146,7 @@ int sync_dir(const char *dir, struct err *err);
 /* ---- place.c ---- */
 
 int place_parse(struct repository *repo, struct err *err);
+int place_read_passphrase(struct repository *repo, struct err *err);
 /* A text that is equal on the nodes that see the same directory; "" for S3.  Caller frees. */
 int place_read_mark(const struct repository *repo, char **ret, struct err *err);
 int place_make_mark(const struct repository *repo, struct err *err);

@@ -10,10 +10,13 @@
 #include "base/scan.h"
 #include "databases/backups/backup.h"
 
-#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+#define LETTERS	       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+#define PASSPHRASE_MIN 16
 
-static const char *const place_properties[] = { "Backup", "Backup_endpoint", "Backup_region",
-						"Backup_key_file", "Backup_ca_file" };
+static const char *const place_properties[] = {
+	"Backup",	   "Backup_endpoint", "Backup_region",
+	"Backup_key_file", "Backup_ca_file",  "Backup_passphrase_file"
+};
 
 /* The texts go into the configuration files of other programs, which have no quotes. */
 static bool has_only(const char *text, const char *characters)
@@ -65,6 +68,26 @@ static int parse_s3(struct repository *repo, const char *rest, struct err *err)
 	if (*ca && (!is_plain_path(ca) || access(ca, R_OK) < 0))
 		return err_set(err, -EINVAL, "Backup_ca_file must be the full path of a file on each node");
 	return read_key(repo, err);
+}
+
+int place_read_passphrase(struct repository *repo, struct err *err)
+{
+	const char *text;
+
+	if (!*method_str(repo->in->m, "Backup_passphrase_file", ""))
+		return 0;
+	if (instance_secret(repo->in, "Backup_passphrase_file", &repo->passphrase, NULL) < 0)
+		return err_set(err, -ENOKEY,
+			       "this node cannot read the passphrase of the backups; give it with cluster "
+			       "database set --backup-passphrase FILE");
+	text = repo->passphrase;
+	if (strlen(text) < PASSPHRASE_MIN || !has_only(text, LETTERS "-_.+/=@:!~*,^%&?#$ ") || *text == ' ' ||
+	    text_ends_with(text, " "))
+		return err_set(err, -EINVAL,
+			       "the passphrase needs at least %d plain characters, without quotes or "
+			       "brackets; make one with openssl rand -base64 32",
+			       PASSPHRASE_MIN);
+	return 0;
 }
 
 int place_parse(struct repository *repo, struct err *err)
@@ -171,7 +194,10 @@ static int check_place(struct instance *in, struct err *err)
 	if (r == 0 && !repo.bucket)
 		r = place_make_mark(&repo, err) ?: place_read_mark(&repo, &mark, err);
 	if (r == 0 && (r = in->db->backups->list(&repo, &backups, err)) < 0)
-		return err_prefix(err, r, "cannot read %s", repo.place);
+		return err_prefix(err, r, "cannot read %s%s", repo.place,
+				  method_given(in->m, "Backup_passphrase_file") && !in->m->create
+					  ? " (another passphrase needs a new place)"
+					  : "");
 	if (r == 0 && in->db->backups->check_recovery(in, NULL, &limit) < 0)
 		(void)printf("caution: restore --to will refuse: %s\n", limit.text);
 	if (r == 0 && backup_is_active(in))

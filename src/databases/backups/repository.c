@@ -39,7 +39,7 @@ int repository_init(struct repository *repo, struct instance *in, const char *na
 	int r;
 
 	*repo = (struct repository){ .in = in, .place = xstrdup(method_str(in->m, "Backup", "")) };
-	r = place_parse(repo, err) ?: instance_make_dir(in, work, 0700, err);
+	r = place_parse(repo, err) ?: place_read_passphrase(repo, err) ?: instance_make_dir(in, work, 0700, err);
 	r = r ?: owner_load_identity(repo, name != NULL, err);
 	if (r < 0)
 		return r;
@@ -61,6 +61,7 @@ void repository_done(struct repository *repo)
 	free(repo->path);
 	free(repo->key_id);
 	free(repo->key_secret);
+	free(repo->passphrase);
 	free(repo->config);
 	*repo = (struct repository){ 0 };
 }

@@ -34,9 +34,10 @@ static int validate(struct repository *repo, struct err *err)
 			       "backups do not work with encrypt_binlog; remove one of the two");
 	if (repo->config && !maria_has_backup(repo->in))
 		return err_set(err, -ENOENT, "this node has no mariadb-backup; install it");
-	if (repo->bucket && access(RCLONE, X_OK) < 0)
+	if ((repo->bucket || repo->passphrase) && access(RCLONE, X_OK) < 0)
 		return err_set(err, -ENOENT,
-			       "this node has no " RCLONE ", which MariaDB needs for S3; install rclone");
+			       "this node has no " RCLONE
+			       ", which MariaDB needs for S3 and for encryption; install rclone");
 	return r;
 }
 
@@ -47,6 +48,8 @@ static void add_config(const struct repository *repo, struct buf *text)
 
 	buf_printf(text, "# Written by the cluster.\nbucket='%s'\nroot='%s/mariadb/%s'\n", repo->bucket ?: "",
 		   streq(repo->path, "/") ? "" : repo->path, m->rs);
+	if (repo->passphrase)
+		buf_printf(text, "passphrase='%s'\n", repo->passphrase);
 	if (!repo->bucket)
 		return;
 	buf_printf(text,

@@ -89,6 +89,8 @@ static void add_config(const struct repository *repo, struct buf *text)
 		   repo->path, work, work);
 	if (repo->bucket)
 		add_s3_config(repo, text);
+	if (repo->passphrase)
+		buf_printf(text, "repo1-cipher-type=aes-256-cbc\nrepo1-cipher-pass=%s\n", repo->passphrase);
 	buf_printf(text, "[%s]\npg1-path=%s\npg1-port=%d\npg1-user=%s\n", in->m->rs, in->data_dir, in->port,
 		   in->user);
 }
