@@ -257,14 +257,15 @@ static void begin_backup(struct schedule *s)
 static void refuse_request(const struct schedule *s, const char *name)
 {
 	_cleanup_json_ json_t *request = task_take_request(s->in, name);
-	struct err why = s->trouble;
+	bool is_foreign = s->trouble.code == NOT_OWNER;
+	struct err why = { 0 };
 
 	if (!is_primary(s))
 		(void)err_set(&why, -EPERM, "this node is not the primary any more; run the command again");
-	else if (why.code == NOT_OWNER && ju_bool(request, "if_needed", false))
-		(void)err_set(&why, 0, "Warning: %s.", s->trouble.text);
-	else if (why.code == NOT_OWNER && !streq(name, "backup"))
-		why = (struct err){ 0 };
+	else if (is_foreign && ju_bool(request, "if_needed", false))
+		text_printf(why.text, sizeof why.text, "Warning: %s.", s->trouble.text);
+	else if (!is_foreign || streq(name, "backup"))
+		why = s->trouble;
 	if (request)
 		task_answer(s->in, name, request, &why);
 }

@@ -67,9 +67,7 @@ void task_progress(const char *fmt, ...)
 
 void task_remark(const char *fmt, ...)
 {
-	_cleanup_free_ char *text = XFORMAT(fmt);
-
-	(void)err_set(&current.remark, 0, "%s", text);
+	TEXT_FORMAT(current.remark.text, fmt);
 }
 
 /* The worker may write its last report and end between the two looks, so the file is read again. */

@@ -33,7 +33,7 @@ void event_status_set(json_t *statuses, const char *database, const char *event,
 	if (!json_object_get(statuses, database))
 		(void)json_object_set_new(statuses, database, json_object());
 	(void)json_object_set_new(json_object_get(statuses, database), key,
-				  status ? json_string(status) : json_null());
+				  status ? ju_string(status) : json_null());
 }
 
 const char *event_status_get(const json_t *statuses, const char *database, const char *event)
