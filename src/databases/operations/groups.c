@@ -73,9 +73,10 @@ enum step_result group_take_offline(struct runner *r, const char *name, bool is_
 	return runner_request(r, group_request("group_offline", name), cmd);
 }
 
+/* The group runs nowhere, or another node that is up may still be about to start it. */
 static bool is_yet_to_start(struct runner *r, const struct group_status *group, const char *node)
 {
-	bool runs = false, lacks_member = false;
+	bool runs = false, lacks_member = false, has_waited;
 
 	FOR_ALL(on, group->nodes) {
 		const struct node_status *machine = status_machine(r->db.cluster, on->node);
@@ -84,8 +85,12 @@ static bool is_yet_to_start(struct runner *r, const struct group_status *group, 
 		lacks_member |= !group_is_on(r, group->name, on->node) && !streq(on->node, node) &&
 				!*machine->standby && (machine->member || machine->reachable);
 	}
-	return !r->scene->only_prints &&
-	       (!runs || lacks_member != runner_lasts(r, "boot", lacks_member, BOOT_MS));
+	if (r->scene->only_prints)
+		return false;
+	if (!runs)
+		return true;
+	has_waited = runner_lasts(r, "boot", lacks_member, BOOT_MS);
+	return lacks_member && !has_waited;
 }
 
 /* The request names all nodes.  So it would keep the group away from a node that has just joined. */

@@ -224,10 +224,11 @@ static void walk(struct runner *r)
 /* Until all members of a new cluster have joined, its groups look as if somebody had switched them off. */
 static bool is_forming(const struct status_reply *status)
 {
+	bool has_started_group = false;
+
 	FOR_ALL(group, status->groups)
-		if (!group->admin_offline || group->moved_at)
-			return false;
-	return FIND(status->nodes, state, "JOINING");
+		has_started_group |= !group->admin_offline || group->moved_at;
+	return !has_started_group && FIND(status->nodes, state, "JOINING");
 }
 
 /* A node that is being stopped sees services go down, and would take that for a failure. */
