@@ -11,7 +11,7 @@ JOBS     = $(shell nproc)
 PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider
 export BUILD SUITE PARHELION_CACHE
 
-.PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
+.PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-operations sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
 
@@ -272,6 +272,10 @@ sim: build
 
 sim-long: build
 	@$(BUILD)/tests/sim/sim -n 1000000 -j $(JOBS)
+
+# Each operation of a database gets each fault after each effect, and meets each other operation.  This seed has a database.
+sim-operations: build
+	@$(BUILD)/tests/sim/sim -n 1 -s 204 -o
 
 # The same for the cluster file system: programs on several nodes, the server, a disk that loses power.
 sim-cfs: build
