@@ -179,9 +179,10 @@ class Run:
         operations, had_fault = self.operations, False
         operations.begin(kind, node)
         self.count(kind, node)
-        operations.let_it_run()
         faults = [name for name in operations.faults
-                  if self.rng.random() < (0.15 if name == "cancel" else 0.4)]
+                  if self.rng.random() < (0.25 if name == "cancel" else 0.4)]
+        if "cancel" not in faults or self.rng.random() < 0.3:       # a late cancellation is mostly refused
+            operations.let_it_run()
         faults += [self.rng.choice(OF_MACHINES)] if self.rng.random() < 0.6 else []
         for fault in faults if disturbs else ():
             victim = self.rng.choice((node, self.primary))
