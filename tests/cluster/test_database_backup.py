@@ -1,144 +1,17 @@
 """Backups and restores of both databases, with the real programs.  The tests of one database build on each
 other, and each ends with a whole database."""
-import datetime
-import json
 import re
 import subprocess
 import time
 
 import pytest
-from backup_lab import SECRET, S3Server, install_pgbackrest, shared_directory
-from cluster_lab import Cluster
-from clusterlab_lib import Lab
-from database_lab import HOST_VERSION, Database, Writer, until
-from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
+from backup_lab import SECRET
+from backup_suite import (Moment, await_sound, backup_status, backups, command, flush, mark, rows,
+                          start_writer, suite)
+from database_lab import HOST_VERSION, until
 from operation_lab import Terminal, operation
 
-from conftest import BUILD
-
 pytestmark = [pytest.mark.long, pytest.mark.timeout(480)]
-
-
-def debian_13():
-    script = BUILD.parent / "packaging/fresh-debian"
-    return subprocess.run([script, "trixie", "postgresql", "pgbackrest"], check=True, text=True,
-                          stdout=subprocess.PIPE).stdout.strip()
-
-
-def create(cluster, kind):
-    if kind == "maria":
-        db = MariaDatabase(cluster)
-        db.create()
-        db.sql(db.settle(), SCHEMA)
-    else:
-        db = Database(cluster, version=int(kind[2:]))
-        if db.version > HOST_VERSION:  # the pgBackRest of this host is too old for it
-            install_pgbackrest(db, debian_13())
-        db.create()
-    db.table = "shop.numbers" if kind == "maria" else "rows"
-    return db
-
-
-@pytest.fixture(scope="class")
-def db(request, lab_name):
-    cluster, s3 = Cluster(Lab(lab_name), str(BUILD / "stage")), None
-    try:
-        cluster.up(nodes=3, takeover_ms=2000)
-        if request.cls.in_s3:
-            s3 = S3Server(cluster.lab)
-            s3.start()
-        made = create(cluster, request.cls.kind)
-        made.s3 = s3
-        switch_on(made, s3.options(made, "a/b") if s3 else shared_directory(made, "backups"))
-        yield made
-    finally:
-        if s3 and s3.process:
-            s3.stop()
-        cluster.lab.down()
-
-
-def command(db, *words, ok=True):
-    done = db.command(*words, check=False)
-    assert (done.returncode == 0) == ok, done.stdout + done.stderr + db.story()
-    print(done.stdout + done.stderr)
-    return done.stdout + done.stderr
-
-
-def backup_status(db):
-    return db.status().get("backup", {})
-
-
-def backups(db):
-    return json.loads(db.command("backup", "--list", "--json").stdout)["backups"]
-
-
-def await_sound(db, nodes=None):
-    """The archive works, a backup exists, and no instance has a problem."""
-    def is_sound():
-        status = db.status()
-        backup = status.get("backup", {})
-        return (backup.get("archive") == "ok" and backup["last_backup_at"] and not backup["tasks"] and
-                all(i["status"] == "OK" for i in status["instances"] if not nodes or i["node"] in nodes))
-    db.settle(nodes)
-    until(is_sound, db.story, 120)
-
-
-def switch_on(db, options):
-    said = command(db, "set", *options)
-    assert ("needs a restart" in said) == (db.engine == "postgresql")
-    if db.engine == "postgresql":
-        until(lambda: "archive_mode needs cluster database restart" in db.story(), db.story)
-        assert "The log is NOT archived" in command(db, "status")
-        command(db, "restart")
-    await_sound(db)
-
-
-def rows(db, node=None):
-    return set(map(int, db.sql(node or db.settle(), f"select n from {db.table}").split()))
-
-
-def start_writer(db):
-    writer = MariaWriter(db.lab, "app1") if db.engine == "mariadb" else Writer(db.lab, "app1", pause_ms=20)
-    writer.commit_after(time.monotonic())
-    return writer
-
-
-class Moment:
-    """A time that a restore can name: for MariaDB the next whole second."""
-
-    def __init__(self, db):
-        if db.engine == "mariadb":
-            time.sleep(1 - time.time() % 1)
-        self.before = time.monotonic()
-        wall = time.time()
-        self.after = time.monotonic()
-        if db.engine == "mariadb":
-            self.before -= wall % 1 + 0.01      # the server reads a coarse clock
-            wall = int(wall)
-        self.text = datetime.datetime.fromtimestamp(wall, datetime.timezone.utc).isoformat()
-
-    def check(self, found, writer):
-        """Each commit that had ended is there, and none that began later."""
-        earlier = {c.number for c in writer.commits if c.ended < self.before}
-        later = {c.number for c in writer.commits if c.began > self.after + 0.01}
-        assert earlier and later
-        assert (earlier - found, later & found) == (set(), set())
-
-
-def mark(db, number, nodes=None):
-    """Commits a row, and returns a moment after it."""
-    db.sql(db.settle(nodes), f"insert into {db.table} values ({number})")
-    time.sleep(1 - time.time() % 1)     # a backup that has just ended is usable from the next second on
-    return Moment(db)
-
-
-def flush(db):
-    """Returns when the archive has all commits, as it would a minute later."""
-    tool = f"/usr/cluster/lib/rgm/types/replicas/{db.engine}_replica_backup"
-    request = json.dumps({"do": "flush", "id": str(time.time())})
-    done = db.lab.exec(db.settle(), tool, "-R", "db", "-T", f"PARHELION.{db.engine}_replica:1",
-                       "-G", "db-instances-rg", "-x", f"Input={request}")
-    assert json.loads(done.stdout)["state"] == "done"
 
 
 def crash_primary(db):
@@ -442,6 +315,7 @@ def a_new_cluster_needs_only_the_repository_and_an_export(db):
 def a_running_backup_obeys_a_longer_time_to_keep(db):
     primary = db.settle()
     command(db, "backup", "--full")
+    command(db, "verify")
     before = backups(db)
     assert [backup["kind"] for backup in before].count("full") >= 2, "nothing could expire"
     command(db, "set", "-p", "Backup_keep=1s")
@@ -454,6 +328,8 @@ def a_running_backup_obeys_a_longer_time_to_keep(db):
 
 def the_schedule_takes_backups_and_old_ones_expire(db):
     old = {backup["label"] for backup in backups(db)}
+    command(db, "backup", "--full")
+    command(db, "verify")       # the newest proved backup never expires
     command(db, "set", "-p", "Backup_interval=1s", "-p", "Backup_keep=1s")
     until(lambda: not old & {backup["label"] for backup in backups(db)}, db.story, 120)
     command(db, "set", "-p", "Backup_interval=1d", "-p", "Backup_keep=14d")
@@ -503,12 +379,6 @@ def an_old_backup_is_a_problem_and_backups_can_be_switched_off(db):
 
 
 # ---- which database runs which tests ----
-
-def suite(kind, in_s3, *tests):
-    """A class of tests that share one lab."""
-    members = {f"test_{test.__name__}": staticmethod(test) for test in tests}
-    return type(kind, (), {"kind": kind, "in_s3": in_s3, **members})
-
 
 EVERYWHERE = (restore_to_a_moment_across_two_failovers, a_new_cluster_needs_only_the_repository_and_an_export,
               a_running_backup_obeys_a_longer_time_to_keep, the_schedule_takes_backups_and_old_ones_expire)

@@ -3,7 +3,7 @@ import pytest
 from backup_lab import install_pgbackrest, shared_directory
 from database_lab import until
 from database_upgrade_lab import UpgradeDatabase
-from test_database_backup import await_sound, backups, debian_13
+from backup_suite import await_sound, backups, debian_13
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(600)]
 

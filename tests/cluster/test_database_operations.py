@@ -7,7 +7,7 @@ import pytest
 from backup_lab import shared_directory
 from database_lab import HOST_VERSION, Database, until
 from operation_lab import Terminal, await_end, await_step, control, operation, signal_runner
-from test_database_backup import await_sound, command, mark, rows
+from backup_suite import await_sound, command, mark, rows
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(480)]
 TOOLS = "/usr/cluster/lib/rgm/types/replicas"

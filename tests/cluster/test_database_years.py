@@ -7,7 +7,7 @@ from clusterlab_lib import Lab
 from conftest import BUILD
 from database_lab import SOCKETS, Writer, client_sql, until
 from peer_lab import PASSWORD, PeerDatabase, start_sides
-from test_database_backup import await_sound, backup_status, command, debian_13, mark, rows, switch_on
+from backup_suite import await_sound, backup_status, command, debian_13, mark, rows, switch_on
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(480)]
 

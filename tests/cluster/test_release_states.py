@@ -85,6 +85,21 @@ def test_the_repository_takes_a_backup_and_restores_an_old_moment(stopped, folde
 
 
 @recorded("backup-*")
+def test_the_commit_gives_the_repository_its_owner(stopped, folder, said):
+    db = databases.ENGINES[said["engine"]](stopped)
+    databases.put_backups(stopped.lab, folder)
+    boot(stopped)
+    states.await_archive(db)
+    owner = "cat /shared/backups/parhelion/db/owner 2>/dev/null; true"
+    assert not stopped.lab.sh("node1", owner)
+    stopped.cmd("node1", "scversions", "-c", check=True)
+    until(lambda: "identity" in stopped.lab.sh("node1", owner), db.story)
+    db.settle()
+    states.await_archive(db)
+    assert "passed the checks" in db.command("verify", "--backup", said["backups"][0]["label"]).stdout
+
+
+@recorded("backup-*")
 def test_a_new_cluster_needs_only_the_repository_and_the_export(cluster, folder, said):
     db = databases.ENGINES[said["engine"]](cluster)
     cluster.up(nodes=said["nodes"], takeover_ms=2000)
@@ -96,6 +111,7 @@ def test_a_new_cluster_needs_only_the_repository_and_the_export(cluster, folder,
     assert "no node has a copy" in done.stderr, done
     db.command("restore", "-y", "--to", "latest")
     check_rows(db, [1, 2, 3])
+    until(lambda: db.status()["backup"]["archive"] == "foreign", db.story)     # it may be a drill
 
 
 @recorded("major-upgrade")

@@ -28,7 +28,7 @@ def control(db: Database, *words: str) -> Any:
 
 def signal_runner(db: Database, name: str) -> None:
     node = db.cluster.president(db.member())
-    runners = db.lab.sh(node, "pgrep -x operationd").split()
+    runners = db.lab.sh(node, f"pgrep -f '^[^ ]*/operationd {db.name} '").split()
     assert len(runners) == 1
     db.lab.exec(node, "kill", f"-{name}", runners[0])
 
