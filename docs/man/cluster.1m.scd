@@ -182,11 +182,17 @@ This is an operation; see *operation wait*. With *--deadline*, a conversion that
 into the data directory of one node and give *--adopt*, or give *--empty* and load a dump. Without *--to* it is refused once the database has had a primary in this cluster.
 
 With *--to*, one node recovers a backup beside its data, while the database runs. Only when that has succeeded does the database stop, and go on with the result; the former
-data of that node are kept. With *--into* the result becomes a new database instead. _TIME_ is local time, unless it ends with Z or an offset. This is an operation;
+data of that node are kept. With *--into* the result becomes a new database instead. _TIME_ is local time, unless it ends with an offset or the name of a zone.
+If the newest backup is damaged, an older one is used. This is an operation;
 see *operation wait*. See /usr/share/doc/parhelion/databases-backup.md.
 @more database backup@
 The database needs the property Backup. Its primary takes the backup, and deletes those that are older than Backup_keep needs. The backup goes on if the command is interrupted.
 *--list* shows the newest 250 backups; with *--json*, their times are seconds since 1970. It needs root or the group cluster-admin.
+
+Only the cluster that owns a repository writes to it. Use *--take-over* when that cluster is gone for good, or the repository was emptied; never in a drill.
+@more database verify@
+A node restores the backup beside its data at low priority, replays the archive, and runs the checks of the server. The cluster does this by itself after each full backup.
+The command fails if the backup is bad or cannot be tried. *database backup --list* shows the verdicts. This is an operation, under the name of the role of the database.
 @more database compare@
 Reads each table on the primary and on all replicas, and compares the digests of their rows. It names each table that differs, and each that it could not compare:
 all those of a node without a replica, unlogged tables, and tables of the engine MEMORY. It does not look at indexes, views, materialized views, triggers, routines, events, the
