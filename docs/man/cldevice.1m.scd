@@ -118,7 +118,7 @@ the disc.
 *list -v* shows each drive with its node. On another node, _/dev/global/rmt/1023_ and _1023n_ are regular files that only root can open. While a program has
 the drive, others get EBUSY. Each read or write is one record of at most 512 KiB; a larger write gets EINVAL.
 The ioctls MTIOCTOP, MTIOCGET and MTIOCPOS work. Use *mt-st*: the *mt* of GNU cpio accepts only character devices. The data crosses the
-interconnect without encryption.
+interconnect inside TLS, unless an upgrade from release 0.3.0 or earlier is not committed yet.
 
 *close* waits until the records are on the tape, and reports errors. The last file mark and the rewind follow a moment later. Their errors go to the system
 log of the node with the drive, and a program on that node may find the drive busy meanwhile. Programs on other nodes wait for the drive, so a script

@@ -18,5 +18,10 @@ line_stream = static_library('line_stream', 'control.c', 'line_stream.c', includ
 line_stream_dep = declare_dependency(link_with: line_stream, dependencies: [base_dep, uv])
 
 # A separate library, because it needs nettle, and the libraries for agents do not.
-pmf_wire = static_library('pmf_wire', 'cluster_keys.c', 'logout_list.c', 'pmf_ask.c', 'pmf_wire.c', 'secret_store.c', include_directories: inc, dependencies: [base_dep, nettle])
+pmf_wire = static_library('pmf_wire', 'cluster_keys.c', 'logout_list.c', 'pmf_ask.c', 'pmf_wire.c', 'psk.c', 'secret_store.c',
+  'tunnel.c', include_directories: inc, dependencies: [base_dep, nettle])
 pmf_wire_dep = declare_dependency(link_with: pmf_wire, dependencies: [base_dep, nettle])
+
+tls = static_library('tls', 'tls.c', include_directories: inc, dependencies: [base_dep, gnutls])
+tls_dep = declare_dependency(link_with: tls, dependencies: [base_dep, gnutls])
+executable('tls_tunnel', 'tls_tunnel.c', dependencies: tls_dep, install: true, install_dir: sc_dir)

@@ -11,6 +11,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/tunnel.h"
 
 /* Returns a connected socket with a time limit of silence_s for each call, or a negative errno. */
 static int connect_to(const struct addrinfo *a, int silence_s)
@@ -37,7 +38,9 @@ static int connect_host(const char *host, int silence_s, struct err *err)
 	for (const struct addrinfo *a = list; a && fd < 0; a = a->ai_next)
 		fd = connect_to(a, silence_s);
 	freeaddrinfo(list);
-	return fd < 0 ? err_set(err, fd, "cannot connect to %s, TCP port %d: %s", host, PORT_PMFD, strerror(-fd)) : fd;
+	return fd < 0 ? err_set(err, fd, "cannot connect to %s, TCP port %d: %s", host, PORT_PMFD,
+				strerror(-fd))
+		      : fd;
 }
 
 /* Reads until the other side closes the connection. */
@@ -54,8 +57,14 @@ static int read_answer(int fd, struct buf *answer)
 	return n < 0 ? -errno : 0;
 }
 
-static int take_answer(int fd, const char *host, const struct pmf_question *question, const struct pmf_key *key, json_t **ret,
-		       struct err *err)
+static int refused(const char *host, struct err *err)
+{
+	return err_set(err, -EACCES, "%s refuses to answer this node: its file %s is different", host,
+		       PMF_KEY_FILE);
+}
+
+static int take_answer(int fd, const char *host, const struct pmf_question *question,
+		       const struct pmf_key *key, json_t **ret, struct err *err)
 {
 	_cleanup_(buf_done) struct buf answer = { 0 };
 	const char *text;
@@ -65,18 +74,22 @@ static int take_answer(int fd, const char *host, const struct pmf_question *ques
 	if (r < 0)
 		return err_set(err, r, "no answer from %s: %s", host, strerror(-r));
 	if (answer.len < PMF_PROOF_BYTES)
-		return err_set(err, -EACCES, "%s refuses to answer this node: its file %s is different", host, PMF_KEY_FILE);
+		return refused(host, err);
 	text = answer.s + PMF_PROOF_BYTES;
 	len = answer.len - PMF_PROOF_BYTES;
 	if (!pmf_answer_is_genuine(question, key, text, len, (unsigned char *)answer.s))
-		return err_set(err, -EACCES, "the answer does not come from a node of this cluster: %s has another key", host);
+		return err_set(err, -EACCES,
+			       "the answer does not come from a node of this cluster: %s has another key",
+			       host);
 	*ret = json_loadb(text, len, 0, NULL);
 	return *ret ? 0 : err_set(err, -EPROTO, "the answer of %s is not JSON", host);
 }
 
-int pmf_ask(const char *host, struct pmf_question *question, const struct pmf_key *key, int silence_s, json_t **ret, struct err *err)
+int pmf_ask(const char *host, struct pmf_question *question, const struct pmf_key *key, int silence_s,
+	    json_t **ret, struct err *err)
 {
 	unsigned char challenge[PMF_PROOF_BYTES];
+	_cleanup_(tunnel_end) pid_t tunnel = 0;
 	_cleanup_close_ int fd = -1;
 
 	if (getrandom(question->nonce, sizeof question->nonce, 0) != sizeof question->nonce)
@@ -85,7 +98,14 @@ int pmf_ask(const char *host, struct pmf_question *question, const struct pmf_ke
 	if (fd < 0)
 		return fd;
 	if (recv(fd, challenge, sizeof challenge, MSG_WAITALL) != sizeof challenge)
-		return err_set(err, -ETIMEDOUT, "%s, TCP port %d, does not answer as a process monitor", host, PORT_PMFD);
+		return err_set(err, -ETIMEDOUT, "%s, TCP port %d, does not answer as a process monitor", host,
+			       PORT_PMFD);
+	tunnel = tunnel_connect(&fd, key);
+	if (tunnel == -EACCES)
+		return refused(host, err);
+	if (tunnel < 0)
+		return err_set(err, tunnel, "%s cannot start TLS with %s: %s", TUNNEL_PROGRAM, host,
+			       strerror(-tunnel));
 	pmf_question_sign(question, key, challenge);
 	if (send(fd, question, sizeof *question, MSG_NOSIGNAL) != sizeof *question)
 		return err_set(err, -EPIPE, "cannot ask %s: %s", host, strerror(errno));

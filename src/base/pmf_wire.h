@@ -6,7 +6,9 @@
  *     pmfd     proof          32 bytes, for the question and the text
  *              text           {"tags": [...]}, as the method Status returns; then the connection ends
  *
- * Such an answer is not encrypted: it contains only data that every user of the node can see with ps(1), and no environment.  Nodes also
+ * From level 4 on, all that follows the challenge is inside TLS (tunnel.h).  The proofs stay, so that pmfd need not trust the tunnel.
+ *
+ * Below it, an answer is not encrypted: it contains only data that every user of the node can see with ps(1), and no environment.  Nodes also
  * ask each other for fence passwords this way (secret_store.h); those are encrypted. */
 #pragma once
 #include <jansson.h>

@@ -113,12 +113,13 @@ def test_a_copy_without_room_for_two_shows_its_progress(db):
         instances(db, "online", [node])
 
 
-def test_only_a_node_with_the_key_can_send_a_copy(made):
-    said = made.lab.sh("node1", """cd /tmp; echo right >right; echo wrong >wrong
+@pytest.mark.parametrize("option", ["", "--tls"])
+def test_only_a_node_with_the_key_can_send_a_copy(made, option):
+    said = made.lab.sh("node1", f"""cd /tmp; echo right >right; echo wrong >wrong
         transfer=/usr/cluster/lib/rgm/types/replicas/mariadb_transfer
         $transfer "" 3399 right /bin/cat &
-        timeout 1 $transfer 127.0.0.1 3399 wrong /bin/echo stranger
-        $transfer 127.0.0.1 3399 right /bin/echo primary; wait""")
+        timeout 1 $transfer {option} 127.0.0.1 3399 wrong /bin/echo stranger
+        $transfer {option} 127.0.0.1 3399 right /bin/echo primary; wait""")
     assert said.strip() == "primary"
 
 

@@ -89,7 +89,7 @@ MAY_BLOCK = {
     'src/node/pmfd/parking.c': ('openat scan_process poll waitpid', 'on cgroups and /proc; WNOHANG; it waits only when the loop does not run again'),
     'src/node/pmfd/stale_owner.c': ('SCAN_LINE scan_process openat', 'on /proc and cgroups, which do not wait for a disk or process'),
     'src/node/pmfd/run.c': ('read write waitpid', 'non-blocking pipes, WNOHANG; the reaper is a separate process'),
-    'src/node/pmfd/spawn.c': ('access open write execvp', 'in the child'),
+    'src/node/pmfd/spawn.c': ('access open write execl execvp', 'in the child'),
     'src/node/pmfd/stuck.c': ('scan_text scan_process FOR_NAMES read waitpid', 'calls that a stuck process can block run in a child; WNOHANG'),
     'src/node/pmfd/super.c': ('getpwuid getgrouplist connect open openat read write mkdirat unlinkat poll waitpid scan_process',
                               'the supervisor is another process'),

@@ -49,4 +49,4 @@ endforeach
 install_symlink('postgresql_replica_peer', install_dir: dir, pointing_to: 'postgresql_replica')
 install_data('postgresql/postgresql_upgrade', install_dir: dir, install_mode: 'rwxr-xr-x')
 install_symlink('postgresql_replica_upgrade', install_dir: dir, pointing_to: 'postgresql_replica')
-executable('mariadb_transfer', 'mariadb/transfer.c', include_directories: inc, dependencies: [base_dep, nettle], install: true, install_dir: dir)
+executable('mariadb_transfer', 'mariadb/transfer.c', include_directories: inc, dependencies: [pmf_wire_dep, tls_dep], install: true, install_dir: dir)

@@ -1,7 +1,12 @@
-/* Life of a client (visitor): accepted -> gets a challenge -> sends its question -> the proof is valid: gets the answer, connection closed.
+/* Life of a client (visitor): accepted -> gets a challenge -> sends its question -> the proof is valid: gets
+ * the answer, connection closed.
  *
- * A client without a valid proof gets no answer, and its connection stays open until the timeout.  So clients without the key cost pmfd at
- * most VISITORS_MAX connections and VISITORS_MAX checks of a proof in QUESTION_MS, however fast they connect. */
+ * A client without a valid proof gets no answer, and its connection stays open until the timeout.  So clients
+ * without the key cost pmfd at most VISITORS_MAX connections and VISITORS_MAX checks of a proof in
+ * QUESTION_MS, however fast they connect.
+ *
+ * A client that starts TLS gets a process for that (base/tunnel.h), within the same limits.  Question and
+ * answer then pass through it. */
 #include "node/pmfd/remote.h"
 
 #include <errno.h>
@@ -14,33 +19,37 @@
 #include "base/pmf_wire.h"
 #include "base/secret.h"
 #include "base/secret_store.h"
+#include "base/tunnel.h"
+#include "node/pmfd/spawn.h"
 
-#define VISITORS_MAX 16                 /* at a time; further ones wait in the backlog */
-#define BACKLOG      16
-#define QUESTION_MS  2000               /* time for the question */
-#define ANSWER_MS    10000              /* time to read the answer */
+#define VISITORS_MAX 16 /* at a time; further ones wait in the backlog */
+#define BACKLOG	     16
+#define QUESTION_MS  2000  /* time for the question */
+#define ANSWER_MS    10000 /* time to read the answer */
 
 struct remote {
-	uv_tcp_t       listener;
-	struct pmf    *pmf;
-	size_t         visitors;
-	bool           one_waits;       /* one client waits to be accepted; libuv stops listening until then */
+	uv_tcp_t listener;
+	struct pmf *pmf;
+	size_t visitors;
+	bool one_waits; /* one client waits to be accepted; libuv stops listening until then */
 };
 
 struct visitor {
-	struct remote      *remote;
-	uv_tcp_t            tcp;
-	uv_timer_t          limit;
-	int                 handles;
-	unsigned char       challenge[PMF_PROOF_BYTES], proof[PMF_PROOF_BYTES];
+	struct remote *remote;
+	uv_tcp_t tcp;
+	uv_pipe_t tunnel;
+	uv_stream_t *stream; /* one of these two */
+	uv_timer_t limit;
+	int handles;
+	unsigned char challenge[PMF_PROOF_BYTES], proof[PMF_PROOF_BYTES];
 	struct pmf_question question;
-	size_t              len;        /* received bytes of the question */
-	char               *text;       /* the answer */
-	uv_write_t          write;
-	uv_work_t           reading;    /* of the keys, then of a secret; counts as a handle */
+	size_t len; /* received bytes of the question */
+	char *text; /* the answer */
+	uv_write_t write;
+	uv_work_t reading; /* of the keys, then of a secret; counts as a handle */
 	struct cluster_keys keys;
-	const struct pmf_key *key;      /* the one of the question */
-	char                secret[SECRET_LINE_MAX + 2];
+	const struct pmf_key *key; /* the one of the question */
+	char secret[SECRET_LINE_MAX + 2];
 };
 
 static void visitor_accept(struct remote *remote);
@@ -70,6 +79,7 @@ static void visitor_close(struct visitor *v)
 	if (uv_is_closing((uv_handle_t *)&v->tcp))
 		return;
 	uv_close((uv_handle_t *)&v->tcp, visitor_closed);
+	uv_close((uv_handle_t *)&v->tunnel, visitor_closed);
 	uv_close((uv_handle_t *)&v->limit, visitor_closed);
 }
 
@@ -91,8 +101,8 @@ static void send_text(struct visitor *v)
 	parts[0] = uv_buf_init((char *)v->proof, sizeof v->proof);
 	parts[1] = uv_buf_init(v->text, (unsigned)strlen(v->text));
 	v->write.data = v;
-	(void)uv_timer_start(&v->limit, time_is_over, ANSWER_MS, 0);    /* cannot fail */
-	if (uv_write(&v->write, (uv_stream_t *)&v->tcp, parts, ARRAY_SIZE(parts), on_written) < 0)
+	(void)uv_timer_start(&v->limit, time_is_over, ANSWER_MS, 0); /* cannot fail */
+	if (uv_write(&v->write, v->stream, parts, ARRAY_SIZE(parts), on_written) < 0)
 		visitor_close(v);
 }
 
@@ -123,13 +133,18 @@ static void answer_visitor(struct visitor *v)
 
 	if (streq(owner, SECRET_QUESTION)) {
 		v->handles++;
-		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_secret, on_secret_read);    /* fails only without a callback */
+		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_secret,
+				    on_secret_read); /* fails only without a callback */
 		return;
 	}
 	if (streq(owner, LOGOUT_QUESTION))
-		o = ju_pack("{s:b}", "logout", logout_list_add(v->question.tag) == 0);  /* the list is in /run: no disk can block */
+		o = ju_pack("{s:b}", "logout",
+			    logout_list_add(v->question.tag) ==
+				    0); /* the list is in /run: no disk can block */
 	else
-		o = ju_pack("{s:o}", "tags", pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1));
+		o = ju_pack(
+			"{s:o}", "tags",
+			pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1));
 	v->text = ju_dump(o);
 	send_text(v);
 }
@@ -139,7 +154,7 @@ static void read_keys(uv_work_t *work)
 {
 	struct visitor *v = work->data;
 
-	(void)cluster_keys_read(&v->keys, NULL);        /* without a key no question is genuine */
+	(void)cluster_keys_read(&v->keys, NULL); /* without a key no question is genuine */
 }
 
 static void on_keys_read(uv_work_t *work, int status)
@@ -152,27 +167,63 @@ static void on_keys_read(uv_work_t *work, int status)
 	visitor_release(v);
 }
 
+/* The first bytes come alone: what follows them may belong to the tunnel. */
 static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
 {
 	struct visitor *v = handle->data;
+	size_t wanted = v->len < PSK_START_BYTES ? PSK_START_BYTES : sizeof v->question;
 
-	*ret = uv_buf_init((char *)&v->question + v->len, (unsigned)(sizeof v->question - v->len));
+	*ret = uv_buf_init((char *)&v->question + v->len, (unsigned)(wanted - v->len));
+}
+
+static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf);
+
+/* The process ends with its sockets, and run.c reaps it.  After an error the visitor waits for its timeout.
+ */
+static void start_tunnel(struct visitor *v)
+{
+	_cleanup_close_ int other = -1;
+	_cleanup_close_ int own = tunnel_prepare(&v->keys, true, &other);
+	int connection;
+
+	if (own < 0 || uv_fileno((uv_handle_t *)&v->tcp, &connection) < 0 ||
+	    uv_pipe_open(&v->tunnel, own) < 0)
+		return;
+	(void)TAKE_FD(own);
+	v->stream = (uv_stream_t *)&v->tunnel;
+	v->len = 0;
+	if (uv_read_start(v->stream, give_room, on_read) == 0)
+		(void)spawn_helper(TUNNEL_PROGRAM, connection, other);
+}
+
+static void on_tunnel_keys_read(uv_work_t *work, int status)
+{
+	struct visitor *v = work->data;
+
+	if (!uv_is_closing((uv_handle_t *)&v->tcp))
+		start_tunnel(v);
+	visitor_release(v);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 {
 	struct visitor *v = stream->data;
+	bool starts_tls;
 
 	if (n > 0)
 		v->len += (size_t)n;
-	if (n >= 0 && v->len < sizeof v->question)
+	starts_tls =
+		stream == (uv_stream_t *)&v->tcp && v->len == PSK_START_BYTES && psk_starts_tls(&v->question);
+	if (n >= 0 && v->len < sizeof v->question && !starts_tls)
 		return;
-	(void)uv_read_stop(stream);             /* always succeeds */
-	if (v->len < sizeof v->question)
+	(void)uv_read_stop(stream); /* always succeeds */
+	if (n < 0)
 		return;
 	v->handles++;
 	v->reading.data = v;
-	(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_keys, on_keys_read);        /* fails only without a callback */
+	/* It fails only without a callback. */
+	(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_keys,
+			    starts_tls ? on_tunnel_keys_read : on_keys_read);
 }
 
 static void visitor_accept(struct remote *remote)
@@ -184,8 +235,11 @@ static void visitor_accept(struct remote *remote)
 	remote->one_waits = false;
 	remote->visitors++;
 	v->remote = remote;
-	v->handles = 2;
-	v->tcp.data = v->limit.data = v;
+	v->handles = 3;
+	v->stream = (uv_stream_t *)&v->tcp;
+	v->tcp.data = v->tunnel.data = v->limit.data = v;
+	r = uv_pipe_init(remote->pmf->loop, &v->tunnel, 0);
+	assert(r == 0);
 	r = uv_tcp_init(remote->pmf->loop, &v->tcp);
 	assert(r == 0);
 	r = uv_timer_init(remote->pmf->loop, &v->limit);
@@ -214,7 +268,7 @@ static void remote_closed(uv_handle_t *handle)
 {
 	struct remote *remote = handle->data;
 
-	if (remote->visitors == 0)              /* else not freed, which is fine: pmfd is exiting */
+	if (remote->visitors == 0) /* else not freed, which is fine: pmfd is exiting */
 		free(remote);
 }
 
@@ -259,7 +313,8 @@ int remote_new(struct pmf *pmf, const char *address, struct remote **ret, struct
 	remote->pmf = pmf;
 	r = listen_on(remote, address ? address : any_address());
 	if (r < 0)
-		return err_set(err, r, "\"pmfadm -h\" cannot reach this node: cannot listen on %s, TCP port %d: %s",
+		return err_set(err, r,
+			       "\"pmfadm -h\" cannot reach this node: cannot listen on %s, TCP port %d: %s",
 			       address ? address : "all addresses", PORT_PMFD, strerror(-r));
 	*ret = remote;
 	return 0;

@@ -162,3 +162,17 @@ pid_t spawn_child(const struct spawn *spawn, int *ret_pidfd)
 	}
 	return pid;
 }
+
+pid_t spawn_helper(const char *path, int in_fd, int out_fd)
+{
+	pid_t pid = spawn_fork(-1, NULL);
+
+	if (pid != 0)
+		return pid;
+	spawn_reset_signals();
+	if (dup2(in_fd, STDIN_FILENO) >= 0 && dup2(out_fd, STDOUT_FILENO) >= 0) {
+		spawn_seal_fds(true);
+		execl(path, path, (char *)NULL);
+	}
+	_exit(127);
+}

@@ -24,6 +24,8 @@ struct spawn_failure { int step, error; };
 
 /* The pid; negative errno.  ret_pidfd may be NULL. */
 pid_t spawn_child(const struct spawn *spawn, int *ret_pidfd);
+/* A program of the cluster, without arguments, with these descriptors as 0 and 1.  The pid; negative errno. */
+pid_t spawn_helper(const char *path, int in_fd, int out_fd);
 /* The step of a spawn_failure as text: "cannot execute". */
 const char *spawn_step_text(int step);
 /* Protects this process from the OOM killer.  Its children get oom_score_adj 0 again. */

@@ -5,9 +5,9 @@ quorum_core_dep = declare_dependency(link_with: quorum_core, dependencies: [base
 
 quorum_devices = static_library('quorum_devices', 'device.c', 'disk_io.c', 'iscsi.c', 'pr.c', 'qs_client.c', 'qs_message.c', 'qs_state.c',
   'qs_tls.c', 'request.c', 'reserve.c', 'scsi3.c', 'scsi_paths.c', 'shared_disk.c', 'worker.c',
-  include_directories: inc, dependencies: [quorum_core_dep, gnutls, iscsi, dependency('threads')])
+  include_directories: inc, dependencies: [quorum_core_dep, tls_dep, iscsi, dependency('threads')])
 quorum_devices_dep = declare_dependency(link_with: quorum_devices,
-  dependencies: [quorum_core_dep, gnutls, iscsi, dependency('threads')])
+  dependencies: [quorum_core_dep, tls_dep, iscsi, dependency('threads')])
 
 quorumd = executable('quorumd', 'quorumd.c', include_directories: inc, dependencies: [quorum_devices_dep],
   install: true, install_dir: sc_dir)

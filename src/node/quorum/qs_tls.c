@@ -5,15 +5,12 @@
 
 #include "base/secret.h"
 #include "base/text.h"
-
-/* Only TLS 1.3, and only key exchanges with forward secrecy: recorded traffic stays secret even if the PSK is stolen later. */
-#define PRIORITY "NONE:+VERS-TLS1.3:+AES-256-GCM:+CHACHA20-POLY1305:+AES-128-GCM:+AEAD:+SHA384:+SHA256:+SIGN-ALL:" \
-		 "+GROUP-ALL:+ECDHE-PSK:+DHE-PSK"
+#include "base/tls.h"
 
 struct qs_credentials {
 	gnutls_psk_server_credentials_t server;
 	gnutls_psk_client_credentials_t client;
-	const struct qs_secrets        *secrets;        /* server */
+	const struct qs_secrets *secrets; /* server */
 };
 
 /* ---- the file ---- */
@@ -44,19 +41,22 @@ static int parse_key(const char *hex, struct qs_secret *s)
 	return 0;
 }
 
-static int parse_line(char *line, const char *path, size_t number, struct qs_secrets *secrets, struct err *err)
+static int parse_line(char *line, const char *path, size_t number, struct qs_secrets *secrets,
+		      struct err *err)
 {
-	char *colon = strrchr(line, ':');       /* the last one: the name of a cluster may contain colons */
+	char *colon = strrchr(line, ':'); /* the last one: the name of a cluster may contain colons */
 	struct qs_secret *s = &secrets->v[secrets->n];
 
 	if (secrets->n == QS_SECRETS_MAX)
 		return err_set(err, -EINVAL, "%s has more than %d secrets", path, QS_SECRETS_MAX);
 	if (!colon || colon == line || parse_key(colon + 1, s) < 0)
-		return err_set(err, -EINVAL, "%s:%zu: a line is CLUSTER:SECRET, the secret %d to %d bytes in hexadecimal", path, number,
-			       QS_SECRET_BYTES_MIN, QS_SECRET_BYTES_MAX);
+		return err_set(err, -EINVAL,
+			       "%s:%zu: a line is CLUSTER:SECRET, the secret %d to %d bytes in hexadecimal",
+			       path, number, QS_SECRET_BYTES_MIN, QS_SECRET_BYTES_MAX);
 	*colon = '\0';
 	if (qs_secrets_find(secrets, line))
-		return err_set(err, -EINVAL, "%s:%zu: there is a secret for this cluster already", path, number);
+		return err_set(err, -EINVAL, "%s:%zu: there is a secret for this cluster already", path,
+			       number);
 	s->cluster = xstrdup(line);
 	secrets->n++;
 	return 0;
@@ -64,7 +64,8 @@ static int parse_line(char *line, const char *path, size_t number, struct qs_sec
 
 static int parse_text(const char *text, const char *path, struct qs_secrets *secrets, struct err *err)
 {
-	FOR_TEXT_LINES(line, text) {
+	FOR_TEXT_LINES(line, text)
+	{
 		text_cut_comment(line.text);
 		if (parse_line(line.text, path, line.number, secrets, err) < 0)
 			return -EINVAL;
@@ -75,7 +76,8 @@ static int parse_text(const char *text, const char *path, struct qs_secrets *sec
 int qs_secrets_load(const char *path, struct qs_secrets *secrets, struct err *err)
 {
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-	_cleanup_free_ char *bytes = xcalloc(1, SECRET_FILE_MAX), *text = xcalloc(1, TEXT_DECODED_SIZE(SECRET_FILE_MAX));
+	_cleanup_free_ char *bytes = xcalloc(1, SECRET_FILE_MAX),
+			    *text = xcalloc(1, TEXT_DECODED_SIZE(SECRET_FILE_MAX));
 	ssize_t n;
 	int r;
 
@@ -87,7 +89,8 @@ int qs_secrets_load(const char *path, struct qs_secrets *secrets, struct err *er
 	n = read(fd, bytes, SECRET_FILE_MAX);
 	if (n < 0)
 		return err_set(err, -errno, "cannot read %s: %s", path, strerror(errno));
-	r = text_decode_into(bytes, (size_t)n, text, err) < 0 ? err_prefix(err, -EINVAL, "%s", path) : parse_text(text, path, secrets, err);
+	r = text_decode_into(bytes, (size_t)n, text, err) < 0 ? err_prefix(err, -EINVAL, "%s", path)
+							      : parse_text(text, path, secrets, err);
 	explicit_bzero(bytes, (size_t)n);
 	explicit_bzero(text, TEXT_DECODED_SIZE((size_t)n));
 	return r;
@@ -115,14 +118,7 @@ static int on_server_key(gnutls_session_t session, const char *name, gnutls_datu
 	const struct qs_credentials *c = gnutls_session_get_ptr(session);
 	const struct qs_secret *s = qs_secrets_find(c->secrets, name);
 
-	if (!s)
-		return -1;
-	ret_key->data = gnutls_malloc(s->len);
-	if (!ret_key->data)
-		return -1;
-	memcpy(ret_key->data, s->key, s->len);
-	ret_key->size = s->len;
-	return 0;
+	return s ? tls_give_key(s->key, s->len, ret_key) : -1;
 }
 
 int qs_credentials_server(const struct qs_secrets *secrets, struct qs_credentials **ret, struct err *err)
@@ -142,7 +138,7 @@ int qs_credentials_server(const struct qs_secrets *secrets, struct qs_credential
 
 int qs_credentials_client(const struct qs_secret *secret, struct qs_credentials **ret, struct err *err)
 {
-	gnutls_datum_t key = { (unsigned char *)secret->key, secret->len };     /* the library copies it */
+	gnutls_datum_t key = { (unsigned char *)secret->key, secret->len }; /* the library copies it */
 	struct qs_credentials *c = xcalloc(1, sizeof *c);
 	int r = gnutls_psk_allocate_client_credentials(&c->client);
 
@@ -168,18 +164,12 @@ void qs_credentials_free(struct qs_credentials *c)
 int qs_session_new(const struct qs_credentials *c, unsigned flags, gnutls_session_t *ret, struct err *err)
 {
 	gnutls_session_t session;
-	int r = gnutls_init(&session, flags | GNUTLS_NO_SIGNAL | GNUTLS_NO_TICKETS | (c->server ? GNUTLS_SERVER : GNUTLS_CLIENT));
+	int r = c->server ? tls_session_new(c->server, flags | GNUTLS_SERVER, &session, err)
+			  : tls_session_new(c->client, flags | GNUTLS_CLIENT, &session, err);
 
 	if (r < 0)
-		return err_set(err, -ENOMEM, "cannot begin TLS: %s", gnutls_strerror(r));
-	r = gnutls_priority_set_direct(session, PRIORITY, NULL);
-	if (r == 0)
-		r = gnutls_credentials_set(session, GNUTLS_CRD_PSK, c->server ? (void *)c->server : (void *)c->client);
-	if (r < 0) {
-		gnutls_deinit(session);
-		return err_set(err, -EINVAL, "cannot set up TLS: %s", gnutls_strerror(r));
-	}
-	gnutls_session_set_ptr(session, (void *)c);     /* only read, in on_server_key() */
+		return r;
+	gnutls_session_set_ptr(session, (void *)c); /* only read, in on_server_key() */
 	*ret = session;
 	return 0;
 }

@@ -8,34 +8,39 @@
 
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/tunnel.h"
 #include "storage/globald/tape_wire.h"
 
 struct tape {
 	pthread_mutex_t one_call;
 	int fd; /* -1: the connection has ended */
+	pid_t tunnel;
 	char name[16];
 };
 
-static bool greet(int fd, const struct pmf_key *key, const char *name)
+static bool greet(int *fd, const struct pmf_key *key, const char *name, pid_t *tunnel)
 {
 	unsigned char challenge[PMF_PROOF_BYTES], proof[PMF_PROOF_BYTES];
 	struct pmf_question question = { 0 };
 
 	text_printf(question.tag, sizeof question.tag, TAPE_TAG "%s", name);
 	if (getrandom(question.nonce, sizeof question.nonce, 0) != sizeof question.nonce ||
-	    !tape_wire_receive(fd, challenge, sizeof challenge))
+	    !tape_wire_receive(*fd, challenge, sizeof challenge))
 		return false;
+	*tunnel = tunnel_connect(fd, key);
 	pmf_question_sign(&question, key, challenge);
-	return tape_wire_send(fd, &question, sizeof question) && tape_wire_receive(fd, proof, sizeof proof) &&
+	return *tunnel >= 0 && tape_wire_send(*fd, &question, sizeof question) &&
+	       tape_wire_receive(*fd, proof, sizeof proof) &&
 	       pmf_answer_is_genuine(&question, key, TAPE_VERSION, strlen(TAPE_VERSION), proof);
 }
 
-static int connect_to(const char *address, const struct pmf_key *key, const char *name)
+static int connect_to(const char *address, const struct pmf_key *key, const char *name, pid_t *ret_tunnel)
 {
 	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST };
 	_cleanup_free_ char *port = xasprintf("%d", PORT_TAPES);
 	_cleanup_close_ int fd = -1;
 	struct addrinfo *found;
+	pid_t tunnel = 0;
 	bool connected;
 
 	if (getaddrinfo(address, port, &hints, &found) != 0)
@@ -44,8 +49,11 @@ static int connect_to(const char *address, const struct pmf_key *key, const char
 	tape_wire_limit(fd, TAPE_HELLO_S);
 	connected = fd >= 0 && connect(fd, found->ai_addr, found->ai_addrlen) == 0;
 	freeaddrinfo(found);
-	if (!connected || !greet(fd, key, name))
+	if (!connected || !greet(&fd, key, name, &tunnel)) {
+		tunnel_end(&tunnel);
 		return -1;
+	}
+	*ret_tunnel = tunnel;
 	tape_wire_limit(fd, 0);
 	return TAKE_FD(fd);
 }
@@ -71,6 +79,7 @@ int tape_open(const struct remote_device *drive, int flags, struct tape **ret)
 	struct err err = { 0 };
 	struct pmf_key key;
 	struct tape *tape;
+	pid_t tunnel = 0;
 	int fd = -1, r;
 
 	if (pmf_key_read(&key, &err) < 0) {
@@ -78,13 +87,13 @@ int tape_open(const struct remote_device *drive, int flags, struct tape **ret)
 		return -ENXIO;
 	}
 	for (size_t i = 0; i < drive->addresses.n && fd < 0; i++)
-		fd = connect_to(drive->addresses.v[i], &key, drive->name);
+		fd = connect_to(drive->addresses.v[i], &key, drive->name, &tunnel);
 	if (fd < 0) {
 		log_warn("tape drive %s: its node does not answer on TCP port %d", drive->name, PORT_TAPES);
 		return -ENXIO;
 	}
 	tape = xcalloc(1, sizeof *tape);
-	*tape = (struct tape){ .one_call = PTHREAD_MUTEX_INITIALIZER, .fd = fd };
+	*tape = (struct tape){ .one_call = PTHREAD_MUTEX_INITIALIZER, .fd = fd, .tunnel = tunnel };
 	text_printf(tape->name, sizeof tape->name, "%s", drive->name);
 	r = call(tape, (struct tape_frame){ .op = TAPE_OPEN, .value = flags }, NULL, NULL, 0);
 	if (r < 0)
@@ -128,5 +137,6 @@ int tape_flush(struct tape *tape)
 void tape_close(struct tape *tape)
 {
 	closep(&tape->fd);
+	tunnel_end(&tape->tunnel);
 	free(tape);
 }

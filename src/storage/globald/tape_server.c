@@ -16,6 +16,7 @@
 #include "base/log.h"
 #include "base/paths.h"
 
+#include "base/tunnel.h"
 #include "storage/globald/tape_wire.h"
 
 #define CONNECTIONS_MAX 64
@@ -24,6 +25,7 @@
 
 struct session {
 	int connection, drive;
+	pid_t tunnel;
 	char path[64];
 	bool unflushed;
 	bool owes_mark; /* the driver ends a written file with a mark, but not after a flush */
@@ -146,8 +148,10 @@ static bool greet(struct session *s)
 
 	if (cluster_keys_read(&keys, &err) < 0 ||
 	    getrandom(challenge, sizeof challenge, 0) != sizeof challenge ||
-	    !tape_wire_send(s->connection, challenge, sizeof challenge) ||
-	    !tape_wire_receive(s->connection, &question, sizeof question))
+	    !tape_wire_send(s->connection, challenge, sizeof challenge))
+		return false;
+	s->tunnel = tunnel_accept(&s->connection, &keys);
+	if (s->tunnel < 0 || !tape_wire_receive(s->connection, &question, sizeof question))
 		return false;
 	key = cluster_keys_signer(&keys, &question, challenge);
 	if (!key)
@@ -164,6 +168,7 @@ static void end_session(struct session *s)
 {
 	close_drive(s);
 	closep(&s->connection);
+	tunnel_end(&s->tunnel);
 	free(s);
 	connections--;
 }

@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 
 #include "base/log.h"
+#include "base/psk.h"
 #include "databases/engines/mariadb/store.h"
 
 #define SIGN "copy"
@@ -28,6 +29,8 @@ static pid_t spawn_transfer(struct instance *in, const char *host, const char *a
 	if (r < 0)
 		return r;
 	strlist_take(&argv, xasprintf("%s/mariadb_transfer", in->m->bin_dir));
+	if (*host && in->level >= PSK_LEVEL)
+		strlist_add(&argv, "--tls");
 	strlist_add(&argv, host);
 	strlist_take(&argv, xasprintf("%d", in->port));
 	strlist_take(&argv, xasprintf("%s/copy.key", in->run_dir));

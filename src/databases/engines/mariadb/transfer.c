@@ -1,10 +1,11 @@
 /* Connects two nodes for a copy, and then runs a program on that connection.  It runs as the user of the
  * database.
  *
- *     mariadb_transfer HOST PORT KEY_FILE PROGRAM...    connects; the program writes to its standard output
- *     mariadb_transfer ""   PORT KEY_FILE PROGRAM...    listens; the program reads its standard input
+ *     mariadb_transfer [--tls] HOST PORT KEY_FILE PROGRAM...    connects; the program writes to its output
+ *     mariadb_transfer         ""   PORT KEY_FILE PROGRAM...    listens; the program reads its input
  *
- * Both prove that they have the key.  The data are not encrypted, like those of replication.
+ * Both prove that they have the key.  With --tls they do so by TLS (base/psk.h), and a child process encrypts
+ * the data.  Without it they speak the protocol of level 3, which encrypts nothing:
  *
  *     sender:    nonce S
  *     receiver:  nonce R, HMAC-SHA256(key, "r" S R)
@@ -24,6 +25,7 @@
 #include "base/buf.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/tls.h"
 
 #define MEET_MS	    10000
 #define RETRY_MS    20
@@ -32,11 +34,12 @@
 #define KEEPALIVE_S 3
 #define KEEPALIVES  4
 #define KEY_MAX	    256
-#define NONCE_BYTES 32
+#define NONCE_BYTES PSK_START_BYTES
 
 struct meeting {
-	char *key;
-	size_t key_len;
+	struct pmf_key key;
+	bool starts_tls;
+	struct tls *tls;		/* after its handshake */
 	uint8_t nonces[2][NONCE_BYTES]; /* of the sender, of the receiver */
 };
 
@@ -72,7 +75,7 @@ static void sign(const struct meeting *m, uint8_t role, uint8_t ret[SHA256_DIGES
 {
 	struct hmac_sha256_ctx hmac;
 
-	hmac_sha256_set_key(&hmac, m->key_len, (const uint8_t *)m->key);
+	hmac_sha256_set_key(&hmac, m->key.len, m->key.bytes);
 	hmac_sha256_update(&hmac, 1, &role);
 	hmac_sha256_update(&hmac, sizeof m->nonces, (const uint8_t *)m->nonces);
 	hmac_sha256_digest(&hmac, SHA256_DIGEST_SIZE, ret);
@@ -94,6 +97,30 @@ static bool get_proof(int fd, const struct meeting *m, uint8_t role)
 	return get(fd, proof, sizeof proof) && memeql_sec(proof, right, sizeof proof);
 }
 
+static bool shake_hands(int fd, struct meeting *m, unsigned role)
+{
+	m->tls = tls_handshake(fd, &(struct psk_pair){ .own = psk_derive(&m->key, "copy") }, role);
+	return m->tls;
+}
+
+static bool greet_receiver(int fd, struct meeting *m)
+{
+	if (m->starts_tls)
+		return put(fd, (const uint8_t *)psk_start_tls, PSK_START_BYTES) &&
+		       shake_hands(fd, m, GNUTLS_CLIENT);
+	return put_nonce(fd, m->nonces[0]) && get(fd, m->nonces[1], NONCE_BYTES) && get_proof(fd, m, 'r') &&
+	       put_proof(fd, m, 's');
+}
+
+static bool greet_sender(int fd, struct meeting *m)
+{
+	if (!get(fd, m->nonces[0], NONCE_BYTES))
+		return false;
+	if (psk_starts_tls(m->nonces[0]))
+		return shake_hands(fd, m, GNUTLS_SERVER);
+	return put_nonce(fd, m->nonces[1]) && put_proof(fd, m, 'r') && get_proof(fd, m, 's');
+}
+
 /* These two return a connection to a node that has the key, or -1. */
 static int try_connect(const char *host, const char *port, struct meeting *m)
 {
@@ -106,8 +133,7 @@ static int try_connect(const char *host, const char *port, struct meeting *m)
 		_cleanup_close_ int fd = socket(a->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
 		set_patience(fd, ANSWER_S);
-		if (connect(fd, a->ai_addr, a->ai_addrlen) == 0 && put_nonce(fd, m->nonces[0]) &&
-		    get(fd, m->nonces[1], NONCE_BYTES) && get_proof(fd, m, 'r') && put_proof(fd, m, 's'))
+		if (connect(fd, a->ai_addr, a->ai_addrlen) == 0 && greet_receiver(fd, m))
 			found = TAKE_FD(fd);
 	}
 	freeaddrinfo(all);
@@ -121,10 +147,7 @@ static int try_accept(int listener, struct meeting *m)
 	if (fd < 0)
 		return -1;
 	set_patience(fd, ANSWER_S);
-	if (get(fd, m->nonces[0], NONCE_BYTES) && put_nonce(fd, m->nonces[1]) && put_proof(fd, m, 'r') &&
-	    get_proof(fd, m, 's'))
-		return TAKE_FD(fd);
-	return -1;
+	return greet_sender(fd, m) ? TAKE_FD(fd) : -1;
 }
 
 /* Clients of the database wait for the server to speak, so TCP_DEFER_ACCEPT keeps them out of the way. */
@@ -168,13 +191,33 @@ static int meet(const char *host, const char *port, struct meeting *m, struct er
 		       port);
 }
 
-static int run(const char *host, const char *port, const char *key_file, char **program, struct err *err)
+static int read_key(const char *path, struct pmf_key *ret, struct err *err)
 {
-	struct meeting m = { 0 };
-	int fd = file_read(key_file, KEY_MAX, &m.key, &m.key_len, err);
+	_cleanup_free_ char *text = NULL;
+	int r = file_read(path, KEY_MAX, &text, &ret->len, err);
 
-	fd = fd < 0 ? fd : meet(host, port, &m, err);
-	free(m.key);
+	if (r >= 0)
+		memcpy(ret->bytes, text, ret->len);
+	return MIN(r, 0);
+}
+
+/* Returns the socket for the program, or -1.  The child ends when the program closes that. */
+static int fork_relay(struct tls *tls)
+{
+	int ends[2];
+	pid_t pid = socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0 ? -1 : fork();
+
+	if (pid)
+		return pid < 0 ? -1 : ends[0];
+	close(ends[0]);
+	tls_relay(tls, ends[1]);
+	_exit(0);
+}
+
+static int run(struct meeting *m, const char *host, const char *port, char **program, struct err *err)
+{
+	int fd = meet(host, port, m, err);
+
 	if (fd < 0)
 		return fd;
 	set_patience(fd, 0);
@@ -184,17 +227,23 @@ static int run(const char *host, const char *port, const char *key_file, char **
 	set_option(fd, IPPROTO_TCP, TCP_KEEPCNT, KEEPALIVES);
 	if (*host)
 		set_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, STALL_MS);
-	if (dup2(fd, *host ? STDOUT_FILENO : STDIN_FILENO) >= 0)
+	if (m->tls)
+		fd = fork_relay(m->tls);
+	if (fd >= 0 && dup2(fd, *host ? STDOUT_FILENO : STDIN_FILENO) >= 0)
 		execv(program[0], program);
 	return err_set(err, -errno, "cannot run %s: %s", program[0], strerror(errno));
 }
 
 int main(int argc, char **argv)
 {
-	struct err err = { .text = "usage: mariadb_transfer HOST PORT KEY_FILE PROGRAM..." };
+	struct err err = { .text = "usage: mariadb_transfer [--tls] HOST PORT KEY_FILE PROGRAM..." };
+	struct meeting m = { .starts_tls = argc > 2 && streq(argv[1], "--tls") && *argv[2] };
 
-	if (argc > 4)
-		(void)run(argv[1], argv[2], argv[3], argv + 4, &err);
+	argc -= m.starts_tls;
+	argv += m.starts_tls;
+	if (argc > 4 && *argv[1] != '-' && read_key(argv[3], &m.key, &err) == 0)
+		(void)run(&m, argv[1], argv[2], argv + 4, &err);
+	tls_free(m.tls);
 	(void)fprintf(stderr, "error: %s\n", err.text);
 	return 1;
 }

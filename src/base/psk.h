@@ -1,0 +1,28 @@
+/* Pre-shared keys (PSK) for TLS between nodes, and how a connection turns to TLS.
+ *
+ * Each protocol of level 3 has the client begin with 32 bytes that look random.  From level 4 on, a client
+ * sends psk_start_tls in their place, and then begins TLS.  It never falls back.  A server accepts both, so
+ * the nodes need not learn of the commit at the same time. */
+#pragma once
+#include "base/cluster_keys.h"
+
+#define PSK_LEVEL	4
+#define PSK_BYTES	32
+#define PSK_START_BYTES 32
+
+struct psk {
+	struct key_id identity; /* "": there is no key */
+	uint8_t bytes[PSK_BYTES];
+};
+
+/* A client uses `own`.  A server accepts both, because of rotations. */
+struct psk_pair {
+	struct psk own, other;
+};
+
+extern const char psk_start_tls[PSK_START_BYTES];
+bool psk_starts_tls(const void *first_bytes);
+
+/* purpose: a text for each protocol, so that its keys are of no use in another one. */
+struct psk psk_derive(const struct pmf_key *key, const char *purpose);
+struct psk_pair psk_derive_pair(const struct cluster_keys *keys, const char *purpose);
