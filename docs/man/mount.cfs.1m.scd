@@ -70,6 +70,10 @@ no such line on that node.
 	turns on them. So one program can use the bandwidth of all links. Use it only with links of the same speed, because the slowest one sets the pace. The loss
 	of any link makes all members pause. After an upgrade from release 0.1.0, run *scversions -c* first.
 
+*-o encryptlinks*
+	With ext4, xfs and btrfs: TLS encrypts all data between the members and the primary. Without the option it does so only for members in another
+	site. The key is derived from the key of the cluster. After an upgrade from release 0.3.0 or earlier, both need *scversions -c* first.
+
 *-o logging*, *noatime*
 	Always in force with ext4, xfs and btrfs. _ro_ is refused for these types. Other options go to the file system on the device.
 

@@ -6,6 +6,7 @@
 
 #include "api/lib/ask.h"
 #include "base/disk_names.h"
+#include "base/psk.h"
 #include "storage/cfs/ext4.h"
 #include "storage/cfs/options.h"
 #include "storage/mount/check.h"
@@ -42,11 +43,14 @@ int check_mountable(const char *device, const char *fstype, const char *options,
 int check_level(const char *options, struct err *err)
 {
 	_cleanup_shape_ const struct status_reply *status = NULL;
+	const struct cfs_options given = cfs_options_read(options, NULL);
 
-	if (!cfs_options_read(options, NULL).stripe)
+	if (!given.stripe && !given.encrypt)
 		return 0;
 	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
 		return -EIO;
+	if (given.encrypt && status->level < PSK_LEVEL)
+		return err_set(err, -EINVAL, "release 0.3.0 does not know the option encryptlinks; commit the upgrade first: scversions -c");
 	if (status->level < 2)
 		return err_set(err, -EINVAL, "release 0.1.0 does not know the option stripelinks; commit the upgrade first: scversions -c");
 	return 0;

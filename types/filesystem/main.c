@@ -131,6 +131,8 @@ static int validate(struct method *m, struct err *err)
 	if (r == 0)
 		r = cfs_check_type(method_str(m, "FilesystemType", ""), err);
 	method_list(m, "GlobalDevicePaths", &disks);
+	if (r == 0 && is_native(m) && cfs_options_read(method_str(m, "MountOptions", ""), NULL).encrypt)
+		return err_set(err, -EINVAL, "the cluster cannot encrypt %s, which each member mounts by itself; leave out encryptlinks", device);
 	if (r == 0 && is_native(m))
 		r = !*device ? err_set(err, -EINVAL, "Device must say what to mount, such as filer:/export/web") :
 		    disks.n ? err_set(err, -EINVAL, "GlobalDevicePaths must be empty, because each member mounts %s by itself", device) : 0;

@@ -93,14 +93,16 @@ static void try_next(struct errand *e)
 		link_connect(e->loop, (const struct sockaddr *)&e->address[e->tried++], &e->end, &events, e);
 }
 
-struct errand *errand_start(uv_loop_t *loop, struct cluster_keys *keys, const struct cfsd_filesystem *fs,
-			    const char *job, void (*done)(void *owner, int error, const char *text),
-			    void *owner)
+struct errand *errand_start(uv_loop_t *loop, struct cluster_keys *keys, enum link_tls tls,
+			    const struct cfsd_filesystem *fs, const char *job,
+			    void (*done)(void *owner, int error, const char *text), void *owner)
 {
 	struct errand *e = xcalloc(1, sizeof *e);
 	struct cfs_message request = { .kind = CFS_LOOK };
 
-	*e = (struct errand){ .loop = loop, .end.keys = keys, .done = done, .owner = owner };
+	*e = (struct errand){
+		.loop = loop, .end = { .keys = keys, .tls = tls }, .done = done, .owner = owner
+	};
 	e->addresses = errand_addresses(fs, e->address);
 	if (!e->addresses) {
 		free(e);

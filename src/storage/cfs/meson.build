@@ -8,8 +8,9 @@ cfs_ask = static_library('cfs_ask', 'ask.c', 'ext4.c', 'options.c', 'solaris.c',
 cfs_ask_dep = declare_dependency(link_with: cfs_ask, dependencies: [base_dep])
 
 # The server: libuv and threads.
-cfs_link = static_library('cfs_link', 'fileop.c', 'link.c', 'names.c', 'parts.c', include_directories: inc, dependencies: [cfs_core_dep, line_stream_dep, pmf_wire_dep, uv, nettle])
-cfs_link_dep = declare_dependency(link_with: cfs_link, dependencies: [cfs_core_dep, line_stream_dep, pmf_wire_dep, uv, nettle])
+cfs_link = static_library('cfs_link', 'fileop.c', 'link.c', 'names.c', 'parts.c', 'records.c',
+  include_directories: inc, dependencies: [cfs_core_dep, line_stream_dep, pmf_wire_dep, tls_dep, uv, nettle])
+cfs_link_dep = declare_dependency(link_with: cfs_link, dependencies: [cfs_core_dep, line_stream_dep, pmf_wire_dep, tls_dep, uv, nettle])
 cfs_serve = executable('cfs_serve', 'cfs_serve.c', 'device.c', 'disk.c', 'disk_change.c', 'disk_data.c', 'disk_look.c', 'disk_open.c',
   'pool.c', 'port.c', 'rights.c', 'space.c', 'upkeep.c', include_directories: inc,
   dependencies: [cfs_link_dep, cfs_ask_dep, mount_dep, dependency('threads')], install: true, install_dir: sc_dir)
