@@ -8,6 +8,7 @@
 #include "base/type_name.h"
 #include "core/ops/ops.h"
 #include "node/clusterd/api/api.h"
+#include "node/clusterd/api/own_values.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "scha_err.h"
 
@@ -357,7 +358,7 @@ static void on_name(void *ctx, const char *name)
 }
 
 /* The table of requests (src/core/ops/table.c) has the right that each request needs. */
-static bool may_ask(struct vl_call *call, const json_t *json)
+static bool may_ask(const struct node *node, struct vl_call *call, const json_t *json)
 {
 	_cleanup_shape_ const struct client_request *request = client_request_read(json);
 	enum op_right right;
@@ -371,6 +372,11 @@ static bool may_ask(struct vl_call *call, const json_t *json)
 	else if (right == OP_CONFIGURES && vl_call_peer(call)->role < VL_ADMIN)
 		vl_error_text(call, "org.varlink.service.PermissionDenied",
 			      "this needs root or a member of the group cluster-admin");
+	else if (vl_call_peer(call)->role < VL_ADMIN &&
+		 request_replaces_own_values(engine_rgm(node->engine), json))
+		vl_error_text(call, "org.varlink.service.PermissionDenied",
+			      "the cluster acts on the values of this resource, so setting them needs root "
+			      "or a member of the group cluster-admin");
 	else
 		return true;
 	return false;
@@ -383,7 +389,7 @@ void api_request(struct vl_call *call, json_t *json, void *ctx)
 	uid_t uid = vl_call_peer(call)->uid;
 	struct nameless *n;
 
-	if (!may_ask(call, params->request))
+	if (!may_ask(node, call, params->request))
 		return;
 
 	if (uid == 0) {
