@@ -12,6 +12,14 @@ pytestmark = pytest.mark.long
 LOGICAL, SHARED = ["10.89.0.201", "fd89::201"], ["10.89.0.202", "fd89::202"]
 ROUTED = "192.0.2.7"
 COUNT = 10
+# As node 2, tells each address of an orphan.  The port of its client is the place of that address.
+TELL_ORPHANS = f"""import hmac, socket, struct, sys
+ends = b"".join(socket.inet_pton(socket.AF_INET6, "::ffff:" + a) for a in ("{LOGICAL[0]}", "10.88.0.99"))
+for port, address in enumerate(sys.argv[1:], 1):
+    data = struct.pack("!3sBB19x32sHHB", b"PHW", 1, 2, ends, 7001, port, 3)
+    proof = hmac.digest(open("/etc/corosync/authkey", "rb").read(), data, "sha256")[:16]
+    socket.socket(type=socket.SOCK_DGRAM).sendto(data + proof, (address, 5414))
+"""
 
 
 def node_firewall():
@@ -152,3 +160,29 @@ def test_new_daemons_find_the_connections(cluster):
         cluster.lab.sh("node1", "until test -S /run/cluster/waked.sock; do sleep 0.05; done", timeout=30)
         do(cluster, "clrg switch -n node2 g")
         assert_all_end(clients)
+
+
+def test_the_daemon_gives_up_root(cluster):
+    status = cluster.lab.sh("node1", "cat /proc/$(pgrep -x waked)/status")
+    assert "Uid:\t65534\t65534\t65534\t65534\n" in status and "CapPrm:\t0000008000003004\n" in status
+
+
+def test_hints_to_a_public_address_do_not_count(cluster):
+    def is_woken(port):
+        return f"dport {port} counter packets 0 " not in cluster.lab.sh("node1", "nft list ruleset")
+    cluster.lab.exec("node1", "nft", "-f", "-", input="""flush ruleset; table ip t { chain c {
+        type filter hook output priority 0; tcp dport 1 counter drop; tcp dport 2 counter drop; }; }""")
+    cluster.lab.exec("node2", "/usr/bin/python3", "-c", TELL_ORPHANS, "node1", "clusternode1-priv")
+    cluster.wait_for(lambda _: is_woken(2), why="a segment")
+    assert not is_woken(1)
+
+
+def test_an_operator_cannot_set_the_metric_of_a_route(cluster):
+    def publish(words):
+        return cluster.cmd("node1", "setpriv", "--reuid=65534", "--regid=cluster-operate", "--clear-groups",
+                           "/usr/cluster/bin/scha_resource_setstatus", "-s", "OK", *words.split())
+    cluster.lab.sh("node1", "groupadd -f cluster-operate")
+    cluster.wait_for(lambda _: publish("-G g -R routed").returncode == 0, why="the new group of users")
+    assert publish("-G everywhere -R plain -v metric=1").returncode == 0
+    done = publish("-G g -R routed -v metric=1")
+    assert done.returncode and "cluster-admin" in done.stderr

@@ -31,6 +31,7 @@ struct peers {
 	nodeset alive;
 	uint64_t ask_ms;
 	struct datagram out;
+	struct peer self; /* only its addresses; none: they are not known */
 	struct peer peer[NODE_ID_MAX + 1];
 };
 
@@ -46,6 +47,8 @@ static int open_port(struct err *err)
 		fd = socket(AF_INET, type, 0);
 	}
 	(void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &(int){ 0 }, sizeof(int));
+	(void)setsockopt(fd, IPPROTO_IPV6, IPV6_RECVORIGDSTADDR, &(int){ 1 }, sizeof(int));
+	(void)setsockopt(fd, IPPROTO_IP, IP_RECVORIGDSTADDR, &(int){ 1 }, sizeof(int));
 	(void)setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &(int){ RECEIVE_BUFFER_BYTES }, sizeof(int));
 	(void)setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &(int){ RECEIVE_BUFFER_BYTES }, sizeof(int));
 	if (fd < 0 || bind(fd, (struct sockaddr *)&any, sizeof any) < 0)
@@ -113,6 +116,9 @@ void peers_configure(struct peers *p, const struct waked_request *config, uint64
 
 	p->alive = 0;
 	p->all_speak = config->all_speak;
+	p->self.address_count = 0;
+	FOR_ALL(text, config->addresses)
+		add_address(&p->self, text);
 	FOR_ALL(node, config->peers) {
 		struct peer *peer = &p->peer[node->id];
 
@@ -146,6 +152,33 @@ static void take(struct peers *p, const struct datagram *d, uint64_t now_ms)
 		hints_take(p->hints, d->node, &d->hints[i], now_ms);
 }
 
+/* The scope of an IPv6 address does not count. */
+static bool has_address(const struct peer *peer, const struct cmsghdr *destination)
+{
+	size_t size = destination->cmsg_level == IPPROTO_IP ? offsetof(struct sockaddr_in, sin_zero)
+							    : offsetof(struct sockaddr_in6, sin6_scope_id);
+
+	for (size_t i = 0; i < peer->address_count; i++)
+		if (memcmp(&peer->addresses[i], CMSG_DATA(destination), size) == 0)
+			return true;
+	return false;
+}
+
+/* A datagram counts as empty if it was sent to an address that the nodes do not use, such as a public one. */
+static ssize_t receive(const struct peers *p, struct iovec room)
+{
+	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct sockaddr_in6))];
+	struct msghdr message = {
+		.msg_iov = &room, .msg_iovlen = 1, .msg_control = control, .msg_controllen = sizeof control
+	};
+	ssize_t size = recvmsg(p->fd, &message, 0);
+	const struct cmsghdr *destination = CMSG_FIRSTHDR(&message);
+
+	return size < 0 || !p->self.address_count || (destination && has_address(&p->self, destination))
+		       ? size
+		       : 0;
+}
+
 bool peers_receive(struct peers *p, uint64_t now_ms)
 {
 	uint8_t bytes[DATAGRAM_MAX + 1];
@@ -154,7 +187,8 @@ bool peers_receive(struct peers *p, uint64_t now_ms)
 	ssize_t size;
 
 	renew_keys(p, now_ms);
-	for (int i = 0; i < RECEIVE_MAX && (size = recv(p->fd, bytes, sizeof bytes, 0)) >= 0; i++)
+	for (int i = 0; i < RECEIVE_MAX && (size = receive(p, (struct iovec){ bytes, sizeof bytes })) >= 0;
+	     i++)
 		if ((datagram_read(bytes, (size_t)size, &p->key, &d) ||
 		     datagram_read(bytes, (size_t)size, &p->other_key, &d)) &&
 		    nodeset_has(p->alive, d.node)) {

@@ -11,6 +11,7 @@
 #include "network/wake/notify.h"
 #include "network/wake/peers.h"
 #include "network/wake/places.h"
+#include "network/wake/privileges.h"
 #include "network/wake/tracker.h"
 
 /* The interval of reports on a busy node.  A connection that opens and closes within it is not reported. */
@@ -39,6 +40,7 @@ static struct {
 	uint64_t gather_ms, list_ms, wake_ms; /* when the next step of each is due; gather_ms: or 0 */
 	int64_t paid_ms;
 	bool lists, with_orphans, orphans_wanted;
+	bool enters_containers;
 	size_t list_position;
 	int64_t session_request; /* its id; 0: none is open */
 } w;
@@ -278,6 +280,23 @@ static void meet_peers(const struct waked_request *config)
 		peers_configure(w.peers, config, now_ms());
 }
 
+/* Privileges never return.  So the first container of a node needs a new process, which clusterd starts. */
+static void confine(const struct waked_request *config, bool is_first)
+{
+	bool has_containers = config->has_containers || !config->has.has_containers;
+	struct err err = { 0 };
+
+	if (is_first) {
+		w.enters_containers = has_containers;
+		if (privileges_drop(has_containers, &err) < 0)
+			log_warn("waked keeps its privileges: %s", err.text);
+	} else if (has_containers && !w.enters_containers) {
+		log_notice(
+			"This node has a container now, so waked starts again with the rights to enter it");
+		_exit(0);
+	}
+}
+
 static void on_request(const json_t *json)
 {
 	_cleanup_shape_ const struct waked_request *config = waked_request_read(json);
@@ -290,6 +309,7 @@ static void on_request(const json_t *json)
 	w.self = (uint32_t)config->self;
 	if (is_first ? !start() : !w.hints)
 		return;
+	confine(config, is_first);
 	dispatch_plan_free(w.plan);
 	w.plan = dispatch_plan_new(ju_arr(json, "services"), w.self);
 	meet_peers(config);

@@ -41,6 +41,14 @@ static json_t *addresses_of(const json_t *table, uint32_t id)
 	return TAKE_PTR(links);
 }
 
+static bool has_containers(const json_t *table, uint32_t node)
+{
+	for (unsigned id = 1; id <= NODE_ID_MAX; id++)
+		if (infra_container_node(table, id) == node)
+			return true;
+	return false;
+}
+
 static json_t *configuration(const struct node *node, const struct waker *w)
 {
 	const json_t *table = ccr_table(engine_ccr(node->engine), "infrastructure");
@@ -48,9 +56,10 @@ static json_t *configuration(const struct node *node, const struct waker *w)
 
 	FOR_EACH_NODE(id, w->alive & ~node_bit(node->self))
 		ju_push(peers, ju_pack("{si,so}", "id", (int)id, "addresses", addresses_of(table, id)));
-	return ju_pack("{si,sI,sb,so,sO}", "self", (int)node->self, "incarnation",
+	return ju_pack("{si,sI,sb,so,sO,so,sb}", "self", (int)node->self, "incarnation",
 		       (json_int_t)node->incarnation, "all_speak", w->level >= LEVEL_WITH_WAKED, "peers",
-		       peers, "services", w->services);
+		       peers, "services", w->services, "addresses", addresses_of(table, node->self),
+		       "has_containers", has_containers(table, node->self));
 }
 
 static void on_session(void *ctx, const json_t *request, const json_t *json)
