@@ -20,8 +20,11 @@ The status is 200 if the node has a lease, and has the role that the path names.
 */read-only*
 	Either of the two.
 
-*/sync*, */async*, */read-only-sync*
+*/quorum*, */async*, */read-only-quorum*
 	As */replica* and */read-only*, but only a replica that commits may wait for, or only another one.
+
+*/sync*, */read-only-sync*
+	The same, but only a replica that each commit waits for.
 
 */health*, */readiness*
 	The server runs, in any role.

@@ -52,12 +52,21 @@ def test_each_node_answers_for_its_role(db):
     primary = db.settle()
     replicas = set(NODES) - {primary}
     for path, good in (("/primary", {primary}), ("/replica", replicas), ("/replica?lag=1GB", replicas),
-                       ("/sync", replicas), ("/async", ()), ("/read-only", NODES), ("/health", NODES),
-                       ("/replica?tag_a=b", ())):
+                       ("/quorum", replicas), ("/async", ()), ("/read-only", NODES), ("/health", NODES),
+                       ("/sync", ()), ("/read-only-sync", {primary}), ("/replica?tag_a=b", ())):
         await_codes(db, path, good)
     for options in (["-I"], ["-XOPTIONS", "--http1.0"], ["-4"], ["-6"]):
         assert [code(db, node, "/", *options) for node in (primary, min(replicas))] == [200, 503]
     assert (code(db, primary, "/switchover", "-XPOST"), code(db, primary, "/config")) == (405, 404)
+
+
+def test_the_only_replica_is_synchronous(db):
+    stays, leaves = sorted(set(NODES) - {db.settle()})
+    run(db, f"clrs disable -n {leaves} db")
+    await_codes(db, "/sync", {stays})
+    run(db, f"clrs enable -n {leaves} db")
+    await_codes(db, "/quorum", {stays, leaves})
+    await_codes(db, "/sync", ())
 
 
 def test_a_service_has_its_own_port(db):

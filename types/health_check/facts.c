@@ -47,8 +47,12 @@ static void add_database(const struct get_resource_reply *instances, struct fact
 		return;
 	facts->is_replica = report.role == INSTANCE_REPLICA && report.ready != SAID_NO;
 	facts->serves_readers = report.serves == READERS_YES;
-	facts->is_synchronous = strlist_has(&role->election.record.members, role->self) &&
-				!strieq(property(instances, "Durability"), "ASYNC");
+	facts->is_in_quorum = strlist_has(&role->election.record.members, role->self) &&
+			      !strieq(property(instances, "Durability"), "ASYNC");
+	/* The commits of a peer wait for no node of this cluster. */
+	facts->is_synchronous = facts->is_in_quorum &&
+				role->election.record.acks >= (int64_t)role->election.record.members.n &&
+				!strieq(property(instances, "Follows"), "TRUE");
 	facts->lag_bytes = report.lag_bytes.n;
 }
 

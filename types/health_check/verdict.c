@@ -12,7 +12,8 @@ enum {
 	RUNNING = 1 << 3,
 	MEMBER = 1 << 4,
 	STANDBY_LEADER = 1 << 5,
-	REPLICA = SYNC_REPLICA | ASYNC_REPLICA,
+	QUORUM_REPLICA = 1 << 6,
+	REPLICA = QUORUM_REPLICA | ASYNC_REPLICA,
 };
 
 /* Patroni looks for its words anywhere in the path.  The first row whose word is there counts. */
@@ -31,10 +32,12 @@ static const struct {
 	{ "read-write", PRIMARY },
 	{ "replica", REPLICA, true },
 	{ "read-only-sync", PRIMARY | SYNC_REPLICA, true },
+	{ "read-only-quorum", PRIMARY | STANDBY_LEADER | QUORUM_REPLICA, true },
 	{ "read-only", PRIMARY | STANDBY_LEADER | REPLICA, true },
 	{ "health", RUNNING, true },
 	{ "/async", ASYNC_REPLICA, true },
 	{ "/sync", SYNC_REPLICA, true },
+	{ "/quorum", QUORUM_REPLICA, true },
 };
 
 /* "1048576", "16MB", "1.5 GB".  False: it is no size; Patroni ignores such a parameter. */
@@ -67,7 +70,8 @@ static bool is_usable_replica(const struct check *check, const struct facts *fac
 
 static unsigned roles_of(const struct check *check, const struct facts *facts)
 {
-	unsigned replica = facts->is_synchronous ? SYNC_REPLICA : ASYNC_REPLICA;
+	unsigned replica = (facts->is_in_quorum ? QUORUM_REPLICA : ASYNC_REPLICA) |
+			   (facts->is_synchronous ? SYNC_REPLICA : 0);
 
 	if (!facts->is_member)
 		return 0;

@@ -11,7 +11,8 @@ struct facts {
 	bool leads;	     /* it is the standby leader of a database that follows another one */
 	bool is_replica;     /* it follows a primary, and is not sick */
 	bool serves_readers; /* the cluster would send it readers */
-	bool is_synchronous; /* commits may wait for it */
+	bool is_in_quorum;   /* commits may wait for it */
+	bool is_synchronous; /* each commit does */
 	uint64_t lag_bytes;
 };
 

@@ -13,7 +13,7 @@
 
 static const struct facts nodes[] = {
 	{ RUNS, .is_primary = true },
-	{ REPLICA, .serves_readers = true, .is_synchronous = true },
+	{ REPLICA, .serves_readers = true, .is_in_quorum = true, .is_synchronous = true },
 	{ REPLICA, .serves_readers = true, .lag_bytes = 1 << 20 },
 	{ REPLICA, .lag_bytes = 1 << 30 }, /* beyond Max_reader_lag */
 	{ RUNS },			   /* it catches up */
@@ -46,6 +46,8 @@ static const struct {
 	{ { "/read-only" }, "yyy----" },
 	{ { "/read-only", "1kB" }, "yy-----" },
 	{ { "/read-only-sync" }, "yy-----" },
+	{ { "/read-only-quorum" }, "yy-----" },
+	{ { "/quorum" }, "-y-----" },
 	{ { "/sync" }, "-y-----" },
 	{ { "/synchronous" }, "-y-----" },
 	{ { "/async" }, "--y----" },
@@ -76,8 +78,8 @@ static void test_paths(void **state)
 
 static void test_standby_leader(void **state)
 {
-	static const char *const passing[] = { "/standby-leader", "/standby_leader", "/leader", "/read-only",
-					       "/health" };
+	static const char *const passing[] = { "/standby-leader", "/standby_leader",   "/leader",
+					       "/read-only",	  "/read-only-quorum", "/health" };
 	const struct facts leader = { RUNS, .leads = true };
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
@@ -86,10 +88,22 @@ static void test_standby_leader(void **state)
 					 strstr(rows[i].check.path, "ness"));
 }
 
+static void test_a_replica_that_may_lack_a_commit(void **state)
+{
+	static const char *const passing[] = { "/quorum", "/read-only-quorum", "/replica", "/read-only",
+					       "/health", "/readiness",	       "/liveness" };
+	const struct facts replica = { REPLICA, .serves_readers = true, .is_in_quorum = true };
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		assert_int_equal(check_status(&(struct check){ rows[i].check.path }, &replica) == STATUS_OK,
+				 IS_ONE_OF(rows[i].check.path, passing));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(test_paths),
-					    cmocka_unit_test(test_standby_leader) };
+					    cmocka_unit_test(test_standby_leader),
+					    cmocka_unit_test(test_a_replica_that_may_lack_a_commit) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
