@@ -22,6 +22,8 @@ Only the president runs the program. The other members keep each event until the
 delivers the rest; the event that was under way may arrive twice. If no confirmation comes within 15 s, the next member tries. Each node tries three
 times, a minute apart, and meanwhile goes on with later events.
 
+Each problem of the status that lasts a minute gives an event of the kind *problem*, and another one when it ends. Work that is under way gives one after 6 hours.
+
 At most 10000 events wait for a program, in memory. If a node drops events or gives them up, the program gets an event of the kind *missed* as soon as it
 works again. A cluster that stops as a whole cannot report that: watch it from outside, too.
 

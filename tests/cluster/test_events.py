@@ -115,6 +115,19 @@ def test_unsafe_programs_are_refused(cluster):
         until(lambda: cure in cluster.log("node1"))
 
 
+@pytest.mark.long
+@pytest.mark.timeout(240)
+def test_a_problem_that_lasts_is_an_alert(cluster):
+    def told():
+        return [(e["severity"], e["text"]) for node in cluster.nodes() for e in events(cluster, node, "/var/alerts", kind="problem", group="web-rg")]
+    install(cluster, "lasting", RECORDER)
+    do(cluster, "clrg suspend web-rg")
+    until(told, 90)
+    do(cluster, "clrg resume web-rg")
+    until(lambda: len(told()) > 1)
+    assert told() == [("warning", "web-rg would not fail over"), ("notice", "no longer a problem: web-rg would not fail over")]
+
+
 def test_no_other_node_can_take_a_group(cluster):
     """A group that follows another one is not at risk, although it may not start elsewhere now."""
     do(cluster, "clrg create -p RG_affinities=++web-rg with-rg")

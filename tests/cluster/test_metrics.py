@@ -28,8 +28,26 @@ FAULTS = [
     ("NodeOutOfContact", 'stale reason="parked"', "0x30", "1x30"),
     ("LeaseLow", "lease_slack_seconds", "0.27x30", "0.27x15 0.03 0.27x15"),
     (None, "takeover_time_seconds", "0.34x30", "0.3x30"),
-    ("GroupFlapping", "group_last_gap_seconds", "1 2x30", "1 2 1 2x30"),
+    ("GroupFlapping", "group_interruptions_total", "0 1 2x30", "0 1 2 3x30"),
+    (None, "group_last_gap_seconds", "1x30", "1 2 1 2x30"),         # planned moves
+    ("DatabaseUnprotected", "database_protected", "1x17 0x3 1x10", "0x30"),
+    (None, 'database_role node="r",role="replica"', "1x30", "1x30"),
+    ("DatabaseInstanceNotReady", 'database_ready node="r"', "1x30", "0x30"),
+    ("DatabaseReplicaLags", 'database_lag_seconds node="r"', "9x30", "400x30"),
+    (None, 'database_role node="new",role="catching_up"', "1x30", "1x30"),
+    (None, 'database_ready node="new"', "1x30", "0x30"),
+    (None, 'database_lag_seconds node="new"', "9x30", "400x30"),
+    ("DatabasePeerDown", "database_peer_streams", "1x30", "0x30"),
+    ("DatabaseSlotUnsafe", "database_slots_unsafe", "0x30", "1x30"),
+    ("ArchiveFailing", "database_archive_ok", "1x30", "0x30"),
+    ("ArchiveForeign", "database_archive_foreign", "0x30", "1x30"),
+    ("BackupOld", "database_backup_timestamp_seconds", "-90000x30", "-180000x30"),
+    ("BackupUntried", "database_backup_untried", "1x30", "1x1500"),
+    ("Outage", 'problem level="down"', "1 stale", "1x30"),
+    ("Risk", 'problem level="risk"', "1 stale", "1x30"),
+    ("WorkDoesNotEnd", 'problem level="motion"', "1x30", "1x1500"),
 ]
+SLOW_ALERTS = ("BackupUntried", "WorkDoesNotEnd")
 
 
 def promtool(*args, text=None):
@@ -58,7 +76,7 @@ def test_each_fault_gives_its_alert_and_no_other(tmp_path):
         count = 2 if alert in ("LeaseLow", "NodeOutOfContact") else 1         # each node has its own lease
         firing = [{"labels": f'{{alertname="Parhelion{alert}"}}', "value": count}] if alert else []
         return {"name": str(changed), "interval": "1m", "input_series": series,
-                "promql_expr_test": [{"expr": 'count by (alertname) (ALERTS{alertstate="firing"})', "eval_time": "20m",
+                "promql_expr_test": [{"expr": 'count by (alertname) (ALERTS{alertstate="firing"})', "eval_time": "25h" if alert in SLOW_ALERTS else "20m",
                                       "exp_samples": firing}]}
 
     assert {alert for alert, *_ in FAULTS if alert} == set(re.findall(r"alert: Parhelion(\w+)", RULES.read_text()))
@@ -90,8 +108,9 @@ def test_metrics_after_a_failover(manager):
         text = session.open("GET", "/metrics", headers=token).read().decode()
     promtool("check", "metrics", text=text)
     value = {series: float(number) for series, number in re.findall(r"(?m)^(\w.*) (\S+)$", text)}
-    assert used_metrics() - {series.partition("{")[0] for series in value} == {
+    assert {name for name in used_metrics() if "_database_" not in name} - {series.partition("{")[0] for series in value} == {
         "parhelion_disk_path_up", "parhelion_quorum_device_up", "parhelion_filesystem_low"}
     assert 0 < value["parhelion_lease_slack_seconds"] < value["parhelion_takeover_time_seconds"] < value['parhelion_group_last_gap_seconds{group="web-rg"}']
+    assert value['parhelion_group_interruptions_total{group="web-rg"}'] == value['parhelion_problem{group="",level="risk",node="node1"}'] == 1
     assert value['parhelion_method_duration_seconds_count{method="Start"}'] == 4
     assert value['ha_cluster_corosync_quorum_votes{type="total_votes"}'] == 2

@@ -153,6 +153,7 @@ struct keeper {
 	struct replica_state replica;
 	struct holder holder;
 	struct status status, told;
+	int64_t waiting_ms; /* since when its role is INSTANCE_WAITING; 0: it is not */
 	int64_t told_ms, differs_ms, chores_ms, hurry_until_ms;
 
 	/* This step: */

@@ -43,6 +43,7 @@ static const struct member {
 	{ MEMBER(lag_bytes), URGENCY_NUMBERS },
 	{ MEMBER(lag_seconds), URGENCY_NUMBERS },
 	{ MEMBER(copied_percent), URGENCY_NUMBERS },
+	{ MEMBER(routine), URGENCY_SETTLED, yes },
 	{ MEMBER(starting), URGENCY_NOW, yes },
 	{ MEMBER(peer), URGENCY_NOW, links },
 	{ MEMBER(ready), URGENCY_NOW, said },

@@ -66,6 +66,7 @@ struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): gr
 	struct figure term, timeline;
 	struct figure configured; /* generation of the properties that the server has */
 	bool restart;
+	bool routine; /* it is degraded only by work that ends by itself, such as a copy */
 	char obstacle[REPORT_TEXT_BYTES], access[17];
 
 	/* Before the first election: */

@@ -6,10 +6,11 @@
 #define NUMBERS_MS	  5000
 #define SETTLE_MS	  1500
 #define PROGRESS_MS	  1000
-#define READERS_MS	  3000 /* a replica without a primary serves readers so long */
-#define HOPELESS_FAILURES 2    /* of a job; then the next try is no progress */
-#define FIRST_LOG_MS	  8000 /* a new standby leader may be without its peer so long */
-#define ARRIVAL_MS	  1000 /* then the view has the last report */
+#define READERS_MS	  3000	/* a replica without a primary serves readers so long */
+#define HOPELESS_FAILURES 2	/* of a job; then the next try is no progress */
+#define FIRST_LOG_MS	  8000	/* a new standby leader may be without its peer so long */
+#define WAITING_MS	  30000 /* for a start or a change of the primary; a longer wait is no routine */
+#define ARRIVAL_MS	  1000	/* then the view has the last report */
 
 #define SET_TEXT(member, text) text_printf(member, sizeof(member), "%s", text)
 
@@ -23,6 +24,7 @@ static void add_problem(struct status *s, const char *problem)
 	if (!*problem)
 		return;
 	buf_printf(&s->text, "; %s", problem);
+	s->report.routine = false;
 	if (s->level == LEVEL_OK)
 		s->level = LEVEL_DEGRADED;
 }
@@ -257,6 +259,23 @@ static void report_any(const struct keeper *k, const struct findings *found, str
 	report->old_copy = upgrade_has_old_copy(k) ? k->view.upgrade.from : 0;
 }
 
+static bool is_routine(const struct keeper *k, enum instance_role role)
+{
+	switch (role) {
+	case INSTANCE_CREATING:
+	case INSTANCE_COPYING:
+	case INSTANCE_REWINDING:
+	case INSTANCE_UPGRADING:
+		return true;
+	case INSTANCE_CATCHING_UP:
+		return !upstream_is_stalled(k);
+	case INSTANCE_WAITING:
+		return k->now_ms - k->waiting_ms < WAITING_MS;
+	default:
+		return false;
+	}
+}
+
 static void describe(struct keeper *k, struct status *s)
 {
 	struct findings found;
@@ -275,6 +294,8 @@ static void describe(struct keeper *k, struct status *s)
 		of_leader(k, s);
 	else
 		of_replica(k, s);
+	k->waiting_ms = s->report.role == INSTANCE_WAITING ? k->waiting_ms ?: k->now_ms : 0;
+	s->report.routine = s->level == LEVEL_DEGRADED && is_routine(k, s->report.role);
 	finding_add(found.problem, "%s", k->event->details.problem);
 	add_problem(s, found.problem);
 	if (s->report.restart)

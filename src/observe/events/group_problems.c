@@ -1,6 +1,7 @@
 /* The problems of a group and its resources.  Pure. */
 #include "observe/events/checks.h"
 #include "observe/events/problem_search.h"
+#include "observe/events/routine.h"
 
 #define RESUME "Resume it when the maintenance is done."
 
@@ -94,6 +95,11 @@ static bool check_resource(struct search *s, const struct group_status *group,
 		p.title = text(s, "It is not known whether %s of %s serves", r, g);
 		p.detail = text(s, "The cluster leaves it running on %s.", node);
 		p.cure = "Remove the cause. The status then corrects itself.";
+	} else if (settled && resource_runs_on(on) && resource_does_routine_work(on)) {
+		level = MOTION;
+		p.title = text(s, "%s of %s is not ready yet on %s", r, g, node);
+		p.detail = "The cluster is preparing that instance.";
+		p.cure = NO_ACTION;
 	} else if (settled && resource_runs_on(on) &&
 		   (streq(on->status, "FAULTED") || streq(on->status, "DEGRADED"))) {
 		level = streq(on->status, "FAULTED") ? level : RISK;

@@ -1,4 +1,4 @@
-events = static_library('events', 'alert_queue.c', 'changes.c', 'checks.c', 'databases.c', 'feed.c', 'group_problems.c', 'last_panic.c', 'metrics.c', 'problems.c', 'replica.c', 'status.c', 'patience_text.c', 'takeover.c', 'timer_warning.c', 'undeclared.c',
+events = static_library('events', 'alert_queue.c', 'changes.c', 'checks.c', 'databases.c', 'feed.c', 'group_problems.c', 'last_panic.c', 'lasting.c', 'metrics.c', 'problems.c', 'replica.c', 'status.c', 'patience_text.c', 'takeover.c', 'timer_warning.c', 'undeclared.c',
   include_directories: inc, dependencies: base_dep)
 events_dep = declare_dependency(link_with: events, dependencies: [mount_dep, database_core_dep])
 

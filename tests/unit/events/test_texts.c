@@ -27,6 +27,7 @@ static const char healthy[] =
 #define OFFLINE WEB "nodes.0.state=OFFLINE|"
 #define DOWN(i) "nodes." i ".member=false|nodes." i ".state=DOWN|"
 #define N1_LOST "nodes.0.member=false|nodes.0.state=LOST|"
+#define ROUTINE APP "status=DEGRADED|" APP "values={\"elected_by\":\"role\",\"routine\":\"yes\"}"
 #define CUT(i)  "paths." i ".status=Path faulted|"
 
 /* edits: PATH=VALUE|...  says: a part of the problems.  metric: a part of the metrics. */
@@ -54,6 +55,8 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	{ WEB "nodes.0.state=ERROR_STOP_FAILED|" APP "state=STOP_FAILED", "info: resource app failed to stop on n1|error: web failed to stop on n1",
 	  "down: web failed to stop on n1", "[\"clresource\",\"clear\",\"-n\",\"n1\",\"app\"]", "status=\"blocked\"} 1\n" },
 	{ APP "status=DEGRADED|" APP "message=slow", "warning: resource app is degraded on n1", "risk: app of web is degraded", "slow", "DEGRADED" },
+	{ ROUTINE, "info: resource app is degraded on n1", "motion: app of web is not ready yet on n1", "No action",
+	  "parhelion_problem{group=\"web\",level=\"motion\",node=\"n1\"} 1\n" },
 	{ "explain.web.nodes.1.no_takeover=node is on standby", "", "risk: No other node can take web",
 	  "If n1 fails, it is down. Not n2: node is on standby.", "parhelion_group_spare_nodes{group=\"web\"} 0\n" },
 	{ "explain.web.nodes.1.no_takeover=2 failed starts within Pingpong_interval", "", "risk: No other node can take web",
@@ -239,6 +242,8 @@ static void test_all_clear(void **unused)
 		{ { APP "status=DEGRADED" }, "notice: resource app works on n1" },
 		{ { APP "status=FAULTED", APP "status=UNKNOWN" }, "notice: resource app works on n1" },
 		{ { APP "status=FAULTED", APP "state=ONLINE_NOT_MONITORED" }, "notice: resource app is online on n1" },
+		{ { ROUTINE }, "info: resource app works on n1" },
+		{ { ROUTINE, APP "status=DEGRADED" }, "notice: resource app works on n1" },
 		{ { APP "status=UNKNOWN" }, "info: resource app works on n1" },
 		{ { APP "state=STOPPING", APP "state=OFFLINE", APP "state=STARTING" },
 		  "info: resource app is online on n1|notice: web runs again on n1, after 3.00 s" },

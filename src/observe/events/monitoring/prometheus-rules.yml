@@ -90,8 +90,98 @@ groups:
           summary: "{{ $labels.instance }} has nearly lost its lease"
           description: "A node without a lease parks or panics. Look for pauses of the machine or the interconnect, or raise takeover_time."
       - alert: ParhelionGroupFlapping
-        expr: max by (job, group) (changes(parhelion_group_last_gap_seconds[1h])) >= 3
+        expr: max by (job, group) (increase(parhelion_group_interruptions_total[1h])) >= 3
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.group }} was interrupted several times within an hour"
           description: "cluster timeline -g {{ $labels.group }} gives the reasons."
+      - alert: ParhelionDatabaseUnprotected
+        expr: max by (job, database) (parhelion_database_protected) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "No replica of {{ $labels.database }} can take over"
+          description: "cluster database status {{ $labels.database }} gives the reason."
+      - alert: ParhelionDatabaseInstanceNotReady
+        expr: >-
+          max by (job, database, node) (parhelion_database_ready) == 0
+          and on (job, database, node) parhelion_database_role{role=~"primary|standby_leader|replica|waiting"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }} fails its checks on {{ $labels.node }}"
+          description: "cluster database status {{ $labels.database }} gives the reason."
+      - alert: ParhelionDatabaseReplicaLags
+        expr: >-
+          max by (job, database, node) (parhelion_database_lag_seconds) > 300
+          and on (job, database, node) parhelion_database_role{role=~"standby_leader|replica"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }} on {{ $labels.node }} is more than 5 minutes behind"
+          description: "A failover to it takes longer. Look for a slow disk, or a long query on that replica."
+      - alert: ParhelionDatabasePeerDown
+        expr: max by (job, database) (parhelion_database_peer_streams) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }} does not replicate with its peer"
+          description: "Run cluster database status {{ $labels.database }} on both sides."
+      - alert: ParhelionDatabaseSlotUnsafe
+        expr: max by (job, database) (parhelion_database_slots_unsafe) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A replication slot of {{ $labels.database }} is lost, or might not survive a failover"
+          description: "cluster database slots {{ $labels.database }} lists them."
+      - alert: ParhelionArchiveFailing
+        expr: max by (job, database) (parhelion_database_archive_ok) == 0 unless on (job, database) parhelion_database_archive_foreign == 1
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.database }} does not archive its log"
+          description: "A restore would lack the latest commits. cluster database status {{ $labels.database }} gives the reason."
+      - alert: ParhelionArchiveForeign
+        expr: max by (job, database) (parhelion_database_archive_foreign) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }} takes no backups, because another cluster owns its repository"
+          description: "cluster database status {{ $labels.database }} gives the cure."
+      # Twice the default Backup_interval.  Change it together with that property.
+      - alert: ParhelionBackupOld
+        expr: time() - max by (job, database) (parhelion_database_backup_timestamp_seconds) > 2 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last good backup of {{ $labels.database }} is {{ $value | humanizeDuration }} old"
+          description: "cluster database status {{ $labels.database }} gives the reason."
+      - alert: ParhelionBackupUntried
+        expr: max by (job, database) (parhelion_database_backup_untried) == 1
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "The last full backup of {{ $labels.database }} has not been restored on trial"
+          description: "cluster database status {{ $labels.database }} gives the reason. Then run cluster database verify {{ $labels.database }}."
+      # These three cover every problem of the status, also those that have a rule above.
+      - alert: ParhelionOutage
+        expr: max by (job, group, node) (parhelion_problem{level="down"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Something is down in cluster {{ $labels.job }}{{ with $labels.group }}, group {{ . }}{{ end }}{{ with $labels.node }}, node {{ . }}{{ end }}"
+          description: "cluster status --short gives the reason and the cure."
+      - alert: ParhelionRisk
+        expr: max by (job, group, node) (parhelion_problem{level="risk"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Something is at risk in cluster {{ $labels.job }}{{ with $labels.group }}, group {{ . }}{{ end }}{{ with $labels.node }}, node {{ . }}{{ end }}"
+          description: "cluster status --short gives the reason and the cure."
+      - alert: ParhelionWorkDoesNotEnd
+        expr: max by (job, group, node) (parhelion_problem{level="motion"})
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "Routine work has lasted 6 hours in cluster {{ $labels.job }}{{ with $labels.group }}, group {{ . }}{{ end }}{{ with $labels.node }}, node {{ . }}{{ end }}"
+          description: "cluster status --short gives the reason and the cure."
