@@ -172,7 +172,7 @@ def test_hints_to_a_public_address_do_not_count(cluster):
         return f"dport {port} counter packets 0 " not in cluster.lab.sh("node1", "nft list ruleset")
     cluster.lab.exec("node1", "nft", "-f", "-", input="""flush ruleset; table ip t { chain c {
         type filter hook output priority 0; tcp dport 1 counter drop; tcp dport 2 counter drop; }; }""")
-    cluster.lab.exec("node2", "/usr/bin/python3", "-c", TELL_ORPHANS, "node1", "clusternode1-priv")
+    cluster.lab.exec("node2", "/usr/bin/python3", "-c", TELL_ORPHANS, "node1", "172.16.193.1")
     cluster.wait_for(lambda _: is_woken(2), why="a segment")
     assert not is_woken(1)
 
