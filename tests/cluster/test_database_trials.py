@@ -160,13 +160,21 @@ def events_keep_their_definer_and_status(db):
     await_sound(db)
 
 
+def a_loaded_dump_is_replayed(db):
+    """It drops a table that the applier needs."""
+    db.lab.sh(db.settle(), "mariadb-dump --all-databases >/root/dump; mariadb </root/dump")
+    mark(db, 11)
+    assert restore_aside(db, "select max(n) from shop.numbers", "--to", "latest")[0] == ["11"]
+
+
 BOTH = (a_full_backup_is_tried_by_itself, a_trial_is_confined_and_can_be_cancelled,
         a_trial_gives_way_to_a_restore, without_room_there_is_no_trial_and_the_proved_backup_stays,
         a_restore_takes_the_backup_that_is_named, backups_can_be_encrypted)
 
 TestPg = suite(f"pg{HOST_VERSION}", False, *BOTH, a_database_that_was_dropped_next_comes_back,
                a_backup_with_a_bad_page_pushes_out_no_sound_one, nodes=2)
-TestMaria = suite("maria", False, *BOTH, events_keep_their_definer_and_status, nodes=2)
+TestMaria = suite("maria", False, *BOTH, events_keep_their_definer_and_status, a_loaded_dump_is_replayed,
+                  nodes=2)
 TestMariaS3 = suite("maria", True, backups_can_be_encrypted, nodes=2)
 
 

@@ -137,6 +137,17 @@ int recovery_server_stop(struct recovery_server *server, struct err *err)
 	return end_by(server, SIGTERM) ? explain_end(server, err) : 0;
 }
 
+/* It gets one more try at each position, as on a replica. */
+static int restart_applier(struct recovery_server *server, MYSQL_RES *status, uint64_t *failed_at,
+			   struct err *err)
+{
+	if (*failed_at == maria_number(status, "Relay_Log_Pos"))
+		return err_set(err, -EIO, "the binlog cannot be applied: %s",
+			       maria_text(status, "Last_SQL_Error"));
+	*failed_at = maria_number(status, "Relay_Log_Pos");
+	return recovery_server_ask(server, MARIA_MAKE_SLAVE_POS "start slave sql_thread", NULL, err);
+}
+
 /* A MEMORY table is empty in a backup, so its rows cannot be found.  The server adds an empty file to the
  * relay log; the applier is done when it has come to that. */
 int recovery_server_apply(struct recovery_server *server, struct err *err)
@@ -148,21 +159,20 @@ int recovery_server_apply(struct recovery_server *server, struct err *err)
 		"change master to master_host = 'none', master_use_gtid = no, relay_log_file = '" RELAY_FILE
 		"', relay_log_pos = 4;"
 		"start slave sql_thread";
+	static const char end[] =
+		"stop slave; reset slave all;" MARIA_MAKE_SLAVE_POS "set global gtid_slave_pos = ''";
 	int r = recovery_server_ask(server, begin, NULL, err);
+	uint64_t failed_at = 0;
 
 	for (bool is_done = false; r == 0 && !is_done; (void)poll(NULL, 0, LOOK_MS)) {
 		_cleanup_rows_ MYSQL_RES *status = NULL;
 
 		r = recovery_server_ask(server, "show slave status", &status, err);
 		if (r == 0 && !streq(maria_text(status, "Slave_SQL_Running"), "Yes"))
-			return err_set(err, -EIO, "the binlog cannot be applied: %s",
-				       maria_text(status, "Last_SQL_Error"));
+			r = restart_applier(server, status, &failed_at, err);
 		is_done = r == 0 && !streq(maria_text(status, "Relay_Log_File"), RELAY_FILE);
 	}
-	return r
-		       ?: recovery_server_ask(server,
-					      "stop slave; reset slave all; set global gtid_slave_pos = ''",
-					      NULL, err);
+	return r ?: recovery_server_ask(server, end, NULL, err);
 }
 
 /* ---- the checks ---- */
