@@ -156,11 +156,12 @@ int place_make_mark(const struct repository *repo, struct err *err)
 	return r == -EEXIST ? 0 : r;
 }
 
-/* The retention would delete them. */
+/* The retention would delete them.  A new follower will get the identity of its peer. */
 int place_refuse_strangers(struct instance *in, const struct backups *backups, struct err *err)
 {
 	struct data_facts facts = { 0 };
-	bool is_new = in->m->create && *method_str(in->m, "First_node", "");
+	bool is_new = in->m->create && *method_str(in->m, "First_node", "") &&
+		      (backup_is_active(in) || in->level < LEDGER_LEVEL);
 
 	if (!backups->n || in->db->inspect(in, &facts, NULL) < 0 ||
 	    (!*facts.identity && (!is_new || method_bool(in->m, "Adopt", false))))
