@@ -4,8 +4,8 @@ import shlex
 
 import pytest
 from backup_lab import KEY_ID, S3_HOST, S3_PORT, SECRET
-from backup_suite import (ask_archiver, await_sound, backups, command, database_in_lab, flush, mark,
-                          restore_aside, rows)
+from backup_suite import (ask_archiver, await_sound, backup_status, backups, command, database_in_lab, flush,
+                          mark, restore_aside, rows)
 from database_lab import HOST_VERSION, until
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(480)]
@@ -83,7 +83,6 @@ OF_BACKUP = {
     "data cut": lambda r: r.change(CUT, r.data[0]),
     "data rotten": lambda r: r.change(ROT, r.data[0]),
     "data empty": lambda r: r.change(": >f", r.data[0]),
-    "manifest garbled": lambda r: r.change(GARBLE, *r.manifests),
 }
 OF_ARCHIVE = {
     "log cut": lambda r: r.change(CUT, r.log),
@@ -108,26 +107,46 @@ def repository(made):
 
 
 def check_report(repository):
+    """The status names the backup, unless a new one has made up for a gap."""
     db, label = repository.db, repository.newest
+    before = backup_status(db)["last_backup_at"]
     assert label in command(db, "verify", ok=False)
     until(lambda: label in db.cluster.cmd("node1", "cluster", "status").stdout or
-          backups(db)[-1]["label"] > label, db.story)
+          (backup_status(db)["last_backup_at"] or 0) > before, db.story)
+
+
+def check_fallback(repository):
+    db = repository.db
+    found, said = restore_aside(db, f"select n from {db.table} order by n", "--to", "latest")
+    assert list(map(int, found)) == ROWS and repository.older in said
+
+
+def check_refusal(db):
+    term = db.status()["election"]["term"]
+    said = command(db, "restore", "--to", "latest", "-y", ok=False)
+    assert db.status()["election"]["term"] == term and rows(db) == set(ROWS)
+    return said
+
+
+def test_a_garbled_manifest(repository):
+    """For MariaDB only this file tells whether the older backup is of the same lineage."""
+    repository.change(GARBLE, *repository.manifests)
+    if repository.db.engine == "mariadb":
+        assert "move it away" in check_refusal(repository.db)
+    else:
+        check_fallback(repository)
+    check_report(repository)
 
 
 @pytest.mark.parametrize("damage", OF_BACKUP)
 def test_the_older_backup_stands_in(repository, damage):
-    db = repository.db
     OF_BACKUP[damage](repository)
-    found, said = restore_aside(db, f"select n from {db.table} order by n", "--to", "latest")
-    assert list(map(int, found)) == ROWS and repository.older in said
+    check_fallback(repository)
     check_report(repository)
 
 
 @pytest.mark.parametrize("damage", OF_ARCHIVE)
 def test_a_restore_is_refused(repository, damage):
-    db = repository.db
-    term = db.status()["election"]["term"]
     OF_ARCHIVE[damage](repository)
-    command(db, "restore", "--to", "latest", "-y", ok=False)
-    assert db.status()["election"]["term"] == term and rows(db) == set(ROWS)
+    check_refusal(repository.db)
     check_report(repository)

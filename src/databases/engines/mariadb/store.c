@@ -89,8 +89,11 @@ static int read_history(struct repository *repo, const char *series, uint64_t ma
 			struct err *err)
 {
 	_cleanup_free_ char *path = history_path(series, major);
+	int r = STORE(repo, ret, err, "print", path);
 
-	return STORE(repo, ret, err, "print", path);
+	return r < 0 ? err_prefix(err, r, "cannot read %s; if it is damaged, delete it, and take a backup",
+				  path)
+		     : 0;
 }
 
 static int write_history(struct repository *repo, const struct source *source, struct err *err)
