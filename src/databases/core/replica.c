@@ -43,6 +43,13 @@ void replica_leave(struct keeper *k)
 	keeper_chain(k, replica_disconnect, keeper_note_trouble);
 }
 
+/* -EALREADY: the server is still starting, as after a copy.  upstream.c has it try again. */
+static void followed(struct keeper *k)
+{
+	if (k->err.code != -EALREADY)
+		keeper_note_trouble(k);
+}
+
 /* The state stays after a failure, so that the next election disconnects. */
 void replica_follow(struct keeper *k, uint32_t node)
 {
@@ -56,7 +63,7 @@ void replica_follow(struct keeper *k, uint32_t node)
 	k->replica.look.flushed = 0;
 	k->replica.receiver = 0;
 	k->replica.has_asked_again = false;
-	ORDER(k, keeper_note_trouble, DO_FOLLOW, .node = node);
+	ORDER(k, followed, DO_FOLLOW, .node = node);
 }
 
 /* By its answer in the election, the log of this node is a part of the winner's.  Rule 10 is the exception.

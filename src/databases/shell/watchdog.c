@@ -52,7 +52,7 @@ static void publish_obstacle(const struct watchdog *w, struct instance_report *r
 	_cleanup_json_ json_t *values = NULL;
 
 	report->ready = SAID_NO;
-	report->routine = false;
+	report->routine = level == SCHA_RSSTATUS_DEGRADED && report->serves != READERS_LAST;
 	text_printf(report->obstacle, sizeof report->obstacle, "%s", why);
 	text_printf(report->elected_by, sizeof report->elected_by, "%s", w->role);
 	if (report->serves != READERS_LAST)

@@ -64,11 +64,14 @@ static int receive(struct instance *in, bool acknowledges, struct err *err)
 /* A replica that has just become complete is connected already; its next look tells the primary. */
 int maria_follow(struct instance *in, uint32_t primary, struct err *err)
 {
+	int r;
+
 	if (maria.upstream == primary)
 		return 0;
 	maria.upstream = primary;
 	maria.row_ms = maria.leave_ms = 0;
-	return receive(in, false, err);
+	r = receive(in, false, err);
+	return r == -EIO && !maria.own ? err_set(err, -EALREADY, "the server is starting") : r;
 }
 
 /* A lock or read_only on the primary stops the write.  But then its log stands still, and a sign will do. */
