@@ -38,9 +38,7 @@ static int connect_host(const char *host, int silence_s, struct err *err)
 	for (const struct addrinfo *a = list; a && fd < 0; a = a->ai_next)
 		fd = connect_to(a, silence_s);
 	freeaddrinfo(list);
-	return fd < 0 ? err_set(err, fd, "cannot connect to %s, TCP port %d: %s", host, PORT_PMFD,
-				strerror(-fd))
-		      : fd;
+	return fd < 0 ? err_set(err, fd, "cannot connect to %s, TCP port %d: %s", host, PORT_PMFD, strerror(-fd)) : fd;
 }
 
 /* Reads until the other side closes the connection. */
@@ -59,12 +57,11 @@ static int read_answer(int fd, struct buf *answer)
 
 static int refused(const char *host, struct err *err)
 {
-	return err_set(err, -EACCES, "%s refuses to answer this node: its file %s is different", host,
-		       PMF_KEY_FILE);
+	return err_set(err, -EACCES, "%s refuses to answer this node: its file %s is different", host, PMF_KEY_FILE);
 }
 
-static int take_answer(int fd, const char *host, const struct pmf_question *question,
-		       const struct pmf_key *key, json_t **ret, struct err *err)
+static int take_answer(int fd, const char *host, const struct pmf_question *question, const struct pmf_key *key, json_t **ret,
+		       struct err *err)
 {
 	_cleanup_(buf_done) struct buf answer = { 0 };
 	const char *text;
@@ -78,15 +75,12 @@ static int take_answer(int fd, const char *host, const struct pmf_question *ques
 	text = answer.s + PMF_PROOF_BYTES;
 	len = answer.len - PMF_PROOF_BYTES;
 	if (!pmf_answer_is_genuine(question, key, text, len, (unsigned char *)answer.s))
-		return err_set(err, -EACCES,
-			       "the answer does not come from a node of this cluster: %s has another key",
-			       host);
+		return err_set(err, -EACCES, "the answer does not come from a node of this cluster: %s has another key", host);
 	*ret = json_loadb(text, len, 0, NULL);
 	return *ret ? 0 : err_set(err, -EPROTO, "the answer of %s is not JSON", host);
 }
 
-int pmf_ask(const char *host, struct pmf_question *question, const struct pmf_key *key, int silence_s,
-	    json_t **ret, struct err *err)
+int pmf_ask(const char *host, struct pmf_question *question, const struct pmf_key *key, int silence_s, json_t **ret, struct err *err)
 {
 	unsigned char challenge[PMF_PROOF_BYTES];
 	_cleanup_(tunnel_end) pid_t tunnel = 0;
@@ -98,14 +92,12 @@ int pmf_ask(const char *host, struct pmf_question *question, const struct pmf_ke
 	if (fd < 0)
 		return fd;
 	if (recv(fd, challenge, sizeof challenge, MSG_WAITALL) != sizeof challenge)
-		return err_set(err, -ETIMEDOUT, "%s, TCP port %d, does not answer as a process monitor", host,
-			       PORT_PMFD);
+		return err_set(err, -ETIMEDOUT, "%s, TCP port %d, does not answer as a process monitor", host, PORT_PMFD);
 	tunnel = tunnel_connect(&fd, key);
 	if (tunnel == -EACCES)
 		return refused(host, err);
 	if (tunnel < 0)
-		return err_set(err, tunnel, "%s cannot start TLS with %s: %s", TUNNEL_PROGRAM, host,
-			       strerror(-tunnel));
+		return err_set(err, tunnel, "%s cannot start TLS with %s: %s", TUNNEL_PROGRAM, host, strerror(-tunnel));
 	pmf_question_sign(question, key, challenge);
 	if (send(fd, question, sizeof *question, MSG_NOSIGNAL) != sizeof *question)
 		return err_set(err, -EPIPE, "cannot ask %s: %s", host, strerror(errno));

@@ -1,12 +1,9 @@
-/* Life of a client (visitor): accepted -> gets a challenge -> sends its question -> the proof is valid: gets
- * the answer, connection closed.
+/* Life of a client (visitor): accepted -> gets a challenge -> sends its question -> the proof is valid: gets the answer, connection closed.
  *
- * A client without a valid proof gets no answer, and its connection stays open until the timeout.  So clients
- * without the key cost pmfd at most VISITORS_MAX connections and VISITORS_MAX checks of a proof in
- * QUESTION_MS, however fast they connect.
+ * A client without a valid proof gets no answer, and its connection stays open until the timeout.  So clients without the key cost pmfd at
+ * most VISITORS_MAX connections and VISITORS_MAX checks of a proof in QUESTION_MS, however fast they connect.
  *
- * A client that starts TLS gets a process for that (base/tunnel.h), within the same limits.  Question and
- * answer then pass through it. */
+ * A client that starts TLS gets a process for that (base/tunnel.h), within the same limits.  Question and answer then pass through it. */
 #include "node/pmfd/remote.h"
 
 #include <errno.h>
@@ -22,34 +19,34 @@
 #include "base/tunnel.h"
 #include "node/pmfd/spawn.h"
 
-#define VISITORS_MAX 16 /* at a time; further ones wait in the backlog */
-#define BACKLOG	     16
-#define QUESTION_MS  2000  /* time for the question */
-#define ANSWER_MS    10000 /* time to read the answer */
+#define VISITORS_MAX 16                 /* at a time; further ones wait in the backlog */
+#define BACKLOG      16
+#define QUESTION_MS  2000               /* time for the question */
+#define ANSWER_MS    10000              /* time to read the answer */
 
 struct remote {
-	uv_tcp_t listener;
-	struct pmf *pmf;
-	size_t visitors;
-	bool one_waits; /* one client waits to be accepted; libuv stops listening until then */
+	uv_tcp_t       listener;
+	struct pmf    *pmf;
+	size_t         visitors;
+	bool           one_waits;       /* one client waits to be accepted; libuv stops listening until then */
 };
 
 struct visitor {
-	struct remote *remote;
-	uv_tcp_t tcp;
-	uv_pipe_t tunnel;
-	uv_stream_t *stream; /* one of these two */
-	uv_timer_t limit;
-	int handles;
-	unsigned char challenge[PMF_PROOF_BYTES], proof[PMF_PROOF_BYTES];
+	struct remote      *remote;
+	uv_tcp_t            tcp;
+	uv_pipe_t           tunnel;
+	uv_stream_t        *stream;     /* one of these two */
+	uv_timer_t          limit;
+	int                 handles;
+	unsigned char       challenge[PMF_PROOF_BYTES], proof[PMF_PROOF_BYTES];
 	struct pmf_question question;
-	size_t len; /* received bytes of the question */
-	char *text; /* the answer */
-	uv_write_t write;
-	uv_work_t reading; /* of the keys, then of a secret; counts as a handle */
+	size_t              len;        /* received bytes of the question */
+	char               *text;       /* the answer */
+	uv_write_t          write;
+	uv_work_t           reading;    /* of the keys, then of a secret; counts as a handle */
 	struct cluster_keys keys;
-	const struct pmf_key *key; /* the one of the question */
-	char secret[SECRET_LINE_MAX + 2];
+	const struct pmf_key *key;      /* the one of the question */
+	char                secret[SECRET_LINE_MAX + 2];
 };
 
 static void visitor_accept(struct remote *remote);
@@ -101,7 +98,7 @@ static void send_text(struct visitor *v)
 	parts[0] = uv_buf_init((char *)v->proof, sizeof v->proof);
 	parts[1] = uv_buf_init(v->text, (unsigned)strlen(v->text));
 	v->write.data = v;
-	(void)uv_timer_start(&v->limit, time_is_over, ANSWER_MS, 0); /* cannot fail */
+	(void)uv_timer_start(&v->limit, time_is_over, ANSWER_MS, 0);    /* cannot fail */
 	if (uv_write(&v->write, v->stream, parts, ARRAY_SIZE(parts), on_written) < 0)
 		visitor_close(v);
 }
@@ -133,18 +130,13 @@ static void answer_visitor(struct visitor *v)
 
 	if (streq(owner, SECRET_QUESTION)) {
 		v->handles++;
-		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_secret,
-				    on_secret_read); /* fails only without a callback */
+		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_secret, on_secret_read);    /* fails only without a callback */
 		return;
 	}
 	if (streq(owner, LOGOUT_QUESTION))
-		o = ju_pack("{s:b}", "logout",
-			    logout_list_add(v->question.tag) ==
-				    0); /* the list is in /run: no disk can block */
+		o = ju_pack("{s:b}", "logout", logout_list_add(v->question.tag) == 0);  /* the list is in /run: no disk can block */
 	else
-		o = ju_pack(
-			"{s:o}", "tags",
-			pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1));
+		o = ju_pack("{s:o}", "tags", pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1));
 	v->text = ju_dump(o);
 	send_text(v);
 }
@@ -154,7 +146,7 @@ static void read_keys(uv_work_t *work)
 {
 	struct visitor *v = work->data;
 
-	(void)cluster_keys_read(&v->keys, NULL); /* without a key no question is genuine */
+	(void)cluster_keys_read(&v->keys, NULL);        /* without a key no question is genuine */
 }
 
 static void on_keys_read(uv_work_t *work, int status)
@@ -178,16 +170,14 @@ static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
 
 static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf);
 
-/* The process ends with its sockets, and run.c reaps it.  After an error the visitor waits for its timeout.
- */
+/* The process ends with its sockets, and run.c reaps it.  After an error the visitor waits for its timeout. */
 static void start_tunnel(struct visitor *v)
 {
 	_cleanup_close_ int other = -1;
 	_cleanup_close_ int own = tunnel_prepare(&v->keys, true, &other);
 	int connection;
 
-	if (own < 0 || uv_fileno((uv_handle_t *)&v->tcp, &connection) < 0 ||
-	    uv_pipe_open(&v->tunnel, own) < 0)
+	if (own < 0 || uv_fileno((uv_handle_t *)&v->tcp, &connection) < 0 || uv_pipe_open(&v->tunnel, own) < 0)
 		return;
 	(void)TAKE_FD(own);
 	v->stream = (uv_stream_t *)&v->tunnel;
@@ -212,18 +202,16 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 
 	if (n > 0)
 		v->len += (size_t)n;
-	starts_tls =
-		stream == (uv_stream_t *)&v->tcp && v->len == PSK_START_BYTES && psk_starts_tls(&v->question);
+	starts_tls = stream == (uv_stream_t *)&v->tcp && v->len == PSK_START_BYTES && psk_starts_tls(&v->question);
 	if (n >= 0 && v->len < sizeof v->question && !starts_tls)
 		return;
-	(void)uv_read_stop(stream); /* always succeeds */
+	(void)uv_read_stop(stream);             /* always succeeds */
 	if (n < 0)
 		return;
 	v->handles++;
 	v->reading.data = v;
 	/* It fails only without a callback. */
-	(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_keys,
-			    starts_tls ? on_tunnel_keys_read : on_keys_read);
+	(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_keys, starts_tls ? on_tunnel_keys_read : on_keys_read);
 }
 
 static void visitor_accept(struct remote *remote)
@@ -268,7 +256,7 @@ static void remote_closed(uv_handle_t *handle)
 {
 	struct remote *remote = handle->data;
 
-	if (remote->visitors == 0) /* else not freed, which is fine: pmfd is exiting */
+	if (remote->visitors == 0)              /* else not freed, which is fine: pmfd is exiting */
 		free(remote);
 }
 
@@ -313,8 +301,7 @@ int remote_new(struct pmf *pmf, const char *address, struct remote **ret, struct
 	remote->pmf = pmf;
 	r = listen_on(remote, address ? address : any_address());
 	if (r < 0)
-		return err_set(err, r,
-			       "\"pmfadm -h\" cannot reach this node: cannot listen on %s, TCP port %d: %s",
+		return err_set(err, r, "\"pmfadm -h\" cannot reach this node: cannot listen on %s, TCP port %d: %s",
 			       address ? address : "all addresses", PORT_PMFD, strerror(-r));
 	*ret = remote;
 	return 0;

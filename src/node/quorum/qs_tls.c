@@ -10,7 +10,7 @@
 struct qs_credentials {
 	gnutls_psk_server_credentials_t server;
 	gnutls_psk_client_credentials_t client;
-	const struct qs_secrets *secrets; /* server */
+	const struct qs_secrets        *secrets;        /* server */
 };
 
 /* ---- the file ---- */
@@ -41,22 +41,19 @@ static int parse_key(const char *hex, struct qs_secret *s)
 	return 0;
 }
 
-static int parse_line(char *line, const char *path, size_t number, struct qs_secrets *secrets,
-		      struct err *err)
+static int parse_line(char *line, const char *path, size_t number, struct qs_secrets *secrets, struct err *err)
 {
-	char *colon = strrchr(line, ':'); /* the last one: the name of a cluster may contain colons */
+	char *colon = strrchr(line, ':');       /* the last one: the name of a cluster may contain colons */
 	struct qs_secret *s = &secrets->v[secrets->n];
 
 	if (secrets->n == QS_SECRETS_MAX)
 		return err_set(err, -EINVAL, "%s has more than %d secrets", path, QS_SECRETS_MAX);
 	if (!colon || colon == line || parse_key(colon + 1, s) < 0)
-		return err_set(err, -EINVAL,
-			       "%s:%zu: a line is CLUSTER:SECRET, the secret %d to %d bytes in hexadecimal",
-			       path, number, QS_SECRET_BYTES_MIN, QS_SECRET_BYTES_MAX);
+		return err_set(err, -EINVAL, "%s:%zu: a line is CLUSTER:SECRET, the secret %d to %d bytes in hexadecimal", path, number,
+			       QS_SECRET_BYTES_MIN, QS_SECRET_BYTES_MAX);
 	*colon = '\0';
 	if (qs_secrets_find(secrets, line))
-		return err_set(err, -EINVAL, "%s:%zu: there is a secret for this cluster already", path,
-			       number);
+		return err_set(err, -EINVAL, "%s:%zu: there is a secret for this cluster already", path, number);
 	s->cluster = xstrdup(line);
 	secrets->n++;
 	return 0;
@@ -64,8 +61,7 @@ static int parse_line(char *line, const char *path, size_t number, struct qs_sec
 
 static int parse_text(const char *text, const char *path, struct qs_secrets *secrets, struct err *err)
 {
-	FOR_TEXT_LINES(line, text)
-	{
+	FOR_TEXT_LINES(line, text) {
 		text_cut_comment(line.text);
 		if (parse_line(line.text, path, line.number, secrets, err) < 0)
 			return -EINVAL;
@@ -76,8 +72,7 @@ static int parse_text(const char *text, const char *path, struct qs_secrets *sec
 int qs_secrets_load(const char *path, struct qs_secrets *secrets, struct err *err)
 {
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-	_cleanup_free_ char *bytes = xcalloc(1, SECRET_FILE_MAX),
-			    *text = xcalloc(1, TEXT_DECODED_SIZE(SECRET_FILE_MAX));
+	_cleanup_free_ char *bytes = xcalloc(1, SECRET_FILE_MAX), *text = xcalloc(1, TEXT_DECODED_SIZE(SECRET_FILE_MAX));
 	ssize_t n;
 	int r;
 
@@ -89,8 +84,7 @@ int qs_secrets_load(const char *path, struct qs_secrets *secrets, struct err *er
 	n = read(fd, bytes, SECRET_FILE_MAX);
 	if (n < 0)
 		return err_set(err, -errno, "cannot read %s: %s", path, strerror(errno));
-	r = text_decode_into(bytes, (size_t)n, text, err) < 0 ? err_prefix(err, -EINVAL, "%s", path)
-							      : parse_text(text, path, secrets, err);
+	r = text_decode_into(bytes, (size_t)n, text, err) < 0 ? err_prefix(err, -EINVAL, "%s", path) : parse_text(text, path, secrets, err);
 	explicit_bzero(bytes, (size_t)n);
 	explicit_bzero(text, TEXT_DECODED_SIZE((size_t)n));
 	return r;
@@ -138,7 +132,7 @@ int qs_credentials_server(const struct qs_secrets *secrets, struct qs_credential
 
 int qs_credentials_client(const struct qs_secret *secret, struct qs_credentials **ret, struct err *err)
 {
-	gnutls_datum_t key = { (unsigned char *)secret->key, secret->len }; /* the library copies it */
+	gnutls_datum_t key = { (unsigned char *)secret->key, secret->len };     /* the library copies it */
 	struct qs_credentials *c = xcalloc(1, sizeof *c);
 	int r = gnutls_psk_allocate_client_credentials(&c->client);
 
@@ -169,7 +163,7 @@ int qs_session_new(const struct qs_credentials *c, unsigned flags, gnutls_sessio
 
 	if (r < 0)
 		return r;
-	gnutls_session_set_ptr(session, (void *)c); /* only read, in on_server_key() */
+	gnutls_session_set_ptr(session, (void *)c);     /* only read, in on_server_key() */
 	*ret = session;
 	return 0;
 }

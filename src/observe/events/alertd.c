@@ -1,6 +1,5 @@
-/* alertd: gives the events of the cluster to the programs in /etc/cluster/alerts.d.  It is a separate
- * process, so that a slow program or disk cannot block clusterd.  alert_queue.h says which node delivers an
- * event.  Without programs it does not watch the cluster. */
+/* alertd: gives the events of the cluster to the programs in /etc/cluster/alerts.d.  It is a separate process, so that a slow program or disk
+ * cannot block clusterd.  alert_queue.h says which node delivers an event.  Without programs it does not watch the cluster. */
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
@@ -18,50 +17,43 @@
 #include "observe/events/status.h"
 
 #define PROGRAMS_MAX 32
-#define GATHER_MS    100 /* after a change in the directory, because more usually follow */
-#define RESCAN_MS \
-	60000 /* for changes that the kernel does not report: behind a link, or of a directory above */
-#define RECEIPT_MS 2000 /* for clusterd to accept a receipt */
+#define GATHER_MS    100                /* after a change in the directory, because more usually follow */
+#define RESCAN_MS    60000              /* for changes that the kernel does not report: behind a link, or of a directory above */
+#define RECEIPT_MS   2000               /* for clusterd to accept a receipt */
 
 struct program {
 	struct alertd *daemon;
-	char *name, *path; /* NULL: the slot is free */
+	char    *name, *path;           /* NULL: the slot is free */
 	struct alert_queue *queue;
-	struct lasting problems;     /* its own, so that a new program learns of old problems */
-	const struct event *running; /* the event; the queue owns it */
-	bool present;		     /* at the last scan */
-	bool announced;		     /* in the log */
+	struct lasting problems;        /* its own, so that a new program learns of old problems */
+	const struct event *running;          /* the event; the queue owns it */
+	bool     present;               /* at the last scan */
+	bool     announced;             /* in the log */
 };
 
 struct alertd {
 	uv_loop_t *loop;
 	struct program programs[PROGRAMS_MAX];
-	struct strlist refusals; /* of the last scan; each is logged once */
+	struct strlist refusals;        /* of the last scan; each is logged once */
 	struct mirror *mirror;
 	uv_fs_event_t directory;
 	uv_timer_t scan, due;
 };
 
-#define FOR_EACH_PROGRAM(p, d)                                                         \
-	for (struct program *p = (d)->programs; p < (d)->programs + PROGRAMS_MAX; p++) \
-		if (p->name)
+#define FOR_EACH_PROGRAM(p, d) for (struct program *p = (d)->programs; p < (d)->programs + PROGRAMS_MAX; p++) if (p->name)
 
 /* ---- delivery ---- */
 
 static void on_due(uv_timer_t *timer);
-static void deliver_soon(struct alertd *d)
-{
-	uv_timer_start(&d->due, on_due, 0, 0);
-}
+static void deliver_soon(struct alertd *d) { uv_timer_start(&d->due, on_due, 0, 0); }
 
 static void send_receipt(const struct program *p)
 {
 	_cleanup_free_ char *key = xasprintf("%" PRIx64, alert_key(p->running));
 	struct err err = { 0 };
 
-	if (vl_call_sync(path_state(PATH_CLUSTERD_SOCK), "org.parhelion.Cluster.ConfirmAlert",
-			 ju_pack("{ss,ss}", "program", p->name, "key", key), RECEIPT_MS, NULL, NULL,
-			 &err) < 0)
+	if (vl_call_sync(path_state(PATH_CLUSTERD_SOCK), "org.parhelion.Cluster.ConfirmAlert", ju_pack("{ss,ss}", "program", p->name, "key", key),
+			 RECEIPT_MS, NULL, NULL, &err) < 0)
 		log_warn("another node may deliver the last alert of %s again: %s", p->name, err.text);
 }
 
@@ -104,10 +96,9 @@ static void on_due(uv_timer_t *timer)
 	uint64_t first_ms = UINT64_MAX;
 
 	if (!d->mirror || !*mirror_state(d->mirror)->node)
-		return; /* the first state has not arrived */
+		return;                 /* the first state has not arrived */
 	FOR_EACH_PROGRAM(p, d) {
-		uint64_t due_ms =
-			p->present && !p->running ? deliver(p, &mirror_state(d->mirror)->status) : 0;
+		uint64_t due_ms = p->present && !p->running ? deliver(p, &mirror_state(d->mirror)->status) : 0;
 
 		if (!p->announced)
 			log_notice("alert program %s gets the events from now on", p->name);
@@ -177,16 +168,14 @@ static int keep_program(struct alertd *d, const char *name, struct err *err)
 
 	FOR_EACH_PROGRAM(p, d)
 		if (streq(p->name, name)) {
-			p->present = true; /* also if it has become unsafe: its events then count as not
-					      delivered */
+			p->present = true;      /* also if it has become unsafe: its events then count as not delivered */
 			return r;
 		}
 	if (r < 0)
 		return r;
 	for (size_t i = 0; i < PROGRAMS_MAX; i++)
 		if (!d->programs[i].name) {
-			d->programs[i] = (struct program){ d, xstrdup(name), TAKE_PTR(path),
-							   alert_queue_new(), .present = true };
+			d->programs[i] = (struct program) { d, xstrdup(name), TAKE_PTR(path), alert_queue_new(), .present = true };
 			return 0;
 		}
 	return err_set(err, -ENOSPC, "there are %d programs already; remove one", PROGRAMS_MAX);
@@ -245,10 +234,9 @@ static void on_scan(uv_timer_t *timer)
 	struct alertd *d = timer->data;
 	DIR *dir;
 
-	(void)path_mkdirs(path, 0755);	 /* if it fails, opendir() does */
-	uv_fs_event_stop(&d->directory); /* the directory may be a new one */
-	(void)uv_fs_event_start(&d->directory, on_directory, path,
-				0); /* if it fails, the next scan finds the changes */
+	(void)path_mkdirs(path, 0755);                                  /* if it fails, opendir() does */
+	uv_fs_event_stop(&d->directory);                                /* the directory may be a new one */
+	(void)uv_fs_event_start(&d->directory, on_directory, path, 0);  /* if it fails, the next scan finds the changes */
 	dir = opendir(path);
 	if (!dir) {
 		log_err("cannot read %s: %s", path, strerror(errno));
@@ -259,8 +247,7 @@ static void on_scan(uv_timer_t *timer)
 	if (!forget_removed(d))
 		d->mirror = mirror_free(d->mirror);
 	else if (!d->mirror)
-		d->mirror = mirror_new(
-			&(struct mirror_config){ d->loop, on_event, on_state, on_reset, on_receipt, d });
+		d->mirror = mirror_new(&(struct mirror_config) { d->loop, on_event, on_state, on_reset, on_receipt, d });
 	deliver_soon(d);
 }
 
@@ -287,9 +274,7 @@ int main(int argc, char **argv)
 		log_err("usage: alertd; clusterd starts it, with a socket as descriptor 0");
 		return 2;
 	}
-	(void)sched_setscheduler(
-		0, SCHED_OTHER,
-		&(struct sched_param){ 0 }); /* programs must not inherit real-time priority */
+	(void)sched_setscheduler(0, SCHED_OTHER, &(struct sched_param) { 0 });  /* programs must not inherit real-time priority */
 	control_start(d.loop, on_request);
 	uv_fs_event_init(d.loop, &d.directory);
 	uv_timer_init(d.loop, &d.scan);

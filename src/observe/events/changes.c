@@ -7,11 +7,11 @@
 /* What is remembered about a group. */
 struct memory {
 	const struct group_status *group;
-	json_t *warned;	      /* {"RESOURCE NODE": true}: a bad status that has had no all-clear */
-	struct interruption { /* while it is online nowhere; see also follow_restart() */
-		char *node;   /* NULL: there is none */
+	json_t *warned;                 /* {"RESOURCE NODE": true}: a bad status that has had no all-clear */
+	struct interruption {           /* while it is online nowhere; see also follow_restart() */
+		char *node;             /* NULL: there is none */
 		int64_t since_ms;
-		const char *cause; /* NULL: not known yet */
+		const char *cause;      /* NULL: not known yet */
 		struct strlist stopped;
 		bool started;
 	} gap;
@@ -19,16 +19,14 @@ struct memory {
 
 struct changes {
 	const struct status_reply *head;
-	json_t *facts; /* "KIND NODE NAME" -> its state; see facts_of() */
-	json_t *heard; /* machine -> when it fell silent last */
-	json_t *index; /* group -> its place in `groups` */
+	json_t *facts;                  /* "KIND NODE NAME" -> its state; see facts_of() */
+	json_t *heard;                  /* machine -> when it fell silent last */
+	json_t *index;                  /* group -> its place in `groups` */
 	struct memory *groups;
 };
 
 /* The words for a state.  The last row has no state, and stands for all others. */
-struct wording {
-	const char *state, *severity, *words;
-};
+struct wording { const char *state, *severity, *words; };
 
 static const struct wording node_words[] = {
 	{ "UP",      "notice",  "is a member of the cluster" },
@@ -79,10 +77,7 @@ static const struct wording *wording(const struct wording *table, const char *st
 	return table;
 }
 
-static const char *or_null(const char *text)
-{
-	return text && *text ? text : NULL;
-}
+static const char *or_null(const char *text) { return text && *text ? text : NULL; }
 
 /* Members that are NULL are left out, and so are an empty "from" and "why". */
 static _printf_(3, 4) void add_event(json_t *events, struct event e, const char *fmt, ...)
@@ -99,8 +94,7 @@ static _printf_(3, 4) void add_event(json_t *events, struct event e, const char 
 	ju_push(events, event);
 }
 
-#define EVENT(of_kind, of_severity, ...) \
-	((struct event){ .kind = of_kind, .severity = of_severity, __VA_ARGS__ })
+#define EVENT(of_kind, of_severity, ...) ((struct event) { .kind = of_kind, .severity = of_severity, __VA_ARGS__ })
 /* An event with the reason of a group. */
 #define ABOUT(of_group) .group = (of_group)->name, .why = (of_group)->why, .reason = (of_group)->reason
 
@@ -114,12 +108,9 @@ static void add_node_facts(json_t *facts, const struct node_status *node)
 
 	add_event(facts, EVENT("node", w->severity, .node = name, .to = state), "%s %s", name, w->words);
 	if (*node->fenced)
-		add_event(facts, EVENT("fencing", "warning", .node = name, .to = "FENCED"),
-			  "%s was fenced %s", name, node->fenced);
+		add_event(facts, EVENT("fencing", "warning", .node = name, .to = "FENCED"), "%s was fenced %s", name, node->fenced);
 	if (streq(state, "UP"))
-		add_event(facts,
-			  EVENT("evacuation", "info", .node = name, .to = node->held_until ? "HELD" : "OPEN"),
-			  "%s %s", name,
+		add_event(facts, EVENT("evacuation", "info", .node = name, .to = node->held_until ? "HELD" : "OPEN"), "%s %s", name,
 			  node->held_until ? "is kept free of groups for a while" : "takes groups again");
 }
 
@@ -128,50 +119,37 @@ static void add_part_fact(json_t *facts, struct event e, const char *noun)
 	const struct wording *w = wording(part_words, e.to);
 
 	e.severity = w->severity;
-	add_event(facts, e, "%s %s%s%s %s", noun, e.name, e.node ? " of " : "", e.node ? e.node : "",
-		  w->words);
+	add_event(facts, e, "%s %s%s%s %s", noun, e.name, e.node ? " of " : "", e.node ? e.node : "", w->words);
 }
 
-/* The links, adapters and disks of a node that is down are left out: their state is a consequence.  A link
- * keeps its known state, so that a failure that was told is followed by its end. */
+/* The links, adapters and disks of a node that is down are left out: their state is a consequence.  A link keeps its known state,
+ * so that a failure that was told is followed by its end. */
 static void add_hardware_facts(json_t *facts, const struct status_reply *head, json_t *known)
 {
 	FOR_ALL(path, head->paths) {
 		_cleanup_free_ char *name = xasprintf("%s - %s", path->a, path->b);
-		const char *state = path_joins_members(head, path) ? path->status
-								   : ju_strf(known, NULL, "link  %s", name);
+		const char *state = path_joins_members(head, path) ? path->status : ju_strf(known, NULL, "link  %s", name);
 
 		if (state)
 			add_part_fact(facts, EVENT("link", NULL, .name = name, .to = state), "the link");
 	}
 	FOR_ALL(a, head->ipmp) {
-		add_part_fact(
-			facts,
-			EVENT("adapter", NULL, .node = a->node, .name = a->adapter, .to = a->adapter_status),
-			"public adapter");
+		add_part_fact(facts, EVENT("adapter", NULL, .node = a->node, .name = a->adapter, .to = a->adapter_status), "public adapter");
 		if (a->active)
-			add_event(
-				facts,
-				EVENT("network", "info", .node = a->node, .name = a->group, .to = a->adapter),
-				"%s now uses public adapter %s", a->node, a->adapter);
+			add_event(facts, EVENT("network", "info", .node = a->node, .name = a->group, .to = a->adapter),
+				  "%s now uses public adapter %s", a->node, a->adapter);
 	}
 	FOR_ALL(device, head->quorum.devices)
-		add_part_fact(
-			facts,
-			EVENT("quorum_device", NULL, .name = device->name, .why = device->message,
-			      .to = device->enabled || !device->has.enabled ? device->status : "Disabled"),
-			"quorum device");
+		add_part_fact(facts, EVENT("quorum_device", NULL, .name = device->name, .why = device->message,
+					   .to = device->enabled || !device->has.enabled ? device->status : "Disabled"), "quorum device");
 	FOR_ALL(disk, head->disks)
 		FOR_ALL(path, disk->paths)
 			if (!streq(path->status, "Unknown"))
-				add_part_fact(facts,
-					      EVENT("disk", NULL, .node = path->node, .name = disk->name,
-						    .to = path->status, .why = path->fault),
-					      "disk");
+				add_part_fact(facts, EVENT("disk", NULL, .node = path->node, .name = disk->name, .to = path->status,
+							   .why = path->fault), "disk");
 }
 
-/* known: the facts before.  The head has only the file systems that lack room, so one that has gone from it
- * has room, or is not needed there. */
+/* known: the facts before.  The head has only the file systems that lack room, so one that has gone from it has room, or is not needed there. */
 static void add_space_facts(json_t *facts, const struct node_status *node, json_t *known)
 {
 	_cleanup_free_ char *prefix = xasprintf("space %s ", node->name);
@@ -179,17 +157,12 @@ static void add_space_facts(json_t *facts, const struct node_status *node, json_
 	json_t *state;
 
 	FOR_ALL(low, node->low_space)
-		add_event(facts,
-			  EVENT("space", low->full ? "error" : "warning", .node = node->name,
-				.name = low->path, .to = low->full ? "FULL" : "LOW",
-				.group = or_null(low->group)),
-			  "%s on %s has %s free %s", low->path, node->name, low->full ? "no" : "few",
-			  low->lacks);
+		add_event(facts, EVENT("space", low->full ? "error" : "warning", .node = node->name, .name = low->path,
+				       .to = low->full ? "FULL" : "LOW", .group = or_null(low->group)),
+			  "%s on %s has %s free %s", low->path, node->name, low->full ? "no" : "few", low->lacks);
 	json_object_foreach(known, thing, state)
-		if ((path = text_after(thing, prefix)) && !streq(json_string_value(state), "OK") &&
-		    !FIND(node->low_space, path, path))
-			add_event(facts,
-				  EVENT("space", "notice", .node = node->name, .name = path, .to = "OK"),
+		if ((path = text_after(thing, prefix)) && !streq(json_string_value(state), "OK") && !FIND(node->low_space, path, path))
+			add_event(facts, EVENT("space", "notice", .node = node->name, .name = path, .to = "OK"),
 				  "%s no longer lacks room on %s", path, node->name);
 }
 
@@ -197,16 +170,13 @@ static void add_space_facts(json_t *facts, const struct node_status *node, json_
 static json_t *facts_of(const struct status_reply *head, json_t *known)
 {
 	_cleanup_shape_ const struct node_status_list *nodes = status_all_nodes(head);
-	_cleanup_free_ char *votes =
-		xasprintf("%d of %d", (int)head->quorum.present, (int)head->quorum.possible);
+	_cleanup_free_ char *votes = xasprintf("%d of %d", (int)head->quorum.present, (int)head->quorum.possible);
 	json_t *facts = json_array();
 
 	FOR_ALL(node, *nodes)
 		add_node_facts(facts, node);
-	add_event(facts, EVENT("quorum", "info", .to = votes), "%s votes are present, %d are needed", votes,
-		  (int)head->quorum.needed);
-	add_event(facts, EVENT("president", "info", .to = head->president), "%s is president",
-		  or_null(head->president) ?: "no node");
+	add_event(facts, EVENT("quorum", "info", .to = votes), "%s votes are present, %d are needed", votes, (int)head->quorum.needed);
+	add_event(facts, EVENT("president", "info", .to = head->president), "%s is president", or_null(head->president) ?: "no node");
 	add_hardware_facts(facts, head, known);
 	FOR_ALL(node, head->nodes)
 		if (node->member)
@@ -214,13 +184,11 @@ static json_t *facts_of(const struct status_reply *head, json_t *known)
 	return facts;
 }
 
-/* A thing that is seen for the first time (before: NULL) is news only if it has failed.  A new node is always
- * down. */
+/* A thing that is seen for the first time (before: NULL) is news only if it has failed.  A new node is always down. */
 static bool is_news(const struct event *fact, const char *before)
 {
 	return before ? !streq(fact->to, before)
-		      : streq(fact->kind, "space") ||
-				(streq(fact->severity, "warning") && !streq(fact->kind, "node"));
+		      : streq(fact->kind, "space") || (streq(fact->severity, "warning") && !streq(fact->kind, "node"));
 }
 
 static void compare_facts(struct changes *c, const struct status_reply *head, json_t *events)
@@ -235,9 +203,7 @@ static void compare_facts(struct changes *c, const struct status_reply *head, js
 		const char *before = ju_str(known, thing, NULL);
 
 		ju_set_str(c->facts, thing, fact->to);
-		if (c->head->ready
-			    ? !is_news(fact, before)
-			    : !(head->ready && streq(fact->kind, "node") && streq(head->self, fact->node)))
+		if (c->head->ready ? !is_news(fact, before) : !(head->ready && streq(fact->kind, "node") && streq(head->self, fact->node)))
 			continue;
 		ju_push(events, event = json_copy(fact->json));
 		if (before)
@@ -248,20 +214,16 @@ static void compare_facts(struct changes *c, const struct status_reply *head, js
 /* Only the first cause is a warning.  A node that is not a member says nothing. */
 static void compare_contact(const struct status_reply *old, const struct status_reply *head, json_t *events)
 {
-	struct event e = EVENT("contact", old->has.stale ? "info" : "warning", .node = head->self,
-			       .why = head->stale.what, .from = old->has.stale ? old->stale.code : "current",
-			       .to = head->has.stale ? head->stale.code : "current");
+	struct event e = EVENT("contact", old->has.stale ? "info" : "warning", .node = head->self, .why = head->stale.what,
+			       .from = old->has.stale ? old->stale.code : "current", .to = head->has.stale ? head->stale.code : "current");
 
 	if (!old->ready || !head->ready || streq(e.from, e.to))
 		return;
 	e.severity = head->has.stale ? e.severity : "notice";
-	add_event(events, e, "%s %s", head->self,
-		  head->has.stale ? "has lost contact with the cluster"
-				  : "has contact with the cluster again");
+	add_event(events, e, "%s %s", head->self, head->has.stale ? "has lost contact with the cluster" : "has contact with the cluster again");
 }
 
-/* A member without contact would blame the others.  So it keeps its old facts, and compares with them when it
- * is back. */
+/* A member without contact would blame the others.  So it keeps its old facts, and compares with them when it is back. */
 json_t *changes_of_head(struct changes *c, json_t *json)
 {
 	const struct status_reply *head = status_reply_read(json);
@@ -279,8 +241,7 @@ json_t *changes_of_formation(void)
 {
 	json_t *events = json_array();
 
-	add_event(events, EVENT("cluster", "warning", .to = "FORMED"),
-		  "the whole cluster was down, and has formed anew");
+	add_event(events, EVENT("cluster", "warning", .to = "FORMED"), "the whole cluster was down, and has formed anew");
 	return events;
 }
 
@@ -288,22 +249,20 @@ json_t *changes_of_pause(const char *node, int64_t ms)
 {
 	json_t *events = json_array();
 
-	add_event(events, EVENT("pause", "info", .node = node, .ms = ms, .has.ms = true),
-		  "%s was silent for %.2f s", node, (double)ms / 1000);
+	add_event(events, EVENT("pause", "info", .node = node, .ms = ms, .has.ms = true), "%s was silent for %.2f s", node, (double)ms / 1000);
 	return events;
 }
 
 /* ---- groups ---- */
 
-/* Remembers a warning.  True: this is the first good status after one; other states may have come between
- * them. The stop of a monitor also sets the status OK, but that is no good news. */
+/* Remembers a warning.  True: this is the first good status after one; other states may have come between them.
+ * The stop of a monitor also sets the status OK, but that is no good news. */
 static bool follow_warning(struct memory *m, const struct event *e, const struct resource_on_node *on)
 {
 	_cleanup_free_ char *key = xasprintf("%s %s", e->resource, e->node);
 
 	if (!streq(e->severity, "warning"))
-		return streq(on->status, "OK") && (streq(e->kind, "status") || streq(e->to, "ONLINE")) &&
-		       json_object_del(m->warned, key) == 0;
+		return streq(on->status, "OK") && (streq(e->kind, "status") || streq(e->to, "ONLINE")) && json_object_del(m->warned, key) == 0;
 	ju_set_bool(m->warned, key, true);
 	return false;
 }
@@ -313,24 +272,20 @@ static const struct resource_status *resource_of(const struct group_status *grou
 	return FIND(group->resources, name, name) ?: &no_resource_status;
 }
 
-static void compare_resource(struct memory *m, json_t *events, const struct group_status *group,
-			     const struct resource_status *resource)
+static void compare_resource(struct memory *m, json_t *events, const struct group_status *group, const struct resource_status *resource)
 {
 	FOR_ALL(on, resource->nodes) {
-		const struct resource_on_node *before =
-			resource_on(resource_of(m->group, resource->name), on->node);
-		struct event e =
-			EVENT("resource", NULL, ABOUT(group), .node = on->node, .resource = resource->name,
-			      .from = before->json ? before->state : "OFFLINE", .to = on->state);
+		const struct resource_on_node *before = resource_on(resource_of(m->group, resource->name), on->node);
+		struct event e = EVENT("resource", NULL, ABOUT(group), .node = on->node, .resource = resource->name,
+				       .from = before->json ? before->state : "OFFLINE", .to = on->state);
 		const struct wording *w = wording(resource_words, e.to);
-		bool routine = resource_does_routine_work(on),
-		     routine_ends = !routine && resource_does_routine_work(before);
+		bool routine = resource_does_routine_work(on), routine_ends = !routine && resource_does_routine_work(before);
 
 		if (streq(e.from, e.to) || streq(on->status, "FAULTED")) {
 			e.why = on->message;
 			e.reason = no_reason;
 		}
-		if (streq(e.from, e.to)) { /* a new state brings a new status; that is no event of its own */
+		if (streq(e.from, e.to)) {      /* a new state brings a new status; that is no event of its own */
 			e.kind = "status";
 			e.from = before->json ? before->status : "OFFLINE";
 			e.to = on->status;
@@ -356,17 +311,14 @@ static bool compare_states(json_t *events, const struct group_status *old, const
 
 		if (!before->json || streq(before->state, on->state))
 			continue;
-		add_event(events,
-			  EVENT("group", w->severity, ABOUT(group), .node = on->node, .from = before->state,
-				.to = on->state),
+		add_event(events, EVENT("group", w->severity, ABOUT(group), .node = on->node, .from = before->state, .to = on->state),
 			  "%s %s on %s", group->name, w->words, on->node);
 		changed = true;
 	}
 	return changed;
 }
 
-static void compare_decisions(json_t *events, const struct group_status *old,
-			      const struct group_status *group, bool why_is_told)
+static void compare_decisions(json_t *events, const struct group_status *old, const struct group_status *group, bool why_is_told)
 {
 	struct event e = EVENT("decision", "info", ABOUT(group));
 	bool new_reason = !streq(old->why, group->why);
@@ -387,39 +339,30 @@ static void forget_interruption(struct interruption *gap)
 {
 	free(gap->node);
 	strlist_done(&gap->stopped);
-	*gap = (struct interruption){ 0 };
+	*gap = (struct interruption) { 0 };
 }
 
 /* An interruption that began as the restart of a resource keeps its time. */
-static void begin_interruption(const struct changes *c, struct interruption *gap, const char *node,
-			       uint64_t now_ms)
+static void begin_interruption(const struct changes *c, struct interruption *gap, const char *node, uint64_t now_ms)
 {
 	const struct node_status *machine = status_machine(c->head, node);
-	int64_t since_ms = gap->node	     ? gap->since_ms
-			   : machine->member ? (int64_t)now_ms
-					     : ju_int(c->heard, machine->name, (int64_t)now_ms);
+	int64_t since_ms = gap->node ? gap->since_ms : machine->member ? (int64_t)now_ms : ju_int(c->heard, machine->name, (int64_t)now_ms);
 
 	forget_interruption(gap);
-	*gap = (struct interruption){ xstrdup(node), since_ms, machine->member ? NULL : "node_failure" };
+	*gap = (struct interruption) { xstrdup(node), since_ms, machine->member ? NULL : "node_failure" };
 }
 
-static void end_interruption(json_t *events, const struct interruption *gap, const struct group_status *group,
-			     const char *node, uint64_t now_ms)
+static void end_interruption(json_t *events, const struct interruption *gap, const struct group_status *group, const char *node, uint64_t now_ms)
 {
-	struct event e = EVENT("recovery", "notice", ABOUT(group), .node = node, .from = gap->node,
-			       .to = node, .has.ms = true, .ms = (int64_t)now_ms - gap->since_ms,
-			       .name = gap->cause
-					       ?: streq(gap->node, node) ? "restart"
-									 : "move");
+	struct event e = EVENT("recovery", "notice", ABOUT(group), .node = node, .from = gap->node, .to = node, .has.ms = true,
+			       .ms = (int64_t)now_ms - gap->since_ms, .name = gap->cause ?: streq(gap->node, node) ? "restart" : "move");
 
 	add_event(events, e, "%s runs again on %s, after %.2f s", e.group, node, (double)e.ms / 1000);
 }
 
-/* A group stays ONLINE while its resources restart.  Its interruption then has `stopped`, the resources that
- * do not run yet, and `started` once one of them starts: a resource that is disabled, or only loses its
- * monitor, is STOPPING, too.  True: the restart goes on. */
-static bool follow_restart(const struct changes *c, struct memory *m, const struct group_status *group,
-			   const char *node, uint64_t now_ms)
+/* A group stays ONLINE while its resources restart.  Its interruption then has `stopped`, the resources that do not run yet, and `started` once one
+ * of them starts: a resource that is disabled, or only loses its monitor, is STOPPING, too.  True: the restart goes on. */
+static bool follow_restart(const struct changes *c, struct memory *m, const struct group_status *group, const char *node, uint64_t now_ms)
 {
 	struct strlist stopped = { 0 };
 	bool started = m->gap.started;
@@ -429,8 +372,7 @@ static bool follow_restart(const struct changes *c, struct memory *m, const stru
 
 		if (resource_runs_on(on) || strlist_has(&resource->disabled_on, node))
 			continue;
-		if (strlist_has(&m->gap.stopped, resource->name) ||
-		    resource_runs_on(resource_on(resource_of(m->group, resource->name), node))) {
+		if (strlist_has(&m->gap.stopped, resource->name) || resource_runs_on(resource_on(resource_of(m->group, resource->name), node))) {
 			strlist_add(&stopped, resource->name);
 			started |= streq(on->state, "STARTING");
 		}
@@ -456,18 +398,15 @@ static void note_resource_failure(struct interruption *gap, const struct group_s
 		gap->cause = fault;
 }
 
-static void follow_interruption(const struct changes *c, struct memory *m, json_t *events,
-				const struct group_status *group, uint64_t now_ms)
+static void follow_interruption(const struct changes *c, struct memory *m, json_t *events, const struct group_status *group, uint64_t now_ms)
 {
-	const struct group_on_node *was = FIND(m->group->nodes, state, "ONLINE"),
-				   *is = FIND(group->nodes, state, "ONLINE");
+	const struct group_on_node *was = FIND(m->group->nodes, state, "ONLINE"), *is = FIND(group->nodes, state, "ONLINE");
 
-	if (was && is && group_primaries(c->head, group) <= 1 &&
-	    follow_restart(c, m, group, is->node, now_ms))
+	if (was && is && group_primaries(c->head, group) <= 1 && follow_restart(c, m, group, is->node, now_ms))
 		return;
 	if (is && m->gap.node) {
 		end_interruption(events, &m->gap, group, is->node, now_ms);
-		json_object_clear(m->warned); /* that event is the all-clear */
+		json_object_clear(m->warned);   /* that event is the all-clear */
 	}
 	if (is || !group_is_wanted(group))
 		forget_interruption(&m->gap);
@@ -482,7 +421,7 @@ static struct memory *memory_of(struct changes *c, const char *name)
 
 	if (at == n) {
 		c->groups = xrealloc(c->groups, (n + 1) * sizeof *c->groups);
-		c->groups[n] = (struct memory){ .warned = json_object() };
+		c->groups[n] = (struct memory) { .warned = json_object() };
 		ju_set_int(c->index, name, (int64_t)n);
 	}
 	return &c->groups[at];
@@ -493,7 +432,7 @@ json_t *changes_of_group(struct changes *c, const struct group_status *group, ui
 	struct memory *m = memory_of(c, group->name);
 	json_t *events = json_array();
 
-	if (report && m->group) { /* the commit reports a new group */
+	if (report && m->group) {       /* the commit reports a new group */
 		FOR_ALL(resource, group->resources)
 			compare_resource(m, events, group, resource);
 		compare_decisions(events, m->group, group, compare_states(events, m->group, group));
@@ -523,10 +462,7 @@ void changes_forget_group(struct changes *c, const char *name)
 	memory_done(&gone);
 }
 
-void changes_node_fell_silent(struct changes *c, const char *node, uint64_t heard_ms)
-{
-	ju_set_int(c->heard, node, (int64_t)heard_ms);
-}
+void changes_node_fell_silent(struct changes *c, const char *node, uint64_t heard_ms) { ju_set_int(c->heard, node, (int64_t)heard_ms); }
 
 /* ---- methods and commits ---- */
 
@@ -536,27 +472,18 @@ json_t *changes_of_methods(const char *node, const json_t *report)
 	json_t *events = json_array();
 
 	FOR_ALL(run, *runs)
-		add_event(events,
-			  EVENT("method", run->ok ? "info" : "warning", .node = node,
-				.group = ju_str(report, "rg", ""), .resource = run->rs, .name = run->method,
-				.to = run->ok	       ? "OK"
-				      : run->timed_out ? "TIMED_OUT"
-						       : "FAILED",
-				.why = run->has.stuck ? run->stuck : run->output,
-				.ms = (int64_t)(run->ms + 0.5), .has.ms = true),
+		add_event(events, EVENT("method", run->ok ? "info" : "warning", .node = node, .group = ju_str(report, "rg", ""), .resource = run->rs,
+					.name = run->method, .to = run->ok ? "OK" : run->timed_out ? "TIMED_OUT" : "FAILED",
+					.why = run->has.stuck ? run->stuck : run->output, .ms = (int64_t)(run->ms + 0.5), .has.ms = true),
 			  "%s of resource %s on %s %s %.0f ms", run->method, run->rs, node,
-			  run->ok	   ? "took"
-			  : run->timed_out ? "timed out after"
-					   : "failed after",
-			  run->ms);
+			  run->ok ? "took" : run->timed_out ? "timed out after" : "failed after", run->ms);
 	return events;
 }
 
 json_t *changes_of_commit(const json_t *json)
 {
 	_cleanup_shape_ const struct history_entry *commit = history_entry_read(json);
-	const char *group = text_after(commit->table, "rgm_rg_"),
-		   *type = text_after(commit->table, "rgm_rt_");
+	const char *group = text_after(commit->table, "rgm_rg_"), *type = text_after(commit->table, "rgm_rt_");
 	const char *verb = commit->made ? "created" : commit->removed ? "removed" : "changed";
 	json_t *events = json_array();
 
@@ -573,9 +500,7 @@ struct changes *changes_new(void)
 {
 	struct changes *c = xcalloc(1, sizeof *c);
 
-	*c = (struct changes){ .head = status_reply_read(NULL),
-			       .heard = json_object(),
-			       .index = json_object() };
+	*c = (struct changes) { .head = status_reply_read(NULL), .heard = json_object(), .index = json_object() };
 	return c;
 }
 

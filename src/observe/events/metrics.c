@@ -8,21 +8,16 @@ static const double bounds_s[] = { 0.01, 0.05, 0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 
 
 /* These exist from the start, because Prometheus does not see the first increase of a new series. */
 static const char *const causes[] = { "node_failure", "resource_failure", "move", "restart" };
-static const enum reason_kind stale_reasons[] = { REASON_PARKED, REASON_NO_QUORUM, REASON_NO_RING,
-						  REASON_OUTSIDE, REASON_HAS_LEFT };
-static const char *const methods[] = { "Prenet_start", "Start", "Monitor_start",
-				       "Monitor_stop", "Stop",	"Postnet_stop" };
+static const enum reason_kind stale_reasons[] = { REASON_PARKED, REASON_NO_QUORUM, REASON_NO_RING, REASON_OUTSIDE, REASON_HAS_LEFT };
+static const char *const methods[] = { "Prenet_start", "Start", "Monitor_start", "Monitor_stop", "Stop", "Postnet_stop" };
 
-struct histogram {
-	unsigned at_most[ARRAY_SIZE(bounds_s)], count;
-	double sum_s;
-};
+struct histogram { unsigned at_most[ARRAY_SIZE(bounds_s)], count; double sum_s; };
 
 struct metrics {
 	struct histogram gaps[ARRAY_SIZE(causes)], durations[ARRAY_SIZE(methods)];
 	unsigned failures[ARRAY_SIZE(methods)];
-	json_t *last_gap_ms;   /* by group */
-	json_t *interruptions; /* by group; a planned move is none */
+	json_t  *last_gap_ms;           /* by group */
+	json_t  *interruptions;         /* by group; a planned move is none */
 };
 
 /* ---- events ---- */
@@ -43,8 +38,7 @@ void metrics_event(struct metrics *m, const struct event *event)
 		if (streq(event->kind, "recovery") && streq(event->name, causes[i])) {
 			observe(&m->gaps[i], event);
 			ju_set_int(m->last_gap_ms, event->group, event->ms);
-			ju_set_int(m->interruptions, event->group,
-				   ju_int(m->interruptions, event->group, 0) + !streq(event->name, "move"));
+			ju_set_int(m->interruptions, event->group, ju_int(m->interruptions, event->group, 0) + !streq(event->name, "move"));
 		}
 	for (size_t i = 0; i < ARRAY_SIZE(methods); i++)
 		if (streq(event->kind, "method") && streq(event->name, methods[i])) {
@@ -60,176 +54,83 @@ void metrics_event(struct metrics *m, const struct event *event)
 /* ---- the text format ---- */
 
 enum family {
-	MEMBER,
-	STALE,
-	PROBLEMS,
-	COMMIT,
-	LEASE,
-	TAKEOVER,
-	VOTES,
-	NODE_UP,
-	NODE_VOTES,
-	NODE_CLOCK,
-	DEVICE_UP,
-	LINK_UP,
-	LINK_RTT,
-	LINK_MTU,
-	ADAPTER_UP,
-	DISK_UP,
-	SPACE_LOW,
-	GROUP_WANTED,
-	GROUP_PRIMARIES,
-	GROUP_SPARES,
-	GROUP_STATE,
-	GROUP_GAP,
-	RESOURCE_STATE,
-	GAPS,
-	DURATIONS,
-	DATABASE_ARCHIVE,
-	DATABASE_BACKUP,
-	DATABASE_FOREIGN,
-	DATABASE_RESTORED,
-	DATABASE_RESTORE_TIME,
-	DATABASE_UNTRIED,
-	PROBLEM,
-	GROUP_INTERRUPTIONS,
-	FAILURES,
-	DATABASE_ROLE,
-	DATABASE_TIMELINE,
-	DATABASE_LAG,
-	DATABASE_LAG_TIME,
-	DATABASE_LOSS,
-	DATABASE_PROTECTED,
-	DATABASE_READY,
+	MEMBER, STALE, PROBLEMS, COMMIT, LEASE, TAKEOVER, VOTES, NODE_UP, NODE_VOTES, NODE_CLOCK, DEVICE_UP, LINK_UP, LINK_RTT, LINK_MTU, ADAPTER_UP,
+	DISK_UP, SPACE_LOW, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS,
+	DATABASE_ARCHIVE, DATABASE_BACKUP, DATABASE_FOREIGN, DATABASE_RESTORED, DATABASE_RESTORE_TIME, DATABASE_UNTRIED, PROBLEM, GROUP_INTERRUPTIONS,
+	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
 	DATABASE_PEER,
-	DATABASE_SLOTS,
-	DATABASE_SLOTS_UNSAFE,
-	DATABASE_SLOT_BYTES,
-	DATABASE_SLOT_LIMIT,
-	DATABASE_UPGRADE,
-	NODE_PAUSES,
-	NODE_PAUSED,
-	NODE_PATIENCE,
-	RESOURCE_SERVES,
-	HA_QUORATE,
-	HA_VOTES,
-	HA_MEMBER_VOTES,
-	HA_RING_ERRORS,
-	HA_NODES,
-	HA_RESOURCES,
-	HA_SCRAPE,
-	FAMILY_COUNT
+	DATABASE_SLOTS, DATABASE_SLOTS_UNSAFE, DATABASE_SLOT_BYTES, DATABASE_SLOT_LIMIT,
+	DATABASE_UPGRADE, NODE_PAUSES, NODE_PAUSED, NODE_PATIENCE, RESOURCE_SERVES,
+	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
 /* type NULL: gauge. */
-static const struct {
-	const char *name, *help, *type;
-} families[FAMILY_COUNT] = {
-	[MEMBER] = { "parhelion_member",
-		     "1 if this node is a member with a current state. Only then it reports the state." },
-	[STALE] = { "parhelion_stale", "1 for the reason why the state of this node is not current." },
-	[PROBLEMS] = { "parhelion_problems", "Number of problems that the manager shows." },
-	[PROBLEM] = { "parhelion_problem", "1 for the level, group and node of each of these problems." },
-	[COMMIT] = { "parhelion_config_commit", "Number of the last change of the configuration." },
-	[LEASE] = { "parhelion_lease_slack_seconds",
-		    "Time that was left of the lease of this node at the last sample." },
-	[TAKEOVER] = { "parhelion_takeover_time_seconds",
-		       "Configured time from the death of a node until others take over." },
-	[VOTES] = { "parhelion_quorum_votes", "Votes that are present, needed and possible." },
-	[NODE_UP] = { "parhelion_node_up", "1 if the machine or container is a member." },
-	[NODE_VOTES] = { "parhelion_node_votes", "Configured votes of the node." },
-	[NODE_CLOCK] = { "parhelion_node_clock_offset_seconds",
-			 "How far the clock of the node is ahead of the clock of this node." },
-	[NODE_PAUSES] = { "parhelion_node_pauses_total", "Times that the node was silent, and went on.",
-			  "counter" },
-	[NODE_PAUSED] = { "parhelion_node_pause_seconds_total", "The length of these pauses.", "counter" },
-	[NODE_PATIENCE] = { "parhelion_node_patience_seconds",
-			    "How long the others would wait for the node after its last beat." },
-	[DEVICE_UP] = { "parhelion_quorum_device_up", "1 if the enabled quorum device works." },
-	[LINK_UP] = { "parhelion_link_up", "1 if the path of the interconnect between two members works." },
-	[LINK_RTT] = { "parhelion_link_round_trip_seconds", "Average round trip on the path." },
-	[LINK_MTU] = { "parhelion_link_mtu_bytes", "The smaller MTU of the two adapters of the path." },
-	[ADAPTER_UP] = { "parhelion_public_adapter_up", "1 if the public adapter works." },
-	[DISK_UP] = { "parhelion_disk_path_up", "1 if the monitored path from the node to the disk works." },
-	[SPACE_LOW] = { "parhelion_filesystem_low", "1 for a needed file system that is full or nearly so." },
-	[GROUP_WANTED] = { "parhelion_group_wanted", "1 if the group is managed and not switched off." },
+static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] = {
+	[MEMBER]          = { "parhelion_member", "1 if this node is a member with a current state. Only then it reports the state." },
+	[STALE]           = { "parhelion_stale", "1 for the reason why the state of this node is not current." },
+	[PROBLEMS]        = { "parhelion_problems", "Number of problems that the manager shows." },
+	[PROBLEM]         = { "parhelion_problem", "1 for the level, group and node of each of these problems." },
+	[COMMIT]          = { "parhelion_config_commit", "Number of the last change of the configuration." },
+	[LEASE]           = { "parhelion_lease_slack_seconds", "Time that was left of the lease of this node at the last sample." },
+	[TAKEOVER]        = { "parhelion_takeover_time_seconds", "Configured time from the death of a node until others take over." },
+	[VOTES]           = { "parhelion_quorum_votes", "Votes that are present, needed and possible." },
+	[NODE_UP]         = { "parhelion_node_up", "1 if the machine or container is a member." },
+	[NODE_VOTES]      = { "parhelion_node_votes", "Configured votes of the node." },
+	[NODE_CLOCK]      = { "parhelion_node_clock_offset_seconds", "How far the clock of the node is ahead of the clock of this node." },
+	[NODE_PAUSES]     = { "parhelion_node_pauses_total", "Times that the node was silent, and went on.", "counter" },
+	[NODE_PAUSED]     = { "parhelion_node_pause_seconds_total", "The length of these pauses.", "counter" },
+	[NODE_PATIENCE]   = { "parhelion_node_patience_seconds", "How long the others would wait for the node after its last beat." },
+	[DEVICE_UP]       = { "parhelion_quorum_device_up", "1 if the enabled quorum device works." },
+	[LINK_UP]         = { "parhelion_link_up", "1 if the path of the interconnect between two members works." },
+	[LINK_RTT]        = { "parhelion_link_round_trip_seconds", "Average round trip on the path." },
+	[LINK_MTU]        = { "parhelion_link_mtu_bytes", "The smaller MTU of the two adapters of the path." },
+	[ADAPTER_UP]      = { "parhelion_public_adapter_up", "1 if the public adapter works." },
+	[DISK_UP]         = { "parhelion_disk_path_up", "1 if the monitored path from the node to the disk works." },
+	[SPACE_LOW]       = { "parhelion_filesystem_low", "1 for a needed file system that is full or nearly so." },
+	[GROUP_WANTED]    = { "parhelion_group_wanted", "1 if the group is managed and not switched off." },
 	[GROUP_PRIMARIES] = { "parhelion_group_primaries", "Number of nodes where the group runs." },
-	[GROUP_SPARES] = { "parhelion_group_spare_nodes",
-			   "Number of other nodes in its Nodelist that could take the group." },
-	[GROUP_STATE] = { "parhelion_group_state",
-			  "1 for the state of the group on each node where it is not offline." },
-	[GROUP_GAP] = { "parhelion_group_last_gap_seconds", "Length of the last interruption of the group." },
-	[GROUP_INTERRUPTIONS] = { "parhelion_group_interruptions_total",
-				  "Failovers and restarts of the group, without planned moves.", "counter" },
-	[RESOURCE_STATE] = { "parhelion_resource_state", "1 for the state and status of the resource on each "
-							 "node where it is not offline." },
-	[RESOURCE_SERVES] = { "parhelion_resource_serves",
-			      "1 for whether the resource serves its clients there: yes, no or unknown." },
-	[GAPS] = { "parhelion_failover_gap_seconds",
-		   "Time for which a group was online nowhere, or restarted a resource.", "histogram" },
-	[DURATIONS] = { "parhelion_method_duration_seconds",
-			"Run time of start and stop methods on all nodes.", "histogram" },
-	[FAILURES] = { "parhelion_method_failures_total",
-		       "Start and stop methods that failed or timed out, on all nodes.", "counter" },
-	[DATABASE_ROLE] = { "parhelion_database_role",
-			    "1 for the role of each instance of a replicated database." },
-	[DATABASE_TIMELINE] = { "parhelion_database_timeline",
-				"The timeline that the instance writes or receives." },
-	[DATABASE_LAG] = { "parhelion_database_lag_bytes", "The log that the replica has not applied." },
-	[DATABASE_LAG_TIME] = { "parhelion_database_lag_seconds",
-				"The age of the oldest log that the replica has not applied." },
-	[DATABASE_PEER] = { "parhelion_database_peer_streams",
-			    "1 if the log flows between this instance and the peer of its database." },
-	[DATABASE_SLOTS] = { "parhelion_database_slots",
-			     "Number of replication slots that users have on the primary." },
-	[DATABASE_SLOTS_UNSAFE] = { "parhelion_database_slots_unsafe",
-				    "Number of those slots that are lost, or that a failover might lose." },
-	[DATABASE_SLOT_BYTES] = { "parhelion_database_slot_bytes",
-				  "The most log that one of those slots keeps." },
-	[DATABASE_SLOT_LIMIT] = { "parhelion_database_slot_limit_bytes",
-				  "A slot that keeps more log is lost." },
-	[DATABASE_UPGRADE] = { "parhelion_database_upgrade",
-			       "1 for the phase of a major upgrade that has not ended." },
-	[DATABASE_ARCHIVE] = { "parhelion_database_archive_ok",
-			       "1 if the primary is known to archive its log." },
-	[DATABASE_BACKUP] = { "parhelion_database_backup_timestamp_seconds",
-			      "When the last good backup has ended." },
-	[DATABASE_FOREIGN] = { "parhelion_database_archive_foreign",
-			       "1 if another cluster owns the repository, so that this one takes no "
-			       "backups." },
-	[DATABASE_RESTORED] = { "parhelion_database_restored_timestamp_seconds",
-				"When a trial has last restored a backup." },
+	[GROUP_SPARES]    = { "parhelion_group_spare_nodes", "Number of other nodes in its Nodelist that could take the group." },
+	[GROUP_STATE]     = { "parhelion_group_state", "1 for the state of the group on each node where it is not offline." },
+	[GROUP_GAP]       = { "parhelion_group_last_gap_seconds", "Length of the last interruption of the group." },
+	[GROUP_INTERRUPTIONS] = { "parhelion_group_interruptions_total", "Failovers and restarts of the group, without planned moves.", "counter" },
+	[RESOURCE_STATE]  = { "parhelion_resource_state", "1 for the state and status of the resource on each node where it is not offline." },
+	[RESOURCE_SERVES] = { "parhelion_resource_serves", "1 for whether the resource serves its clients there: yes, no or unknown." },
+	[GAPS]            = { "parhelion_failover_gap_seconds", "Time for which a group was online nowhere, or restarted a resource.", "histogram" },
+	[DURATIONS]       = { "parhelion_method_duration_seconds", "Run time of start and stop methods on all nodes.", "histogram" },
+	[FAILURES]        = { "parhelion_method_failures_total", "Start and stop methods that failed or timed out, on all nodes.", "counter" },
+	[DATABASE_ROLE]   = { "parhelion_database_role", "1 for the role of each instance of a replicated database." },
+	[DATABASE_TIMELINE] = { "parhelion_database_timeline", "The timeline that the instance writes or receives." },
+	[DATABASE_LAG]    = { "parhelion_database_lag_bytes", "The log that the replica has not applied." },
+	[DATABASE_LAG_TIME] = { "parhelion_database_lag_seconds", "The age of the oldest log that the replica has not applied." },
+	[DATABASE_PEER]   = { "parhelion_database_peer_streams", "1 if the log flows between this instance and the peer of its database." },
+	[DATABASE_SLOTS]  = { "parhelion_database_slots", "Number of replication slots that users have on the primary." },
+	[DATABASE_SLOTS_UNSAFE] = { "parhelion_database_slots_unsafe", "Number of those slots that are lost, or that a failover might lose." },
+	[DATABASE_SLOT_BYTES] = { "parhelion_database_slot_bytes", "The most log that one of those slots keeps." },
+	[DATABASE_SLOT_LIMIT] = { "parhelion_database_slot_limit_bytes", "A slot that keeps more log is lost." },
+	[DATABASE_UPGRADE] = { "parhelion_database_upgrade", "1 for the phase of a major upgrade that has not ended." },
+	[DATABASE_ARCHIVE] = { "parhelion_database_archive_ok", "1 if the primary is known to archive its log." },
+	[DATABASE_BACKUP] = { "parhelion_database_backup_timestamp_seconds", "When the last good backup has ended." },
+	[DATABASE_FOREIGN] = { "parhelion_database_archive_foreign", "1 if another cluster owns the repository, so that this one takes no backups." },
+	[DATABASE_RESTORED] = { "parhelion_database_restored_timestamp_seconds", "When a trial has last restored a backup." },
 	[DATABASE_RESTORE_TIME] = { "parhelion_database_restore_seconds", "How long that restore took." },
-	[DATABASE_UNTRIED] = { "parhelion_database_backup_untried",
-			       "1 if the last full backup has had no trial." },
-	[DATABASE_READY] = { "parhelion_database_ready",
-			     "1 if the instance has passed its checks in the last seconds." },
-	[DATABASE_LOSS] = { "parhelion_database_loss_bytes",
-			    "The log with acknowledged commits that only the primary has." },
-	[DATABASE_PROTECTED] = { "parhelion_database_protected",
-				 "1 if a replica could take over from the primary." },
-	[HA_QUORATE] = { "ha_cluster_corosync_quorate", "1 if this node is in a cluster with quorum." },
-	[HA_VOTES] = { "ha_cluster_corosync_quorum_votes",
-		       "Votes, by the names that corosync has for them." },
+	[DATABASE_UNTRIED] = { "parhelion_database_backup_untried", "1 if the last full backup has had no trial." },
+	[DATABASE_READY]  = { "parhelion_database_ready", "1 if the instance has passed its checks in the last seconds." },
+	[DATABASE_LOSS]   = { "parhelion_database_loss_bytes", "The log with acknowledged commits that only the primary has." },
+	[DATABASE_PROTECTED] = { "parhelion_database_protected", "1 if a replica could take over from the primary." },
+	[HA_QUORATE]      = { "ha_cluster_corosync_quorate", "1 if this node is in a cluster with quorum." },
+	[HA_VOTES]        = { "ha_cluster_corosync_quorum_votes", "Votes, by the names that corosync has for them." },
 	[HA_MEMBER_VOTES] = { "ha_cluster_corosync_member_votes", "Votes of each member." },
-	[HA_RING_ERRORS] = { "ha_cluster_corosync_ring_errors",
-			     "Links on which this node does not reach some member." },
-	[HA_NODES] = { "ha_cluster_pacemaker_nodes",
-		       "1 if the node has this status, in the terms of Pacemaker." },
-	[HA_RESOURCES] = { "ha_cluster_pacemaker_resources",
-			   "1 if the resource has this status, in the terms of Pacemaker." },
-	[HA_SCRAPE] = { "ha_cluster_scrape_success", "1 if the state of the cluster is known." },
+	[HA_RING_ERRORS]  = { "ha_cluster_corosync_ring_errors", "Links on which this node does not reach some member." },
+	[HA_NODES]        = { "ha_cluster_pacemaker_nodes", "1 if the node has this status, in the terms of Pacemaker." },
+	[HA_RESOURCES]    = { "ha_cluster_pacemaker_resources", "1 if the resource has this status, in the terms of Pacemaker." },
+	[HA_SCRAPE]       = { "ha_cluster_scrape_success", "1 if the state of the cluster is known." },
 };
 
 /* The lines of a family must stand together, so each has a buffer. */
-struct page {
-	struct buf lines[FAMILY_COUNT];
-	const struct status_reply *status;
-};
+struct page { struct buf lines[FAMILY_COUNT]; const struct status_reply *status; };
 
 /* labels: names and values in turn, then NULL. */
-static void add_sample(struct page *p, enum family family, const char *suffix, double value,
-		       const char *const *labels)
+static void add_sample(struct page *p, enum family family, const char *suffix, double value, const char *const *labels)
 {
 	struct buf *out = &p->lines[family];
 
@@ -246,11 +147,10 @@ static void add_sample(struct page *p, enum family family, const char *suffix, d
 	buf_printf(out, " %.12g\n", value);
 }
 
-#define LABELS(...)			 ((const char *const[]){ __VA_ARGS__ __VA_OPT__(, ) NULL })
+#define LABELS(...) ((const char *const[]) { __VA_ARGS__ __VA_OPT__(,) NULL })
 #define SAMPLE(page, family, value, ...) add_sample(page, family, "", value, LABELS(__VA_ARGS__))
 
-static void add_histogram(struct page *p, enum family family, const struct histogram *h, const char *label,
-			  const char *value)
+static void add_histogram(struct page *p, enum family family, const struct histogram *h, const char *label, const char *value)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(bounds_s); i++) {
 		_cleanup_free_ char *bound = xasprintf("%g", bounds_s[i]);
@@ -264,10 +164,7 @@ static void add_histogram(struct page *p, enum family family, const struct histo
 
 /* ---- the state ---- */
 
-struct flag {
-	const char *name;
-	bool on;
-};
+struct flag { const char *name; bool on; };
 
 static void add_node(struct page *p, const struct node_status *node)
 {
@@ -275,15 +172,9 @@ static void add_node(struct page *p, const struct node_status *node)
 	const char *name = node->name;
 	bool member = node->member;
 	const struct flag flags[] = {
-		{ "online", member },
-		{ "standby", *node->standby },
-		{ "standby_onfail", false },
-		{ "maintenance", false },
-		{ "pending", streq(node->state, "JOINING") },
-		{ "unclean", streq(node->state, "LOST") },
-		{ "shutdown", false },
-		{ "expected_up", !streq(node->state, "DOWN") },
-		{ "dc", streq(p->status->president, name) },
+		{ "online", member }, { "standby", *node->standby }, { "standby_onfail", false }, { "maintenance", false },
+		{ "pending", streq(node->state, "JOINING") }, { "unclean", streq(node->state, "LOST") }, { "shutdown", false },
+		{ "expected_up", !streq(node->state, "DOWN") }, { "dc", streq(p->status->president, name) },
 	};
 
 	SAMPLE(p, NODE_UP, member, "node", name);
@@ -295,26 +186,19 @@ static void add_node(struct page *p, const struct node_status *node)
 		SAMPLE(p, NODE_PAUSED, (double)node->pauses.total_ms / 1000, "node", name);
 	}
 	if (node->has.patience)
-		SAMPLE(p, NODE_PATIENCE, (double)MAX(node->patience.ms, p->status->takeover_time_ms) / 1000,
-		       "node", name);
+		SAMPLE(p, NODE_PATIENCE, (double)MAX(node->patience.ms, p->status->takeover_time_ms) / 1000, "node", name);
 	if (!member)
 		return;
 	FOR_ALL(low, node->low_space)
-		SAMPLE(p, SPACE_LOW, 1, "full", low->full ? "true" : "false", "lacks", low->lacks, "node",
-		       name, "path", low->path);
+		SAMPLE(p, SPACE_LOW, 1, "full", low->full ? "true" : "false", "lacks", low->lacks, "node", name, "path", low->path);
 	SAMPLE(p, NODE_CLOCK, (double)node->clock_ms / 1000, "node", name);
-	SAMPLE(p, HA_MEMBER_VOTES, (double)node->votes, "local",
-	       streq(p->status->self, name) ? "true" : "false", "node", name, "node_id", id);
+	SAMPLE(p, HA_MEMBER_VOTES, (double)node->votes, "local", streq(p->status->self, name) ? "true" : "false", "node", name, "node_id", id);
 }
 
 static void add_quorum(struct page *p, const struct quorum_status *quorum)
 {
-	const struct {
-		const char *own, *of_corosync;
-		int64_t n;
-	} votes[] = {
-		{ "present", "total_votes", quorum->present },
-		{ "needed", "quorum", quorum->needed },
+	const struct { const char *own, *of_corosync; int64_t n; } votes[] = {
+		{ "present", "total_votes", quorum->present }, { "needed", "quorum", quorum->needed },
 		{ "possible", "expected_votes", quorum->possible },
 	};
 
@@ -352,45 +236,31 @@ static void add_links(struct page *p)
 }
 
 /* on is empty: the resource is offline everywhere. */
-static void add_pacemaker_resource(struct page *p, const struct group_status *group,
-				   const struct resource_status *resource, const struct resource_on_node *on)
+static void add_pacemaker_resource(struct page *p, const struct group_status *group, const struct resource_status *resource,
+				   const struct resource_on_node *on)
 {
-	const char *role = streq(on->state, "STARTING")	  ? "starting"
-			   : streq(on->state, "STOPPING") ? "stopping"
-			   : resource_runs_on(on)	  ? "started"
-							  : "stopped";
+	const char *role = streq(on->state, "STARTING") ? "starting" : streq(on->state, "STOPPING") ? "stopping" :
+			   resource_runs_on(on) ? "started" : "stopped";
 	bool managed = group->managed && !group->suspended;
 	bool given_up = !on->json && group_is_given_up(group);
 	const struct flag flags[] = {
-		{ "active", resource_runs_on(on) },
-		{ "orphaned", false },
-		{ "blocked", streq(on->state, "STOP_FAILED") },
-		{ "failed", streq(on->status, "FAULTED") || given_up },
-		{ "failure_ignored", false },
+		{ "active", resource_runs_on(on) }, { "orphaned", false }, { "blocked", streq(on->state, "STOP_FAILED") },
+		{ "failed", streq(on->status, "FAULTED") || given_up }, { "failure_ignored", false },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(flags); i++)
-		SAMPLE(p, HA_RESOURCES, flags[i].on, "agent", resource->type, "clone", "", "group",
-		       group->name, "managed", managed ? "true" : "false", "node", on->node, "resource",
-		       resource->name, "role", role, "status", flags[i].name);
+		SAMPLE(p, HA_RESOURCES, flags[i].on, "agent", resource->type, "clone", "", "group", group->name, "managed",
+		       managed ? "true" : "false", "node", on->node, "resource", resource->name, "role", role, "status", flags[i].name);
 }
 
 static void add_instance(struct page *p, const char *name, const struct resource_on_node *on)
 {
 	const struct instance_report report = report_read(on->values);
 	const enum peer_link peer = report.peer ?: report.follower;
-	const struct {
-		enum family family;
-		struct figure figure;
-	} figures[] = {
-		{ DATABASE_TIMELINE, report.timeline },
-		{ DATABASE_LAG, report.lag_bytes },
-		{ DATABASE_LAG_TIME, report.lag_seconds },
-		{ DATABASE_SLOTS, report.slots },
-		{ DATABASE_SLOTS_UNSAFE, report.slots_unsafe },
-		{ DATABASE_SLOT_BYTES, report.slot_bytes },
-		{ DATABASE_SLOT_LIMIT, report.slot_limit_bytes },
-		{ DATABASE_LOSS, report.loss_bytes },
+	const struct { enum family family; struct figure figure; } figures[] = {
+		{ DATABASE_TIMELINE, report.timeline }, { DATABASE_LAG, report.lag_bytes }, { DATABASE_LAG_TIME, report.lag_seconds },
+		{ DATABASE_SLOTS, report.slots }, { DATABASE_SLOTS_UNSAFE, report.slots_unsafe }, { DATABASE_SLOT_BYTES, report.slot_bytes },
+		{ DATABASE_SLOT_LIMIT, report.slot_limit_bytes }, { DATABASE_LOSS, report.loss_bytes },
 		{ DATABASE_BACKUP, { report.backup_at != 0, (uint64_t)report.backup_at } },
 		{ DATABASE_RESTORED, { report.restored_at != 0, (uint64_t)report.restored_at } },
 		{ DATABASE_RESTORE_TIME, { report.restored_at != 0, (uint64_t)report.restore_seconds } },
@@ -404,29 +274,25 @@ static void add_instance(struct page *p, const char *name, const struct resource
 
 	if (!*report.elected_by)
 		return;
-	SAMPLE(p, DATABASE_ROLE, 1, "database", name, "node", on->node, "role",
-	       instance_role_name(report.role));
+	SAMPLE(p, DATABASE_ROLE, 1, "database", name, "node", on->node, "role", instance_role_name(report.role));
 	for (size_t i = 0; i < ARRAY_SIZE(figures); i++)
 		if (figures[i].figure.is_known)
-			SAMPLE(p, figures[i].family, (double)figures[i].figure.n, "database", name, "node",
-			       on->node);
+			SAMPLE(p, figures[i].family, (double)figures[i].figure.n, "database", name, "node", on->node);
 	if (report.upgrade)
-		SAMPLE(p, DATABASE_UPGRADE, 1, "database", name, "node", on->node, "phase",
-		       upgrade_phase_name(report.upgrade));
+		SAMPLE(p, DATABASE_UPGRADE, 1, "database", name, "node", on->node, "phase", upgrade_phase_name(report.upgrade));
 }
 
-static void add_resource(struct page *p, const struct group_status *group,
-			 const struct resource_status *resource)
+static void add_resource(struct page *p, const struct group_status *group, const struct resource_status *resource)
 {
 	bool somewhere = false;
 
 	FOR_ALL(on, resource->nodes) {
 		if (streq(on->state, "OFFLINE"))
 			continue;
-		SAMPLE(p, RESOURCE_STATE, 1, "group", group->name, "node", on->node, "resource",
-		       resource->name, "state", on->state, "status", on->status);
-		SAMPLE(p, RESOURCE_SERVES, 1, "answer", serving_names[serving_of(on->state, on->status)],
-		       "group", group->name, "node", on->node, "resource", resource->name);
+		SAMPLE(p, RESOURCE_STATE, 1, "group", group->name, "node", on->node, "resource", resource->name, "state",
+		       on->state, "status", on->status);
+		SAMPLE(p, RESOURCE_SERVES, 1, "answer", serving_names[serving_of(on->state, on->status)], "group", group->name, "node", on->node,
+		       "resource", resource->name);
 		add_pacemaker_resource(p, group, resource, on);
 		add_instance(p, resource->name, on);
 		somewhere = true;
@@ -435,8 +301,7 @@ static void add_resource(struct page *p, const struct group_status *group,
 		add_pacemaker_resource(p, group, resource, &no_resource_on_node);
 }
 
-static void add_group(struct page *p, const struct metrics *m, const struct group_status *group,
-		      const json_t *explain)
+static void add_group(struct page *p, const struct metrics *m, const struct group_status *group, const json_t *explain)
 {
 	const char *name = group->name;
 	_cleanup_shape_ const struct explain_reply *told = explain_reply_read(ju_obj(explain, name));
@@ -494,13 +359,11 @@ static void add_state(struct page *p, const struct metrics *m, const struct mirr
 	FOR_ALL(v, p->status->containers)
 		SAMPLE(p, NODE_UP, v->member, "node", v->name);
 	FOR_ALL(v, p->status->ipmp)
-		SAMPLE(p, ADAPTER_UP, streq(v->adapter_status, "Online"), "adapter", v->adapter, "node",
-		       v->node);
+		SAMPLE(p, ADAPTER_UP, streq(v->adapter_status, "Online"), "adapter", v->adapter, "node", v->node);
 	FOR_ALL(v, p->status->disks)
 		FOR_ALL(path, v->paths)
 			if (streq(path->status, "Ok") || streq(path->status, "Fail"))
-				SAMPLE(p, DISK_UP, streq(path->status, "Ok"), "disk", v->name, "node",
-				       path->node);
+				SAMPLE(p, DISK_UP, streq(path->status, "Ok"), "disk", v->name, "node", path->node);
 	FOR_ALL(v, p->status->groups)
 		add_group(p, m, v, state->explain);
 	FOR_ALL(v, p->status->device_groups)
@@ -518,8 +381,7 @@ char *metrics_text(const struct metrics *m, const struct mirror_state *state)
 	SAMPLE(&p, HA_SCRAPE, live, "collector", "corosync");
 	SAMPLE(&p, HA_SCRAPE, live, "collector", "pacemaker");
 	for (size_t i = 0; i < ARRAY_SIZE(stale_reasons); i++)
-		SAMPLE(&p, STALE, reason_kind(state->stale.code) == stale_reasons[i], "reason",
-		       reason_rows[stale_reasons[i]].code);
+		SAMPLE(&p, STALE, reason_kind(state->stale.code) == stale_reasons[i], "reason", reason_rows[stale_reasons[i]].code);
 	if (live)
 		add_state(&p, m, state);
 	for (size_t i = 0; i < ARRAY_SIZE(causes); i++)
@@ -530,9 +392,8 @@ char *metrics_text(const struct metrics *m, const struct mirror_state *state)
 	}
 	for (enum family f = 0; f < FAMILY_COUNT; f++) {
 		if (p.lines[f].len)
-			buf_printf(&out, "# HELP %s %s\n# TYPE %s %s\n%s", families[f].name, families[f].help,
-				   families[f].name, families[f].type ? families[f].type : "gauge",
-				   p.lines[f].s);
+			buf_printf(&out, "# HELP %s %s\n# TYPE %s %s\n%s", families[f].name, families[f].help, families[f].name,
+				   families[f].type ? families[f].type : "gauge", p.lines[f].s);
 		buf_done(&p.lines[f]);
 	}
 	return buf_take(&out);

@@ -1,5 +1,4 @@
-/* cfsd: the cluster file systems of one node.  clusterd starts it and talks to it over descriptor 0;
- * README.md has the protocol. */
+/* cfsd: the cluster file systems of one node.  clusterd starts it and talks to it over descriptor 0; README.md has the protocol. */
 #include <errno.h>
 #include <sched.h>
 #include <signal.h>
@@ -18,16 +17,16 @@
 #include "storage/cfs/points.h"
 
 #define MOUNTS_MAX 256
-#define RETRY_MS   5000 /* after a failed mount */
-#define REPAIR_MS  1000 /* after an umount by hand */
+#define RETRY_MS   5000		/* after a failed mount */
+#define REPAIR_MS  1000		/* after an umount by hand */
 
 static struct {
 	uv_loop_t *loop;
 	struct cluster_keys keys;
-	uint64_t life; /* of the last mount; always odd */
+	uint64_t life;                  /* of the last mount; always odd */
 	struct mount *mount[MOUNTS_MAX];
 	size_t mounts;
-	const struct cfsd_request *config; /* the last "configure"; NULL: none yet */
+	const struct cfsd_request *config;      /* the last "configure"; NULL: none yet */
 	uv_timer_t again;
 } d;
 
@@ -52,10 +51,7 @@ static void on_again(uv_timer_t *timer)
 		configure(d.config->json);
 }
 
-static void mount_later(uint64_t ms)
-{
-	(void)uv_timer_start(&d.again, on_again, ms, 0);
-}
+static void mount_later(uint64_t ms) { (void)uv_timer_start(&d.again, on_again, ms, 0); }
 
 static void on_mounted(const char *name)
 {
@@ -77,9 +73,7 @@ static void on_failed(const char *name, const char *text)
 	mount_later(RETRY_MS);
 }
 
-static const struct mount_events events = { .mounted = on_mounted,
-					    .unmounted = on_unmounted,
-					    .failed = on_failed };
+static const struct mount_events events = { .mounted = on_mounted, .unmounted = on_unmounted, .failed = on_failed };
 
 static void add_mount(const struct cfsd_filesystem *fs, int64_t node)
 {
@@ -88,8 +82,7 @@ static void add_mount(const struct cfsd_filesystem *fs, int64_t node)
 	struct cfs_options options = cfs_options_read(fs->options, NULL);
 	struct mount *old = find(name);
 
-	if (!*name || strlen(name) >= sizeof self.name || !self.node || !*path ||
-	    (!old && d.mounts == MOUNTS_MAX)) {
+	if (!*name || strlen(name) >= sizeof self.name || !self.node || !*path || (!old && d.mounts == MOUNTS_MAX)) {
 		say("failed", name, "\"mount\" needs a name, a path and self");
 		return;
 	}
@@ -115,30 +108,26 @@ static void set_server(struct mount *mount, const struct cfsd_filesystem *fs)
 		say("failed", mount_name(mount), "\"server\" needs addresses");
 }
 
-/* Each server of a file system has a higher epoch than the one before.  If not, somebody has made a new file
- * system on the device. */
+/* Each server of a file system has a higher epoch than the one before.  If not, somebody has made a new file system on the device. */
 static bool is_same(const struct cfsd_filesystem *old, const struct cfsd_filesystem *now)
 {
-	return old && now && streq(old->path, now->path) && streq(old->device, now->device) &&
-	       streq(old->fstype, now->fstype) && streq(old->options, now->options) &&
-	       (now->epoch > old->epoch || streq(now->found, old->found));
+	return old && now && streq(old->path, now->path) && streq(old->device, now->device) && streq(old->fstype, now->fstype) &&
+	       streq(old->options, now->options) && (now->epoch > old->epoch || streq(now->found, old->found));
 }
 
 static void retire_others(const struct cfsd_request *config)
 {
-	for (size_t i = d.mounts; i-- > 0;) {
+	for (size_t i = d.mounts; i-- > 0; ) {
 		const char *name = mount_name(d.mount[i]);
 
-		if (d.config &&
-		    is_same(FIND(d.config->filesystems, name, name), FIND(config->filesystems, name, name)))
+		if (d.config && is_same(FIND(d.config->filesystems, name, name), FIND(config->filesystems, name, name)))
 			continue;
 		mount_retire(d.mount[i]);
 		d.mount[i] = d.mount[--d.mounts];
 	}
 }
 
-/* All file systems of the cluster.  Each is mounted here from its first server on, until it is no longer in
- * the list. */
+/* All file systems of the cluster.  Each is mounted here from its first server on, until it is no longer in the list. */
 static void configure(const json_t *json)
 {
 	const struct cfsd_request *config = cfsd_request_read(json);
@@ -155,11 +144,11 @@ static void configure(const json_t *json)
 
 		if (!fs->epoch)
 			continue;
-		(void)path_mkdirs(fs->path, 0755); /* if it fails, so does the mount, with the reason */
+		(void)path_mkdirs(fs->path, 0755);              /* if it fails, so does the mount, with the reason */
 		if (!mount)
 			add_mount(fs, config->self);
 		else
-			(void)mount_again(mount, fs->path); /* -EBUSY: it is still mounted */
+			(void)mount_again(mount, fs->path);     /* -EBUSY: it is still mounted */
 		mount = find(fs->name);
 		if (!mount)
 			continue;
@@ -210,8 +199,7 @@ int main(int argc, char **argv)
 		fprintf(stderr, "usage: cfsd; clusterd starts it, with a socket as descriptor 0\n");
 		return 2;
 	}
-	/* Any user can keep cfsd busy, so it must not have the real-time priority of clusterd.  Lowering it
-	 * always works. */
+	/* Any user can keep cfsd busy, so it must not have the real-time priority of clusterd.  Lowering it always works. */
 	(void)sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 });
 	(void)signal(SIGPIPE, SIG_IGN);
 	cfs_bytes_reuse_memory();
@@ -219,9 +207,9 @@ int main(int argc, char **argv)
 		log_err("%s", *err.text ? err.text : "no random numbers");
 		return 1;
 	}
-	d.life |= 1; /* 0: none */
+	d.life |= 1;                    /* 0: none */
 	d.loop = uv_default_loop();
-	(void)uv_timer_init(d.loop, &d.again); /* always succeeds */
+	(void)uv_timer_init(d.loop, &d.again);          /* always succeeds */
 	control_start(d.loop, on_request);
 	return uv_run(d.loop, UV_RUN_DEFAULT);
 }

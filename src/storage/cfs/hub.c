@@ -16,8 +16,8 @@
 #include "storage/cfs/errand.h"
 
 #define LINE_MAX_BYTES 65536
-#define BACKLOG	       64
-#define PING_MS	       1000
+#define BACKLOG 64
+#define PING_MS 1000
 
 enum wait { SERVES, WAIT_LISTENING, WAIT_OPEN, WAIT_GROW, WAIT_TRIM, WAIT_COUNT };
 static const char *const wait_names[WAIT_COUNT] = { "", "listening", "open", "grow", "trim" };
@@ -26,14 +26,14 @@ struct caller {
 	struct caller *next;
 	uv_pipe_t pipe;
 	struct buf input;
-	char *name;	       /* of the file system; NULL: has not said it */
-	enum wait wait;	       /* SERVES: a server */
-	struct errand *errand; /* to a server, for WAIT_GROW and WAIT_TRIM */
+	char     *name;         /* of the file system; NULL: has not said it */
+	enum wait wait;         /* SERVES: a server */
+	struct errand *errand;  /* to a server, for WAIT_GROW and WAIT_TRIM */
 	/* of a server: */
-	bool open;
-	unsigned silent_s; /* pings without an answer */
-	char *found;	   /* what the other nodes must know; NULL: does not listen yet */
-	json_t *values;	   /* the same by name */
+	bool      open;
+	unsigned  silent_s;     /* pings without an answer */
+	char     *found;        /* what the other nodes must know; NULL: does not listen yet */
+	json_t   *values;       /* the same by name */
 };
 
 static enum wait read_wait(const char *name)
@@ -63,12 +63,12 @@ static void say(struct caller *c, json_t *object)
 static void answer_with(struct caller *c, const struct hub_answer *answer)
 {
 	say(c, hub_answer_json(answer));
-	c->wait = WAIT_COUNT; /* answered; the caller closes the connection */
+	c->wait = WAIT_COUNT;                   /* answered; the caller closes the connection */
 }
 
 static void answer(struct caller *c, const char *result, const char *text, json_t *values)
 {
-	answer_with(c, &(struct hub_answer){ .result = result, .text = text, .values = values });
+	answer_with(c, &(struct hub_answer) { .result = result, .text = text, .values = values });
 }
 
 /* ---- waiting ---- */
@@ -102,9 +102,7 @@ static void tell_failure(const char *name, const char *text, int64_t error_numbe
 {
 	for (struct caller *c = hub.callers; c; c = c->next)
 		if (c->name && streq(c->name, name) && (c->wait == WAIT_LISTENING || c->wait == WAIT_OPEN))
-			answer_with(c, &(struct hub_answer){ .result = "error",
-							     .text = text,
-							     .error_number = error_number });
+			answer_with(c, &(struct hub_answer) { .result = "error", .text = text, .error_number = error_number });
 }
 
 static void on_errand_done(void *owner, int error, const char *text)
@@ -112,8 +110,7 @@ static void on_errand_done(void *owner, int error, const char *text)
 	struct caller *c = owner;
 
 	c->errand = NULL;
-	answer_with(c, &(struct hub_answer){
-			       .result = error ? "error" : "ok", .text = text, .error_number = -error });
+	answer_with(c, &(struct hub_answer) { .result = error ? "error" : "ok", .text = text, .error_number = -error });
 }
 
 static void begin_errand(struct caller *c, const struct cfsd_filesystem *fs)
@@ -127,12 +124,8 @@ static void begin_errand(struct caller *c, const struct cfsd_filesystem *fs)
 
 /* ---- servers ---- */
 
-/* 0: a file system remembers its last epoch.  A global device has no room for that, so it follows the last
- * epoch that the members were told. */
-static int next_epoch(const struct cfsd_filesystem *fs)
-{
-	return streq(fs->fstype, GLOBAL_DEVICE_TYPE) ? (int)fs->epoch + 1 : 0;
-}
+/* 0: a file system remembers its last epoch.  A global device has no room for that, so it follows the last epoch that the members were told. */
+static int next_epoch(const struct cfsd_filesystem *fs) { return streq(fs->fstype, GLOBAL_DEVICE_TYPE) ? (int)fs->epoch + 1 : 0; }
 
 static void begin_server(struct caller *c)
 {
@@ -141,22 +134,14 @@ static void begin_server(struct caller *c)
 	int r = path_mkdirs(directory, 0700);
 
 	if (!fs || r < 0) {
-		log_err("%s: %s", c->name,
-			fs ? strerror(-r) : "a server has started, but there is no such file system");
+		log_err("%s: %s", c->name, fs ? strerror(-r) : "a server has started, but there is no such file system");
 		uv_read_stop((uv_stream_t *)&c->pipe);
-		say(c, ju_pack("{ss}", "op", "drain")); /* as the first request, this ends the server */
+		say(c, ju_pack("{ss}", "op", "drain"));         /* as the first request, this ends the server */
 		return;
 	}
-	say(c, cfs_server_order_json(&(struct cfs_server_order){ .op = "serve",
-								 .name = c->name,
-								 .self = hub.config->self,
-								 .members = hub.config->members,
-								 .device = fs->device,
-								 .fstype = fs->fstype,
-								 .options = fs->options,
-								 .directory = directory,
-								 .epoch = next_epoch(fs),
-								 .has.epoch = true }));
+	say(c, cfs_server_order_json(&(struct cfs_server_order) {
+		.op = "serve", .name = c->name, .self = hub.config->self, .members = hub.config->members, .device = fs->device, .fstype = fs->fstype,
+		.options = fs->options, .directory = directory, .epoch = next_epoch(fs), .has.epoch = true }));
 }
 
 static void on_event(struct caller *c, const json_t *json)
@@ -167,13 +152,10 @@ static void on_event(struct caller *c, const json_t *json)
 	if (streq(event->event, "listening")) {
 		free(c->found);
 		json_decref(c->values);
-		/* After mkfs a server can have the epoch and the port of the last one.  Its life tells the
-		 * two apart. */
-		c->found = xasprintf("epoch %d, port %d, life %lld", (int)event->epoch, (int)event->port,
-				     (long long)event->life);
-		c->values = ju_pack("{so,so,so}", "epoch", json_sprintf("%d", (int)event->epoch), "port",
-				    json_sprintf("%d", (int)event->port), "life",
-				    json_sprintf("%lld", (long long)event->life));
+		/* After mkfs a server can have the epoch and the port of the last one.  Its life tells the two apart. */
+		c->found = xasprintf("epoch %d, port %d, life %lld", (int)event->epoch, (int)event->port, (long long)event->life);
+		c->values = ju_pack("{so,so,so}", "epoch", json_sprintf("%d", (int)event->epoch), "port", json_sprintf("%d", (int)event->port),
+				    "life", json_sprintf("%lld", (long long)event->life));
 	} else if (streq(event->event, "state")) {
 		c->open = streq(event->state, "open");
 	} else if (streq(event->event, "failed")) {
@@ -182,8 +164,7 @@ static void on_event(struct caller *c, const json_t *json)
 	look_at_all();
 }
 
-/* The process monitor starts a new server.  Until a server listens, the time-out of its start method watches
- * it.  On a parked node it is frozen. */
+/* The process monitor starts a new server.  Until a server listens, the time-out of its start method watches it.  On a parked node it is frozen. */
 static void ping_servers(uv_timer_t *timer)
 {
 	for (struct caller *c = hub.callers; c && !hub.config->parked; c = c->next) {
@@ -194,11 +175,10 @@ static void ping_servers(uv_timer_t *timer)
 		    getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){ sizeof peer }) < 0)
 			continue;
 		if (scan_hangs(peer.pid, c->silent_s++)) {
-			log_err("%s: the server has not answered for %u s, and is killed", c->name,
-				c->silent_s - 1);
+			log_err("%s: the server has not answered for %u s, and is killed", c->name, c->silent_s - 1);
 			(void)kill(peer.pid, SIGKILL);
 		} else {
-			say(c, cfs_server_order_json(&(struct cfs_server_order){ .op = "ping" }));
+			say(c, cfs_server_order_json(&(struct cfs_server_order) { .op = "ping" }));
 		}
 	}
 }
@@ -282,20 +262,19 @@ static void on_connection(uv_stream_t *listener, int status)
 
 	c->next = hub.callers;
 	hub.callers = c;
-	(void)uv_pipe_init(listener->loop, &c->pipe, 0); /* always succeeds */
+	(void)uv_pipe_init(listener->loop, &c->pipe, 0);        /* always succeeds */
 	c->pipe.data = c;
-	if (status < 0 || uv_accept(listener, (uv_stream_t *)&c->pipe) < 0 ||
-	    uv_read_start((uv_stream_t *)&c->pipe, line_stream_alloc, on_read) < 0)
+	if (status < 0 || uv_accept(listener, (uv_stream_t *)&c->pipe) < 0 || uv_read_start((uv_stream_t *)&c->pipe, line_stream_alloc, on_read) < 0)
 		end_caller(c);
 }
 
 static void open_socket(uv_loop_t *loop)
 {
 	const char *path = path_state(PATH_CFSD_SOCK);
-	mode_t old = umask(0177); /* only root may connect */
+	mode_t old = umask(0177);               /* only root may connect */
 	int r;
 
-	(void)unlink(path); /* of the last cfsd */
+	(void)unlink(path);                     /* of the last cfsd */
 	(void)uv_pipe_init(loop, &hub.listener, 0);
 	r = uv_pipe_bind(&hub.listener, path);
 	if (r == 0)
@@ -307,10 +286,7 @@ static void open_socket(uv_loop_t *loop)
 		log_err("cannot listen on %s: %s", path, uv_strerror(r));
 }
 
-static bool is_same_list(struct intlist a, struct intlist b)
-{
-	return a.n == b.n && (!a.n || memcmp(a.v, b.v, a.n * sizeof *a.v) == 0);
-}
+static bool is_same_list(struct intlist a, struct intlist b) { return a.n == b.n && (!a.n || memcmp(a.v, b.v, a.n * sizeof *a.v) == 0); }
 
 void hub_configure(uv_loop_t *loop, struct cluster_keys *keys, const struct cfsd_request *config)
 {
@@ -322,6 +298,5 @@ void hub_configure(uv_loop_t *loop, struct cluster_keys *keys, const struct cfsd
 	hub.config = config;
 	for (struct caller *c = hub.callers; c && changed; c = c->next)
 		if (c->name && c->wait == SERVES)
-			say(c, cfs_server_order_json(&(struct cfs_server_order){
-				       .op = "members", .members = config->members }));
+			say(c, cfs_server_order_json(&(struct cfs_server_order) { .op = "members", .members = config->members }));
 }

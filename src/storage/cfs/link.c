@@ -11,77 +11,71 @@
 #include "base/psk.h"
 #include "storage/cfs/records.h"
 
-#define VERSION	      3u
-#define VERSION_TLS   4u	    /* the same frames, inside TLS */
-#define RECORDS_BYTES (256u * 1024) /* of one read() with TLS */
-#define HELLO_MS      3000	    /* from the connection to the other side's hello */
-#define ALIVE_MS      1000 /* each side says how much it has received, also when there is nothing else to send */
-#define SILENT_MAX \
-	4 /* such times without a byte from the other side: the path is broken, so make a new connection */
-#define INPUT_BYTES 8192 /* one read() brings several small parts; larger parts are read to their place */
-#define HELD_MAX    7	 /* frames that wait for the next one */
-#define STRIPE_BYTES \
-	4096 /* smaller messages use no lane: they gain nothing, and could wait behind large ones */
-#define NOTHING UINT32_MAX
+#define VERSION       3u
+#define VERSION_TLS   4u        /* the same frames, inside TLS */
+#define RECORDS_BYTES (256u * 1024)     /* of one read() with TLS */
+#define HELLO_MS      3000      /* from the connection to the other side's hello */
+#define ALIVE_MS      1000      /* each side says how much it has received, also when there is nothing else to send */
+#define SILENT_MAX    4         /* such times without a byte from the other side: the path is broken, so make a new connection */
+#define INPUT_BYTES   8192      /* one read() brings several small parts; larger parts are read to their place */
+#define HELD_MAX      7         /* frames that wait for the next one */
+#define STRIPE_BYTES  4096      /* smaller messages use no lane: they gain nothing, and could wait behind large ones */
+#define NOTHING       UINT32_MAX
 
 /* Little-endian; all fields are aligned, so there is no padding. */
 struct link_frame {
-	uint64_t number,
-		received; /* of this message; 0: there is none.  The last message of the other side */
+	uint64_t number, received;      /* of this message; 0: there is none.  The last message of the other side */
 	uint64_t id, oldest, file[CFS_FILES_MAX], change, offset, length, orphan;
 	uint64_t lock_owner, lock_start, lock_end;
-	int32_t error;
-	uint32_t kind, lock_pid, bytes, detail; /* NOTHING: none */
-	uint8_t keep, lock_type, lock_flock, lock_wait, sync_follows, delegate, early, is_open, is_unsure,
-		unused[3];
+	int32_t  error;
+	uint32_t kind, lock_pid, bytes, detail;         /* NOTHING: none */
+	uint8_t  keep, lock_type, lock_flock, lock_wait, sync_follows, delegate, early, is_open, is_unsure, unused[3];
 };
 
-/* A node begins with CHALLENGE, a server with OPENING: the first bytes of the node say whether a HANDSHAKE of
- * TLS follows. */
+/* A node begins with CHALLENGE, a server with OPENING: the first bytes of the node say whether a HANDSHAKE of TLS follows. */
 enum state { CHALLENGE, OPENING, HANDSHAKE, HELLO, READY, CLOSED };
 
 struct link {
-	uv_tcp_t tcp;
+	uv_tcp_t   tcp;
 	uv_timer_t timer;
 	uv_connect_t connect;
-	int handles;
+	int        handles;
 	const struct link_events *events;
-	void *owner;
+	void      *owner;
 	struct cluster_keys *keys;
-	struct pmf_key key;   /* of the proofs on this connection */
-	struct link_end *end; /* the server: from the hello on */
-	bool is_server;
+	struct pmf_key key;             /* of the proofs on this connection */
+	struct link_end *end;           /* the server: from the hello on */
+	bool       is_server;
 	enum state state;
 	enum link_tls tls;
-	struct records *records; /* NULL: the next bytes are outside TLS */
-	unsigned silent;
-	unsigned char challenge[PMF_PROOF_BYTES]; /* ours, or the one to answer */
+	struct records *records;        /* NULL: the next bytes are outside TLS */
+	unsigned   silent;
+	unsigned char challenge[PMF_PROOF_BYTES];       /* ours, or the one to answer */
 	struct link_hello other;
 	struct link_frame held[HELD_MAX];
-	size_t n_held;
-	struct link *main; /* of a lane */
+	size_t     n_held;
+	struct link *main;              /* of a lane */
 	struct link *lane[LINK_LANES_MAX];
-	size_t turn; /* the lane that has had the last large message; LINK_LANES_MAX: the link itself */
+	size_t     turn;                /* the lane that has had the last large message; LINK_LANES_MAX: the link itself */
 	/* What is being read: the place, and how much of it is there. */
-	char *to;
-	size_t want, have;
+	char      *to;
+	size_t     want, have;
 	struct link_frame frame;
 	struct cfs_bytes *bytes, *detail;
-	char input[INPUT_BYTES];
+	char       input[INPUT_BYTES];
 };
 
 struct sending {
 	uv_write_t write;
 	struct cfs_message message;
 	struct buf encrypted;
-	struct link_frame frame[]; /* the held ones, then that of the message */
+	struct link_frame frame[];      /* the held ones, then that of the message */
 };
 
 /* ---- proofs ---- */
 
-static void prove(const struct link *l, const struct link_hello *h,
-		  const unsigned char challenge[PMF_PROOF_BYTES], bool by_server,
-		  unsigned char proof[PMF_PROOF_BYTES])
+static void prove(const struct link *l, const struct link_hello *h, const unsigned char challenge[PMF_PROOF_BYTES], bool by_server,
+	unsigned char proof[PMF_PROOF_BYTES])
 {
 	const char *purpose = by_server ? "parhelion cfs server" : "parhelion cfs node";
 	struct hmac_sha256_ctx hmac;
@@ -142,7 +136,7 @@ static void close_handles(struct link *l)
 void link_close(struct link *l, const char *why)
 {
 	struct link *main = l->main ?: l;
-	bool ends_all = l == main || l->state == READY; /* a lane that never got ready has carried nothing */
+	bool ends_all = l == main || l->state == READY;         /* a lane that never got ready has carried nothing */
 
 	if (l->state == CLOSED)
 		return;
@@ -155,10 +149,7 @@ void link_close(struct link *l, const char *why)
 	main->events->closed(main->owner, main, why);
 }
 
-static void on_silence(uv_timer_t *timer)
-{
-	link_close(timer->data, "the other side did not say who it is");
-}
+static void on_silence(uv_timer_t *timer) { link_close(timer->data, "the other side did not say who it is"); }
 
 /* ---- sending ---- */
 
@@ -169,11 +160,10 @@ static void on_sent(uv_write_t *write, int status)
 	cfs_message_unref(&s->message);
 	buf_done(&s->encrypted);
 	free(s);
-	(void)status; /* an error also ends the reading */
+	(void)status;           /* an error also ends the reading */
 }
 
-/* Takes `s`.  uv_write() is only for what the socket does not accept at once: it costs another turn of the
- * loop. */
+/* Takes `s`.  uv_write() is only for what the socket does not accept at once: it costs another turn of the loop. */
 static void write_parts(struct link *l, struct sending *s, uv_buf_t *parts, unsigned n)
 {
 	int r = uv_try_write((uv_stream_t *)&l->tcp, parts, n);
@@ -214,38 +204,16 @@ static void send_parts(struct link *l, struct sending *s, uv_buf_t *parts, unsig
 	flush_records(l);
 }
 
-static uint32_t version_of(const struct link *l)
-{
-	return l->tls == LINK_TLS_ALL ? VERSION_TLS : VERSION;
-}
+static uint32_t version_of(const struct link *l) { return l->tls == LINK_TLS_ALL ? VERSION_TLS : VERSION; }
 
 static struct link_frame frame_of(const struct link *l, uint64_t number, const struct cfs_message *m)
 {
-	struct link_frame frame = { .number = number,
-				    .received = l->end->stream.received,
-				    .id = m->id,
-				    .oldest = m->oldest,
-				    .change = m->number,
-				    .offset = m->offset,
-				    .length = m->length,
-				    .orphan = m->orphan,
-				    .lock_owner = m->lock.owner,
-				    .lock_start = m->lock.start,
-				    .lock_end = m->lock.end,
-				    .error = m->error,
-				    .kind = m->kind,
-				    .lock_pid = m->lock.pid,
-				    .bytes = m->bytes ? m->bytes->length : NOTHING,
-				    .detail = m->detail ? m->detail->length : NOTHING,
-				    .keep = m->keep,
-				    .lock_type = m->lock.type,
-				    .lock_flock = m->lock.flock,
-				    .lock_wait = m->lock.wait,
-				    .sync_follows = m->sync_follows,
-				    .delegate = m->delegate,
-				    .early = m->early,
-				    .is_open = m->is_open,
-				    .is_unsure = m->is_unsure };
+	struct link_frame frame = { .number = number, .received = l->end->stream.received, .id = m->id, .oldest = m->oldest,
+		.change = m->number, .offset = m->offset, .length = m->length, .orphan = m->orphan, .lock_owner = m->lock.owner,
+		.lock_start = m->lock.start, .lock_end = m->lock.end, .error = m->error, .kind = m->kind, .lock_pid = m->lock.pid,
+		.bytes = m->bytes ? m->bytes->length : NOTHING, .detail = m->detail ? m->detail->length : NOTHING, .keep = m->keep,
+		.lock_type = m->lock.type, .lock_flock = m->lock.flock, .lock_wait = m->lock.wait, .sync_follows = m->sync_follows,
+		.delegate = m->delegate, .early = m->early, .is_open = m->is_open, .is_unsure = m->is_unsure };
 
 	memcpy(frame.file, m->file, sizeof frame.file);
 	return frame;
@@ -324,7 +292,7 @@ static void send_hello(struct link *l)
 			return;
 		}
 		prove(l, h, l->challenge, false, h->proof);
-		memcpy(l->challenge, h->nonce, sizeof h->nonce); /* the server must answer this one */
+		memcpy(l->challenge, h->nonce, sizeof h->nonce);        /* the server must answer this one */
 	}
 	send_parts(l, s, &part, 1);
 }
@@ -359,8 +327,7 @@ static void begin(struct link *l)
 /* The numbers of the messages count only between the same two processes. */
 static bool is_same_side(const struct link_hello *a, const struct link_hello *b)
 {
-	return streq(a->name, b->name) && a->node == b->node && a->epoch == b->epoch && a->life == b->life &&
-	       a->version == b->version;
+	return streq(a->name, b->name) && a->node == b->node && a->epoch == b->epoch && a->life == b->life && a->version == b->version;
 }
 
 static void accept_lane(struct link *l)
@@ -390,8 +357,7 @@ static void refuse_version(struct link *l)
 
 	if (node >= 1 && node <= NODE_ID_MAX && !nodeset_has(told, node)) {
 		told |= node_bit(node);
-		log_err("%s: node %u speaks version %u of the file system protocol, and this node version "
-			"%u; install the same release",
+		log_err("%s: node %u speaks version %u of the file system protocol, and this node version %u; install the same release",
 			l->other.name, node, l->other.version, version_of(l));
 	}
 	link_close(l, "the other side has another version of the protocol");
@@ -457,36 +423,17 @@ static void deliver(struct link *l, const struct cfs_message *m)
 static void handle_frame(struct link *l)
 {
 	const struct link_frame *f = &l->frame;
-	struct cfs_message m = { .kind = f->kind,
-				 .error = f->error,
-				 .id = f->id,
-				 .oldest = f->oldest,
-				 .number = f->change,
-				 .offset = f->offset,
-				 .length = f->length,
-				 .keep = f->keep,
-				 .orphan = f->orphan,
-				 .bytes = TAKE_PTR(l->bytes),
-				 .detail = TAKE_PTR(l->detail),
-				 .sync_follows = f->sync_follows,
-				 .delegate = f->delegate,
-				 .early = f->early,
-				 .is_open = f->is_open,
-				 .is_unsure = f->is_unsure,
-				 .lock = { .owner = f->lock_owner,
-					   .start = f->lock_start,
-					   .end = f->lock_end,
-					   .pid = f->lock_pid,
-					   .type = f->lock_type,
-					   .flock = f->lock_flock,
-					   .wait = f->lock_wait } };
+	struct cfs_message m = { .kind = f->kind, .error = f->error, .id = f->id, .oldest = f->oldest, .number = f->change, .offset = f->offset,
+		.length = f->length, .keep = f->keep, .orphan = f->orphan, .bytes = TAKE_PTR(l->bytes), .detail = TAKE_PTR(l->detail),
+		.sync_follows = f->sync_follows, .delegate = f->delegate, .early = f->early, .is_open = f->is_open, .is_unsure = f->is_unsure,
+		.lock = { .owner = f->lock_owner, .start = f->lock_start, .end = f->lock_end, .pid = f->lock_pid, .type = f->lock_type,
+		          .flock = f->lock_flock, .wait = f->lock_wait } };
 	int r = f->number ? stream_receive(&l->end->stream, f->number) : 0;
 
 	memcpy(m.file, f->file, sizeof m.file);
 	stream_confirm(&l->end->stream, f->received);
 	expect(l, &l->frame, sizeof l->frame);
-	if ((r < 0 && !is_striped(l)) || m.kind >= CFS_KIND_COUNT || m.lock.type > CFS_EXCLUSIVE ||
-	    m.lock.start > m.lock.end)
+	if ((r < 0 && !is_striped(l)) || m.kind >= CFS_KIND_COUNT || m.lock.type > CFS_EXCLUSIVE || m.lock.start > m.lock.end)
 		link_close(l, "an invalid message");
 	else if (r < 0)
 		stream_keep_early(&l->end->stream, f->number, &m);
@@ -510,8 +457,7 @@ static void begin_handshake(struct link *l)
 	l->state = HANDSHAKE;
 	take_own_key(l);
 	l->records = records_new(l->keys, l->is_server);
-	if (!l->records ||
-	    (!l->is_server && uv_try_write((uv_stream_t *)&l->tcp, &start, 1) != PSK_START_BYTES))
+	if (!l->records || (!l->is_server && uv_try_write((uv_stream_t *)&l->tcp, &start, 1) != PSK_START_BYTES))
 		link_close(l, "cannot start TLS");
 }
 
@@ -530,7 +476,7 @@ static void advance(struct link *l)
 	} else if (l->state == HELLO) {
 		handle_hello(l);
 	} else if (l->to == (char *)&l->frame && ((f->bytes != NOTHING && f->bytes > LINK_BYTES_MAX) ||
-						  (f->detail != NOTHING && f->detail > LINK_DETAIL_MAX))) {
+	                                          (f->detail != NOTHING && f->detail > LINK_DETAIL_MAX))) {
 		link_close(l, "a message is too long");
 	} else if (f->bytes != NOTHING && !l->bytes) {
 		l->bytes = cfs_bytes_allocate(f->bytes);
@@ -545,15 +491,14 @@ static void advance(struct link *l)
 
 static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
 {
-	static char records[RECORDS_BYTES]; /* for all links: on_read() leaves nothing in it */
+	static char records[RECORDS_BYTES];     /* for all links: on_read() leaves nothing in it */
 	struct link *l = handle->data;
 	size_t missing = l->want - l->have;
 
 	if (l->records)
 		*ret = uv_buf_init(records, sizeof records);
 	else
-		*ret = missing < sizeof l->input ? uv_buf_init(l->input, sizeof l->input)
-						 : uv_buf_init(l->to + l->have, (unsigned)missing);
+		*ret = missing < sizeof l->input ? uv_buf_init(l->input, sizeof l->input) : uv_buf_init(l->to + l->have, (unsigned)missing);
 }
 
 /* These three return false when they need the next arrival. */
@@ -602,7 +547,7 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 		return;
 	}
 	l->silent = 0;
-	for (bool goes_on = true; goes_on && l->state != CLOSED;)
+	for (bool goes_on = true; goes_on && l->state != CLOSED; )
 		if (l->state == HANDSHAKE)
 			goes_on = take_handshake(l, &arrival);
 		else if (l->have == l->want)
@@ -611,8 +556,7 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 			goes_on = l->records ? take_encrypted(l, &arrival) : take_plain(l, &arrival);
 }
 
-static struct link *link_new(uv_loop_t *loop, struct cluster_keys *keys, const struct link_events *events,
-			     void *owner)
+static struct link *link_new(uv_loop_t *loop, struct cluster_keys *keys, const struct link_events *events, void *owner)
 {
 	struct link *l = xcalloc(1, sizeof *l);
 	int r = uv_tcp_init(loop, &l->tcp);
@@ -631,13 +575,12 @@ static struct link *link_new(uv_loop_t *loop, struct cluster_keys *keys, const s
 
 static void start_reading(struct link *l)
 {
-	(void)uv_tcp_nodelay(&l->tcp, 1); /* slower without, nothing else */
+	(void)uv_tcp_nodelay(&l->tcp, 1);       /* slower without, nothing else */
 	if (uv_read_start((uv_stream_t *)&l->tcp, give_room, on_read) < 0)
 		link_close(l, "cannot read");
 }
 
-struct link *link_accept(uv_stream_t *listener, struct cluster_keys *keys, const struct link_events *events,
-			 void *owner)
+struct link *link_accept(uv_stream_t *listener, struct cluster_keys *keys, const struct link_events *events, void *owner)
 {
 	struct link *l = link_new(listener->loop, keys, events, owner);
 	uv_buf_t challenge = uv_buf_init((char *)l->challenge, sizeof l->challenge);
@@ -645,8 +588,7 @@ struct link *link_accept(uv_stream_t *listener, struct cluster_keys *keys, const
 	l->is_server = true;
 	l->state = OPENING;
 	expect(l, &l->other, PSK_START_BYTES);
-	if (uv_accept(listener, (uv_stream_t *)&l->tcp) < 0 ||
-	    getrandom(l->challenge, sizeof l->challenge, 0) != sizeof l->challenge ||
+	if (uv_accept(listener, (uv_stream_t *)&l->tcp) < 0 || getrandom(l->challenge, sizeof l->challenge, 0) != sizeof l->challenge ||
 	    uv_try_write((uv_stream_t *)&l->tcp, &challenge, 1) != sizeof l->challenge)
 		link_close(l, "cannot accept");
 	else
@@ -666,8 +608,7 @@ static void on_connected(uv_connect_t *connect, int status)
 		start_reading(l);
 }
 
-struct link *link_connect(uv_loop_t *loop, const struct sockaddr *address, struct link_end *end,
-			  const struct link_events *events, void *owner)
+struct link *link_connect(uv_loop_t *loop, const struct sockaddr *address, struct link_end *end, const struct link_events *events, void *owner)
 {
 	struct link *l = link_new(loop, end->keys, events, owner);
 

@@ -1,5 +1,4 @@
-/* The life of a mount: its FUSE session and its connection to the server.  operations.c handles the requests.
- */
+/* The life of a mount: its FUSE session and its connection to the server.  operations.c handles the requests. */
 #include "storage/cfs/mount.h"
 
 #include <errno.h>
@@ -15,13 +14,12 @@
 #include "storage/cfs/undertaker.h"
 #include "storage/mount/filesystem.h"
 
-#define KEEP_BYTES (64u << 20) /* writes that are kept until they are on the disk */
-#define EARLY_BYTES \
-	(4u << 20) /* writes that only this node has.  Other requests wait behind them in the connection */
-#define COMMIT_MS     1000
-#define RETRY_MS      100
-#define FAILURES_TOLD 50 /* connections in a row; a failover takes fewer */
-#define REQUESTS_MAX  64 /* handled before the loop looks at other events */
+#define KEEP_BYTES   (64u << 20)        /* writes that are kept until they are on the disk */
+#define EARLY_BYTES  (4u << 20)         /* writes that only this node has.  Other requests wait behind them in the connection */
+#define COMMIT_MS    1000
+#define RETRY_MS     100
+#define FAILURES_TOLD 50                /* connections in a row; a failover takes fewer */
+#define REQUESTS_MAX 64                 /* handled before the loop looks at other events */
 
 /* ---- the session ---- */
 
@@ -56,10 +54,7 @@ static void on_tick(void *owner)
 
 static const struct copies_events copies_events = { .dropped = on_dropped, .tick = on_tick };
 
-static void on_poll_closed(uv_handle_t *handle)
-{
-	free(handle);
-}
+static void on_poll_closed(uv_handle_t *handle) { free(handle); }
 
 static void on_kernel(uv_poll_t *poll, int status, int events)
 {
@@ -113,7 +108,7 @@ void mount_park(struct mount *m, bool parked)
 	if (!changes || !m->poll)
 		return;
 	if (parked) {
-		(void)uv_poll_stop(m->poll); /* neither call can fail on an open handle */
+		(void)uv_poll_stop(m->poll);            /* neither call can fail on an open handle */
 		operations_drop_all(m);
 	} else {
 		(void)uv_poll_start(m->poll, UV_READABLE, on_kernel);
@@ -124,15 +119,13 @@ void mount_park(struct mount *m, bool parked)
 static int add_flags(const struct mount *m, struct fuse_args *args)
 {
 	unsigned long flags = m->options.flags;
-	_cleanup_free_ char *text = xasprintf(
-		"-o%s,%s,%s,%s", flags & MS_NOSUID ? "nosuid" : "suid", flags & MS_NODEV ? "nodev" : "dev",
-		flags & MS_NOEXEC ? "noexec" : "exec", flags & MS_RDONLY ? "ro" : "rw");
+	_cleanup_free_ char *text = xasprintf("-o%s,%s,%s,%s", flags & MS_NOSUID ? "nosuid" : "suid", flags & MS_NODEV ? "nodev" : "dev",
+	                                      flags & MS_NOEXEC ? "noexec" : "exec", flags & MS_RDONLY ? "ro" : "rw");
 
 	return fuse_opt_add_arg(args, text);
 }
 
-/* After "umount -l" the session lives as long as a program has a file open.  Linux 5.15 can mount it once
- * more, so those programs go on, too. */
+/* After "umount -l" the session lives as long as a program has a file open.  Linux 5.15 can mount it once more, so those programs go on, too. */
 static void attach_again(struct mount *m)
 {
 	_cleanup_free_ char *options = NULL;
@@ -140,25 +133,21 @@ static void attach_again(struct mount *m)
 	if (!m->poll || m->retired || m->parked || fs_is_mounted(m->path))
 		return;
 	options = xasprintf("fd=%d", fuse_session_fd(m->session));
-	if (mount(m->end.self.name, m->path, "fuse.cfs",
-		  m->options.flags & (MS_NOSUID | MS_NODEV | MS_NOEXEC | MS_RDONLY), options) == 0)
-		log_warn("%s: another program has unmounted %s; it is mounted again", m->end.self.name,
-			 m->path);
+	if (mount(m->end.self.name, m->path, "fuse.cfs", m->options.flags & (MS_NOSUID | MS_NODEV | MS_NOEXEC | MS_RDONLY), options) == 0)
+		log_warn("%s: another program has unmounted %s; it is mounted again", m->end.self.name, m->path);
 }
 
 static int mount_session(struct mount *m)
 {
-	_cleanup_free_ char *options =
-		xasprintf("-oallow_other,default_permissions,subtype=cfs,max_read=%u,fsname=%s",
-			  TRANSFER_BYTES, m->end.self.name);
+	_cleanup_free_ char *options = xasprintf("-oallow_other,default_permissions,subtype=cfs,max_read=%u,fsname=%s", TRANSFER_BYTES,
+	                                         m->end.self.name);
 	struct fuse_args args = FUSE_ARGS_INIT(0, NULL);
 	struct statvfs st;
 	int r;
 
 	if (statvfs(m->path, &st) < 0 && errno == ENOTCONN)
-		(void)umount2(m->path, MNT_DETACH); /* its cfsd has died */
-	if (fuse_opt_add_arg(&args, "cfsd") < 0 || fuse_opt_add_arg(&args, options) < 0 ||
-	    add_flags(m, &args) < 0)
+		(void)umount2(m->path, MNT_DETACH);             /* its cfsd has died */
+	if (fuse_opt_add_arg(&args, "cfsd") < 0 || fuse_opt_add_arg(&args, options) < 0 || add_flags(m, &args) < 0)
 		return -ENOMEM;
 	m->extensions = (struct extensions){ .are_allowed = !m->is_upgrading };
 	m->session = fuse_session_new(&args, &operations_table, sizeof operations_table, m);
@@ -189,10 +178,7 @@ static void on_root(struct mount *m, int error)
 
 static void connect_server(struct mount *m);
 
-static void on_retry(uv_timer_t *timer)
-{
-	connect_server(timer->data);
-}
+static void on_retry(uv_timer_t *timer) { connect_server(timer->data); }
 
 static struct link_end *on_hello(void *owner, const struct link_hello *other)
 {
@@ -234,22 +220,18 @@ static void on_link_closed(void *owner, struct link *link, const char *why)
 
 	if (was_ready)
 		log_notice("%s: the connection to the server has ended: %s", m->end.self.name, why);
-	if (was_ready) /* try the preferred link first, or the node would stay on the next link */
+	if (was_ready)          /* try the preferred link first, or the node would stay on the next link */
 		m->next_address = 0;
 	m->failures = was_ready ? 0 : m->failures + 1;
 	if (m->failures == FAILURES_TOLD)
-		log_err("%s: no connection to the server after %d tries (%s); programs on this node cannot "
-			"use the file system.  If its group "
-			"is online, look at the firewall, and at the log and the release of the primary",
-			m->end.self.name, FAILURES_TOLD, why);
+		log_err("%s: no connection to the server after %d tries (%s); programs on this node cannot use the file system.  If its group "
+			"is online, look at the firewall, and at the log and the release of the primary", m->end.self.name, FAILURES_TOLD, why);
 	m->connecting = m->link = NULL;
 	if (!m->retired)
 		(void)uv_timer_start(&m->retry, on_retry, was_ready ? 0 : RETRY_MS, 0);
 }
 
-static const struct link_events link_events = {
-	.hello = on_hello, .ready = on_ready, .message = on_message, .closed = on_link_closed
-};
+static const struct link_events link_events = { .hello = on_hello, .ready = on_ready, .message = on_message, .closed = on_link_closed };
 
 static void connect_server(struct mount *m)
 {
@@ -258,13 +240,11 @@ static void connect_server(struct mount *m)
 	m->connecting = link_connect(m->loop, (const struct sockaddr *)address, &m->end, &link_events, m);
 }
 
-void mount_set_server(struct mount *m, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n,
-		      size_t working)
+void mount_set_server(struct mount *m, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n, size_t working)
 {
 	size_t count = MIN(n, (size_t)ADDRESSES_MAX);
 	size_t stripes = m->options.stripe ? MIN(working, count) : 0;
-	bool moves = stripes != m->stripes ||
-		     memcmp(m->address, addresses, MAX(stripes, (size_t)1) * sizeof *addresses) != 0;
+	bool moves = stripes != m->stripes || memcmp(m->address, addresses, MAX(stripes, (size_t)1) * sizeof *addresses) != 0;
 	struct cfs_output out = { 0 };
 
 	m->stripes = stripes;
@@ -280,7 +260,7 @@ void mount_set_server(struct mount *m, uint32_t epoch, const struct sockaddr_sto
 		inflight_server(m->inflight, epoch, &out);
 		operations_carry_out(m, &out);
 		if (m->options.is_device && (m->poll || m->catalog.is_reading))
-			catalog_read(m); /* the kernel of the new primary may know other partitions */
+			catalog_read(m);        /* the kernel of the new primary may know other partitions */
 	}
 	if (moves && m->connecting)
 		link_close(m->connecting, "another link of the interconnect is preferred");
@@ -313,8 +293,8 @@ int mount_again(struct mount *m, const char *path)
 	return 0;
 }
 
-struct mount *mount_new(uv_loop_t *loop, struct cluster_keys *keys, const struct link_hello *self,
-			const char *path, struct cfs_options options, const struct mount_events *events)
+struct mount *mount_new(uv_loop_t *loop, struct cluster_keys *keys, const struct link_hello *self, const char *path,
+	struct cfs_options options, const struct mount_events *events)
 {
 	struct mount *m = xcalloc(1, sizeof *m);
 	int r;
@@ -329,7 +309,7 @@ struct mount *mount_new(uv_loop_t *loop, struct cluster_keys *keys, const struct
 	m->inflight = inflight_new(clock_ns(CLOCK_REALTIME) / 1000, KEEP_BYTES, EARLY_BYTES);
 	m->names = names_new();
 	m->copies = copies_new(loop, &copies_events, m);
-	(void)uv_timer_init(loop, &m->commit); /* always succeed */
+	(void)uv_timer_init(loop, &m->commit);          /* always succeed */
 	(void)uv_timer_init(loop, &m->retry);
 	m->commit.data = m->retry.data = m;
 	(void)uv_timer_start(&m->commit, on_commit, COMMIT_MS, COMMIT_MS);
@@ -338,15 +318,9 @@ struct mount *mount_new(uv_loop_t *loop, struct cluster_keys *keys, const struct
 	return m;
 }
 
-void mount_set_upgrading(struct mount *m, bool is_upgrading)
-{
-	m->is_upgrading = is_upgrading;
-}
+void mount_set_upgrading(struct mount *m, bool is_upgrading) { m->is_upgrading = is_upgrading; }
 
-void mount_set_level(struct mount *m, uint32_t level)
-{
-	m->level = level;
-}
+void mount_set_level(struct mount *m, uint32_t level) { m->level = level; }
 
 void mount_choose_tls(struct mount *m, bool is_local, bool is_in_other_site)
 {
@@ -355,14 +329,10 @@ void mount_choose_tls(struct mount *m, bool is_local, bool is_in_other_site)
 
 	m->end.tls = encrypts ? LINK_TLS_ALL : has_tls ? LINK_TLS_HELLO : LINK_TLS_NONE;
 	if (encrypts != encrypted && m->connecting)
-		link_close(m->connecting,
-			   encrypts ? "the next one is encrypted" : "the next one needs no encryption");
+		link_close(m->connecting, encrypts ? "the next one is encrypted" : "the next one needs no encryption");
 }
 
-const char *mount_name(const struct mount *m)
-{
-	return m->end.self.name;
-}
+const char *mount_name(const struct mount *m) { return m->end.self.name; }
 
 int mount_end(struct mount *m)
 {
@@ -375,7 +345,7 @@ static void on_handle_closed(uv_handle_t *handle)
 
 	if (--m->closing)
 		return;
-	operations_forget_inodes(m); /* the root, if the mount has failed */
+	operations_forget_inodes(m);            /* the root, if the mount has failed */
 	map_done(&m->inodes);
 	copies_free(m->copies);
 	inflight_free(m->inflight);
@@ -404,10 +374,9 @@ static void free_if_unused(uv_timer_t *timer)
 void mount_retire(struct mount *m)
 {
 	m->retired = true;
-	mount_park(m, false); /* it has to read the end of the session */
+	mount_park(m, false);           /* it has to read the end of the session */
 	if (m->poll)
-		(void)umount2(m->path,
-			      MNT_FORCE | MNT_DETACH); /* MNT_FORCE ends all requests, also later ones */
+		(void)umount2(m->path, MNT_FORCE | MNT_DETACH);         /* MNT_FORCE ends all requests, also later ones */
 	if (m->connecting && !m->link)
 		link_close(m->connecting, "the file system is unmounted");
 	(void)uv_timer_start(&m->retry, free_if_unused, 0, COMMIT_MS);
