@@ -62,9 +62,9 @@ def test_each_node_answers_for_its_role(db):
 
 def test_the_only_replica_is_synchronous(db):
     stays, leaves = sorted(set(NODES) - {db.settle()})
-    run(db, f"clrs disable -n {leaves} db")
+    run(db, f"clrs disable -n {leaves} db db-primary")
     await_codes(db, "/sync", {stays})
-    run(db, f"clrs enable -n {leaves} db")
+    run(db, f"clrs enable -n {leaves} db db-primary")
     await_codes(db, "/quorum", {stays, leaves})
     await_codes(db, "/sync", ())
 
