@@ -8,6 +8,10 @@ base = static_library('base', shapes,
 base_dep = declare_dependency(link_with: base, sources: shape_headers, include_directories: inc,
   dependencies: [jansson, dependency('threads')])
 
+p256_key_deps = [gnutls, dependency('hogweed'), dependency('gmp')]
+p256_key_dep = declare_dependency(dependencies: p256_key_deps,
+  link_with: static_library('p256_key', 'p256_key.c', include_directories: inc, dependencies: p256_key_deps))
+
 varlink = static_library('varlink', 'door.c', 'names.c', 'varlink_sync.c',
   'varlink/client.c', 'varlink/dispatch.c', 'varlink/link.c', 'varlink/quotas.c', 'varlink/replies.c', 'varlink/roles.c', 'varlink/server.c',
   include_directories: inc, dependencies: [base_dep, uv], pic: true)

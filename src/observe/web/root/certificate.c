@@ -4,59 +4,48 @@
 #include <errno.h>
 #include <gnutls/abstract.h>
 #include <gnutls/x509.h>
-#include <nettle/bignum.h>
-#include <nettle/ecc-curve.h>
-#include <nettle/ecc.h>
 
+#include "base/p256_key.h"
 #include "observe/web/host.h"
 #include "observe/web/root/token.h"
 
-#define DAY_S            86400
-#define AUTHORITY_BEGINS 1577836800     /* 2020-01-01 */
-#define NO_END           ((time_t)-1)
-#define SERIAL_BYTES     20
-#define P256_BYTES       32
+#define DAY_S		 86400
+#define AUTHORITY_BEGINS 1577836800 /* 2020-01-01 */
+#define NO_END		 ((time_t)-1)
+#define SERIAL_BYTES	 20
 
-static void certificate_freep(gnutls_x509_crt_t *certificate) { gnutls_x509_crt_deinit(*certificate); }
-static void key_freep(gnutls_x509_privkey_t *key)             { gnutls_x509_privkey_deinit(*key); }
+static void certificate_freep(gnutls_x509_crt_t *certificate)
+{
+	gnutls_x509_crt_deinit(*certificate);
+}
+static void key_freep(gnutls_x509_privkey_t *key)
+{
+	gnutls_x509_privkey_deinit(*key);
+}
 
-#define DATUM(text) (&(gnutls_datum_t) { (unsigned char *)(text), (unsigned)strlen(text) })
+#define DATUM(text) (&(gnutls_datum_t){ (unsigned char *)(text), (unsigned)strlen(text) })
 
 static int read_certificate(const char *pem, gnutls_x509_crt_t *ret)
 {
 	return gnutls_x509_crt_init(ret) ?: gnutls_x509_crt_import(*ret, DATUM(pem), GNUTLS_X509_FMT_PEM);
 }
 
-/* GnuTLS cannot compute the public point for a given secret number, so nettle does. */
 static int derive_key(const struct pmf_key *cluster_key, gnutls_x509_privkey_t *ret)
 {
-	enum { X, Y, SECRET, PARTS };
 	struct token seed = token_derive(cluster_key, "authority", "");
-	unsigned char bytes[PARTS][P256_BYTES];
-	gnutls_datum_t parts[PARTS];
-	struct ecc_scalar scalar;
-	struct ecc_point point;
-	mpz_t numbers[PARTS];
+	int r;
 
-	mpz_inits(numbers[X], numbers[Y], numbers[SECRET], NULL);
-	ecc_scalar_init(&scalar, nettle_get_secp_256r1());
-	ecc_point_init(&point, nettle_get_secp_256r1());
-	while (mpz_set_str(numbers[SECRET], seed.text, 16) < 0 || !ecc_scalar_set(&scalar, numbers[SECRET]))
-		seed = token_derive(cluster_key, "authority", seed.text);       /* one number in 2^32 is too large for the curve */
-	ecc_point_mul_g(&point, &scalar);
-	ecc_point_get(&point, numbers[X], numbers[Y]);
-	for (int i = 0; i < PARTS; i++) {
-		nettle_mpz_get_str_256(P256_BYTES, bytes[i], numbers[i]);
-		parts[i] = (gnutls_datum_t) { bytes[i], P256_BYTES };
-		mpz_clear(numbers[i]);
-	}
-	ecc_point_clear(&point);
-	ecc_scalar_clear(&scalar);
-	return gnutls_x509_privkey_init(ret) ?:
-	       gnutls_x509_privkey_import_ecc_raw(*ret, GNUTLS_ECC_CURVE_SECP256R1, &parts[X], &parts[Y], &parts[SECRET]);
+	while ((r = p256_key_from_number(seed.text, ret)) == GNUTLS_E_ILLEGAL_PARAMETER)
+		seed = token_derive(cluster_key, "authority", seed.text);
+	return r;
 }
 
-struct subject { const char *name; struct token serial; time_t begins, ends; bool is_authority; };
+struct subject {
+	const char *name;
+	struct token serial;
+	time_t begins, ends;
+	bool is_authority;
+};
 
 static int describe_subject(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key, const struct subject *s)
 {
@@ -76,18 +65,22 @@ static int describe_subject(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t
 	       gnutls_x509_crt_set_key_purpose_oid(certificate, GNUTLS_KP_TLS_WWW_SERVER, 0);
 }
 
-/* A permitted name includes all names below it.  Those are excluded for a name without a dot: a node "app" must not stand for the domain ".app". */
+/* A permitted name includes all names below it.  Those are excluded for a name without a dot: a node "app"
+ * must not stand for the domain ".app". */
 static int permit_host(gnutls_x509_name_constraints_t constraints, const char *host)
 {
 	_cleanup_free_ char *below = xasprintf(".%s", host);
-	unsigned char range[32];        /* address and mask */
+	unsigned char range[32]; /* address and mask */
 	size_t size = host_address(host, range);
 
 	memset(range + size, 0xff, size);
 	if (size)
-		return gnutls_x509_name_constraints_add_permitted(constraints, GNUTLS_SAN_IPADDRESS, &(gnutls_datum_t) { range, 2 * (unsigned)size });
-	return gnutls_x509_name_constraints_add_permitted(constraints, GNUTLS_SAN_DNSNAME, DATUM(host)) ?:
-	       strchr(host, '.') ? 0 : gnutls_x509_name_constraints_add_excluded(constraints, GNUTLS_SAN_DNSNAME, DATUM(below));
+		return gnutls_x509_name_constraints_add_permitted(
+			constraints, GNUTLS_SAN_IPADDRESS, &(gnutls_datum_t){ range, 2 * (unsigned)size });
+	return gnutls_x509_name_constraints_add_permitted(constraints, GNUTLS_SAN_DNSNAME, DATUM(host))
+		       ?: strchr(host, '.') ? 0
+					    : gnutls_x509_name_constraints_add_excluded(
+						      constraints, GNUTLS_SAN_DNSNAME, DATUM(below));
 }
 
 static int limit_to_hosts(gnutls_x509_crt_t certificate, const struct strlist *hosts)
@@ -113,18 +106,22 @@ static int name_hosts(gnutls_x509_crt_t certificate, const struct strlist *hosts
 		unsigned char address[16];
 		size_t size = host_address(host, address);
 
-		r = size ? gnutls_x509_crt_set_subject_alt_name(certificate, GNUTLS_SAN_IPADDRESS, address, (unsigned)size, GNUTLS_FSAN_APPEND)
-			 : gnutls_x509_crt_set_subject_alt_name(certificate, GNUTLS_SAN_DNSNAME, host, (unsigned)strlen(host), GNUTLS_FSAN_APPEND);
+		r = size ? gnutls_x509_crt_set_subject_alt_name(certificate, GNUTLS_SAN_IPADDRESS, address,
+								(unsigned)size, GNUTLS_FSAN_APPEND)
+			 : gnutls_x509_crt_set_subject_alt_name(certificate, GNUTLS_SAN_DNSNAME, host,
+								(unsigned)strlen(host), GNUTLS_FSAN_APPEND);
 	}
 	return r;
 }
 
 /* With the deterministic signature of RFC 6979. */
-static int sign_and_print(gnutls_x509_crt_t certificate, gnutls_x509_crt_t issuer, gnutls_x509_privkey_t key, char **ret)
+static int sign_and_print(gnutls_x509_crt_t certificate, gnutls_x509_crt_t issuer, gnutls_x509_privkey_t key,
+			  char **ret)
 {
 	gnutls_datum_t pem = { 0 };
-	int r = gnutls_x509_crt_sign2(certificate, issuer, key, GNUTLS_DIG_SHA256, GNUTLS_PRIVKEY_FLAG_REPRODUCIBLE) ?:
-		gnutls_x509_crt_export2(certificate, GNUTLS_X509_FMT_PEM, &pem);
+	int r = gnutls_x509_crt_sign2(certificate, issuer, key, GNUTLS_DIG_SHA256,
+				      GNUTLS_PRIVKEY_FLAG_REPRODUCIBLE)
+			?: gnutls_x509_crt_export2(certificate, GNUTLS_X509_FMT_PEM, &pem);
 
 	if (r == 0)
 		*ret = xstrndup((char *)pem.data, pem.size);
@@ -134,9 +131,12 @@ static int sign_and_print(gnutls_x509_crt_t certificate, gnutls_x509_crt_t issue
 
 int certificate_authority(const struct pmf_key *key, const struct strlist *hosts, char **ret, struct err *err)
 {
-	/* The name stays when nodes are added, so a browser that trusts the old authority still accepts the old nodes. */
-	_cleanup_free_ char *name = xasprintf("Parhelion cluster %.8s", token_derive(key, "name", "").text), *list = strlist_join(hosts, " ");
-	const struct subject subject = { name, token_derive(key, "serial", list), AUTHORITY_BEGINS, NO_END, .is_authority = true };
+	/* The name stays when nodes are added, so a browser that trusts the old authority still accepts the
+	 * old nodes. */
+	_cleanup_free_ char *name = xasprintf("Parhelion cluster %.8s", token_derive(key, "name", "").text),
+			    *list = strlist_join(hosts, " ");
+	const struct subject subject = { name, token_derive(key, "serial", list), AUTHORITY_BEGINS, NO_END,
+					 .is_authority = true };
 	_cleanup_(certificate_freep) gnutls_x509_crt_t authority = NULL;
 	_cleanup_(key_freep) gnutls_x509_privkey_t signer = NULL;
 	int r = derive_key(key, &signer) ?:
@@ -145,13 +145,16 @@ int certificate_authority(const struct pmf_key *key, const struct strlist *hosts
 		limit_to_hosts(authority, hosts) ?:
 		sign_and_print(authority, authority, signer, ret);
 
-	return r ? err_set(err, -EIO, "cannot make the certificate of the cluster: %s", gnutls_strerror(r)) : 0;
+	return r ? err_set(err, -EIO, "cannot make the certificate of the cluster: %s", gnutls_strerror(r))
+		 : 0;
 }
 
-int certificate_issue(const struct pmf_key *key, const char *authority, const struct strlist *hosts, char **ret, struct err *err)
+int certificate_issue(const struct pmf_key *key, const char *authority, const struct strlist *hosts,
+		      char **ret, struct err *err)
 {
-	time_t yesterday = time(NULL) - DAY_S;          /* the clock of a browser may be late */
-	const struct subject subject = { "Parhelion manager", token_random(), yesterday, yesterday + CERTIFICATE_DAYS * DAY_S };
+	time_t yesterday = time(NULL) - DAY_S; /* the clock of a browser may be late */
+	const struct subject subject = { "Parhelion manager", token_random(), yesterday,
+					 yesterday + CERTIFICATE_DAYS * DAY_S };
 	_cleanup_(certificate_freep) gnutls_x509_crt_t issuer = NULL, certificate = NULL;
 	_cleanup_(key_freep) gnutls_x509_privkey_t signer = NULL, own = NULL;
 	_cleanup_free_ char *certificate_pem = NULL;
@@ -180,7 +183,8 @@ bool certificate_is_current(const char *pem, const char *authority, const struct
 	_cleanup_(certificate_freep) gnutls_x509_crt_t issuer = NULL, certificate = NULL;
 	unsigned faults;
 
-	if (certificate_check_pair(pem, NULL) < 0 || read_certificate(pem, &certificate) < 0 || read_certificate(authority, &issuer) < 0 ||
+	if (certificate_check_pair(pem, NULL) < 0 || read_certificate(pem, &certificate) < 0 ||
+	    read_certificate(authority, &issuer) < 0 ||
 	    gnutls_x509_crt_verify(certificate, &issuer, 1, 0, &faults) < 0 || faults)
 		return false;
 	for (size_t i = 0; i < hosts->n; i++)
@@ -195,10 +199,14 @@ int certificate_check_pair(const char *pem, struct err *err)
 	int r = gnutls_certificate_allocate_credentials(&credentials);
 
 	if (r == 0) {
-		r = gnutls_certificate_set_x509_key_mem(credentials, DATUM(pem), DATUM(pem), GNUTLS_X509_FMT_PEM);
+		r = gnutls_certificate_set_x509_key_mem(credentials, DATUM(pem), DATUM(pem),
+							GNUTLS_X509_FMT_PEM);
 		gnutls_certificate_free_credentials(credentials);
 	}
-	return r < 0 ? err_set(err, -EINVAL, "give a certificate and its key in PEM format, without a passphrase (%s)", gnutls_strerror(r)) : 0;
+	return r < 0 ? err_set(err, -EINVAL,
+			       "give a certificate and its key in PEM format, without a passphrase (%s)",
+			       gnutls_strerror(r))
+		     : 0;
 }
 
 char *certificate_fingerprint(const char *pem)
@@ -208,7 +216,8 @@ char *certificate_fingerprint(const char *pem)
 	size_t size = sizeof digest;
 	struct buf text = { 0 };
 
-	if (read_certificate(pem, &certificate) == 0 && gnutls_x509_crt_get_fingerprint(certificate, GNUTLS_DIG_SHA256, digest, &size) == 0)
+	if (read_certificate(pem, &certificate) == 0 &&
+	    gnutls_x509_crt_get_fingerprint(certificate, GNUTLS_DIG_SHA256, digest, &size) == 0)
 		for (size_t i = 0; i < size; i++)
 			buf_printf(&text, "%s%02X", i ? ":" : "", digest[i]);
 	return buf_take(&text);
