@@ -24,6 +24,7 @@ def test_a_restore_undoes_a_dropped_table(db):
 def test_a_replica_takes_over_with_all_commits(db):
     old, writer = db.settle(), MariaWriter(db.lab, db.address)
     assert db.sql(old, "show status like 'Rpl_semi_sync_master_status'").endswith("ON")
+    assert db.sql(old, "select distinct ssl_type from mysql.user where user like 'parhelion%'") == "SPECIFIED"
     try:
         timeline = writer.commit_after(time.monotonic()).timeline
         db.lab.crash(old)

@@ -76,6 +76,8 @@ def test_a_rotation_of_the_key_stops_nothing(db, writer):
     for node in NODES:
         assert db.cluster.status(node)["key"]["id"] != before["key"]["id"]
     assert db.cluster.status()["moves"] == before["moves"]
+    assert db.sql(db.primary, "select bool_and(ssl) from pg_stat_replication join pg_stat_ssl using (pid)"
+                              " where usename = 'parhelion'") == "t"
     assert writer.commit_after(time.monotonic()).timeline == writer.timeline
 
 

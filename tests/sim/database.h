@@ -41,6 +41,7 @@ struct db_server {
 	pid_t pid; /* 0: none runs */
 	uint64_t ready_at;
 	enum access access;
+	bool has_tls; /* since its start */
 	/* A replica: */
 	uint32_t upstream;
 	bool is_counted, streams;
@@ -66,7 +67,8 @@ struct db_node {
 	} job;
 	struct stance stance;
 	uint64_t lags_until, unfit_until, copied_at;
-	uint32_t seen_term; /* of the role, at the keeper's last look */
+	uint32_t seen_term;	 /* of the role, at the keeper's last look */
+	enum tls_state seen_tls; /* the property, at that look */
 	uint32_t answered_term;
 	struct db_log answered; /* its log then */
 	int64_t answered_version;
@@ -107,6 +109,7 @@ void db_check_access(uint32_t id);
 
 /* database_engine.c, database_jobs.c: the actions of a keeper on its server and its data */
 int db_act(uint32_t id, const struct keeper_effects *effects, struct keeper_event *ret);
+enum tls_state db_tls(uint32_t id);
 int db_act_on_data(uint32_t id, const struct keeper_action *action, struct keeper_event *ret);
 void db_identity(const struct db_copy *copy, char ret[static IDENTITY_BYTES]);
 

@@ -35,6 +35,7 @@ static char *declare_properties(void)
 		{ "Handover", "" },
 		{ "Promotion", "" },
 		{ "Upgrade", "" },
+		{ "Replication_tls", "OFF" },
 		{ "Backup", "/backups" },
 	};
 	struct buf text = { 0 };

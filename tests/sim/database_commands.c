@@ -51,6 +51,16 @@ static bool is_replica(const char *node)
 	return has_instance(node) && !database_is_primary(&seen.view, node);
 }
 
+static bool has_tls(const char *node)
+{
+	return tls_state_of_property(database_value(&seen.view, "Replication_tls")) != TLS_OFF;
+}
+
+static bool lacks_tls(const char *node)
+{
+	return !has_tls(node);
+}
+
 static bool may_leave(const char *node)
 {
 	return has_instance(node) && seen.view.instances->nodes.n > 2;
@@ -176,6 +186,7 @@ const struct db_command db_commands[DB_COMMANDS] = {
 	{ &operation_handover, 8, may_follow, follows },
 	{ &operation_promote, 5, follows, writes, lose_peer },
 	{ &operation_verify, 4, writes },
+	{ &operation_encrypt, 16, lacks_tls, has_tls },
 };
 
 /* ---- the beginning ---- */
@@ -243,19 +254,22 @@ bool db_begin(const struct db_command *command, const char *node)
 	_cleanup_free_ char *plan =
 		kind == &operation_upgrade ? plan_upgrade() : xstrdup(database_value(&seen.view, "Upgrade"));
 	const char *groups[] = { ROLES, INSTANCES };
-	const struct operation_work work = {
-		.goal = id,
-		.facts = { .node = kind == &operation_restart || kind == &operation_verify ? NULL : node,
-			   .groups = { (char **)groups, 2 },
-			   .id = id,
-			   .is_reusable = true,
-			   .is_new = true,
-			   .may_lose = true,
-			   .plan = plan,
-			   .hosts = "peer",
-			   .ticket = id,
-			   .promotion = promotion }
-	};
+	const struct operation_work work = { .goal = id,
+					     .facts = { .node = kind == &operation_restart ||
+										kind == &operation_verify ||
+										kind == &operation_encrypt
+									? NULL
+									: node,
+							.was_off = kind == &operation_encrypt,
+							.groups = { (char **)groups, 2 },
+							.id = id,
+							.is_reusable = true,
+							.is_new = true,
+							.may_lose = true,
+							.plan = plan,
+							.hosts = "peer",
+							.ticket = id,
+							.promotion = promotion } };
 	json_t *request;
 
 	note_data(command);

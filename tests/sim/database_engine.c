@@ -22,7 +22,8 @@ static int start(uint32_t id, enum access access)
 		fail("node%u starts a server beside another one, or beside a job", id);
 	if (!n->data.identity || n->data.disabled || goes_wrong())
 		return -EIO;
-	n->server = (struct db_server){ ++db.pids, w.now + rnd_range(1, 200), access };
+	n->server =
+		(struct db_server){ ++db.pids, w.now + rnd_range(1, 200), access, n->seen_tls != TLS_OFF };
 	n->data.shut_down = false;
 	db_check_access(id);
 	return 0;
@@ -216,9 +217,20 @@ static int act_as_holder(uint32_t id, const struct keeper_action *a, struct keep
 	}
 }
 
+/* An engine like MariaDB takes up TLS only at its start. */
+enum tls_state db_tls(uint32_t id)
+{
+	const struct db_node *n = &db.node[id];
+	bool lacks_it = db.traits.asks_for_position && n->server.pid && !n->server.has_tls;
+
+	if (lacks_it && n->seen_tls == TLS_REQUIRED)
+		fail("TLS is required, but the server of node%u runs without it", id);
+	return lacks_it ? MIN(n->seen_tls, (enum tls_state)TLS_NEEDS_RESTART) : n->seen_tls;
+}
+
 int db_act(uint32_t id, const struct keeper_effects *effects, struct keeper_event *ret)
 {
-	static const struct instance_report alone = { 0 }, with_peer = { .follower = PEER_ABSENT };
+	static struct instance_report reports[NODES_MAX + 1];
 	const struct keeper_action *a = &effects->action;
 	struct db_node *n = &db.node[id];
 
@@ -234,7 +246,9 @@ int db_act(uint32_t id, const struct keeper_effects *effects, struct keeper_even
 		stop(id, a->end_ms != 0);
 		return 0;
 	case DO_READ_DETAILS:
-		ret->details.report = db.has_peer && n->server.promoted ? &with_peer : &alone;
+		reports[id].follower = db.has_peer && n->server.promoted ? PEER_ABSENT : PEER_NONE;
+		reports[id].tls = db_tls(id);
+		ret->details.report = &reports[id];
 		return 0;
 	case DO_DISCONNECT:
 		if (goes_wrong())

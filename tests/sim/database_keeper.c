@@ -220,7 +220,8 @@ static void step(uint32_t id, struct keeper_event *event)
 	event->wall_s = (int64_t)w.now / 1000;
 	event->facts =
 		(struct node_facts){ n->server.pid, n->memory, .is_asking = p->asking || p->restart_is_due,
-				     .can_sound_peer = true };
+				     .can_sound_peer = true,
+				     .needs_restart = db_tls(id) == TLS_NEEDS_RESTART };
 	p->effects = keeper_step(p->keeper, event);
 	n->stance = p->effects->stance;
 	if (p->effects->pulse)
@@ -274,8 +275,11 @@ static void look(uint32_t id, bool at_both)
 	const struct replica_record record =
 		db_role(id) ? record_of(db_role(id)) : (struct replica_record){ 0 };
 
-	if (at_both)
+	if (at_both) {
 		processes[id].looked_at = view_fingerprint(id);
+		db.node[id].seen_tls = tls_state_of_property(
+			(FIND(instances->properties, name, "Replication_tls") ?: &no_property)->value);
+	}
 	db.node[id].seen_term = (uint32_t)role->election.term;
 	db_note_record(&record);
 	step(id, &(struct keeper_event){ KEEPER_DONE, .cluster = { instances, role } });

@@ -37,7 +37,7 @@ void db_runner_done(void);
 
 /* ---- database_commands.c: when a kind may begin, and how its result looks ---- */
 
-enum { DB_COMMANDS = 14 };
+enum { DB_COMMANDS = 15 };
 
 extern const struct db_command {
 	const struct operation_kind *kind;

@@ -196,6 +196,9 @@ static const struct form database_switch_forms[] = {
 static const struct form database_restart_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "restart the replicas one by one, then switch", cluster_database_restart, NULL, DATABASE },
 };
+static const struct form database_encrypt_forms[] = {
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "turn TLS on between its instances, while it runs", cluster_database_encrypt_replication, NULL, DATABASE },
+};
 #define PEER_HOSTS { 'F', "peer", "HOST[,..]", "the hosts of the other side (default: the property Peer)" }
 #define ONLY_LOOK  { '5', "dry-run", NULL, "only check, and say what would happen" }
 static const struct option_info database_follow_options[] = { PEER_HOSTS, { 'y', "yes", NULL, "do not ask" }, ONLY_LOOK };
@@ -468,6 +471,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster database compare", "check that all copies of a database are equal", TABLE(database_status_options, database_compare_forms),
 	  .manager = MANAGER_ADMIN },
 	{ "cluster database create", "make a replicated database", TABLE(database_create_options, database_create_forms) },
+	{ "cluster database encrypt-replication", "encrypt the replication of a database", database_switch_options, 1, database_encrypt_forms, 1 },
 	{ "cluster database follow", "make a database follow its peer", TABLE(database_follow_options, database_follow_forms) },
 	{ "cluster database handover", "swap the roles of a database and its follower", TABLE(database_handover_options, database_handover_forms) },
 	{ "cluster database log", "show the log of a database server", TABLE(database_log_options, database_log_forms), .manager = MANAGER_ADMIN },

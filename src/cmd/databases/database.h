@@ -49,6 +49,9 @@ json_t *database_upgrade_json(const struct database_view *db); /* NULL: it has n
 json_t *database_connection_strings(const struct objects *objects, const struct database_view *db);
 void database_print_connection_strings(const struct objects *objects, const struct database_view *db);
 void database_print_slot_summary(const struct database_view *db);
+void database_print_tls(const struct database_view *db); /* nothing if all is well */
+void database_add_default_tls(const struct cmdline *line, const struct engine_profile *engine,
+			      const char *settings_text, struct strlist *words);
 /* Applies the options -s and -u; *ret: the value of Settings, which the caller frees. */
 int database_settings(const struct cmdline *line, const char *before, char **ret);
 /* Reads the file of --access; *ret: the value of Access_rules, which the caller frees.  It stays without the
@@ -63,6 +66,7 @@ int databases_warn_of_commit(const struct cmdline *line);
 int cluster_database_add_node(const struct cmdline *line);
 int cluster_database_compare(const struct cmdline *line);
 int cluster_database_create(const struct cmdline *line);
+int cluster_database_encrypt_replication(const struct cmdline *line);
 int cluster_database_follow(const struct cmdline *line);
 int cluster_database_handover(const struct cmdline *line);
 int cluster_database_log(const struct cmdline *line);

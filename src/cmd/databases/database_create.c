@@ -246,6 +246,8 @@ static int make_instances(struct plan *p)
 		strlist_add(&words, word);
 	if (p->knows_sites && !has_property(line, "Wait_for="))
 		step_property(&words, "Wait_for", "ENOUGH_REPLICAS");
+	if (p->objects->status->level >= OPERATION_LEVEL && !has_property(line, "Replication_tls="))
+		database_add_default_tls(line, p->engine, p->settings, &words);
 	if (cmdline_has(line, OPT_EMPTY_UNLOGGED))
 		step_property(&words, "Empty_unlogged", "TRUE");
 	if (leaves_clients_to_data(p) || (p->access && !has_property(line, "Clients=")))

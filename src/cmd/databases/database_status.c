@@ -103,6 +103,7 @@ static void print_database(const struct objects *objects, const struct database_
 		(void)puts(follower == PEER_STREAMING
 				   ? "Another cluster follows it."
 				   : "It admits another cluster, but none follows it now.");
+	database_print_tls(db);
 	database_print_slot_summary(db);
 	if (upgrade)
 		(void)printf("%s\n", ju_str(upgrade, "text", ""));

@@ -14,6 +14,7 @@ static const char *const readers[] = { "", "no", "yes", "last", NULL };
 static const char *const links[] = { "", "streaming", "absent", NULL };
 static const char *const archives[] = { "", "ok", "off", "failing", "unknown", "foreign", NULL };
 static const char *const tasks[] = { "", "backup", "restore", NULL };
+static const char *const tls_states[] = { "", "needs_restart", "offered", "required", NULL };
 static const char *const steps[] = { "",	"serving", "stopping", "stopped", "converting", "converted",
 				     "waiting", "working", "failed",   "done",	  NULL };
 static const char *const yes[] = { "", "yes", NULL }, *const needed[] = { "", "needed", NULL };
@@ -51,6 +52,8 @@ static const struct member {
 	{ MEMBER(left_behind), URGENCY_NOW },
 	{ MEMBER(at_risk), URGENCY_NOW },
 	{ MEMBER(access), URGENCY_NOW },
+	{ MEMBER(tls), URGENCY_NOW, tls_states },
+	{ MEMBER(tls_unchecked), URGENCY_NOW, yes },
 	{ MEMBER(restart_keeps), URGENCY_NOW, yes },
 	{ MEMBER(follower), URGENCY_NOW, links },
 	{ MEMBER(slots), URGENCY_NOW },
@@ -186,6 +189,11 @@ enum archive_state archive_state_of(const char *name)
 const char *backup_task_name(enum backup_task task)
 {
 	return tasks[task];
+}
+
+enum tls_state tls_state_of_property(const char *value)
+{
+	return strieq(value, "REQUIRED") ? TLS_REQUIRED : strieq(value, "OFFERED") ? TLS_OFFERED : TLS_OFF;
 }
 
 bool report_has_copy(const struct instance_report *report)

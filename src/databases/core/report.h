@@ -34,6 +34,9 @@ enum archive_state {
 };
 enum backup_task { TASK_NONE, TASK_BACKUP, TASK_RESTORE };
 
+/* How far a server has come with the property Replication_tls. */
+enum tls_state { TLS_OFF, TLS_NEEDS_RESTART, TLS_OFFERED, TLS_REQUIRED };
+
 enum upgrade_step {
 	UPGRADE_STEP_NONE,
 	UPGRADE_STEP_SERVING,
@@ -68,6 +71,8 @@ struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): gr
 	bool restart;
 	bool routine; /* it is degraded only by work that ends by itself, such as a copy */
 	char obstacle[REPORT_TEXT_BYTES], access[17];
+	enum tls_state tls;
+	bool tls_unchecked; /* a replica cannot check the identity of this server */
 
 	/* Before the first election: */
 	char copy[IDENTITY_BYTES];
@@ -110,4 +115,5 @@ const char *instance_role_name(enum instance_role role);
 const char *archive_state_name(enum archive_state state);
 enum archive_state archive_state_of(const char *name);
 const char *backup_task_name(enum backup_task task);
+enum tls_state tls_state_of_property(const char *value);
 bool report_has_copy(const struct instance_report *report);

@@ -65,3 +65,10 @@ char *settings_format(const json_t *settings)
 	}
 	return buf_take(&text);
 }
+
+/* PostgreSQL also takes the beginning of a word. */
+bool settings_is_off(const char *value)
+{
+	value += *value == '\'';
+	return (*value && strchr("0fFnN", *value)) || strncasecmp(value, "of", 2) == 0;
+}

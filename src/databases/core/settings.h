@@ -8,4 +8,6 @@
 int settings_parse(const char *text, json_t **ret, struct err *err);
 /* Sets one that is given as "name=value", where a backslash is an ordinary character. */
 int settings_set(json_t *settings, const char *assignment, struct err *err);
+/* Does the value of a switch mean "off"?  It may be in quotes. */
+bool settings_is_off(const char *value);
 char *settings_format(const json_t *settings); /* caller frees */

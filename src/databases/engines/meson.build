@@ -12,6 +12,7 @@ replicas_gtid = files('mariadb/gtid.c')
 replicas_wal = files('postgresql/wal.c')
 replicas_binlog = files('mariadb/binlog.c')
 replicas_event_status = files('mariadb/event_status.c')
+replicas_conf_file = files('postgresql/conf_file.c')
 replicas_rules = files('postgresql/rules.c')
 
 engine_profiles = static_library('engine_profiles', 'profile.c', 'mariadb/profile.c', 'mariadb/setting_names.c', 'postgresql/hba.c', 'postgresql/profile.c',
@@ -24,10 +25,10 @@ foreach name, row : {
     ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica', 'rest', 'rules', 'scram',
      'certificate', 'peer_compare', 'peer_fitness', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions', 'superseded',
-     'server', 'sql', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
-  'mariadb':    ['MariaDB',    '3306', 'mysql',    [dependency('libmariadb', include_type: 'system'), dependency('zlib')],
+     'conf_file', 'server', 'sql', 'tls', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
+  'mariadb':    ['MariaDB',    '3306', 'mysql',    [dependency('libmariadb', include_type: 'system'), dependency('zlib'), p256_key_dep],
     ['accounts', 'adopt', 'config', 'copy', 'damage', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
-     'server', 'sessions', 'sql', 'validate']],
+     'certificates', 'server', 'sessions', 'sql', 'tls', 'validate']],
 }
   configure_file(input: 'instances.in', output: 'PARHELION.' + name + '_replica', install: true, install_dir: rtreg_dir,
     configuration: {'NAME': name, 'TITLE': row[0], 'PORT': row[1], 'USER': row[2], 'DIR': dir, 'PROPERTIES': fs.read(name / 'properties')})

@@ -26,6 +26,10 @@ struct engine_profile {
 		const char *name, *value, *work;
 	} idle;
 	bool (*setting_loses_commits)(const char *name); /* and release 0.2.0 accepted it; may be NULL */
+	/* The name of a setting that rules out TLS for replication; NULL: there is none. */
+	const char *(*tls_obstacle)(json_t *settings);
+	bool tls_needs_restart;
+	const char *tls_unchecked_cause;
 
 	/* docs/load-balancers.md explains them. */
 	void (*add_connection_strings)(json_t *strings, const struct client_hosts *hosts);

@@ -10,6 +10,7 @@
 
 #define REPLICATION_USER "parhelion"
 #define PEER_USER	 "parhelion_peer" /* between two clusters */
+#define DERIVED_BYTES	 65		  /* 64 hexadecimal digits */
 
 struct peer {
 	/* These two change only while the server is neither promoted nor follows anybody. */
@@ -34,7 +35,7 @@ struct instance {
 	nodeset beside; /* the other nodes of its site */
 	char *names[PEER + 1], *private_names[NODE_ID_MAX + 1];
 	struct peer peer;
-	char secret[65]; /* password of REPLICATION_USER */
+	char secret[DERIVED_BYTES]; /* password of REPLICATION_USER */
 	struct memory memory;
 	struct streams streams;
 	pid_t server;	  /* 0: none runs */
@@ -141,13 +142,17 @@ int replica_main(const struct database *db, int argc, char **argv);
 
 int instance_init(struct instance *in, struct method *m, const struct database *db, struct err *err);
 void instance_done(struct instance *in);
-int instance_derive_secret(struct instance *in, struct err *err); /* from the present key of the cluster */
+/* Both from the present key of the cluster. */
+int instance_derive(const struct instance *in, const char *what, char ret[static DERIVED_BYTES],
+		    struct err *err);
+int instance_derive_secret(struct instance *in, struct err *err);
 void instance_load_level(struct instance *in);
 /* The upgrade from 0.2.0 is not committed, so stored input means what it meant to that release. */
 bool instance_is_at_level_2(const struct instance *in);
 int instance_load_nodes(struct instance *in, struct err *err);
-uint32_t instance_node(const struct instance *in, const char *name); /* 0: unknown */
-char *instance_host(const struct instance *in, uint32_t node);	     /* for replication; caller frees */
+uint32_t instance_node(const struct instance *in, const char *name);  /* 0: unknown */
+char *instance_host(const struct instance *in, uint32_t node);	      /* for replication; caller frees */
+char *instance_common_host(const struct instance *in, uint32_t node); /* the same from all nodes */
 /* The property Settings, "name=value;name=value", as an object; caller decrefs. */
 int instance_settings(const struct instance *in, json_t **ret, struct err *err);
 /* Writes a file of run_dir that only the user of the database can read.  1: its text is new. */
@@ -181,6 +186,13 @@ bool peer_is_cluster(const struct instance *in);
 /* The first line of the file that a property names; caller frees.  A missing file of the store for secrets is
  * fetched from the other nodes, which may take seconds. */
 int instance_secret(const struct instance *in, const char *property, char **ret, struct err *err);
+
+/* ---- tls.c ---- */
+
+enum tls_state instance_tls(const struct instance *in); /* what the property asks for */
+struct instance_report instance_report_of(const struct instance *in, uint32_t node); /* as published */
+/* obstacle: a setting with which the engine cannot have TLS, or NULL. */
+int instance_validate_tls(const struct instance *in, const char *obstacle, struct err *err);
 
 /* ---- log_tail.c ---- */
 

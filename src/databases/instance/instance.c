@@ -23,10 +23,11 @@
 #define LOG_DIR	   "/var/cluster/logs"
 #define OUTPUT_MAX 65536
 
-/* Every node has the key of the cluster, so the password needs no file and no transfer. */
-int instance_derive_secret(struct instance *in, struct err *err)
+/* Every node has the key of the cluster, so these secrets need no file and no transfer. */
+int instance_derive(const struct instance *in, const char *what, char ret[static DERIVED_BYTES],
+		    struct err *err)
 {
-	_cleanup_free_ char *purpose = xasprintf("replication of %s", in->m->rs);
+	_cleanup_free_ char *purpose = xasprintf("%s of %s", what, in->m->rs);
 	uint8_t digest[SHA256_DIGEST_SIZE];
 	struct hmac_sha256_ctx hmac;
 	struct pmf_key key;
@@ -39,8 +40,13 @@ int instance_derive_secret(struct instance *in, struct err *err)
 	hmac_sha256_digest(&hmac, sizeof digest, digest);
 	explicit_bzero(&key, sizeof key);
 	for (size_t i = 0; i < sizeof digest; i++)
-		text_printf(in->secret + 2 * i, 3, "%02x", digest[i]);
+		text_printf(ret + 2 * i, 3, "%02x", digest[i]);
 	return 0;
+}
+
+int instance_derive_secret(struct instance *in, struct err *err)
+{
+	return instance_derive(in, "replication", in->secret, err);
 }
 
 int instance_load_nodes(struct instance *in, struct err *err)
@@ -131,16 +137,33 @@ uint32_t instance_node(const struct instance *in, const char *name)
 }
 
 /* The private name is not in the name service of every node, so it is looked up here. */
+static char *find_host(const struct instance *in, uint32_t node, bool pairwise)
+{
+	char *host = xstrdup(in->names[node]);
+
+	if (node == PEER || !strieq(method_str(in->m, "Network", ""), "INTERCONNECT"))
+		return host;
+	FOR_LINES(line, PRIVATE_HOSTS) {
+		const char *name = strchr(line, ' ');
+
+		if (!name || !streq(name + 1, in->private_names[node]))
+			continue;
+		free(host);
+		host = xstrndup(line, (size_t)(name - line));
+		if (pairwise) /* that address comes first */
+			break;
+	}
+	return host;
+}
+
 char *instance_host(const struct instance *in, uint32_t node)
 {
-	if (node != PEER && strieq(method_str(in->m, "Network", ""), "INTERCONNECT"))
-		FOR_LINES(line, PRIVATE_HOSTS) {
-			const char *name = strchr(line, ' ');
+	return find_host(in, node, true);
+}
 
-			if (name && streq(name + 1, in->private_names[node]))
-				return xstrndup(line, (size_t)(name - line));
-		}
-	return xstrdup(in->names[node]);
+char *instance_common_host(const struct instance *in, uint32_t node)
+{
+	return find_host(in, node, false);
 }
 
 int instance_settings(const struct instance *in, json_t **ret, struct err *err)

@@ -19,7 +19,7 @@ static const struct operation_kind *const kinds[] = {
 	&operation_create,  &operation_add_node,     &operation_remove_node,  &operation_recopy,
 	&operation_restart, &operation_upgrade,	     &operation_upgrade_back, &operation_upgrade_confirm,
 	&operation_restore, &operation_restore_into, &operation_restore_anew, &operation_follow,
-	&operation_promote, &operation_handover,     &operation_verify,
+	&operation_promote, &operation_handover,     &operation_verify,	      &operation_encrypt,
 };
 
 const struct operation_kind *operation_kind_find(const char *name)

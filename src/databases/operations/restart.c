@@ -43,7 +43,7 @@ static enum step_result restart_replicas(struct runner *r)
 }
 
 /* The primary restarts when it gives up its role. */
-static enum step_result choose_primary(struct runner *r)
+enum step_result restart_choose_primary(struct runner *r)
 {
 	const struct instance_report primary = database_report(&r->db, r->db.primary);
 	bool stays = *primary.left_behind && primary.restart_keeps;
@@ -64,18 +64,18 @@ static enum step_result choose_primary(struct runner *r)
 	return STEP_DONE;
 }
 
-static bool has_new_primary(const struct runner *r)
+bool restart_has_new_primary(const struct runner *r)
 {
 	return r->db.primary && r->db.role->election.record.term != r->facts->term;
 }
 
-static enum step_result restart_primary(struct runner *r)
+enum step_result restart_primary(struct runner *r)
 {
 	return group_act_on(r, r->facts->had_primary ? "restart" : "switch", r->db.role_config->group,
 			    r->facts->node);
 }
 
-static enum step_result await_all(struct runner *r)
+enum step_result restart_await_all(struct runner *r)
 {
 	r->facts->node = "";
 	r->facts->position = 0;
@@ -83,17 +83,18 @@ static enum step_result await_all(struct runner *r)
 }
 
 /* Replicas can lower a limit only after the primary has. */
-static enum step_result restart_again(struct runner *r)
+enum step_result restart_where_needed(struct runner *r)
 {
 	return r->scene->only_prints ? STEP_DONE : restart_in_turn(r, false);
 }
 
 static const struct operation_step steps[] = {
 	{ "replicas", "restarting the replicas", NULL, restart_replicas, NULL, SHOWS_NODE },
-	{ "choose", "choosing the next primary", NULL, choose_primary },
-	{ "primary", "restarting the primary", has_new_primary, restart_primary },
-	{ "settle", "waiting for the replicas", NULL, await_all, NULL, SHOWS_REPLICAS },
-	{ "again", "restarting the replicas that need it again", NULL, restart_again, NULL, SHOWS_NODE },
+	{ "choose", "choosing the next primary", NULL, restart_choose_primary },
+	{ "primary", "restarting the primary", restart_has_new_primary, restart_primary },
+	{ "settle", "waiting for the replicas", NULL, restart_await_all, NULL, SHOWS_REPLICAS },
+	{ "again", "restarting the replicas that need it again", NULL, restart_where_needed, NULL,
+	  SHOWS_NODE },
 	{ 0 },
 };
 

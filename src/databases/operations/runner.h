@@ -112,3 +112,6 @@ step_fn create_start, create_end_adoption;
 /* ---- restart.c ---- */
 
 void warn_of_loss(struct runner *r, const char *by); /* of what the log does not carry */
+step_fn restart_where_needed;			     /* the replicas, one by one */
+step_fn restart_choose_primary, restart_primary, restart_await_all;
+bool restart_has_new_primary(const struct runner *r);

@@ -17,3 +17,5 @@ test('keeper_states', executable('test_states', 'test_states.c', dependencies: [
 test('dirs', executable('test_dirs', 'test_dirs.c', replicas_dirs, dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
 test('event_status', executable('test_event_status', 'test_event_status.c', replicas_event_status,
   dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
+test('conf_file', executable('test_conf_file', 'test_conf_file.c', replicas_conf_file,
+  dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])

@@ -55,14 +55,14 @@ static int list_accounts(struct instance *in, const char *names, uint64_t access
 	_cleanup_free_ char *hash = password_hash(in);
 	_cleanup_free_ char *sql = xasprintf(
 		"select name, max(stored) and max(loaded) from (select user as name, ifnull(" IS_UNLOCKED
-		" and"
+		" and ifnull(json_value(priv, '$.x509_issuer'), '') = '%s' and"
 		" json_value(priv, '$.authentication_string') = '%s' and " ACCESS " & %" PRIu64 " = %" PRIu64
 		", 0) as stored, 0 as loaded from mysql.global_priv where host = '%%' union all"
 		" select substring_index(substr(grantee, 2), '''', 1), 0, privilege_type = 'REPLICATION "
 		"SLAVE'"
 		" from information_schema.user_privileges where right(grantee, 4) = '@''%%''') as accounts"
 		" where name like '%s' group by name",
-		hash, access, access, names);
+		maria_required_issuer(in), hash, access, access, names);
 
 	return maria_ask(in, sql, ret, err);
 }
@@ -70,9 +70,13 @@ static int list_accounts(struct instance *in, const char *names, uint64_t access
 static void add_account(const struct instance *in, const char *name, const char *rights, struct buf *sql)
 {
 	_cleanup_free_ char *hash = password_hash(in);
+	const char *issuer = maria_required_issuer(in);
 
-	buf_printf(sql, "drop user if exists %s; grant %s on *.* to %s identified by password '%s';", name,
+	buf_printf(sql, "drop user if exists %s; grant %s on *.* to %s identified by password '%s'", name,
 		   rights, name, hash);
+	if (*issuer)
+		buf_printf(sql, " require issuer '%s'", issuer);
+	buf_puts(sql, ";");
 }
 
 int maria_plan_replication_account(struct instance *in, struct buf *sql, struct err *err)

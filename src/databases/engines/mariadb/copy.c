@@ -65,10 +65,12 @@ int maria_check_copy(struct instance *in, uint32_t primary, struct err *err)
 
 static int write_login(const struct instance *in, uint32_t primary, struct err *err)
 {
-	_cleanup_free_ char *host = instance_host(in, primary);
+	enum transport transport = maria_transport_to(in, primary);
+	_cleanup_free_ char *host = maria_host(in, primary, transport),
+			    *tls = maria_transport_lines(in, transport);
 	_cleanup_free_ char *text =
-		xasprintf("[client]\nprotocol=tcp\nhost=%s\nport=%d\nuser=%s\npassword=%.*s\n", host,
-			  in->port, REPLICATION_USER, MARIA_PASSWORD, in->secret);
+		xasprintf("[client]\nprotocol=tcp\nhost=%s\nport=%d\nuser=%s\npassword=%.*s\n%s", host,
+			  in->port, REPLICATION_USER, MARIA_PASSWORD, in->secret, tls);
 
 	return MIN(instance_write(in, "copy.cnf", text, err), 0);
 }

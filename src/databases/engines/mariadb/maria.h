@@ -19,6 +19,12 @@
 	" unsigned not null, server_id int unsigned not null, seq_no bigint unsigned not null, primary key" \
 	" (domain_id, sub_id)) engine = InnoDB;"
 
+enum transport {
+	TRANSPORT_PLAIN,
+	TRANSPORT_UNCHECKED,
+	TRANSPORT_CHECKED /* the certificate of the server */
+};
+
 /* A process keeps one server. */
 extern struct maria {
 	MYSQL *own;    /* to this server */
@@ -31,8 +37,15 @@ extern struct maria {
 
 	char lossy_setting[64]; /* the server runs with this setting, which loses commits; "": none */
 
-	uint32_t upstream; /* 0: the server follows nobody */
-	bool receives;	   /* its relay log may have transactions that are not applied */
+	struct {
+		bool is_on, is_users; /* the server has started with TLS; with the certificate of the user */
+		bool must_reload;     /* the certificate of the node is new */
+		bool is_tried;	      /* a login with the present files has worked */
+	} tls;
+
+	enum transport transport; /* of the receiver */
+	uint32_t upstream;	  /* 0: the server follows nobody */
+	bool receives;		  /* its relay log may have transactions that are not applied */
 	bool acknowledges;
 	bool refused;			      /* the primary does not have the log that it needs */
 	char read_at[128];		      /* the receiver's place in the log at the last look */
@@ -77,6 +90,7 @@ static inline void maria_clear(MYSQL_RES **rows)
 int maria_connect(struct instance *in, MYSQL **conn, uint32_t node, const char *user, struct err *err);
 int maria_connect_own(struct instance *in, MYSQL **conn, int64_t timeout_ms, struct err *err);
 int maria_connect_remote(struct instance *in, uint32_t node, struct err *err);
+int maria_try_login(struct instance *in, enum transport transport, struct err *err); /* here, as a replica */
 void maria_close(MYSQL **conn);
 /* *ret (may be NULL): the last result, at its first row. */
 int maria_query(struct instance *in, MYSQL **conn, const char *sql, MYSQL_RES **ret, struct err *err);
@@ -116,6 +130,19 @@ bool maria_is_reserved(const char *name);
 int maria_write_settings(const struct instance *in, struct err *err);
 bool maria_settings_differ(const struct instance *in); /* from those that were written */
 void maria_add_fixed_settings(const struct instance *in, struct strlist *argv);
+
+/* ---- tls.c ---- */
+
+enum transport maria_transport_to(const struct instance *in, uint32_t node);
+char *maria_host(const struct instance *in, uint32_t node, enum transport transport); /* caller frees */
+int maria_set_transport(const struct instance *in, MYSQL *conn, enum transport transport, struct err *err);
+/* As the end of CHANGE MASTER, and as lines of an option file; caller frees. */
+char *maria_transport_sql(const struct instance *in, enum transport transport);
+char *maria_transport_lines(const struct instance *in, enum transport transport);
+const char *maria_required_issuer(const struct instance *in); /* of the certificate of a replica; "": none */
+int maria_add_tls_settings(struct instance *in, struct strlist *argv, struct err *err); /* at the start */
+void maria_maintain_tls(struct instance *in, struct findings *ret);
+int maria_validate_tls(const struct instance *in, struct err *err);
 
 /* ---- server.c ---- */
 

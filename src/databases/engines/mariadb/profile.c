@@ -1,5 +1,6 @@
 #include "databases/engines/profile.h"
 
+#include "base/buf.h"
 #include "databases/core/settings.h"
 #include "databases/engines/mariadb/setting_names.h"
 
@@ -20,6 +21,23 @@ static void add_connection_strings(json_t *strings, const struct client_hosts *h
 			      hosts->readers_with_port);
 }
 
+/* With a revocation list, the server wants one from the authority of the cluster, too. */
+static const char *tls_obstacle(json_t *settings)
+{
+	const char *spelled;
+	json_t *value;
+
+	json_object_foreach(settings, spelled, value) {
+		_cleanup_free_ char *name = settings_mariadb_name(spelled);
+		bool is_off = settings_is_off(json_string_value(value));
+
+		if ((text_after(name, "ssl_crl") && json_string_length(value)) ||
+		    (is_off ? streq(name, "ssl") : streq(name, "skip_ssl") || streq(name, "disable_ssl")))
+			return spelled;
+	}
+	return NULL;
+}
+
 const struct engine_profile mariadb_profile = {
 	.name = "mariadb",
 	.title = "MariaDB",
@@ -34,6 +52,10 @@ const struct engine_profile mariadb_profile = {
 	.lacks.several_acks = "A MariaDB commit waits for one replica at most.  ",
 	.idle = { "event_scheduler", "OFF", "events" },
 	.setting_loses_commits = settings_mariadb_loses_commits,
+	.tls_obstacle = tls_obstacle,
+	.tls_needs_restart = true,
+	.tls_unchecked_cause =
+		"ssl_cert must name the address that replicas connect to, and ssl_ca its authority",
 	.add_connection_strings = add_connection_strings,
 	.client_advice = "Connector/C cannot find the primary; its writers need a load balancer.",
 };

@@ -6,13 +6,12 @@
 #include <poll.h>
 
 #include "base/clock.h"
-#include "base/file.h"
 #include "databases/engines/mariadb/maria.h"
 
 #define REPORT_MS   50
 #define STUCK_MS    200
 #define CLOSE_BYTES (1 << 20) /* a replica with more to apply does not interrupt its connection */
-#define DUMP_HEADER 15
+#define DUMP_HEADER 10
 #define NO_ROW_MS   1500 /* a dump that is loaded makes the table anew, and brings the row */
 #define LEAVE_MS    5000 /* for the primary to drop a replica; with ALWAYS it never drops the last one */
 #define TURN_MS	    1000 /* times the id of the node, so that the replicas do not leave together */
@@ -33,8 +32,10 @@ static char *ack_user(const struct instance *in)
  * without MARIA_OWN_DOMAIN. */
 static int receive(struct instance *in, bool acknowledges, struct err *err)
 {
-	_cleanup_free_ char *host = instance_host(in, maria.upstream), *sql = NULL, *gtids = NULL;
+	enum transport transport = maria_transport_to(in, maria.upstream);
+	_cleanup_free_ char *host = maria_host(in, maria.upstream, transport), *sql = NULL, *gtids = NULL;
 	_cleanup_free_ char *user = acknowledges ? ack_user(in) : xstrdup(REPLICATION_USER);
+	_cleanup_free_ char *tls = maria_transport_sql(in, transport);
 	int r = maria_settle(in, MARIA_ANSWER_MS, err) ?: maria_read_gtids(in, &gtids, err);
 
 	assert(!maria.primary && maria.upstream);
@@ -49,13 +50,14 @@ static int receive(struct instance *in, bool acknowledges, struct err *err)
 			"set global rpl_semi_sync_slave_enabled = %d;"
 			"change master to master_host = '%s', master_port = %d, master_user = '%s',"
 			" master_password = '%.*s', master_use_gtid = slave_pos, master_connect_retry = 1,"
-			" master_heartbeat_period = 1",
-			gtids, acknowledges, host, in->port, user, MARIA_PASSWORD, in->secret);
+			" master_heartbeat_period = 1%s",
+			gtids, acknowledges, host, in->port, user, MARIA_PASSWORD, in->secret, tls);
 	r = maria_insist(in, sql, MARIA_CHANGE_MS, err) ?: maria_note_receiving(in, true, err);
 	if (r < 0)
 		return r;
 	maria.receives = true;
 	maria.acknowledges = acknowledges;
+	maria.transport = transport;
 	maria.refused = false;
 	maria.received = maria.retried_at = 0;
 	return maria_insist(in, "start slave", MARIA_CHANGE_MS, err);
@@ -117,8 +119,7 @@ static int acknowledge(struct instance *in, uint64_t server_id, const char *file
 	static const char sql[] = "set @rpl_semi_sync_slave = 1, @mariadb_slave_capability = 4,"
 				  " @master_binlog_checksum = @@binlog_checksum; select @@server_id as id";
 	_cleanup_rows_ MYSQL_RES *row = NULL;
-	uint8_t packet[DUMP_HEADER +
-		       sizeof maria.read_at] = { [4] = COM_BINLOG_DUMP, [9] = 1 /* do not wait */ };
+	char packet[DUMP_HEADER + sizeof maria.read_at] = { [4] = 1 /* do not wait */ };
 	size_t len = strnlen(file, sizeof maria.read_at);
 	_cleanup_free_ char *user = ack_user(in);
 	_cleanup_(maria_close) MYSQL *conn = NULL;
@@ -126,12 +127,12 @@ static int acknowledge(struct instance *in, uint64_t server_id, const char *file
 
 	if (r < 0 || maria_number(row, "id") != server_id)
 		return r;
-	packet[0] = (uint8_t)(DUMP_HEADER - 4 + len);
 	for (int i = 0; i < 4; i++)
-		packet[5 + i] = (uint8_t)(offset >> 8 * i);
+		packet[i] = (char)(offset >> 8 * i);
 	memcpy(packet + DUMP_HEADER, file, len);
-	r = file_write_fd(mysql_get_socket(conn), (const char *)packet, DUMP_HEADER + len);
-	if (r >= 0)
+	r = conn->methods->db_command(conn, COM_BINLOG_DUMP, packet, DUMP_HEADER + len, true, NULL) ? -EIO
+												    : 0;
+	if (r == 0)
 		(void)poll((struct pollfd[]){ { .fd = mysql_get_socket(conn), .events = POLLIN },
 					      { .fd = in->interrupt_fd, .events = POLLIN } },
 			   2, MARIA_ANSWER_MS);
@@ -182,6 +183,7 @@ static bool must_leave(struct instance *in)
 
 static int serve_primary(struct instance *in, MYSQL_RES *status, const struct upstream *look, struct err *err)
 {
+	bool lacks_tls = maria.transport == TRANSPORT_PLAIN && instance_tls(in) == TLS_REQUIRED;
 	int may_ack;
 
 	if (monotonic_ms() - maria.reported_ms < REPORT_MS)
@@ -192,7 +194,7 @@ static int serve_primary(struct instance *in, MYSQL_RES *status, const struct up
 	maria.reported_ms = monotonic_ms();
 	if (may_ack < 0)
 		return may_ack;
-	if (may_ack != maria.acknowledges && look->lag <= CLOSE_BYTES)
+	if ((may_ack != maria.acknowledges || lacks_tls) && look->lag <= CLOSE_BYTES)
 		return receive(in, may_ack, err);
 	if (may_ack && maria.acknowledges && look->streaming)
 		release_commits(in, status);

@@ -166,8 +166,8 @@ pid_t maria_start(struct instance *in, bool failed, struct err *err)
 	maria_add_fixed_settings(in, &argv);
 	maria_note_lossy_setting(in);
 	in->needs_restart = false;
-	return choose_access(in, &argv, err)
-		       ?: instance_spawn(in, (const char *const *)argv.v, NULL, SIGKILL, err);
+	r = maria_add_tls_settings(in, &argv, err) ?: choose_access(in, &argv, err);
+	return r ?: instance_spawn(in, (const char *const *)argv.v, NULL, SIGKILL, err);
 }
 
 /* An orderly end wakes the commits that wait for a replica, and their clients might see them succeed.  And a
@@ -203,5 +203,6 @@ int maria_configure(struct instance *in, struct err *err)
 
 	in->needs_restart = maria_settings_differ(in) || (maria.own && stat(running, &a) == 0 &&
 							  stat(wanted, &b) == 0 && a.st_ino != b.st_ino);
+	in->needs_restart |= instance_tls(in) != TLS_OFF && !maria.tls.is_on;
 	return 0;
 }

@@ -23,6 +23,7 @@
 #define OWN_GRACE_MS 100 /* an interrupt costs the connection, and a full server may not give another one */
 #define BLOCKED_MS   30
 #define GIVE_WAY_MS  1000
+#define STACK_BYTES  (256 << 10) /* of a call of the library; the default is small for OpenSSL */
 
 struct call {
 	MYSQL *conn;
@@ -72,6 +73,26 @@ static int await(struct call *call, int status)
 	return status & (MYSQL_WAIT_READ | MYSQL_WAIT_WRITE);
 }
 
+static struct call *running; /* NULL: none, so the library must not wait */
+
+/* With TLS the library does not always return to its caller to wait. */
+static int await_tls(my_socket socket, my_bool reads, int timeout)
+{
+	if (running)
+		(void)await(running, reads ? MYSQL_WAIT_READ : MYSQL_WAIT_WRITE);
+	return running && !running->code;
+}
+
+/* The library makes its socket blocking again after connect().  Without a time limit, OpenSSL would wait in
+ * read() for a dead primary. */
+static void limit_blocking(MYSQL *conn)
+{
+	const struct timeval shortest = { .tv_usec = 1 };
+
+	(void)setsockopt(mysql_get_socket(conn), SOL_SOCKET, SO_RCVTIMEO, &shortest, sizeof shortest);
+	(void)setsockopt(mysql_get_socket(conn), SOL_SOCKET, SO_SNDTIMEO, &shortest, sizeof shortest);
+}
+
 static int code_of(unsigned error)
 {
 	if (error == ER_LOCK_WAIT_TIMEOUT || error == ER_LOCK_DEADLOCK || error == ER_STATEMENT_TIMEOUT ||
@@ -109,6 +130,7 @@ static int run(MYSQL **conn, const char *sql, struct call call, MYSQL_RES **ret,
 	if (!*conn)
 		return err_set(err, -ENOTCONN, "the connection to the server was lost");
 	assert(call.conn == *conn);
+	running = &call;
 	for (int s = mysql_real_query_start(&failed, *conn, sql, strlen(sql)); s;)
 		s = mysql_real_query_cont(&failed, *conn, await(&call, s));
 	while (!failed) {
@@ -121,6 +143,7 @@ static int run(MYSQL **conn, const char *sql, struct call call, MYSQL_RES **ret,
 		for (int s = mysql_next_result_start(&failed, *conn); s;)
 			s = mysql_next_result_cont(&failed, *conn, await(&call, s));
 	}
+	running = NULL;
 	if (failed || call.code)
 		return fail(&call, conn, err);
 	if (ret)
@@ -129,10 +152,10 @@ static int run(MYSQL **conn, const char *sql, struct call call, MYSQL_RES **ret,
 }
 
 /* Node 0 is this server.  It asks the kernel who has connected, so the keeper needs no password. */
-static int log_in(struct instance *in, MYSQL **conn, uint32_t node, const char *user, int64_t timeout_ms,
-		  struct err *err)
+static int log_in(struct instance *in, MYSQL **conn, uint32_t node, const char *user,
+		  enum transport transport, int64_t timeout_ms, struct err *err)
 {
-	_cleanup_free_ char *host = node ? instance_host(in, node) : NULL, *socket = maria_socket(in);
+	_cleanup_free_ char *host = node ? maria_host(in, node, transport) : NULL, *socket = maria_socket(in);
 	_cleanup_free_ char *password = node ? xstrndup(in->secret, MARIA_PASSWORD) : NULL;
 	struct call call = call_for(mysql_init(NULL), timeout_ms, in->interrupt_fd);
 	unsigned protocol = node ? MYSQL_PROTOCOL_TCP : MYSQL_PROTOCOL_SOCKET, no = 0;
@@ -141,18 +164,31 @@ static int log_in(struct instance *in, MYSQL **conn, uint32_t node, const char *
 
 	assert(!*conn);
 	*conn = call.conn;
-	if (!*conn || mysql_options(*conn, MYSQL_OPT_NONBLOCK, NULL))
+	if (!*conn || mysql_options(*conn, MYSQL_OPT_NONBLOCK, &(size_t){ STACK_BYTES }))
 		abort();
 	(void)mysql_options(*conn, MYSQL_OPT_PROTOCOL, &protocol);
 	(void)mysql_options(*conn, MYSQL_OPT_LOCAL_INFILE, &no);
+	if (transport != TRANSPORT_PLAIN)
+		(void)mysql_optionsv(*conn, MARIADB_OPT_IO_WAIT, await_tls);
+	status = maria_set_transport(in, *conn, transport, err);
+	if (status < 0) {
+		maria_close(conn);
+		return status;
+	}
+	running = &call;
 	{
 		AS_USER(in);
 
 		status = mysql_real_connect_start(&connected, *conn, host, user, password, NULL,
 						  (unsigned)in->port, socket, CLIENT_MULTI_STATEMENTS);
 	}
-	while (status)
-		status = mysql_real_connect_cont(&connected, *conn, await(&call, status));
+	for (;; status = mysql_real_connect_cont(&connected, *conn, await(&call, status))) {
+		if (transport != TRANSPORT_PLAIN)
+			limit_blocking(*conn); /* also at the end: the login may have reset the limit */
+		if (!status)
+			break;
+	}
+	running = NULL;
 	status = !connected || call.code ? fail(&call, conn, err) : 0;
 	if (status < 0)
 		maria_close(conn);
@@ -161,7 +197,14 @@ static int log_in(struct instance *in, MYSQL **conn, uint32_t node, const char *
 
 int maria_connect(struct instance *in, MYSQL **conn, uint32_t node, const char *user, struct err *err)
 {
-	return log_in(in, conn, node, user, MARIA_ANSWER_MS, err);
+	return log_in(in, conn, node, user, maria_transport_to(in, node), MARIA_ANSWER_MS, err);
+}
+
+int maria_try_login(struct instance *in, enum transport transport, struct err *err)
+{
+	_cleanup_(maria_close) MYSQL *conn = NULL;
+
+	return log_in(in, &conn, in->self, REPLICATION_USER, transport, MARIA_ANSWER_MS, err);
 }
 
 int maria_connect_own(struct instance *in, MYSQL **conn, int64_t timeout_ms, struct err *err)
@@ -172,7 +215,7 @@ int maria_connect_own(struct instance *in, MYSQL **conn, int64_t timeout_ms, str
 		return err_set(err, -EAGAIN, "the server does not run");
 	if (*conn)
 		return 0;
-	r = log_in(in, conn, 0, in->user, timeout_ms, err);
+	r = log_in(in, conn, 0, in->user, TRANSPORT_PLAIN, timeout_ms, err);
 	r = r ?: maria_query_until(conn, OWN_SESSION, monotonic_ms() + timeout_ms, NULL, err);
 	if (r < 0)
 		maria_close(conn);

@@ -141,5 +141,6 @@ int maria_validate(struct instance *in, struct err *err)
 			       "Debian starts its server at each boot, with the same port or data; run: "
 			       "systemctl disable --now mariadb");
 	r = check_programs(in, err) ?: check_unchanged(in, err) ?: check_settings(in, err);
-	return r ?: check_paths(in, err) ?: maria_check_adoption(in, err) ?: check_backup(in, err);
+	r = r ?: check_paths(in, err) ?: maria_validate_tls(in, err);
+	return r ?: maria_check_adoption(in, err) ?: check_backup(in, err);
 }

@@ -94,10 +94,10 @@ static int write_file(const struct instance *in, const char *rules, struct err *
 	_cleanup_free_ char *text =
 		xasprintf("# Written by the cluster.  To change the rules: cluster database set --access\n"
 			  "local postgres \"%s\" peer\n"
-			  "host replication,postgres " REPLICATION_USER " all scram-sha-256\n"
+			  "%s replication,postgres " REPLICATION_USER " all scram-sha-256\n"
 			  "local all " REPLICATION_USER " reject\n"
-			  "host all " REPLICATION_USER " all reject\n%s%s",
-			  in->user, of_peer, theirs);
+			  "host all,replication " REPLICATION_USER " all reject\n%s%s",
+			  in->user, pg_tls_rule_type(in), of_peer, theirs);
 
 	return instance_write(in, "pg_hba.conf", text, err);
 }

@@ -1,11 +1,12 @@
-/* A certificate that nobody checks: channel binding ties the encryption to the password of the peer. */
+/* A certificate that nobody checks: channel binding ties the encryption to the password. */
 #include <errno.h>
 #include <gnutls/x509.h>
 #include <time.h>
 
-#include "databases/engines/postgresql/peer.h"
+#include "databases/engines/postgresql/pg.h"
 
-#define NEVER ((time_t)-1)
+#define CERTIFICATE "peer.pem"
+#define NEVER	    ((time_t)-1)
 
 static int describe(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key)
 {
@@ -22,7 +23,7 @@ static int describe(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key)
 	return r ?: gnutls_x509_crt_set_key(certificate, key);
 }
 
-int certificate_make(char **ret_pem, struct err *err)
+static int certificate_make(char **ret_pem, struct err *err)
 {
 	gnutls_x509_crt_t certificate = NULL;
 	gnutls_x509_privkey_t key = NULL;
@@ -40,8 +41,19 @@ int certificate_make(char **ret_pem, struct err *err)
 	gnutls_x509_crt_deinit(certificate);
 	gnutls_x509_privkey_deinit(key);
 	if (r)
-		return err_set(err, -EIO, "cannot make a certificate for the peer: %s", gnutls_strerror(r));
+		return err_set(err, -EIO, "cannot make a certificate for the server: %s", gnutls_strerror(r));
 	*ret_pem = xasprintf("%.*s%.*s", (int)key_size, key_pem, (int)size, pem);
 	explicit_bzero(key_pem, sizeof key_pem);
 	return 0;
+}
+
+int pg_add_own_certificate(const struct instance *in, struct buf *text, struct err *err)
+{
+	_cleanup_free_ char *path = xasprintf("%s/" CERTIFICATE, in->run_dir), *pem = NULL;
+
+	pg_add_line(text, "ssl_cert_file", path);
+	pg_add_line(text, "ssl_key_file", path);
+	if (access(path, F_OK) == 0)
+		return 0;
+	return certificate_make(&pem, err) ?: MIN(instance_write(in, CERTIFICATE, pem, err), 0);
 }

@@ -83,9 +83,9 @@ char *pg_conninfo(const struct instance *in, uint32_t node, const char *password
 	if (of_peer)
 		return xasprintf("%s passfile=%s/%s", of_peer, in->run_dir, password_file);
 	return xasprintf("host=%s port=%d user=%s dbname=postgres passfile=%s/%s gssencmode=disable "
-			 "connect_timeout=5 application_name=%s%s",
+			 "connect_timeout=5 application_name=%s%s%s",
 			 host, in->port, pg_replication_user(in), in->run_dir, password_file,
-			 in->names[in->self], application);
+			 in->names[in->self], application, pg_tls_options(in, instance_tls(in)));
 }
 
 static void add_password_field(struct buf *line, const char *text, const char *after)
@@ -192,7 +192,7 @@ void pg_add_fixed_settings(const struct instance *in, struct strlist *argv)
 	strlist_take(argv, xasprintf("--ident_file=%s/pg_ident.conf", in->data_dir));
 }
 
-int pg_write_settings(struct instance *in, struct err *err)
+int pg_write_settings(struct instance *in, bool for_job, struct err *err)
 {
 	_cleanup_free_ char *theirs = xasprintf("%s/postgresql.conf", in->data_dir);
 	_cleanup_free_ char *names = pg_standby_names(in, pg.waited), *conninfo = NULL;
@@ -208,6 +208,8 @@ int pg_write_settings(struct instance *in, struct err *err)
 	buf_puts(&text, "synchronous_commit = on\n");
 	pg_add_archive_settings(in, &text);
 	r = r ?: pg_add_settings(in, &text, err);
+	if (r == 0 && !for_job)
+		r = pg_add_tls_settings(in, &text, err);
 	peer_add_settings(in, &text);
 	if (pg.upstream)
 		conninfo = pg_conninfo(in, pg.upstream, PG_RECEIVER_PASSWORD,
@@ -227,7 +229,7 @@ int pg_write_settings(struct instance *in, struct err *err)
 
 int pg_write_files(struct instance *in, struct err *err)
 {
-	int settings = pg_write_settings(in, err);
+	int settings = pg_write_settings(in, false, err);
 	int access = settings < 0 ? settings : pg_write_access(in, err);
 
 	return access < 0 ? access : settings || access;

@@ -41,7 +41,7 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 		strlist_take(&argv, xasprintf("%s/postgresql.conf", in->run_dir));
 		if (primary == PEER)
 			strlist_add(&argv, "peer");
-		r = r ?: pg_end_adoption(in, err) ?: MIN(pg_write_settings(in, err), 0);
+		r = r ?: pg_end_adoption(in, err) ?: MIN(pg_write_settings(in, true, err), 0);
 		r = r ?: pg_write_password(in, PG_JOB_PASSWORD, primary, err);
 	}
 	if (r >= 0 && job == JOB_COPY)

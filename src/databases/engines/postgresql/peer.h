@@ -29,10 +29,6 @@ int fitness_answer(struct instance *in, struct err *err); /* on a standby leader
 void fitness_add_setting(struct buf *text);
 char *fitness_ask(struct instance *in, PGconn **leader); /* the obstacle; "": none.  Caller frees */
 
-/* ---- certificate.c ---- */
-
-int certificate_make(char **ret_pem, struct err *err); /* with its key; caller frees */
-
 /* ---- peer_search.c ---- */
 
 /* What a server says about itself. */

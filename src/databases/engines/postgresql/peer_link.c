@@ -6,7 +6,6 @@
 #include "base/clock.h"
 #include "databases/engines/postgresql/peer.h"
 
-#define CERTIFICATE    "peer.pem"
 #define HOST_LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:"
 #define ABSENT_TOLD_MS 10000
 
@@ -71,16 +70,9 @@ PGconn *peer_start_login(const struct instance *in, const char *item, const char
 
 int peer_add_defaults(const struct instance *in, struct buf *text, struct err *err)
 {
-	_cleanup_free_ char *path = xasprintf("%s/" CERTIFICATE, in->run_dir), *pem = NULL;
 	_cleanup_free_ char *usual = xasprintf("%s/server.crt", in->data_dir);
 
-	if (!peer_is_cluster(in) || access(usual, F_OK) == 0)
-		return 0;
-	pg_add_line(text, "ssl_cert_file", path);
-	pg_add_line(text, "ssl_key_file", path);
-	if (access(path, F_OK) == 0)
-		return 0;
-	return certificate_make(&pem, err) ?: MIN(instance_write(in, CERTIFICATE, pem, err), 0);
+	return peer_is_cluster(in) && access(usual, F_OK) < 0 ? pg_add_own_certificate(in, text, err) : 0;
 }
 
 /* Every user can read the digest, so only the long random password between clusters gets one. */
@@ -126,9 +118,10 @@ char *peer_access_rules(const struct instance *in)
 {
 	_cleanup_free_ char *admission =
 		peer_is_cluster(in) ? xstrdup("hostssl replication,postgres " PEER_USER " all scram-sha-256")
-		: method_bool(in->m, "Follows", false) ? xasprintf("host replication,postgres \"%s\" all md5",
-								   method_str(in->m, "Peer_user", ""))
-						       : xstrdup("# There is no peer.");
+		: method_bool(in->m, "Follows", false)
+			? xasprintf("%s replication,postgres \"%s\" all md5", pg_tls_rule_type(in),
+				    method_str(in->m, "Peer_user", ""))
+			: xstrdup("# There is no peer.");
 
 	return xasprintf("%s\nlocal all,replication " PEER_USER " reject\nhost all,replication " PEER_USER
 			 " all reject\n",

@@ -53,6 +53,7 @@ extern struct pg {
 	bool hurries;	   /* it must connect to its primary, and only does so when it has replayed its log */
 	bool locked_out;   /* the last login waited for a lock */
 	bool unauthorized; /* the last refusal of a login came from the access rules */
+	bool tls_has_failed;  /* at the last try */
 	char verifier[256];   /* of the password that the user for replication was last given */
 	unsigned checkpoints; /* that must still end before the setting is in force */
 } pg;
@@ -72,7 +73,8 @@ int pg_log_in(struct instance *in, const char *database, enum login as, int64_t 
 int pg_connect_own(struct instance *in, PGconn **conn, struct err *err);
 int pg_connect_remote(struct instance *in, uint32_t node, struct err *err);
 int pg_connect_sender(struct instance *in, uint32_t node,
-		      struct err *err); /* it takes replication commands */
+		      struct err *err);		      /* it takes replication commands */
+int pg_try_tls(struct instance *in, struct err *err); /* logs in to this server as a replica would */
 void pg_close(PGconn **conn);
 /* These two leave the connection open. */
 int pg_await_input(const struct instance *in, PGconn *conn, int64_t end_ms);
@@ -107,15 +109,26 @@ void pg_add_line(struct buf *text, const char *name, const char *value);	   /* o
 bool pg_is_own_setting(const char *name);					   /* the cluster sets it */
 int pg_add_settings(const struct instance *in, struct buf *text, struct err *err); /* as lines of a file */
 void pg_add_fixed_settings(const struct instance *in, struct strlist *argv);
-int pg_write_settings(struct instance *in, struct err *err); /* 1: the file has changed */
-int pg_write_files(struct instance *in, struct err *err);    /* 1: one has changed */
-int pg_reload(struct instance *in, struct err *err);	     /* writes them, and tells the server */
+/* 1: the file has changed.  A job must see which certificates the user has named. */
+int pg_write_settings(struct instance *in, bool for_job, struct err *err);
+int pg_write_files(struct instance *in, struct err *err); /* 1: one has changed */
+int pg_reload(struct instance *in, struct err *err);	  /* writes them, and tells the server */
 
 /* ---- access.c ---- */
 
 int pg_write_access(struct instance *in, struct err *err); /* 1: the file has changed */
 /* Gives changed rules to a running server, if it accepts them.  Only this function does. */
 void pg_check_access(struct instance *in, struct findings *ret);
+
+/* ---- tls.c, certificate.c ---- */
+
+const char *pg_tls_options(const struct instance *in, enum tls_state state); /* the end of a conninfo */
+const char *pg_tls_rule_type(const struct instance *in);		     /* in pg_hba.conf */
+bool pg_line_ends_tls(const struct instance *in, const char *line);	     /* of postgresql.auto.conf */
+int pg_add_tls_settings(const struct instance *in, struct buf *text, struct err *err);
+int pg_add_own_certificate(const struct instance *in, struct buf *text, struct err *err);
+int pg_validate_tls(const struct instance *in, struct err *err);
+int pg_maintain_tls(struct instance *in, struct findings *ret, struct err *err);
 
 /* ---- adoption.c ---- */
 

@@ -1,5 +1,7 @@
 #include "databases/engines/profile.h"
 
+#include "databases/core/settings.h"
+
 /* No other node can reset the connections of a dead one, so the client must find out by itself. */
 #define LIBPQ_LIMITS \
 	"connect_timeout=2 keepalives_idle=2 keepalives_interval=1 keepalives_count=3 tcp_user_timeout=5000"
@@ -24,6 +26,11 @@ static void add_connection_strings(json_t *strings, const struct client_hosts *h
 			      hosts->readers_with_port);
 }
 
+static const char *tls_obstacle(json_t *settings)
+{
+	return settings_is_off(ju_str(settings, "ssl", "on")) ? "ssl" : NULL;
+}
+
 const struct engine_profile postgresql_profile = {
 	.name = "postgresql",
 	.title = "PostgreSQL",
@@ -33,5 +40,7 @@ const struct engine_profile postgresql_profile = {
 	.rpm_home = "/var/lib/pgsql",
 	.has_unlogged_tables = true,
 	.idle = { "max_logical_replication_workers", "0", "subscriptions" },
+	.tls_obstacle = tls_obstacle,
+	.tls_unchecked_cause = "until the promotion they log in with the user of the peer",
 	.add_connection_strings = add_connection_strings,
 };

@@ -87,7 +87,7 @@ static int clean_auto_conf(const struct instance *in, struct err *err)
 	if (file_read(path, AUTO_CONF_MAX, &text, &len, NULL) == 0)
 		strlist_split(&lines, text, "\n");
 	FOR_ALL(line, lines) {
-		bool is_ours = false;
+		bool is_ours = pg_line_ends_tls(in, line);
 
 		for (size_t i = 0; i < ARRAY_SIZE(role_settings); i++)
 			is_ours |= strncasecmp(line + strspn(line, " \t"), role_settings[i],

@@ -173,22 +173,35 @@ int pg_connect_own(struct instance *in, PGconn **conn, struct err *err)
 	return r < 0 ? err_set(err, r, "%s", why.text) : 0;
 }
 
+static PGconn *start_login(const struct instance *in, const char *host, bool reserved, enum tls_state tls)
+{
+	static const char *const keys[] = { "dbname",  "host",	      "user", "password",
+					    "options", "replication", NULL };
+	_cleanup_free_ char *conninfo =
+		xasprintf("dbname=postgres port=%d gssencmode=disable%s", in->port, pg_tls_options(in, tls));
+
+	return PQconnectStartParams(keys,
+				    (const char *const[]){ conninfo, host, pg_replication_user(in),
+							   pg_replication_password(in), REMOTE_OPTIONS,
+							   reserved ? "database" : "" },
+				    1);
+}
+
 static int log_in_remote(struct instance *in, uint32_t node, bool reserved, struct err *err)
 {
-	static const char *const keys[] = { "host",    "port",	     "user",	    "password", "dbname",
-					    "options", "gssencmode", "replication", NULL };
-	_cleanup_free_ char *host = instance_host(in, node), *port = xasprintf("%d", in->port);
+	_cleanup_free_ char *host = instance_host(in, node);
 
-	pg.remote =
-		node == PEER
-			? peer_start_login(in, host, ":check")
-			: PQconnectStartParams(keys,
-					       (const char *const[]){ host, port, pg_replication_user(in),
-								      pg_replication_password(in), "postgres",
-								      REMOTE_OPTIONS, "disable",
-								      reserved ? "database" : "" },
-					       0);
+	pg.remote = node == PEER ? peer_start_login(in, host, ":check")
+				 : start_login(in, host, reserved, instance_tls(in));
 	return finish_connecting(in, &pg.remote, false, monotonic_ms() + PG_ANSWER_MS, err);
+}
+
+int pg_try_tls(struct instance *in, struct err *err)
+{
+	_cleanup_free_ char *host = instance_host(in, in->self);
+	_cleanup_(pg_close) PGconn *conn = start_login(in, host, true, TLS_REQUIRED);
+
+	return finish_connecting(in, &conn, false, monotonic_ms() + PG_ANSWER_MS, err);
 }
 
 int pg_connect_remote(struct instance *in, uint32_t node, struct err *err)

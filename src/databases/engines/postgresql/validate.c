@@ -307,6 +307,7 @@ int pg_validate(struct instance *in, struct err *err)
 		return r;
 	r = check_data_version(in, err) ?: check_programs(in, err) ?: check_clients(in, err);
 	r = r ?: check_libraries(in, err) ?: check_settings(in, err);
+	r = r ?: pg_validate_tls(in, err);
 	if (in->m->create || method_is_check(in->m))
 		FOR_NAMES(version, DEBIAN_CLUSTERS)
 			FOR_NAMES(name, DEBIAN_CLUSTERS "/%s", version)

@@ -1,0 +1,110 @@
+/* TLS between the instances.  SCRAM with channel binding proves that both ends of the connection know the
+ * password, which derives from the key of the cluster.  So any certificate will do, also that of the user. */
+#include <errno.h>
+
+#include "databases/core/settings.h"
+#include "databases/engines/postgresql/conf_file.h"
+#include "databases/engines/postgresql/peer.h"
+#include "databases/engines/profile.h"
+
+/* Files in ~/.postgresql are meant for other servers. */
+#define ENCRYPTED " sslmode=require sslrootcert=/nonexistent sslcert=/nonexistent"
+
+/* Such a peer may store the password as MD5, which has no channel binding. */
+static bool has_foreign_user(const struct instance *in)
+{
+	return in->peer.follows && !peer_is_cluster(in);
+}
+
+const char *pg_tls_options(const struct instance *in, enum tls_state state)
+{
+	return state != TLS_REQUIRED  ? ""
+	       : has_foreign_user(in) ? ENCRYPTED
+				      : ENCRYPTED " channel_binding=require";
+}
+
+const char *pg_tls_rule_type(const struct instance *in)
+{
+	return instance_tls(in) == TLS_REQUIRED ? "hostssl" : "host";
+}
+
+bool pg_line_ends_tls(const struct instance *in, const char *line)
+{
+	_cleanup_free_ char *value = conf_line_value(line, "ssl");
+
+	return instance_tls(in) != TLS_OFF && value && settings_is_off(value);
+}
+
+/* Neither Settings nor ALTER SYSTEM can turn it off. */
+static bool user_has_tls(const struct instance *in)
+{
+	_cleanup_free_ char *file = xasprintf("%s/postgresql.conf", in->data_dir);
+	_cleanup_free_ char *altered = xasprintf("%s/postgresql.auto.conf", in->data_dir);
+	_cleanup_json_ json_t *settings = NULL;
+
+	(void)instance_settings(in, &settings, NULL); /* pg_add_settings() reports a failure */
+	AS_USER(in);
+
+	return json_object_get(settings, "ssl") || conf_file_is_on(altered, "ssl") ||
+	       conf_file_is_on(file, "ssl");
+}
+
+/* While the user has ssl off, the files that the settings name need not exist. */
+int pg_add_tls_settings(const struct instance *in, struct buf *text, struct err *err)
+{
+	if (instance_tls(in) == TLS_OFF || peer_is_cluster(in) || user_has_tls(in))
+		return 0;
+	buf_puts(text, "ssl = on\nssl_ca_file = ''\nssl_crl_file = ''\nssl_dh_params_file = ''\n");
+	return pg_add_own_certificate(in, text, err);
+}
+
+int pg_validate_tls(const struct instance *in, struct err *err)
+{
+	_cleanup_json_ json_t *settings = NULL;
+
+	return instance_settings(in, &settings, err)
+		       ?: instance_validate_tls(in, postgresql_profile.tls_obstacle(settings), err);
+}
+
+/* The first login may come before the server has reloaded its settings. */
+static int check_offer(struct instance *in, struct findings *ret, struct err *err)
+{
+	struct err why = { 0 };
+	int r = pg_try_tls(in, &why);
+
+	if (r == -EINTR)
+		return err_set(err, r, "%s", why.text);
+	if (r == 0)
+		in->report.tls = TLS_OFFERED;
+	else if (pg.tls_has_failed)
+		finding_add(ret->problem, "a replica could not log in by TLS: %s", why.text);
+	pg.tls_has_failed = r < 0;
+	return 0;
+}
+
+/* A receiver connects anew when its primary_conninfo changes. */
+static int check_senders(struct instance *in, struct err *err)
+{
+	_cleanup_free_ char *sql = xasprintf("select from pg_stat_replication join pg_stat_ssl using (pid)"
+					     " where not ssl and usename = $name$%s$name$",
+					     pg_replication_user(in));
+	_cleanup_rows_ PGresult *rows = NULL;
+	int r = pg_ask(in, sql, &rows, err);
+
+	if (pg.remote && pg.remote_node != PEER && !PQsslInUse(pg.remote))
+		pg_close(&pg.remote);
+	if (r == 0 && !PQntuples(rows))
+		in->report.tls = TLS_REQUIRED;
+	return r;
+}
+
+int pg_maintain_tls(struct instance *in, struct findings *ret, struct err *err)
+{
+	enum tls_state wanted = instance_tls(in);
+
+	in->report.tls = MIN(in->report.tls, wanted);
+	in->report.tls_unchecked = wanted != TLS_OFF && has_foreign_user(in);
+	if (in->report.tls == wanted || in->access == ACCESS_OWNER)
+		return 0;
+	return wanted == TLS_OFFERED ? check_offer(in, ret, err) : check_senders(in, err);
+}
