@@ -1,5 +1,6 @@
 #include "base/secret_store.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <nettle/base16.h>
 #include <stdio.h>
@@ -83,6 +84,23 @@ int secret_store_put(const char *secret, char **ret_path, struct err *err)
 	if (r == 0)
 		*ret_path = TAKE_PTR(path);
 	return r;
+}
+
+/* The classes: base64, the other characters of a key for S3, its colon, and the rest. */
+void secret_make_stand_in(char *secret)
+{
+	for (char *c = secret; *c; c++)
+		if (isalnum((unsigned char)*c) || strchr("+/=", *c))
+			*c = 'x';
+		else if (strchr("-_.@!~*,^", *c))
+			*c = '-';
+		else if (*c != ':')
+			*c = '?';
+}
+
+bool secret_is_stand_in(const char *secret)
+{
+	return secret && !secret[strspn(secret, "x-:?")];
 }
 
 /* ---- between nodes ---- */

@@ -18,6 +18,9 @@ void secret_store_paths(const json_t *table, struct strlist *ret);
 int secret_store_read(const char *path, char **ret_secret, struct err *err);
 /* Returns the path of the file with this secret, which is written if there is none.  Caller frees. */
 int secret_store_put(const char *secret, char **ret_path, struct err *err);
+/* A dry run stores a stand-in, which has only the form of the secret. */
+void secret_make_stand_in(char *secret);
+bool secret_is_stand_in(const char *secret); /* may be NULL */
 
 /* What pmfd answers; secret NULL: this node does not have it.  Caller decrefs. */
 json_t *secret_store_answer(const struct pmf_question *question, const struct pmf_key *key,

@@ -157,6 +157,7 @@ static const struct form service_log_forms[] = {
 #define DATABASE       { "DATABASE", 1, 1 }
 #define ONLY_PRINT     { '5', "dry-run", NULL, "only print the commands" }
 #define SETTING        { 's', "setting", "NAME=VALUE", "a setting of all servers, such as work_mem=64MB", true }
+#define SECRET_SETTING { OPT_SECRET_SETTING, "secret-setting", "NAME=FILE", "a setting whose value is a secret: the first line of the file", true }
 #define OF_INSTANCES   { 'p', "property", "NAME=VALUE", "a property of the instances, such as Durability=ALWAYS", true }
 #define ACCESS         { 'a', "access", "FILE", "access rules of all PostgreSQL servers, in the format of pg_hba.conf" }
 #define PEER_LOGIN \
@@ -172,19 +173,19 @@ static const struct option_info database_create_options[] = {
 	{ 'd', "data-dir", "DIRECTORY", "directory of the data on each node" },
 	{ 't', "type", "KIND", "postgresql (the default) or mariadb" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
-	CLIENT_OPTIONS, SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
+	CLIENT_OPTIONS, SETTING, SECRET_SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_create_forms[] = {
-	{ "", "36RCH48UFGPdtnsap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create,
+	{ "", "36RCH48UFGPdtnsSap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create,
 	  NULL, DATABASE, .plans = true },
 };
 static const struct option_info database_set_options[] = {
-	SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, PEER_LOGIN, OF_INSTANCES, ONLY_CHECK,
+	SETTING, SECRET_SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, PEER_LOGIN, OF_INSTANCES, ONLY_CHECK,
 	{ OPT_BACKUP_KEY, "backup-key", "FILE", "a file with the line KEY_ID:SECRET for the S3 store of the backups" },
 	{ OPT_BACKUP_PASSPHRASE, "backup-passphrase", "FILE", "a file with the passphrase that encrypts the backups" },
 };
 static const struct form database_set_forms[] = {
-	{ "", "suapGPKE52", "suapGPKE", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
+	{ "", "sSuapGPKE52", "sSuapGPKE", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
 };
 static const struct option_info database_switch_options[] = {
 	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: a ready replica with the least lag)" },

@@ -6,7 +6,7 @@
 
 #define OPT_ONLY_PRINT '5'
 
-enum { OPT_PEER = 'F', OPT_PEER_USER = 'G', OPT_PEER_PASSWORD = 'P' };
+enum { OPT_PEER = 'F', OPT_PEER_USER = 'G', OPT_PEER_PASSWORD = 'P', OPT_SECRET_SETTING = 'S' };
 
 /* False: there is no database of this name. */
 bool database_find(const struct objects *objects, const char *name, struct database_view *ret);
@@ -52,8 +52,10 @@ void database_print_slot_summary(const struct database_view *db);
 void database_print_tls(const struct database_view *db); /* nothing if all is well */
 void database_add_default_tls(const struct cmdline *line, const struct engine_profile *engine,
 			      const char *settings_text, struct strlist *words);
-/* Applies the options -s and -u; *ret: the value of Settings, which the caller frees. */
-int database_settings(const struct cmdline *line, const char *before, char **ret);
+/* Applies the options -s, --secret-setting and -u.  The results are the values of Settings and of
+ * Setting_files, which the caller frees.  *ret_files stays if no option is about a secret setting. */
+int database_settings(const struct cmdline *line, const struct objects *objects,
+		      const struct resource_config *before, char **ret, char **ret_files);
 /* Reads the file of --access; *ret: the value of Access_rules, which the caller frees.  It stays without the
  * option. */
 int database_access(const struct cmdline *line, const struct engine_profile *engine, char **ret);

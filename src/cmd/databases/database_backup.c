@@ -238,8 +238,9 @@ int backup_prepare_set(const struct cmdline *line, const struct objects *objects
 	if (!is_about_backups)
 		return EXIT_OK;
 	return client_need_level(line, "set up backups", objects->status, LEVEL)
-		       ?: key ? database_store_secret(line, key, false, ret_key_file)
-			      : EXIT_OK;
+		       ?: key
+			  ? database_store_secret(line, key, cmdline_has(line, OPT_ONLY_PRINT), ret_key_file)
+			  : EXIT_OK;
 }
 
 int backup_add_passphrase(const struct cmdline *line, const struct objects *objects, struct strlist *words)

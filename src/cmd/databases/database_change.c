@@ -10,33 +10,10 @@
 #include "cmd/databases/backup.h"
 #include "cmd/databases/operation.h"
 #include "cmd/groups/steps.h"
-#include "databases/core/settings.h"
 #include "databases/engines/postgresql/hba.h"
 
 #define LOOK_MS	     50
 #define CONFIGURE_MS 10000
-
-int database_settings(const struct cmdline *line, const char *before, char **ret)
-{
-	_cleanup_json_ json_t *settings = NULL, *given = json_object();
-	struct err err = { 0 };
-
-	(void)settings_parse(before, &settings, &err);
-	FOR_ALL(assignment, line->values['s'])
-		if (!err.code)
-			(void)settings_set(given, assignment, &err);
-	FOR_ALL(name, line->values['u'])
-		if (!err.code && ju_get_nocase(given, name))
-			(void)err_set(&err, -1, "%s is both set and removed; leave out -s or -u", name);
-		else if (!err.code && json_object_del(settings, name) < 0)
-			(void)err_set(&err, -1, "%s is not set; the settings are: %s", name,
-				      *before ? before : "none");
-	if (err.code)
-		return command_failed(line, EXIT_INVALID, "change the settings", err.text);
-	(void)json_object_update(settings, given);
-	*ret = settings_format(settings);
-	return EXIT_OK;
-}
 
 int database_access(const struct cmdline *line, const struct engine_profile *engine, char **ret)
 {
@@ -85,12 +62,12 @@ static int await_configured(const struct cmdline *line, struct objects *objects)
 int cluster_database_set(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	_cleanup_free_ char *settings = NULL, *access = NULL, *backup_key = NULL;
+	_cleanup_free_ char *settings = NULL, *files = NULL, *access = NULL, *backup_key = NULL;
 	_cleanup_(strlist_done) struct strlist words = { 0 };
 	struct database_view db;
 	int code, r = database_read(line, "change", &objects, &db);
 
-	r = r ?: database_settings(line, resource_prop(db.config, "Settings")->value, &settings);
+	r = r ?: database_settings(line, &objects, db.config, &settings, &files);
 	r = r ?: backup_prepare_set(line, &objects, &backup_key);
 	r = r ?: database_access(line, database_engine(&db), &access);
 	step_words(&words, "clresource set");
@@ -99,8 +76,10 @@ int cluster_database_set(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	steps_begin(line);
-	if (cmdline_has(line, 's') || cmdline_has(line, 'u'))
+	if (cmdline_has(line, 's') || cmdline_has(line, 'u') || files)
 		step_property(&words, "Settings", settings);
+	if (files)
+		step_property(&words, "Setting_files", files);
 	if (backup_key)
 		step_property(&words, "Backup_key_file", backup_key);
 	if (access)

@@ -19,7 +19,7 @@ struct plan {
 	const struct engine_profile *engine;
 	const char *name, *first;
 	char *group, *instances_group, *readers_group, *role, *address, *readers_address;
-	char *nodes, *settings, *access;
+	char *nodes, *settings, *setting_files, *access;
 	struct strlist peer_login; /* options of clresource */
 	size_t node_count;
 	bool knows_sites; /* the types of the cluster have the property Wait_for */
@@ -51,6 +51,7 @@ static void plan_done(struct plan *p)
 	free(p->readers_address);
 	free(p->nodes);
 	free(p->settings);
+	free(p->setting_files);
 	free(p->access);
 	strlist_done(&p->peer_login);
 }
@@ -138,7 +139,8 @@ static int check_plan(struct plan *p, const struct objects *objects)
 			    0)
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
 	p->knows_sites = objects->status->level >= 3;
-	r = choose_nodes(p, objects->status, what) ?: database_settings(p->line, "", &p->settings);
+	r = choose_nodes(p, objects->status, what);
+	r = r ?: database_settings(p->line, objects, &no_resource_config, &p->settings, &p->setting_files);
 	r = r ?: database_access(p->line, p->engine, &p->access);
 	return r ?: database_add_peer_login(p->line, objects, p->engine, &p->peer_login);
 }
@@ -258,6 +260,8 @@ static int make_instances(struct plan *p)
 		step_property(&words, "Port_list", port);
 	if (p->settings && *p->settings)
 		step_property(&words, "Settings", p->settings);
+	if (p->setting_files)
+		step_property(&words, "Setting_files", p->setting_files);
 	if (cmdline_has(line, OPT_READERS)) {
 		step_property(&words, "Scalable", "TRUE");
 		step_property(&words, "Network_resources_used", p->readers_address);

@@ -215,8 +215,8 @@ static int collect_change(struct restore *p, const struct strlist *words)
 
 static int plan_new_database(struct restore *p)
 {
-	static const char *const inherited[] = { "Access_rules", "Bin_dir",	    "Clients",
-						 "Network",	 "Replication_tls", "User" };
+	static const char *const inherited[] = { "Access_rules",    "Bin_dir",	     "Clients", "Network",
+						 "Replication_tls", "Setting_files", "User" };
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	_cleanup_free_ char *node_list = NULL;
 	_cleanup_(strlist_done) struct strlist words = { 0 };

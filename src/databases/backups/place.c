@@ -8,6 +8,7 @@
 
 #include "base/file.h"
 #include "base/scan.h"
+#include "base/secret_store.h"
 #include "databases/backups/backup.h"
 
 #define LETTERS	       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
@@ -194,6 +195,10 @@ static int check_place(struct instance *in, struct err *err)
 
 	if (r == 0 && !repo.bucket)
 		r = place_make_mark(&repo, err) ?: place_read_mark(&repo, &mark, err);
+	if (r == 0 && (secret_is_stand_in(repo.key_secret) || secret_is_stand_in(repo.passphrase))) {
+		(void)printf("caution: a dry run stores no secret, so it does not open %s\n", repo.place);
+		return 0;
+	}
 	if (r == 0 && (r = in->db->backups->list(&repo, &backups, err)) < 0)
 		return err_prefix(err, r, "cannot read %s%s", repo.place,
 				  method_given(in->m, "Backup_passphrase_file") && !in->m->create

@@ -153,8 +153,6 @@ int instance_load_nodes(struct instance *in, struct err *err);
 uint32_t instance_node(const struct instance *in, const char *name);  /* 0: unknown */
 char *instance_host(const struct instance *in, uint32_t node);	      /* for replication; caller frees */
 char *instance_common_host(const struct instance *in, uint32_t node); /* the same from all nodes */
-/* The property Settings, "name=value;name=value", as an object; caller decrefs. */
-int instance_settings(const struct instance *in, json_t **ret, struct err *err);
 /* Writes a file of run_dir that only the user of the database can read.  1: its text is new. */
 int instance_write(const struct instance *in, const char *name, const char *text, struct err *err);
 
@@ -186,6 +184,17 @@ bool peer_is_cluster(const struct instance *in);
 /* The first line of the file that a property names; caller frees.  A missing file of the store for secrets is
  * fetched from the other nodes, which may take seconds. */
 int instance_secret(const struct instance *in, const char *property, char **ret, struct err *err);
+int instance_secret_at(const struct instance *in, const char *path, char **ret, struct err *err);
+
+/* ---- settings.c ---- */
+
+/* The properties Settings and Setting_files, as one object of names and values; caller decrefs.  It has
+ * secrets, so it must not become a command line.  In Validate, it lacks those whose value is not known. */
+int instance_settings(const struct instance *in, json_t **ret, struct err *err);
+json_t *instance_setting_files(const struct instance *in); /* names and paths; caller decrefs */
+int instance_validate_setting_files(const struct instance *in, struct err *err);
+/* Replaces the values of secret settings in the output of a server. */
+void instance_hide_secrets(const struct instance *in, char **text);
 
 /* ---- tls.c ---- */
 

@@ -14,7 +14,6 @@
 #include "base/infrastructure.h"
 #include "base/pmf_wire.h"
 #include "base/scan.h"
-#include "databases/core/settings.h"
 #include "databases/instance/control.h"
 #include "databases/instance/database.h"
 #include "databases/instance/dirs.h"
@@ -164,11 +163,6 @@ char *instance_host(const struct instance *in, uint32_t node)
 char *instance_common_host(const struct instance *in, uint32_t node)
 {
 	return find_host(in, node, false);
-}
-
-int instance_settings(const struct instance *in, json_t **ret, struct err *err)
-{
-	return settings_parse(method_str(in->m, "Settings", ""), ret, err);
 }
 
 int instance_write(const struct instance *in, const char *name, const char *text, struct err *err)

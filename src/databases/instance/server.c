@@ -71,6 +71,7 @@ char *server_last_error(const struct instance *in)
 	off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
 	char tail[LOG_TAIL_BYTES + 1] = "", *rest = NULL;
 	const char *last = "", *marked = NULL;
+	_cleanup_free_ char *said = NULL;
 
 	if (size <= 0 || pread(fd, tail, LOG_TAIL_BYTES, MAX(size - LOG_TAIL_BYTES, (off_t)0)) < 0)
 		return xasprintf("see %s", in->log_path);
@@ -80,7 +81,9 @@ char *server_last_error(const struct instance *in)
 			marked = find_mark(line, in->db->error_marks, ARRAY_SIZE(in->db->error_marks))
 					 ?: marked;
 	}
-	return xasprintf("%.200s (%s)", marked ?: last, in->log_path);
+	said = xstrdup(marked ?: last);
+	instance_hide_secrets(in, &said);
+	return xasprintf("%.200s (%s)", said, in->log_path);
 }
 
 /* The server keeps the file open, so it cannot be renamed. */

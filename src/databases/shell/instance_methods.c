@@ -147,7 +147,8 @@ static int validate(struct instance *in, struct err *err)
 	/* A restored database that gets a First_node begins like a new one. */
 	in->m->create |= *first && method_given(in->m, "First_node") && !*method_old(in->m, "First_node") &&
 			 !has_record(in);
-	r = shared_data_check(in, err) ?: in->db->validate(in, err) ?: backup_validate(in, err);
+	r = shared_data_check(in, err) ?: instance_validate_setting_files(in, err);
+	r = r ?: in->db->validate(in, err) ?: backup_validate(in, err);
 	if (r < 0 || !in->m->create)
 		return r;
 	r = check_port(in, err) ?: check_not_nested(in, err);

@@ -102,7 +102,7 @@ static void add_name(struct buf *list, const char *name)
 int maria_check_adoption(const struct instance *in, struct err *err)
 {
 	_cleanup_(buf_done) struct buf missing = { 0 }, dropped = { 0 };
-	_cleanup_json_ json_t *old = NULL, *given = NULL;
+	_cleanup_json_ json_t *old = NULL, *given = NULL, *files = instance_setting_files(in);
 	bool is_its_server, was_closed = false;
 	const char *name;
 	json_t *value;
@@ -117,7 +117,8 @@ int maria_check_adoption(const struct instance *in, struct err *err)
 	json_object_foreach(old, name, value) {
 		_cleanup_free_ char *setting = xasprintf("%s=%s", name, json_string_value(value));
 
-		if (json_object_get(given, name) || IS_ONE_OF(name, unimportant) || IS_ONE_OF(setting, same))
+		if (json_object_get(given, name) || json_object_get(files, name) ||
+		    IS_ONE_OF(name, unimportant) || IS_ONE_OF(setting, same))
 			continue;
 		if (streq(name, "bind_address") || streq(name, "skip_networking"))
 			was_closed = true;
@@ -130,7 +131,8 @@ int maria_check_adoption(const struct instance *in, struct err *err)
 		return err_set(
 			err, -EINVAL,
 			"the cluster does not read /etc/mysql, and the data or their protection depend on "
-			"these settings there: %s; give each one with -s NAME=VALUE",
+			"these settings there: %s; give each one with -s NAME=VALUE, or a password with "
+			"--secret-setting NAME=FILE",
 			missing.s);
 	(void)printf(
 		"caution: the server will listen on all addresses%s; accounts match no host names, unless "

@@ -91,7 +91,7 @@ static bool is_stored(const struct instance *in, const char *spelled, const json
 
 /* Stored settings may have a reserved name with dashes.  Those that lose commits apply only until the upgrade
  * is committed: a replica without its filter may need a new copy, and a primary of 0.2.0 sends none. */
-int maria_add_settings(const struct instance *in, bool validates, struct strlist *argv, struct err *err)
+static int list_options(const struct instance *in, bool validates, struct strlist *ret, struct err *err)
 {
 	_cleanup_json_ json_t *settings = NULL;
 	int r = instance_settings(in, &settings, err);
@@ -108,7 +108,7 @@ int maria_add_settings(const struct instance *in, bool validates, struct strlist
 		if (validates && (loses_commits || maria_is_reserved(name)))
 			(void)printf("caution: the cluster sets %s itself; leave it out\n", spelled);
 		if (!loses_commits || instance_is_at_level_2(in))
-			strlist_take(argv, xasprintf("--%s=%s", spelled, json_string_value(value)));
+			strlist_take(ret, xasprintf("%s=%s", spelled, json_string_value(value)));
 	}
 	return r;
 }
@@ -152,24 +152,29 @@ bool maria_runs_events(const struct instance *in)
 	return strieq(value, "ON") || streq(value, "1");
 }
 
-static int settings_text(const struct instance *in, struct buf *text, struct err *err)
+int maria_add_settings(const struct instance *in, bool validates, struct buf *text, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist options = { 0 };
-	int r = maria_add_settings(in, false, &options, err);
+	int r = list_options(in, validates, &options, err);
 
-	buf_puts(text,
-		 "# Written by the cluster.  To change a setting: cluster database set\n[mariadbd]\n"
-		 "character_set_server=utf8mb4\nskip_name_resolve=ON\nbinlog_expire_logs_seconds=259200\n");
 	FOR_ALL(option, options) {
 		const char *value = strchr(option, '=') + 1;
 
-		buf_printf(text, "%.*s\"", (int)(value - option - 2), option + 2);
+		buf_printf(text, "%.*s\"", (int)(value - option), option);
 		for (; *value; value++)
 			buf_printf(text, "%s%c", strchr("\"\\\n", *value) ? "\\" : "",
 				   *value == '\n' ? 'n' : *value);
 		buf_puts(text, "\"\n");
 	}
 	return r;
+}
+
+static int settings_text(const struct instance *in, struct buf *text, struct err *err)
+{
+	buf_puts(text,
+		 "# Written by the cluster.  To change a setting: cluster database set\n[mariadbd]\n"
+		 "character_set_server=utf8mb4\nskip_name_resolve=ON\nbinlog_expire_logs_seconds=259200\n");
+	return maria_add_settings(in, false, text, err);
 }
 
 int maria_write_settings(const struct instance *in, struct err *err)

@@ -122,7 +122,8 @@ char *maria_program(const struct instance *in, const char *name); /* its path; c
 char *maria_socket(const struct instance *in);			  /* caller frees */
 int maria_settings(const struct instance *in, json_t **ret,
 		   struct err *err); /* by plain names; caller decrefs */
-int maria_add_settings(const struct instance *in, bool validates, struct strlist *argv, struct err *err);
+/* As lines of an option file. */
+int maria_add_settings(const struct instance *in, bool validates, struct buf *text, struct err *err);
 void maria_setting_dirs(const struct instance *in, struct strlist *dirs); /* for data outside data_dir */
 bool maria_runs_events(const struct instance *in);			  /* as the primary */
 void maria_note_lossy_setting(const struct instance *in);		  /* at the start of the server */

@@ -60,12 +60,14 @@ static int spawn(struct recovery_server *server, const char *work, struct err *e
 	struct instance *in = &server->stage;
 	_cleanup_free_ char *account = maria_keeper_account_sql(in);
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
+	_cleanup_(buf_done) struct buf settings = { 0 };
 	int r = instance_write(in, "recovery.sql", account, err);
 
 	strlist_take(&argv, maria_program(in, "mariadbd"));
-	strlist_add(&argv, "--no-defaults");
-	strlist_add(&argv, "--character_set_server=utf8mb4");
-	r = r < 0 ? r : maria_add_settings(in, false, &argv, err);
+	strlist_take(&argv, xasprintf("--defaults-file=%s/recovery.cnf", in->run_dir));
+	buf_puts(&settings, "[mariadbd]\ncharacter_set_server=utf8mb4\n");
+	r = r < 0 ? r : maria_add_settings(in, false, &settings, err);
+	r = r ?: instance_write(in, "recovery.cnf", settings.s, err);
 	if (r < 0)
 		return r;
 	for (size_t i = 0; i < ARRAY_SIZE(private_settings); i++)

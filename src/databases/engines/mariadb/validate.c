@@ -58,26 +58,37 @@ static int check_backup(const struct instance *in, struct err *err)
 	return 0;
 }
 
+static int try_settings(const struct instance *in, const char *lines, char **ret_output, struct err *err)
+{
+	char path[] = "/run/cluster/settings-XXXXXX";
+	_cleanup_close_ int fd = mkstemp(path);
+	_cleanup_free_ char *server = maria_program(in, "mariadbd"),
+			    *file = xasprintf("--defaults-file=%s", path);
+	const char *const argv[] = { server, file, "--datadir=/nonexistent", "--help", "--verbose", NULL };
+	int r = fd < 0 || dprintf(fd, "[mariadbd]\n%s", lines) < 0 || fchown(fd, in->uid, in->gid) < 0
+			? err_set(err, -EIO, "cannot write %s: %s", path, strerror(errno))
+			: instance_run(in, argv, ret_output, err);
+
+	(void)unlink(path);
+	return r;
+}
+
 /* The server judges the settings before it prints its help.  It needs no data for that.  It does not
  * fail for a value that it replaces, or that keeps InnoDB from starting. */
 static int check_settings(const struct instance *in, struct err *err)
 {
 	static const char *const marks[] = { "[ERROR] ", "[Warning] option '", "warning: option '" };
-	_cleanup_(strlist_done) struct strlist argv = { 0 };
+	_cleanup_(buf_done) struct buf lines = { 0 };
 	_cleanup_free_ char *output = NULL;
 	const char *said = NULL;
-	size_t own;
-	int r;
+	int r = maria_add_settings(in, true, &lines, err);
 
-	strlist_take(&argv, maria_program(in, "mariadbd"));
-	strlist_split(&argv, "--no-defaults --datadir=/nonexistent --help --verbose", " ");
-	own = argv.n;
-	r = maria_add_settings(in, true, &argv, err);
-	if (r < 0 || argv.n == own)
+	if (r < 0 || !lines.len)
 		return r;
-	r = instance_run(in, (const char *const *)argv.v, &output, err);
+	r = try_settings(in, lines.s, &output, err);
 	if (r < 0)
 		return r;
+	instance_hide_secrets(in, &output);
 	for (size_t i = 0; i < ARRAY_SIZE(marks) && !said; i++)
 		said = strstr(output, marks[i]) ? strchr(strstr(output, marks[i]), ' ') + 1 : NULL;
 	if (r == 0 && !said)

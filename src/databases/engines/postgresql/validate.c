@@ -134,6 +134,7 @@ static int check_settings(const struct instance *in, struct err *err)
 	if (r <= 0)
 		return r;
 	said = trial_complaint(output ?: "");
+	instance_hide_secrets(in, &said);
 	return err_set(err, -EINVAL, "PostgreSQL refuses a setting: %.*s",
 		       (int)((strstr(said, " in file ") ?: said + strlen(said)) - said), said);
 }

@@ -1,0 +1,118 @@
+/* The options -s, --secret-setting and -u.  A name is in Settings or in Setting_files, never in both. */
+#include "base/secret.h"
+#include "cmd/common/client.h"
+#include "cmd/databases/operation.h"
+#include "databases/core/settings.h"
+
+struct settings {
+	json_t *open, *files;
+};
+
+static void settings_done(struct settings *s)
+{
+	json_decref(s->open);
+	json_decref(s->files);
+}
+
+static bool looks_secret(const char *name, const char *value)
+{
+	if (text_ends_with(name, "filekey"))
+		return !text_after(value, "FILE:");
+	return secret_is_ocf_parameter(name) || strstr(value, "password=");
+}
+
+static void warn_of_secrets(const struct cmdline *line, json_t *given)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(given, name, value)
+		if (looks_secret(name, json_string_value(value)))
+			command_note(line,
+				     "Warning: every user of a node can read %1$s, also later in the "
+				     "history; give a secret with --secret-setting %1$s=FILE",
+				     name);
+}
+
+static int read_given(const struct cmdline *line, const struct settings *given, struct err *err)
+{
+	const char *name;
+	json_t *file;
+
+	FOR_ALL(assignment, line->values['s'])
+		if (settings_set(given->open, assignment, err) < 0)
+			return -1;
+	FOR_ALL(assignment, line->values[OPT_SECRET_SETTING])
+		if (settings_set(given->files, assignment, NULL) < 0)
+			return err_set(err, -1,
+				       "--secret-setting takes NAME=FILE; write the value into that file");
+	json_object_foreach(given->files, name, file)
+		if (json_object_get(given->open, name))
+			return err_set(err, -1, "%s is given twice; leave out -s", name);
+	return 0;
+}
+
+static int remove_named(const struct cmdline *line, const struct settings *given, const struct settings *all,
+			struct err *err)
+{
+	_cleanup_free_ char *before = settings_format(all->open);
+
+	FOR_ALL(name, line->values['u']) {
+		if (ju_get_nocase(given->open, name) || ju_get_nocase(given->files, name))
+			return err_set(err, -1, "%s is both set and removed; leave out -s or -u", name);
+		if (json_object_del(all->open, name) < 0 && json_object_del(all->files, name) < 0)
+			return err_set(err, -1, "%s is not set; the settings are: %s", name,
+				       *before ? before : "none");
+	}
+	return 0;
+}
+
+static int apply_given(const struct cmdline *line, const struct objects *objects,
+		       const struct settings *given, const struct settings *all)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(given->open, name, value) {
+		(void)json_object_del(all->files, name);
+		ju_set_str(all->open, name, json_string_value(value));
+	}
+	json_object_foreach(given->files, name, value) {
+		_cleanup_free_ char *path = NULL;
+		int r = client_need_level(line, "keep a setting secret", objects->status, OPERATION_LEVEL);
+
+		r = r
+			    ?: database_store_secret(line, json_string_value(value),
+						     cmdline_has(line, OPT_ONLY_PRINT), &path);
+		if (r != EXIT_OK)
+			return r;
+		command_note(line, "Keep the value of %s outside the cluster, too; no export has it", name);
+		if (json_object_del(all->open, name) == 0)
+			command_note(line,
+				     "Warning: the history still has the former value of %s; use another one",
+				     name);
+		ju_set_str(all->files, name, path);
+	}
+	return EXIT_OK;
+}
+
+int database_settings(const struct cmdline *line, const struct objects *objects,
+		      const struct resource_config *before, char **ret, char **ret_files)
+{
+	_cleanup_(settings_done) struct settings all = { 0 }, given = { json_object(), json_object() };
+	struct err err = { 0 };
+	int r = settings_parse(resource_prop(before, "Settings")->value, &all.open, &err)
+			?: settings_parse(resource_prop(before, "Setting_files")->value, &all.files, &err);
+	size_t secrets = json_object_size(all.files);
+
+	if (r < 0 || read_given(line, &given, &err) < 0 || remove_named(line, &given, &all, &err) < 0)
+		return command_failed(line, EXIT_INVALID, "change the settings", err.text);
+	warn_of_secrets(line, given.open);
+	r = apply_given(line, objects, &given, &all);
+	if (r != EXIT_OK)
+		return r;
+	*ret = settings_format(all.open);
+	if (json_object_size(given.files) || json_object_size(all.files) != secrets)
+		*ret_files = settings_format(all.files);
+	return EXIT_OK;
+}
