@@ -43,6 +43,12 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 	Which replica a commit waits for; MariaDB cannot wait for several. ONE_REPLICA, the default of the type: any one. ENOUGH_REPLICAS, which *cluster database
 	create* sets: one in another site, while there is one. OWN_SITE: one in the site of the primary, while there is one.
 
+*Replication_tls*
+	OFF, the default of the type. OFFERED: the servers offer TLS. REQUIRED: replication uses only TLS. *cluster database create* and *encrypt-replication* set the last one.
+
+*Setting_files*
+	Secret settings, each with the file of its value, as name=file;name=file. *cluster database set --secret-setting* edits them.
+
 *Settings*
 	Options of all servers, as name=value;name=value. A backslash protects the next character. *cluster database set* edits them. They count from the next start. The primary runs scheduled events, unless event_scheduler is OFF.
 

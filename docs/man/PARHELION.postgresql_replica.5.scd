@@ -89,6 +89,12 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	The lines of pg_hba.conf for all servers, separated by ";". A backslash protects the next character. *cluster database set --access* _FILE_ fills it.
 	Default: empty; then the pg_hba.conf in the data directory of each node counts.
 
+*Replication_tls*
+	OFF, the default of the type. OFFERED: the servers offer TLS. REQUIRED: replication uses only TLS. *cluster database create* and *encrypt-replication* set the last one.
+
+*Setting_files*
+	Secret settings, each with the file of its value, as name=file;name=file. *cluster database set --secret-setting* edits them.
+
 *Settings*
 	Settings of all servers, as name=value;name=value. A backslash protects the next character. *cluster database set* edits them.
 

@@ -228,13 +228,18 @@ With *--follow* the database is a read-only copy of a PostgreSQL outside the clu
 Without *--address* it prints the connection strings for the clients, and so does *database status*. *--health-port* and *--routed* are as for *service add*.
 @more database set@
 *--access* replaces the pg\_hba.conf of all nodes by the rules in _FILE_. The server of each node checks settings and rules first, also with *--dry-run*.
+
+Every user can read the values of *-s*. *--secret-setting* keeps a value out of the configuration, and so out of exports. Only root may be able to read its _FILE_. A dry run stores no secret.
+@more database encrypt-replication@
+Lets all servers offer TLS, and then require it for replication. PostgreSQL only reloads; MariaDB restarts as with *database restart*. An upgrade from 0.3.0 must be committed.
+This is an operation; see *operation wait*. See /usr/share/doc/parhelion/databases-encryption.md.
 @more database restart@
 Restarts the replicas one by one. Then one of them becomes the primary. The primary restarts on its own node instead if no replica is ready, or if that keeps
 what a switch would lose.
 @more database switch@
 First warns of what the log does not carry, such as the rows of unlogged tables; *--dry-run* does so, too. Refuses a replica that is not ready, and says why.
 @more operation wait@
-*database create*, *add-node*, *remove-node*, *recopy*, *restart*, *restore*, *upgrade*, *follow*, *promote* and *handover* begin an operation, which the cluster carries out, and watch it.
+*database create*, *add-node*, *remove-node*, *recopy*, *restart*, *encrypt-replication*, *restore*, *upgrade*, *follow*, *promote* and *handover* begin an operation, which the cluster carries out, and watch it.
 It goes on without them. They and this subcommand have no time limit unless *--deadline* is given. A database has one operation at a time.
 
 This prints the output of the last operation from its beginning, and exits with its code. The output needs root or the group cluster-admin.
