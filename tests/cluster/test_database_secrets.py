@@ -30,7 +30,8 @@ def lines_with(secret, *texts):
 
 
 def leaks(db, secret):
-    return lines_with(secret, report(db), *(db.lab.sh("node2", f"PATH=$PATH:/usr/cluster/bin; {v}") for v in VIEWS))
+    views = [db.lab.sh("node2", f"PATH=$PATH:/usr/cluster/bin; {view}") for view in VIEWS]
+    return lines_with(secret, report(db), *views)
 
 
 def test_only_the_servers_get_a_secret_setting(db):
@@ -78,12 +79,13 @@ def test_mariadb_opens_its_keys_with_a_secret_setting_also_after_a_restore(db):
     db.command("remove")
     for node in db.cluster.nodes():
         db.lab.sh(node, ADD_USER)
-    db.lab.sh("node1", 'chmod 755 /shared; echo "1;$(openssl rand -hex 32)" |'
-                       "openssl enc -aes-256-cbc -md sha1 -k Sesame42 -out /shared/keys; chmod 644 /shared/keys")
+    db.lab.sh("node1", 'chmod 755 /shared; cd /shared; echo "1;$(openssl rand -hex 32)" |'
+                       "openssl enc -aes-256-cbc -md sha1 -k Sesame42 -out keys; chmod 644 keys")
     maria = MariaDatabase(db.cluster, "vault")
     maria.create("-n", "node1,node2", "-s", "plugin_load_add=file_key_management",
                  "-s", "file_key_management_filename=/shared/keys",
-                 "--secret-setting", f"{FILEKEY}={secret_file(db, 'Sesame42')}", *shared_directory(maria, "vault"))
+                 "--secret-setting", f"{FILEKEY}={secret_file(db, 'Sesame42')}",
+                 *shared_directory(maria, "vault"))
     until(lambda: maria.values("node1").get("backup_at"), maria.story)
     maria.sql("node1", "create database d; create table d.t (n int) encrypted = yes; insert d.t values (7)")
     maria.command("restore", "--to", "latest", "--into", "copy", "--single", "-n", "node2", "--port", "3307")

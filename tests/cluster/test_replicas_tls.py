@@ -49,7 +49,8 @@ def refusal(db, *words):
 
 
 def make_certificate(db, name, hosts):
-    db.lab.sh("node1", "chmod 755 /shared; cd /shared; openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=shop"
+    db.lab.sh("node1",
+              "chmod 755 /shared; cd /shared; openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=shop"
               f" -addext subjectAltName={hosts} -keyout {name}.key -out {name}.crt; chmod 644 {name}.*")
 
 
