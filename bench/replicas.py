@@ -1,9 +1,10 @@
 #!/usr/bin/python3
 """A replicated PostgreSQL under Parhelion and under Patroni, on the same simulated machines.
 
-    replicas.py STAGE [ROUNDS [PART ...]]       PART: failover, switch, reports, patroni, pgbench
+    replicas.py STAGE [ROUNDS [PART ...]]       PART: failover, switch, reports, patroni, pgbench, protection
 
 switch is the planned switch of failover alone; with it, patroni measures only that, too.
+protection compares a database that has TLS and backups with one that has neither.
 
 Prints medians, and their ratios.  Patroni has its shortest documented timers and synchronous_mode.
 It has no address, so its client tries all nodes.  In that mode its new primary at first commits without a
@@ -21,19 +22,22 @@ from typing import Callable
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..",
                                 os.environ.get("BUILD", "build"), "tools/lab"))
 
+from backup_lab import shared_directory  # noqa: E402
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import Lab  # noqa: E402
-from database_lab import Database, Writer, until  # noqa: E402
+from database_lab import SCHEMA, SMALL, Database, Writer, until  # noqa: E402
 from proving_lab import prove  # noqa: E402
 from replicas_peers import ByHand, Patroni  # noqa: E402
 
 Times = dict[str, list[float]]
-PARTS = ("failover", "switch", "reports", "patroni", "pgbench")
+PARTS = ("failover", "switch", "reports", "patroni", "pgbench", "protection")
 PATRONI_ROUNDS = 3
 PGBENCH = ("env", "PGPASSWORD=secret", "pgbench", "-U", "writer")
 LOAD_TPS = "200"        # during a switch; the lab has the processors of one machine
 PGBENCH_S = "1"
 PGBENCH_PAIRS = 10      # in a round
+PROTECTED_S = "5"       # so long that the archive works during a run, and not during the next one
+PLAIN, PLAIN_PORT = ("-p", "Replication_tls=OFF"), 5434
 
 
 def gap(writers: list[Writer], blow: Callable[[], object]) -> float:
@@ -156,8 +160,9 @@ def measure_patroni(lab: Lab, rounds: int, only_switch: bool) -> Times:
     return times
 
 
-def tps(lab: Lab, host: str, port: int) -> float:
-    done = lab.exec("client1", *PGBENCH, "-nh", host, "-p", str(port), "-c4", "-T", PGBENCH_S, "postgres")
+def tps(lab: Lab, host: str, port: int, sslmode: str = "disable", seconds: str = PGBENCH_S) -> float:
+    done = lab.exec("client1", *PGBENCH, "-nh", host, "-p", str(port), "-c4", "-T", seconds,
+                    f"dbname=postgres sslmode={sslmode}")
     return float(re.findall(r"tps = ([\d.]+)", done.stdout)[0])
 
 
@@ -173,6 +178,7 @@ def mean_ratio(ratios: list[float]) -> str:
 def compare_pgbench(db: Database, rounds: int) -> None:
     """Both databases are on the same nodes, so the idle cluster is a load for both.  The speed of the host
     drifts within seconds, so the runs are short.  Each round begins with new tables."""
+    db.command("set", *PLAIN)
     primary = db.settle()
     sides = [(db.address, 5432), (primary, ByHand(db, primary).port)]
     pairs = []
@@ -188,6 +194,64 @@ def compare_pgbench(db: Database, rounds: int) -> None:
     ours = [rates.pop(5432) / rates.popitem()[1] for rates in pairs]
     print(f"pgbench, relative to the same replication by hand: {mean_ratio(ours)} from {len(ours)} pairs, "
           f"single ones {min(ours):.2f} to {max(ours):.2f}; goal 0.97")
+
+
+def median_failover(db: Database, rounds: int) -> float:
+    writer, gaps = Writer(db.lab, db.address), []
+    for _ in range(rounds):
+        primary = db.settle()
+        time.sleep(2)
+        gaps.append(gap([writer], lambda: db.lab.crash(primary)))
+        db.cluster.mend()
+    writer.stop()
+    prove(not db.lost(writer), "acknowledged rows are missing")
+    return statistics.median(gaps)
+
+
+def await_protection(db: Database) -> None:
+    """The first backup and its trial are no steady load."""
+    def is_calm() -> bool:
+        values = db.values(db.settle())
+        return (values.get("tls") == "required" and values.get("archive") == "ok" and
+                "restored_at" in values and "backup_task" not in values)
+    until(is_calm, db.story, 300)
+
+
+def compare_protected_pgbench(db: Database, rounds: int) -> None:
+    """The database without protection is on the same nodes, and has the same primary."""
+    primary, plain = db.settle(), Database(db.cluster, "plain")
+    nodes = [primary, *(node for node in db.cluster.nodes() if node != primary)]
+    plain.command("create", "--port", str(PLAIN_PORT), "-n", ",".join(nodes), *SMALL, *PLAIN)
+    db.lab.exec(primary, "runuser", "-u", "postgres", "--", "psql", "-p", str(PLAIN_PORT), "-c", SCHEMA)
+    await_protection(db)
+    runs = []
+    for _ in range(rounds):
+        for port in (5432, PLAIN_PORT):
+            db.lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", primary, "-p", str(port), "postgres")
+            tps(db.lab, primary, port, seconds=PROTECTED_S)     # until the tables are applied and archived
+        sides = [(5432, "disable"), (PLAIN_PORT, "disable"), (5432, "require")]
+        for order in (sides, sides[::-1]):
+            runs.append({side: tps(db.lab, primary, *side, PROTECTED_S) for side in order})
+    for mode, what in (("disable", "pgbench with TLS and backups, relative to neither; goal 0.95"),
+                       ("require", "the same if its clients use TLS, too")):
+        ratios = [run[5432, mode] / run[PLAIN_PORT, "disable"] for run in runs]
+        print(f"{what}: {mean_ratio(ratios)} from {len(ratios)} pairs")
+
+
+def compare_protection(lab: Lab, stage: str, rounds: int) -> None:
+    """Each database fails over alone, in a new cluster."""
+    gaps = {}
+    for protects in (False, True):
+        lab.down()
+        db = Database(Cluster(lab, stage))
+        db.cluster.up(nodes=3)
+        db.create(*(shared_directory(db, "backups") if protects else PLAIN))
+        if protects:
+            await_protection(db)
+        gaps[protects] = median_failover(db, rounds)
+    print(f"failover with TLS and backups, relative to neither; goal 1.10: {gaps[True] / gaps[False]:.3f} "
+          f"({gaps[True] * 1000:.0f} ms and {gaps[False] * 1000:.0f} ms)", flush=True)
+    compare_protected_pgbench(db, rounds)
 
 
 def print_memory(db: Database) -> None:
@@ -229,7 +293,7 @@ def main() -> None:
                                      "switch" in parts and "failover" not in parts)
             print("Patroni:", {key: [round(s, 1) for s in v] for key, v in theirs.items()}, flush=True)
             lab.down()
-        if parts != ["patroni"]:
+        if set(parts) - {"patroni", "protection"}:
             db = Database(Cluster(lab, stage))
             db.cluster.up(nodes=3)
             db.create()
@@ -243,6 +307,8 @@ def main() -> None:
             print_times(measure_reports(db, rounds), {}, db.cluster.status()["takeover_time_ms"])
         if "pgbench" in parts:
             compare_pgbench(db, rounds)
+        if "protection" in parts:
+            compare_protection(lab, stage, rounds)
     finally:
         lab.down()
 
