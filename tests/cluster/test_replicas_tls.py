@@ -146,7 +146,7 @@ class TestPostgreSQL(Engine):
         conninfo = db.sql(replica, "show primary_conninfo")
 
         def log_in(more):
-            return db.lab.exec(replica, "psql", f"{conninfo} {more}", "-wc", "show port", check=False).stderr
+            return db.lab.exec(replica, "psql", f"{conninfo} {more}", "-wc", "SHOW port", check=False).stderr
         db.lab.sh(primary, f"echo 'host all,replication all all trust' >>{db.data_dir}/pg_hba.conf")
         until(lambda: "channel binding required" in log_in("user=writer"), lambda: log_in("user=writer"))
         for kind in ("", "replication=true"):
