@@ -69,5 +69,6 @@ def test_the_loss_of_all_replicas_is_a_warning(db):
     replicas = ",".join(set(db.cluster.nodes()) - {db.settle()})
     new_alerts(db.cluster)
     do(db.cluster, f"clrs disable -n {replicas} {db.name} {db.name}-primary")
-    until(lambda: "without a replica" in str(warnings(new_alerts(db.cluster))), db.story)
+    node = db.cluster.president()
+    until(lambda: "without a replica" in str(warnings(events(db.cluster, node, "/var/alerts"))), db.story)
     db.command("remove")
