@@ -21,7 +21,8 @@ int cluster_database_verify(const struct cmdline *line)
 		r = database_named_node(line, "verify", &objects, &db, &order.facts.node);
 	if (r != EXIT_OK)
 		return r;
-	order.goal = goal = xasprintf("%s on %s", order.facts.backup ?: "", order.facts.node ?: "");
+	goal = xasprintf("%s on %s", order.facts.backup ?: "", order.facts.node ?: "");
+	order.goal = goal;
 	return operation_preempts(line, &db, &order, &r) ? r : operation_run(line, &db, &order);
 }
 

@@ -71,9 +71,11 @@ void trials_begin_if_due(struct trials *t, const struct instance *in)
 	    !database_view_find(last.scene.config, last.scene.status, in->m->rs, &db))
 		return;
 	is_same = streq(last.work->goal, t->full.label);
-	if (operation_is_open(last.operation))
+	if (operation_is_open(last.operation)) {
 		set_untried(t, true, RUNS);
-	else if (verify_obstacle(&db))
+		return;
+	}
+	if (verify_obstacle(&db))
 		set_untried(t, false, verify_obstacle(&db));
 	else if (is_same && *last.operation->cancelled_by)
 		set_untried(t, false, "its trial was cancelled");
