@@ -32,7 +32,8 @@ def hold_trial(db, node):
     terminal = Terminal(db, db.settle(), "verify")
     pid = db.lab.sh(node, f"""while sleep 0.01; do
         for pid in $(pgrep -f '^[^ ]*/(postgres|mariadbd) .*{db.data_dir}.trial'); do
-            [ /proc/$pid/ns/net -ef /proc/1/ns/net ] || ! kill -STOP $pid || exec echo $pid
+            net=$(readlink /proc/$pid/ns/net) && [ $net != $(readlink /proc/1/ns/net) ] &&
+                kill -STOP $pid && exec echo $pid
         done; done""", timeout=200)
     return terminal, pid.strip()
 
