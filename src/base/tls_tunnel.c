@@ -11,7 +11,7 @@
 #include "base/tunnel.h"
 
 #define NOBODY	   65534
-#define SILENCE_MS 20000 /* then the other node counts as gone */
+#define SILENCE_MS 20000 /* a peer that is silent for this long counts as gone */
 #define PROBE_S	   2
 
 enum { CONNECTION, PARENT };

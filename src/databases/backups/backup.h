@@ -174,7 +174,7 @@ int owner_load_identity(struct repository *repo, bool creates, struct err *err);
 int owner_read(struct repository *repo, struct owner *ret, struct err *err);
 int owner_refuse(const struct repository *repo, const struct owner *owner, struct err *err);
 int owner_check(struct repository *repo, struct err *err);
-/* The engine's open(), if this cluster owns the repository, or may have it. */
+/* The engine's open(), if this cluster owns the repository or can inherit the ownership. */
 int owner_open(struct repository *repo, struct source *ret, struct err *err);
 int owner_take_over(struct repository *repo, struct err *err);
 int owner_offer(struct instance *in, const json_t *request, json_t **ret, struct err *err);

@@ -112,7 +112,7 @@ void pg_add_fixed_settings(const struct instance *in, struct strlist *argv);
 /* 1: the file has changed.  A job must see which certificates the user has named. */
 int pg_write_settings(struct instance *in, bool for_job, struct err *err);
 int pg_write_files(struct instance *in, struct err *err); /* 1: one has changed */
-int pg_reload(struct instance *in, struct err *err);	  /* writes them, and tells the server */
+int pg_reload(struct instance *in, struct err *err);	  /* pg_write_files(), then a reload */
 
 /* ---- access.c ---- */
 

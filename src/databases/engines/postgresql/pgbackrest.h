@@ -66,7 +66,7 @@ int pg_fill_histories(const struct instance *in, uint64_t end, struct err *err);
 /* ---- recovery_tail.c ---- */
 
 bool pg_may_have_half_dropped(struct instance *stage); /* a database; asks the server of the recovery */
-/* Where the last commit before `end` begins; 0: there is none since the backup.  It spoils plan->dir. */
+/* The LSN of the last commit before `end`; 0: none since the backup.  Overwrites WAL in plan->dir. */
 int pg_find_last_commit(struct repository *repo, const struct recovery *plan, const struct segments *segments,
 			uint64_t end, uint64_t *ret, struct err *err);
 
