@@ -1,12 +1,10 @@
 /* The requests: one row each.  docs/api/org.parhelion.Cluster.varlink has the same text, and a test compares. */
 #include "base/buf.h"
+#include "base/values.h"
 #include "core/ops/op.h"
 #include "core/ops/operation_table.h"
 
 #include <errno.h>
-
-/* Limits of the argument "values": every member keeps them, and they are part of each status. */
-enum { VALUES_MAX = 32, VALUE_NAME_BYTES = 32, VALUE_BYTES = 256 };
 
 #define FIELD_OF(member, ...) FIELD(struct op_args, member, .optional = true, ##__VA_ARGS__)
 
@@ -42,7 +40,7 @@ static const struct argument {
 	ARGUMENT(msg,      "string", "text that the status commands show beside the status"),
 	ARGUMENT(found,    "string", "what the agent has looked up, as text; the status reports a difference from the last start"),
 	ARGUMENT(values,   "[string]string",
-		 "named values for programs; they replace those of the resource; at most 32, names up to 32 bytes, values up to 256"),
+		 "named values for programs; they replace those of the resource; at most 64, names up to 32 bytes, values up to 256"),
 	ARGUMENT(term,     "int", "term of an election, as the status of the resource has it"),
 	ARGUMENT(acks,     "int", "every acknowledged commit is on at least so many of the nodes"),
 	ARGUMENT(rtr,      "string", "text of the RTR file"),

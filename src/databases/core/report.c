@@ -4,6 +4,7 @@
 #include <stddef.h>
 
 #include "base/buf.h"
+#include "base/values.h"
 
 /* Each list is in the order of its enum. */
 static const char *const roles[] = { "",	"primary",   "standby_leader", "replica",  "catching_up",
@@ -79,6 +80,7 @@ static const struct member {
 	{ MEMBER(term), URGENCY_SETTLED },
 	{ MEMBER(configured), URGENCY_NOW },
 };
+static_assert(sizeof members / sizeof *members <= VALUES_MAX, "the cluster would refuse a full report");
 
 static unsigned find_word(const char *const *words, const char *text)
 {

@@ -113,11 +113,11 @@ static json_t *status_with_values(int count, int name_bytes, int value_bytes)
 
 static void test_limits_of_values(void **state)
 {
-	const char *refusal = "a resource can publish at most 32 values, with names of up to 32 bytes and values of up to 256";
+	const char *refusal = "a resource can publish at most 64 values, with names of up to 32 bytes and values of up to 256";
 
 	(void)state;
-	check(status_with_values(32, 32, 256), NULL);
-	check(status_with_values(33, 2, 1), refusal);
+	check(status_with_values(64, 32, 256), NULL);
+	check(status_with_values(65, 2, 1), refusal);
 	check(status_with_values(1, 33, 1), refusal);
 	check(status_with_values(1, 1, 257), refusal);
 	check(ju_pack("{ss,s{si}}", "op", "status", "values", "n", 1), "request status: argument \"values\" is not of type [string]string");
