@@ -46,6 +46,8 @@ def test_only_the_servers_get_a_secret_setting(db):
 @pytest.mark.parametrize("options, cure", [
     (("--secret-setting", "work_mem=/root/value"), '"work_mem": "(hidden)"'),
     (("--secret-setting", "Sesame"), "NAME=FILE"),
+    (("-s", f"{FILEKEY}=Sesame"), f"--secret-setting {FILEKEY}=FILE"),
+    (("-s", "shop.source=user=a password=Sesame"), "--secret-setting shop.source=FILE"),
     (("--secret-setting", "a.b=/etc/passwd"), "mode 0600"),
     (("--secret-setting", "a.b=/root/value", "-s", "a.b=1"), "leave out -s"),
     (("-p", "Setting_files=a.b=/root/value"), "use cluster database set --secret-setting"),

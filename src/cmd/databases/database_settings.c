@@ -14,24 +14,49 @@ static void settings_done(struct settings *s)
 	json_decref(s->files);
 }
 
-static bool looks_secret(const char *name, const char *value)
+static bool is_password(const char *name, const char *value)
 {
-	if (text_ends_with(name, "filekey"))
-		return !text_after(value, "FILE:");
-	return secret_is_ocf_parameter(name) || strstr(value, "password=");
+	return text_ends_with(name, "filekey") ? *value && !text_after(value, "FILE:")
+					       : strstr(value, "password=") != NULL;
 }
 
-static void warn_of_secrets(const struct cmdline *line, json_t *given)
+/* A script may repeat a setting, and restore --into copies them. */
+static bool is_public_already(const struct objects *objects, const char *name, const char *value)
+{
+	FOR_ALL(group, objects->config->groups)
+		FOR_ALL(resource, group->resources) {
+			_cleanup_json_ json_t *settings = NULL;
+
+			(void)settings_parse(resource_prop(resource, "Settings")->value, &settings, NULL);
+			if (streq(ju_str(settings, name, ""), value))
+				return true;
+		}
+	return false;
+}
+
+/* Refuses what is certain to be a password, and warns of a name that only looks like that of one. */
+static int check_for_secrets(const struct cmdline *line, const struct objects *objects, json_t *given,
+			     struct err *err)
 {
 	const char *name;
-	json_t *value;
+	json_t *json;
 
-	json_object_foreach(given, name, value)
-		if (looks_secret(name, json_string_value(value)))
+	json_object_foreach(given, name, json) {
+		const char *value = json_string_value(json);
+
+		if (is_password(name, value) && objects->status->level >= OPERATION_LEVEL &&
+		    !is_public_already(objects, name, value))
+			return err_set(err, -1,
+				       "every user of a node could read the password in %1$s; write the value "
+				       "into a file, and give --secret-setting %1$s=FILE",
+				       name);
+		if (is_password(name, value) || secret_is_ocf_parameter(name))
 			command_note(line,
 				     "Warning: every user of a node can read %1$s, also later in the "
 				     "history; give a secret with --secret-setting %1$s=FILE",
 				     name);
+	}
+	return 0;
 }
 
 static int read_given(const struct cmdline *line, const struct settings *given, struct err *err)
@@ -105,9 +130,9 @@ int database_settings(const struct cmdline *line, const struct objects *objects,
 			?: settings_parse(resource_prop(before, "Setting_files")->value, &all.files, &err);
 	size_t secrets = json_object_size(all.files);
 
-	if (r < 0 || read_given(line, &given, &err) < 0 || remove_named(line, &given, &all, &err) < 0)
+	if (r < 0 || read_given(line, &given, &err) < 0 || remove_named(line, &given, &all, &err) < 0 ||
+	    check_for_secrets(line, objects, given.open, &err) < 0)
 		return command_failed(line, EXIT_INVALID, "change the settings", err.text);
-	warn_of_secrets(line, given.open);
 	r = apply_given(line, objects, &given, &all);
 	if (r != EXIT_OK)
 		return r;
