@@ -28,3 +28,9 @@ def undo_a_dropped_table(db, table):
     db.command("restore", "--to", moment, "-y")
     db.settle(timeout=180)
     assert {db.sql(node, f"select n from {table}") for node in db.cluster.nodes()} == {"7"}
+
+
+def try_the_backup(db):
+    until(lambda: has_backup(db), db.story, 180)
+    assert "has passed the checks" in db.command("verify").stdout
+    until(lambda: db.status()["backup"].get("restored_at"), db.story)

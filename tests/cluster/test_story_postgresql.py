@@ -4,7 +4,7 @@ import time
 
 import pytest
 from backup_lab import shared_directory
-from backup_story import undo_a_dropped_table
+from backup_story import try_the_backup, undo_a_dropped_table
 from conftest import do
 from database_lab import Writer, until
 from ssh_lab import set_up_ssh
@@ -47,6 +47,10 @@ def await_health(db, path, good):
                            f"http://node[1-3]:8008{path}", check=False).stdout.split()
     until(lambda: codes() == ["200" if node in good else "503" for node in NODES],
           lambda: f"{path}: {codes()}")
+
+
+def test_a_backup_is_proved_by_a_trial(db):
+    try_the_backup(db)
 
 
 def test_a_restore_undoes_a_dropped_table(db):
