@@ -3,9 +3,10 @@ import ctypes
 
 import harbour
 import pytest
-from database_lab import NO_DEBIAN_SERVER
+from database_lab import NO_DEBIAN_SERVER, Database
 from forms import run_it, submit
 from harbour import do
+from operation_lab import Terminal, await_end, await_step, signal_runner
 
 pytestmark = pytest.mark.long
 
@@ -188,6 +189,22 @@ def test_a_database_without_an_address(cluster, page):
     submit(page, "database", name="plain", health="8008", nodes="node1,node2", settings="shared_buffers=32MB")
     page.confirm("PARHELION.health_check")
     page.see("host=node1,node2 port=5432 target_session_attrs=read-write", "table")
+
+
+def test_an_operation_is_shown_and_cancelled(cluster, page):
+    """It uses the database of the test before."""
+    db = Database(cluster, "plain", None)
+    terminal = Terminal(db, "node1", "restart")
+    await_step(db, "replicas")
+    signal_runner(db, "STOP")
+    page.click("Databases", "nav")
+    page.see("The operation restart of root", "p")
+    page.click("Cancel the operation")
+    page.click("Run it", "dialog")
+    page.see("is being undone", "p")
+    signal_runner(db, "CONT")
+    assert await_end(db) == "undone" and terminal.wait()
+    page.wait(lambda: "The operation restart" not in page.text("main"), "the end of the notice")
 
 
 @pytest.mark.parametrize("view", "overview groups databases nodes storage configuration new".split())
