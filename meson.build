@@ -43,7 +43,7 @@ layers = [
   'base', 'databases/core',
   'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/patience', 'core/ops',
   'storage/mount', 'storage/devd', 'storage/cfs', 'storage/globald',
-  'network/gate', 'network/net', 'network/pnm', 'network/wake',
+  'network/gate', 'network/net', 'network/pnm', 'network/wake', 'network/drain',
   'api/hads', 'api/lib', 'api/dsdl',
   'compat/foreign', 'compat/pacemaker',
   'observe/events', 'observe/web',

@@ -13,6 +13,7 @@ The status is 200 if the node has a lease, and has the role that the path names.
 
 */primary*, */*, */master*, */leader*, */read-write*
 	The primary of the database. For a service: its resource is online here, and not faulted.
+	With *?leaving=404*, the status is 404 while its group drains.
 
 */replica*
 	A replica that may get readers. With *?lag=*_SIZE_, that limit replaces Max\_reader\_lag.

@@ -7,7 +7,7 @@
 
 void core_update_done(struct core_update *u)
 {
-	json_t *const lists[] = { u->send, u->store, u->run, u->kill, u->device, u->commit, u->answer, u->notes, u->finished,
+	json_t *const lists[] = { u->send, u->store, u->run, u->kill, u->release, u->device, u->commit, u->answer, u->notes, u->finished,
 				  u->change.tables, u->change.online };
 
 	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)

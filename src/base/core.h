@@ -39,6 +39,7 @@ struct core_update {
 	json_t  *send;                  /* messages for the log, in order */
 	json_t  *store;                 /* StoreRequest: for the disk */
 	json_t  *run, *kill;            /* MethodRun, MethodKill */
+	json_t  *release;               /* SynRelease */
 	json_t  *device;                /* DeviceWork, with the name of this core; event `worked` reports the end */
 	json_t  *commit;                /* TableCommit: new tables */
 	json_t  *answer;                /* CoreAnswer: to requests of this node's clients */

@@ -3,6 +3,7 @@ import json
 import re
 
 import pytest
+from drain_tools import fails_no_request, nginx
 
 SAMPLE = "/usr/cluster/lib/rgm/types/sample"
 SERVER = f"{SAMPLE}/glyphd -config {SAMPLE}/glyphd.cfg -port 7100"
@@ -112,3 +113,12 @@ def test_undo_points_to_service_remove(cluster):
     last = re.search(r'"n": ?(\d+)', ok(cluster, "cluster", "history", "--json"))[1]
     assert "cluster service remove nap" in refused(cluster, "cluster", "undo", last)
     ok(cluster, "cluster", "service", "remove", "nap")
+
+
+def test_a_switch_fails_no_request(cluster):
+    cluster.mend(60)
+    ok(cluster, "cluster", "service", "add", "site", "--address", "app5", "--port", "85", "-n", "node1,node2",
+       "--run", nginx(cluster, "site", 85))
+    other = "node1" if cluster.wait_online("site-rg") == "node2" else "node2"
+    fails_no_request(cluster, [f"clrg switch -n {other} site-rg"], "app5", 85)
+    ok(cluster, "cluster", "service", "remove", "site")

@@ -59,6 +59,12 @@ static void put_type(json_t *disk, const char *vendor, const char *name, const c
 	put_table(disk, table, ju_pack("{ss}", "rtr", rtr));
 }
 
+static void put_group(json_t *disk, const char *name, json_t *table)
+{
+	put_drain_timeout(table);
+	put_table(disk, name, table);
+}
+
 void put_database(json_t *disk)
 {
 	_cleanup_free_ char *nodes = xasprintf("%u", w.nodes), *properties = declare_properties();
@@ -70,11 +76,11 @@ void put_database(json_t *disk)
 		 "FAILOVER = TRUE; POSITION = position; PRENET_START = promote; STOP = demote; POSTNET_STOP "
 		 "= demote;",
 		 "");
-	put_table(disk, "rgm_rg_" INSTANCES,
+	put_group(disk, "rgm_rg_" INSTANCES,
 		  ju_pack("{ss,ss,ss,ss,ss,ss}", "rg.managed", "TRUE", "rg.prop.RG_mode", "SCALABLE",
 			  "rg.prop.Maximum_primaries", nodes, "rg.prop.Desired_primaries", nodes,
 			  "rs." INSTANCE ".type", "SIM.instance", "rs." INSTANCE ".enabled", "TRUE"));
-	put_table(disk, "rgm_rg_" ROLES,
+	put_group(disk, "rgm_rg_" ROLES,
 		  ju_pack("{ss,ss,ss,ss,ss}", "rg.managed", "TRUE", "rg.prop.RG_affinities", "++" INSTANCES,
 			  "rg.prop.Failback", w.seed / 8 % 4 ? "FALSE" : "TRUE", "rs." ROLE ".type",
 			  "PARHELION.primary", "rs." ROLE ".enabled", "TRUE"));

@@ -140,7 +140,7 @@ static int promote(uint32_t id, const struct keeper_action *a)
 	trace("node%u is promoted in term %u with %zu entries", id, n->seen_term, n->data.log.len);
 	n->server = (struct db_server){ n->server.pid,	      .access = ACCESS_WRITERS,	   .promoted = true,
 					.term = n->seen_term, .major = (uint32_t)a->major, .waits = a->set,
-					.told = a->set, .has_tls = n->server.has_tls };
+					.told = a->set,	      .has_tls = n->server.has_tls };
 	db_check_promotion(id);
 	db_write(id);
 	return 0;

@@ -365,6 +365,7 @@ void initial_disk(json_t *disk)
 		if (g == GROUPS - 1 && has_data("g2-app"))
 			ju_set_str(rg, "rg.prop.Takeover_after", "Heartbeat_timeout");
 		put_shape(rg, g);
+		put_drain_timeout(rg);
 		put_table(disk, name, rg);
 	}
 }

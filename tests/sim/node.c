@@ -56,7 +56,7 @@ static void run_method(uint32_t id, const json_t *run)
 			note_served(id, rs);
 		json_object_del(n->serving, rs);
 	}
-	uint64_t from = w.now + slow_plan_method(id, rs, method);
+	uint64_t from = w.now + slow_plan_method(id, rs, method) + drain_method_begins(id, run);
 
 	schedule(from + (chance(5) ? rnd_range(100, 900) : rnd_range(1, 20)), EV_RAN, id, (uint64_t)ju_int(run, "run", 0), NULL);
 }

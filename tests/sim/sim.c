@@ -177,7 +177,7 @@ static void world_done(void)
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
 	     CHANGES, PLANS_UNDONE, STARTS_AHEAD, DROPS, HINTS, LONG_TOKENS, PAUSES, OPERATIONS_DONE, OPERATIONS_UNDONE,
-	     TOTALS };
+	     DRAINS, TOTALS };
 
 static void choose_timers(void)
 {
@@ -317,6 +317,7 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	totals[PARKINGS] += w.parkings;
 	totals[REJOINS] += w.rejoins;
 	totals[UNDOS] += w.undos;
+	totals[DRAINS] += w.drains;
 	totals[THINGS] += w.things_taken;
 	totals[COMMITS] += w.commits;
 	totals[PROMOTIONS] += w.promotions;
@@ -438,6 +439,7 @@ int main(int argc, char **argv)
 	printf("changes of several tables: %" PRIu64 " made, %" PRIu64 " plans undone, %" PRIu64 " starts ahead of a plan, %" PRIu64
 	       " nodes dropped\n", totals[CHANGES], totals[PLANS_UNDONE], totals[STARTS_AHEAD], totals[DROPS]);
 	printf("calm rings: %" PRIu64 " hints, %" PRIu64 " waits for the long token\n", totals[HINTS], totals[LONG_TOKENS]);
+	printf("draining: %" PRIu64 " planned stops have drained\n", totals[DRAINS]);
 	printf("patience: %" PRIu64 " pauses have cost nothing\n", totals[PAUSES]);
 	printf("kernels: %" PRIu64 " undeclared disks and addresses taken, %" PRIu64 " rejoins with data\n", totals[THINGS], totals[UNDOS]);
 	printf("sim: %" PRIu64 " seeds, %.0f seeds/s, %.0f simulated hours, %" PRIu64 " deliveries, %" PRIu64 " node deaths, %" PRIu64

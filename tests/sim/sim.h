@@ -203,7 +203,7 @@ struct world {
 	json_t  *epochs;                /* epoch number -> members, as seen by the first node where it came into force */
 	int64_t  newest_epoch;          /* the highest number in epochs */
 	uint64_t cable_struck_at;       /* when cable_struck was last set: the faults have stopped only then */
-	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone, starts_ahead, drops;
+	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone, starts_ahead, drops, drains;
 	uint64_t runs, pauses;          /* of methods; pauses that patience had to cover */
 	uint64_t hints, long_tokens;    /* how many gathers a hint has started; how many the end of the long token has */
 	uint64_t commits, promotions, records, losses, operations_done, operations_undone;  /* of the database */
@@ -267,6 +267,10 @@ void daemon_dies(uint32_t id);
 void watch_clusterd(uint32_t id, bool hangs);
 void failfast(uint32_t id);
 uint64_t from_node_clock(const struct sim_node *n, uint64_t t);
+
+/* drains.c */
+void put_drain_timeout(json_t *table);
+uint64_t drain_method_begins(uint32_t id, const json_t *run);      /* returns how much longer than others it takes */
 
 /* kernel.c: what the kernels really hold */
 void kernel_method_begins(uint32_t id, const char *rs, const char *method);

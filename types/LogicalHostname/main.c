@@ -8,6 +8,7 @@
 #include "network/net/early_probe.h"
 #include "network/net/guard.h"
 #include "network/net/plumb.h"
+#include "network/net/syn_hold.h"
 #include "network/wake/notify.h"
 
 /* An address that is up but not in the record was not added by this resource: it belongs to the node, or was added by hand. */
@@ -121,8 +122,10 @@ static int remove_all(struct net *net, const struct lh_record *record, struct er
 		if (route_down(record, net, &record->v[i], &why) < 0)
 			log_err("%s", why.text);        /* the address must go all the same */
 		n = net_remove(net, &record->v[i], err);
-		if (n > 0)
+		if (n > 0) {
+			syn_hold_watch_late_clients(&record->v[i]);
 			log_info("address %s is down", net_ip_text(&record->v[i], text));
+		}
 		if (n >= 0)
 			net_unguard(GATE_ON_ADAPTER, &record->v[i]);
 		r = n < 0 ? n : r;              /* remove the other addresses in any case */
@@ -136,8 +139,10 @@ static int add_all(struct net *net, const struct lh_addresses *wanted, const str
 	for (size_t i = 0; i < wanted->n; i++) {
 		const struct announce_target *t = &wanted->v[i];
 		char text[NET_IP_TEXT];
-		int r = net_add(net, &t->ip, &t->on, wanted->prefix[i], record->metric, err);
+		int r;
 
+		syn_hold_until_served(&t->ip);
+		r = net_add(net, &t->ip, &t->on, wanted->prefix[i], record->metric, err);
 		if (r == 0 || r == -EEXIST)
 			r = route_up(record, &t->ip, err);
 		if (r < 0)
@@ -215,7 +220,7 @@ static int start(struct method *m, struct err *err)
 	return 0;
 }
 
-static int give_up(const struct method *m, bool stay_plumbed, struct err *err)
+static int give_up(struct method *m, bool stay_plumbed, struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
 	struct lh_record record;
@@ -228,6 +233,10 @@ static int give_up(const struct method *m, bool stay_plumbed, struct err *err)
 		plumb(m, &record.v[i]);
 	if (r == 0 || r == -ENOENT)             /* the container may have shared the network of the machine */
 		r = net_new(&net, err);
+	if (r == 0 && stay_plumbed && route_remove_later(m, &record)) {
+		record.metric = 0;
+		(void)lh_record_write(m->rs, &record, NULL);    /* after an error, Postnet_stop removes the routes */
+	}
 	return r < 0 ? r : remove_all(net, &record, err);
 }
 

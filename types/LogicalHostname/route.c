@@ -12,7 +12,6 @@
 #include "network/net/subnet_route.h"
 
 #define NO_DEFAULT_MS	 2000 /* a network service has this time to restart */
-#define METRIC_VALUE	 "route_metric"
 #define WORKED_VALUE	 "route_has_worked"
 #define MOVE_LEVEL	 4
 #define METRIC_MAX	 0xffffff /* FRR reads the highest byte as a distance */

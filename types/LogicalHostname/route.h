@@ -6,7 +6,8 @@
 #pragma once
 #include "LogicalHostname/lh.h"
 
-#define ROUTE_CHECK_MS 1000 /* between two calls of route_check() */
+#define ROUTE_CHECK_MS 1000	      /* between two calls of route_check() */
+#define METRIC_VALUE   "route_metric" /* the published value with the metric of the last start */
 
 /* Sets the metric of a routed resource for this start, in the record and in the values to publish. */
 int route_choose_metric(const struct method *m, struct lh_record *record, json_t *values, struct err *err);
@@ -15,6 +16,9 @@ int route_up(const struct lh_record *record, const struct net_ip *ip, struct err
 /* Before the address is removed. */
 int route_down(const struct lh_record *record, const struct net *net, const struct net_ip *ip,
 	       struct err *err);
+
+/* True: the stop is a planned one, and a process in the background removes the routes; late_route.c. */
+bool route_remove_later(struct method *m, const struct lh_record *record);
 
 struct route_watch {
 	bool is_needed, repeats; /* repeats: Route_command */

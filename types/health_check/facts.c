@@ -28,6 +28,18 @@ static const char *property(const struct get_resource_reply *resource, const cha
 	return (FIND(resource->properties, name, name) ?: &no_property)->value;
 }
 
+static bool is_leaving(const struct get_resource_reply *resource)
+{
+	_cleanup_json_ json_t *reply = NULL;
+	_cleanup_shape_ const struct get_group_reply *group = NULL;
+
+	(void)ask_cluster(ASK_CLUSTER("GetGroup"), ju_pack("{ss}", "group", resource->group), ASK_TIMEOUT_MS,
+			  &reply, NULL);
+	group = get_group_reply_read(reply);
+	return streq((FIND(group->nodes, node, resource->self) ?: &no_group_on_node)->state,
+		     "PENDING_OFFLINE");
+}
+
 /* The report of the keeper is newer than the values that it has published. */
 static void add_database(const struct get_resource_reply *instances, struct facts *facts)
 {
@@ -42,6 +54,7 @@ static void add_database(const struct get_resource_reply *instances, struct fact
 
 	facts->is_primary = holds_role && !keeper.leads;
 	facts->leads = holds_role && keeper.leads;
+	facts->is_leaving = holds_role && is_leaving(role);
 	facts->runs = has_server && !probe_ailment(&probe, &keeper, monotonic_ms());
 	if (!facts->runs || keeper.primary)
 		return;
@@ -67,11 +80,14 @@ static void find_facts(const char *name, struct facts *facts)
 	facts->at_ms = now_ms;
 	facts->until_ms = now_ms + resource->lease_left_ms;
 	facts->is_member = resource->lease_left_ms > 0;
-	if (facts->is_member && FIND(resource->properties, name, "Role") &&
-	    FIND(resource->properties, name, "Durability"))
+	if (!facts->is_member)
+		return;
+	if (FIND(resource->properties, name, "Role") && FIND(resource->properties, name, "Durability")) {
 		add_database(resource, facts);
-	else if (facts->is_member)
-		facts->runs = facts->is_primary = serving_of(here->state, here->status) != SERVING_NO;
+		return;
+	}
+	facts->runs = facts->is_primary = serving_of(here->state, here->status) != SERVING_NO;
+	facts->is_leaving = facts->runs && is_leaving(resource);
 }
 
 void facts_serve(const struct method *m, int channel)

@@ -73,6 +73,7 @@ static enum MHD_Result note_parameter(void *ctx, enum MHD_ValueKind kind, const 
 
 	if (value && *value && streq(name, "lag") && !check->lag)
 		check->lag = value;
+	check->tells_leaving |= value && streq(name, "leaving") && streq(value, "404");
 	check->has_tag |= value && *value && text_after(name, "tag_");
 	return MHD_YES;
 }

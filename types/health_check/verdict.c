@@ -83,11 +83,12 @@ unsigned check_status(const struct check *check, const struct facts *facts)
 {
 	const char *path = streq(check->path, "/") ? "/primary" : check->path;
 
-	for (size_t i = 0; i < ARRAY_SIZE(paths); i++)
-		if (strstr(path, paths[i].word))
-			return paths[i].passes & roles_of(check, facts) &&
-					       !(paths[i].heeds_tags && check->has_tag)
-				       ? STATUS_OK
-				       : STATUS_UNAVAILABLE;
+	for (size_t i = 0; i < ARRAY_SIZE(paths); i++) {
+		if (!strstr(path, paths[i].word))
+			continue;
+		if (!(paths[i].passes & roles_of(check, facts)) || (paths[i].heeds_tags && check->has_tag))
+			return STATUS_UNAVAILABLE;
+		return check->tells_leaving && facts->is_leaving ? STATUS_NOT_FOUND : STATUS_OK;
+	}
 	return STATUS_NOT_FOUND;
 }

@@ -8,6 +8,7 @@ struct facts {
 	int64_t at_ms, until_ms; /* CLOCK_BOOTTIME: when clusterd was asked, and when the lease ends */
 	bool is_member;		 /* clusterd has answered, and the node has a lease */
 	bool runs, is_primary;
+	bool is_leaving;     /* it is the primary still, but its group drains or stops here */
 	bool leads;	     /* it is the standby leader of a database that follows another one */
 	bool is_replica;     /* it follows a primary, and is not sick */
 	bool serves_readers; /* the cluster would send it readers */
@@ -18,8 +19,9 @@ struct facts {
 
 struct check {
 	const char *path;
-	const char *lag; /* the parameter, such as "16MB"; NULL: none */
-	bool has_tag;	 /* a parameter tag_NAME; nodes have no tags */
+	const char *lag;    /* the parameter, such as "16MB"; NULL: none */
+	bool has_tag;	    /* a parameter tag_NAME; nodes have no tags */
+	bool tells_leaving; /* the parameter leaving=404 */
 };
 
 enum { STATUS_OK = 200, STATUS_NOT_FOUND = 404, STATUS_UNAVAILABLE = 503 };

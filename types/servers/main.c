@@ -7,6 +7,11 @@ static const struct server *const servers[] = {
 	&apache_server, &dns_server, &mariadb_server, &nfs_server, &nginx_server, &postgresql_server, &samba_server,
 };
 
+static int drain(struct agent *a, struct err *err)
+{
+	return a->server->drain ? a->server->drain(a, err) : err_set(err, -ENOSYS, "%s has no drain tool", a->server->name);
+}
+
 static const struct { const char *name; int (*run)(struct agent *a, struct err *err); } methods[] = {
 	{ "svc_start",     service_start },
 	{ "svc_stop",      service_stop },
@@ -16,6 +21,7 @@ static const struct { const char *name; int (*run)(struct agent *a, struct err *
 	{ "monitor_stop",  monitor_stop },
 	{ "monitor_check", validate_all },
 	{ "probe",         monitor_run },
+	{ "drain",         drain },
 };
 
 static int run_method(struct agent *a, const char *name, struct err *err)

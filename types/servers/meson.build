@@ -22,6 +22,7 @@ foreach name, row : {
     install_symlink(name + '_' + method, install_dir: dir, pointing_to: 'server_agent')
   endforeach
 endforeach
+install_symlink('nginx_drain', install_dir: dir, pointing_to: 'server_agent')
 
 executable('server_agent', sources, server_parsers, include_directories: [inc, types_inc, public_inc], dependencies: [dsdl_static_dep],
   install: true, install_dir: dir)

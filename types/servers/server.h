@@ -33,6 +33,8 @@ struct server {
 	uint64_t (*recovery_work)(struct agent *a);
 	/* Optional: the last step of Start, when the server answers. */
 	int (*finish_start)(struct agent *a, struct err *err);
+	/* Optional: its drain tool (src/network/drain/README.md). */
+	int (*drain)(struct agent *a, struct err *err);
 	/* Optional: begins to stop a running server.  Returns the signal for all its processes.  Default: SIGTERM. */
 	int (*begin_stop)(struct agent *a, int timeout_s);
 	/* Optional: called each second while the server stops.  True: it has cut short a wait that the data does not need. */

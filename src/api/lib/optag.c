@@ -438,6 +438,7 @@ static const struct optag table[] = {
 	GPROP("TAKEOVER_AFTER", STRING, "Takeover_after"),
 	GPROP("SITE", STRING, "Site"),
 	GPROP("MAX_PATIENCE", INT, "Max_patience"),
+	GPROP("DRAIN_TIMEOUT", INT, "Drain_timeout"),
 	GPROP("NODELIST", STRARRAY, "Nodelist"),
 	{ "RESOURCE_LIST", GROUP, .out = OPTAG_STRARRAY, .value = field, .key = "resources" },
 	GPROP("RG_DEPENDENCIES", STRARRAY, "RG_dependencies"),

@@ -165,6 +165,8 @@ static void print_group(const struct group_config *group, const struct strlist *
 		cl_row(2, "Site", group_prop(group, "Site"));
 	if (!props->n && *group_prop(group, "Max_patience") && !streq(group_prop(group, "Max_patience"), group_prop_find("Max_patience")->dflt))
 		cl_row(2, "Max_patience", group_prop(group, "Max_patience"));
+	if (!props->n && strtol(group_prop(group, "Drain_timeout"), NULL, 10))
+		cl_row(2, "Drain_timeout", group_prop(group, "Drain_timeout"));
 	(void)printf("\n");
 }
 

@@ -55,12 +55,15 @@ static bool is_unit(const struct service *s)
 	return type_name_after(type, VENDOR_SYSTEMD);
 }
 
-static int make_a_group(const struct cmdline *line, const char *command, const char *group, const char *usual_nodes)
+/* drains: the objects of the cluster, if the group has clients to wait for; else NULL. */
+static int make_a_group(const struct cmdline *line, const char *command, const char *group, const char *usual_nodes, const struct objects *drains)
 {
 	const char *nodes = cmdline_get(line, 'n') ?: usual_nodes;
 	struct strlist words = { 0 };
 
 	step_words(&words, command);
+	if (drains)
+		step_drain(&words, drains);
 	if (nodes) {
 		strlist_add(&words, "-n");
 		strlist_add(&words, nodes);
@@ -69,17 +72,17 @@ static int make_a_group(const struct cmdline *line, const char *command, const c
 	return step_run(line, &words);
 }
 
-static int make_group(const struct cmdline *line, const struct service *s)
+static int make_group(const struct cmdline *line, const struct objects *drains, const struct service *s)
 {
 	_cleanup_free_ char *command = is_shared(s) ? xasprintf("clresourcegroup create -S -p RG_dependencies=%s", s->address_group)
 						    : xstrdup(s->scalable ? "clresourcegroup create -S" : "clresourcegroup create");
 
-	return make_a_group(line, command, s->group, s->data.nodes);
+	return make_a_group(line, command, s->group, s->data.nodes, drains);
 }
 
 static int make_address_group(const struct cmdline *line, const struct service *s)
 {
-	return make_a_group(line, "clresourcegroup create", s->address_group, NULL);
+	return make_a_group(line, "clresourcegroup create", s->address_group, NULL, NULL);
 }
 
 static int make_shared_address(const struct cmdline *line, const struct service *s)
@@ -170,7 +173,7 @@ static int make_health_checks(const struct cmdline *line, const struct objects *
 
 	if (!cmdline_has(line, OPT_HEALTH_PORT))
 		return 0;
-	code = make_a_group(line, "clresourcegroup create -S", s->health_group, s->data.nodes)
+	code = make_a_group(line, "clresourcegroup create -S", s->health_group, s->data.nodes, NULL)
 	       ?: step_health_check(line, objects, s->name, s->health_group);
 	if (!code)
 		step_online(line, s->health_group);
@@ -188,7 +191,9 @@ static int collect_steps(const struct cmdline *line, const struct objects *objec
 		code = code ?: make_address_group(line, s) ?: make_shared_address(line, s);
 	if (is_shared(s) && !code)
 		step_online(line, s->address_group);
-	code = code ?: make_group(line, s) ?: (has_clients && !s->scalable ? step_address(line, objects, s->name, s->group) : 0);
+	code = code ?: make_group(line, has_clients ? objects : NULL, s);
+	if (has_clients && !s->scalable)
+		code = code ?: step_address(line, objects, s->name, s->group);
 	if (s->data.directory && !s->is_trial)
 		code = code ?: step_storage(line, objects, &s->data, s->group, s->storage);
 	code = code ?: make_application(line, objects, s);

@@ -94,3 +94,9 @@ int steps_delete_groups(const struct cmdline *line, const struct objects *object
 	steps_begin(line);
 	return groups_remove_forced(line, objects, &groups);
 }
+
+void step_drain(struct strlist *words, const struct objects *objects)
+{
+	if (objects->status->level >= 4)
+		step_property(words, "Drain_timeout", "3");
+}

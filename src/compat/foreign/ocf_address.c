@@ -1,6 +1,7 @@
 #include "compat/foreign/ocf_address.h"
 
 #include "network/net/guard.h"
+#include "network/net/syn_hold.h"
 #include "network/wake/notify.h"
 
 static bool find_address(const struct ocf_resource *rs, struct net_ip *ret)
@@ -14,7 +15,10 @@ int ocf_address_guard(const struct ocf_resource *rs, struct err *err)
 {
 	struct net_ip ip;
 
-	return find_address(rs, &ip) ? net_guard(GATE_ON_ADAPTER, &ip, 1, err) : 0;
+	if (!find_address(rs, &ip))
+		return 0;
+	syn_hold_until_served(&ip);
+	return net_guard(GATE_ON_ADAPTER, &ip, 1, err);
 }
 
 void ocf_address_started(const struct ocf_resource *rs)
@@ -29,6 +33,7 @@ void ocf_address_stopped(const struct ocf_resource *rs)
 
 	if (!find_address(rs, &ip))
 		return;
+	syn_hold_watch_late_clients(&ip);
 	net_unguard(GATE_ON_ADAPTER, &ip);
 	wake_notify(false);
 }

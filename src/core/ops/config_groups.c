@@ -80,7 +80,8 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 	if (streq(info->name, "Site") && *canonical && rgm->ccr &&
 	    ops_feature_needs_level(3, info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
-	if (streq(info->name, "Max_patience") && !streq(canonical, info->dflt) && rgm->ccr &&
+	if ((streq(info->name, "Max_patience") || streq(info->name, "Drain_timeout")) &&
+	    !streq(canonical, info->dflt) && rgm->ccr &&
 	    ops_feature_needs_level(4, info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (strieq(name, "Nodelist")) {

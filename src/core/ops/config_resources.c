@@ -146,7 +146,7 @@ int add_other_properties(struct op *op, const struct rt *rt, const char *rs, jso
 
 		/* Agents get the arguments that they have always got, unless this property is set. */
 		if ((streq(info->name, "Takeover_after") || streq(info->name, "Site") ||
-		     streq(info->name, "Max_patience")) &&
+		     streq(info->name, "Max_patience") || streq(info->name, "Drain_timeout")) &&
 		    !ju_strf(op->data, NULL, "rg.prop.%s", info->name))
 			continue;
 		if (!info->query_only)

@@ -2,6 +2,7 @@
 #include "base/old_texts.h"
 #include "core/rgm/apply.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/drain.h"
 #include "core/rgm/election.h"
 #include "core/rgm/load.h"
 #include "core/rgm/method_exec.h"
@@ -42,6 +43,8 @@ static void do_online(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decis
 static void do_offline(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
 		       struct core_update *u)
 {
+	if (d->node == rgm->self && drain_is_wanted(rg))
+		rg->here.drain = DRAIN_DUE;
 	rg->all.on[d->node].state = RG_PENDING_OFFLINE;
 	rg->all.moved = ++rgm->moves;
 	rg->all.moved_ms = d->at;

@@ -103,6 +103,7 @@ void guest_take(struct rgm *rgm, const struct rgm *guest, struct core_update *of
 	core_move(&u->send, &of_guest->send);
 	core_move(&u->run, &of_guest->run);
 	core_move(&u->kill, &of_guest->kill);
+	core_move(&u->release, &of_guest->release);
 	FOR_EACH_READ(log_note, note, of_guest->notes)
 		if (!has_note(u->notes, note->json))    /* both log the changes of the replicated state */
 			core_note(u, note->level, "container %s: %s", name, note->text);

@@ -4,6 +4,7 @@
 #include "core/rgm/data.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/drain.h"
 #include "core/rgm/election.h"
 #include "core/rgm/file_users.h"
 #include "core/rgm/index.h"
@@ -283,7 +284,7 @@ static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, co
 		    rgm_node_name(rgm, id), rgm_node_name(rgm, absent));
 		return;
 	}
-	other = other ?: rg_stops_before_server(rg, &there);
+	other = other ?: responder_awaits(rg, id) ?: rg_stops_before_server(rg, &there);
 	if (other) {
 		wait_for(rgm, other, there, "offline", a);
 		return;
@@ -387,6 +388,17 @@ static bool evicts_first(const struct rgm *rgm, const struct rgm_rg *rg, nodeset
 	return other != NULL;
 }
 
+/* The instances of a group that drains restart one at a time, so that clients have another one. */
+static bool starts_before_next_restart(const struct rgm *rgm, const struct rgm_rg *rg, nodeset want, nodeset online, struct rg_action *a)
+{
+	if (!rg_has_drain_timeout(rg) || (online & ~want))
+		return false;
+	next_start(rgm, rg, want, online, a);
+	if (a->what != ACTION_ONLINE)
+		*a = (struct rg_action) { .what = ACTION_NONE };
+	return a->what == ACTION_ONLINE;
+}
+
 void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *ret)
 {
 	nodeset up = rgm_up_nodes(rgm), online = rg_nodes_in(rg, RG_MASK_ONLINE) & up, want;
@@ -408,7 +420,7 @@ void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_ac
 	want = rg_want(rgm, rg);
 	id = nodeset_next(online & (rg->all.restart | ~want), 0);
 	if (id) {
-		if (!evicts_first(rgm, rg, want, ret))
+		if (!starts_before_next_restart(rgm, rg, want, online, ret) && !evicts_first(rgm, rg, want, ret))
 			stop(rgm, rg, id, nodeset_has(rg->all.restart, id) ? "restart" : "it should run on another node", ret);
 		return;
 	}

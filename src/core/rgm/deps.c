@@ -10,6 +10,7 @@
  * Pointers from a dependency to its target, and back to the users, are made by deps_index() when some table has changed. */
 #include "base/dependency.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/drain.h"
 #include "core/rgm/links.h"
 
 static const struct { const char *prop; enum dep_kind kind; } lists[] = {
@@ -169,6 +170,14 @@ bool dep_met(const struct rgm_rs *rs, const struct rs_dep *dep, uint32_t node)
 	return dep->target && (rs_nodes_in(dep->target, RS_MASK_ONLINE) & dep_nodes(rs, dep, node));
 }
 
+/* A target that drains is still online, but holds new connections back. */
+static bool dep_allows_start(const struct rgm_rs *rs, const struct rs_dep *dep, uint32_t node)
+{
+	if (!dep->target || !dep_applies(rs->rg->rgm, dep, node) || !rg_has_drain_timeout(dep->target->rg))
+		return dep_met(rs, dep, node);
+	return rs_nodes_in(dep->target, RS_MASK_ONLINE) & dep_nodes(rs, dep, node) & ~rg_nodes_in(dep->target->rg, IN(RG_PENDING_OFFLINE));
+}
+
 /* Is the resource starting?  A group that waits for others does not count (it is PENDING_ONLINE_BLOCKED), so there are no circular waits. */
 static bool is_coming(const struct rgm_rs *rs, uint32_t node)
 {
@@ -196,7 +205,7 @@ bool deps_hold_start(const struct rgm_rs *rs, uint32_t node, enum dep_kind least
 
 		if ((dep->target && dep->target->rg == rs->rg) || dep->kind < least)
 			continue;
-		if (dep->kind != DEP_WEAK && !dep_met(rs, dep, node))
+		if (dep->kind != DEP_WEAK && !dep_allows_start(rs, dep, node))
 			return true;
 		if (dep->kind != DEP_WEAK || !dep->target || dep_met(rs, dep, node))
 			continue;
@@ -254,7 +263,7 @@ const struct rgm_rs *rs_stops_after(const struct rgm_rs *rs, uint32_t node, bool
 const struct rs_dep *rs_waits_for(const struct rgm_rs *rs, uint32_t node)
 {
 	for (size_t i = 0; i < rs->dep_count; i++)
-		if (rs->deps[i].kind != DEP_WEAK && !dep_met(rs, &rs->deps[i], node))
+		if (rs->deps[i].kind != DEP_WEAK && !dep_allows_start(rs, &rs->deps[i], node))
 			return &rs->deps[i];
 	return NULL;
 }

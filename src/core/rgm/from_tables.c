@@ -145,6 +145,7 @@ struct rgm_rg *rg_free(struct rgm_rg *rg)
 	boot_forget(rg);
 	json_decref(rg->props);
 	json_decref(rg->here.runs);
+	json_decref(rg->here.held);
 	rg_set_findings(rg, NULL);
 	rg_set_why(rg, NULL, NULL);
 	FOR_EACH_NODE(id, rg->rgm->known)

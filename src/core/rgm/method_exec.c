@@ -17,6 +17,7 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/drain.h"
 #include "core/rgm/election.h"
 #include "core/rgm/holdings.h"
 #include "core/rgm/index.h"
@@ -54,7 +55,7 @@ static bool busy(const struct rgm_rg *rg)
 		if (l->running != METHOD_COUNT || (l->announced != RS_OFFLINE && rg->rs[i]->all.on[rg->rgm->self].state != l->announced))
 			return true;
 	}
-	return false;
+	return rg->here.drain;
 }
 
 static bool any(const struct rgm_rg *rg, bool (*is)(const struct rgm_rs *rs))
@@ -71,6 +72,8 @@ static enum rs_state state_of(const struct rgm_rs *rs)
 
 	if (l->stop_failed)
 		return RS_STOP_FAILED;
+	if (rs->rg->here.drain && rg_is_scalable(rs->rg) && l->phase >= PHASE_UP)
+		return RS_STOPPING;             /* so new clients go to the other instances */
 	switch (l->running) {
 	case METHOD_PRENET_START: case METHOD_START:
 		return RS_STARTING;
@@ -412,6 +415,19 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 	return true;
 }
 
+static bool is_yet_to_start(const struct rgm_rs *rs)
+{
+	return rs->here.phase < PHASE_UP && rs_goal_here(rs) >= PHASE_UP;
+}
+
+/* Clients need not wait for the monitors. */
+static bool keeps_clients_waiting(const struct rgm_rg *rg)
+{
+	if (rg->here.directive == DIRECTIVE_ONLINE)
+		return busy(rg) && any(rg, is_yet_to_start);
+	return group_state(rg) == RG_PENDING_OFFLINE;
+}
+
 void exec_run_next(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u)
 {
 	bool progress;
@@ -426,6 +442,9 @@ void exec_run_next(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u)
 		for (size_t i = 0; i < rg->rs_count; i++)
 			progress |= advance(rgm, rg->rs[i], u);
 	} while (progress);
+	drain_advance(rg, u);
+	if (rg->here.held && !keeps_clients_waiting(rg))
+		drain_release(rg, u);
 	report_group(rgm, rg, NULL, u);
 	if (rg->here.directive == DIRECTIVE_OFFLINE && group_state(rg) == RG_OFFLINE) {
 		rg->here.directive = DIRECTIVE_NONE;
@@ -506,6 +525,7 @@ void exec_container_ended(struct rgm *guest, struct core_update *u)
 	for (size_t g = 0; g < guest->rg_count; g++)
 		if (guest->rgs[g]->here.directive != DIRECTIVE_NONE) {
 			guest->rgs[g]->here.directive = DIRECTIVE_OFFLINE;
+			drain_kill(guest->rgs[g], u);
 			exec_run_next(guest, guest->rgs[g], u);
 		}
 }
@@ -549,6 +569,10 @@ void exec_kill(struct rgm_rg *rg, struct core_update *u)
 	for (size_t i = 0; i < rg->rs_count; i++)
 		if (rg->rs[i]->here.running != METHOD_COUNT)
 			kill_method(rg->rs[i], u);
+	if (rg->here.drain) {
+		drain_kill(rg, u);
+		exec_run_next(rg->rgm, rg, u);
+	}
 }
 
 void exec_ignore_failed_start(struct rgm_rs *rs)
@@ -611,6 +635,8 @@ static void method_done(struct rgm *rgm, struct rgm_rs *rs, enum rt_method metho
 	switch (method) {
 	case METHOD_PRENET_START: case METHOD_START:
 		l->promoted = method == METHOD_PRENET_START && rs_is_elected(rs);
+		if (method == METHOD_START)
+			drain_note_start(rs);
 		if (ok)
 			l->phase++;
 		else
@@ -771,7 +797,8 @@ static void take_result(struct rgm *rgm, uint64_t run, const struct method_resul
 	struct rgm_rg *rg = end_run(rgm, run);
 
 	deps_index(rgm);
-	if (ad_hoc_ran(rgm, run, result, u) || services_ran(rgm, run, result, u) || wishes_ran(rgm, run, u) || !rg || boot_ran(rg, run, result, u))
+	if (ad_hoc_ran(rgm, run, result, u) || services_ran(rgm, run, result, u) || wishes_ran(rgm, run, u) || !rg || boot_ran(rg, run, result, u) ||
+	    drain_ran(rg, run, result, u))
 		return;
 	for (size_t i = 0; i < rg->rs_count; i++) {
 		struct rgm_rs *rs = rg->rs[i];

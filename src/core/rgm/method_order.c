@@ -51,6 +51,8 @@ static enum phase goal_at(const struct rgm_rs *rs, size_t depth)
 
 	if (l->stop_failed)
 		return l->phase;
+	if (rs->rg->here.drain)
+		return MIN(l->phase, (enum phase)PHASE_UP);
 	/* Disabled disks stay until the president takes their group offline, after its users. */
 	if (rs->rg->here.directive != DIRECTIVE_ONLINE || (!rs_enabled(rs, rs->rg->rgm->self) && !rs->rt->is_device_group))
 		return PHASE_OFF;

@@ -223,6 +223,13 @@ int64_t rg_prop_int(const struct rgm_rg *rg, const char *name)
 	return strtoll(rg_prop(rg, name), NULL, 10);
 }
 
+const struct rgm_rs *rs_server(const struct rgm_rs *rs)
+{
+	const struct rgm_rs *instances = rs->rt->methods[METHOD_POSITION] ? rs_find(rs->rg->rgm, rs_prop(rs, "Instances") ?: "") : NULL;
+
+	return instances ?: rs;
+}
+
 bool rs_is_address(const struct rgm_rs *rs)
 {
 	return rs->rt->is_logical_hostname || rs->rt->is_shared_address;

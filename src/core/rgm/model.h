@@ -16,6 +16,7 @@
 enum phase { PHASE_OFF, PHASE_PRENET, PHASE_UP, PHASE_MONITORED };
 enum intent { INTENT_NONE, INTENT_SWITCH, INTENT_COUNT };
 enum directive { DIRECTIVE_NONE, DIRECTIVE_ONLINE, DIRECTIVE_OFFLINE };
+enum drain_phase { DRAIN_NONE, DRAIN_DUE, DRAIN_RUNS };        /* drain.h */
 
 /* Kinds of dependencies, from weak to strong; deps.c. */
 enum dep_kind { DEP_NONE, DEP_WEAK, DEP_STRONG, DEP_RESTART, DEP_OFFLINE_RESTART, DEP_KIND_COUNT };
@@ -191,6 +192,9 @@ struct rgm_rg {
 	struct rg_local {                     /* of this node */
 		enum directive directive;
 		bool           abandoned;               /* a start failed: the whole group stops here */
+		enum drain_phase drain;
+		uint64_t       drain_run;
+		json_t        *held;                    /* SynRelease: new connections to these are held back; NULL: none */
 		enum rg_state  told_state;
 		uint64_t       told_settled;
 		struct rg_job *jobs;                    /* Init, Fini, Boot; boot.c */
@@ -349,6 +353,7 @@ bool rg_prop_bool(const struct rgm_rg *rg, const char *name);
 bool rg_recovers(const struct rgm_rg *rg);              /* neither suspended nor quiesced */
 int64_t rg_prop_int(const struct rgm_rg *rg, const char *name);
 bool rs_is_address(const struct rgm_rs *rs);
+const struct rgm_rs *rs_server(const struct rgm_rs *rs);        /* of the primary of a database: its instances; else rs */
 bool rg_needs_network(const struct rgm_rg *rg);         /* it has an address */
 bool rs_depends_on_address(const struct rgm_rs *rs, const struct rgm_rs *other);        /* implicit network dependency */
 int64_t rs_method_timeout(const struct rgm_rs *rs, enum rt_method method);

@@ -6,7 +6,7 @@
 
 #define BESIDE (IN(LINK_POSITIVE) | IN(LINK_DELEGATED))
 
-static void add_once(struct rg_list *list, const struct rgm_rg *rg)
+void rg_list_add_once(struct rg_list *list, const struct rgm_rg *rg)
 {
 	FOR_ALL(other, *list)
 		if (other == rg)
@@ -28,11 +28,11 @@ static struct rg_list tied_groups(const struct rgm_rg *first, bool all_targets)
 
 			if (target && (IN(rg->links[i].kind) & BESIDE) &&
 			    (all_targets || (rg == first && rg_is_device_group(target))))
-				add_once(&list, target);
+				rg_list_add_once(&list, target);
 		}
 		for (size_t i = 0; i < rg->linked_by_count; i++)
 			if (rg_has_link(rg->linked_by[i], rg, BESIDE))
-				add_once(&list, rg->linked_by[i]);
+				rg_list_add_once(&list, rg->linked_by[i]);
 	}
 	return list;
 }

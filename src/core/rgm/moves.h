@@ -7,6 +7,7 @@ struct rg_list {
 	const struct rgm_rg **v; /* ends with NULL, for FOR_ALL; _cleanup_list_ frees it */
 	size_t n;
 };
+void rg_list_add_once(struct rg_list *list, const struct rgm_rg *rg);
 
 /* A switch of `rg` moves these: itself, its device groups, and all groups that must run beside them. */
 struct rg_list rg_switched_along(const struct rgm_rg *rg);

@@ -36,3 +36,10 @@ const struct rt_holds *rs_holds(const struct rgm_rs *rs)
 		return &rs->rt->holds;
 	return is_plain_address(rs) ? &address : is_plain_mount(rs) ? &mount : &rs->rt->holds;
 }
+
+const char *rs_ocf_address(const struct rgm_rs *rs)
+{
+	return streq(rs->rt->vendor, VENDOR_OCF) && streq(rs->rt->base, "heartbeat.IPaddr2")
+		       ? parameter(rs, "ip")
+		       : "";
+}

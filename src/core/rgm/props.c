@@ -220,6 +220,8 @@ static const struct prop_info group_props[] = {
 	{ .name = "Site", .type = PROP_STRING, .dflt = "", .always = true, ANY, .help = "The group runs only on nodes of this site; empty: on any" },
 	{ .name = "Max_patience", .type = PROP_INT, .dflt = "60000", .min = 0, .max = 60000, .always = true, ANY,
 	  .help = "Longest wait, in ms, for a silent node that runs the group" },
+	{ .name = "Drain_timeout", .type = PROP_INT, .dflt = "0", .min = 0, .max = 3600, .always = true, ANY,
+	  .help = "Seconds that running requests get before a planned stop, while new clients wait; 0: none" },
 	{ .name = "RG_project_name", .type = PROP_STRING, .dflt = "default", .always = true, ANY, .help = "Project of /etc/project" },
 	{ .name = "RG_slm_type", .type = PROP_ENUM, .dflt = "manual", .enums = "automated,manual", .always = true, ANY,
 	  .help = "automated: the other RG_slm properties apply" },

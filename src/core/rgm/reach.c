@@ -75,15 +75,12 @@ void reach_state_changed(struct rgm_rs *rs, struct rs_node *on)
 
 /* ---- failover services ---- */
 
-/* 0: `rs` has no TCP port.  The primary of a database has the port of its instances. */
+/* 0: `rs` has no TCP port. */
 static int first_tcp_port(const struct rgm_rs *rs)
 {
-	const struct rgm_rs *instances = rs->rt->methods[METHOD_POSITION]
-						 ? rs_find(rs->rg->rgm, rs_prop(rs, "Instances") ?: "")
-						 : NULL;
 	_cleanup_(strlist_done) struct strlist ports = { 0 };
 
-	strlist_split(&ports, rs_prop(instances ?: rs, "Port_list") ?: "", ",");
+	strlist_split(&ports, rs_prop(rs_server(rs), "Port_list") ?: "", ",");
 	FOR_ALL(port, ports)
 		if (strcasestr(port, "/tcp"))
 			return (int)strtol(port, NULL, 10);

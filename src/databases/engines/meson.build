@@ -22,12 +22,12 @@ engine_profiles_dep = declare_dependency(link_with: engine_profiles, dependencie
 foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls, operations_dep],
-    ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica', 'rest', 'rules', 'scram',
+    ['access', 'adoption', 'adoption_plan', 'config', 'drain', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica', 'rest', 'rules', 'scram',
      'certificate', 'peer_compare', 'peer_fitness', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions', 'superseded',
      'conf_file', 'server', 'sql', 'tls', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    [dependency('libmariadb', include_type: 'system'), dependency('zlib'), p256_key_dep],
-    ['accounts', 'adopt', 'config', 'copy', 'damage', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
+    ['accounts', 'adopt', 'config', 'copy', 'damage', 'drain', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
      'certificates', 'server', 'sessions', 'sql', 'tls', 'validate']],
 }
   configure_file(input: 'instances.in', output: 'PARHELION.' + name + '_replica', install: true, install_dir: rtreg_dir,
@@ -42,7 +42,7 @@ foreach name, row : {
   foreach method : ['start', 'stop', 'archiver', 'backup', 'validate', 'position', 'keeper', 'probe', 'recopy']
     install_symlink(name + '_replica_' + method, install_dir: dir, pointing_to: name + '_replica')
   endforeach
-  foreach tool : ['compare', 'slots', 'log']
+  foreach tool : ['compare', 'drain', 'slots', 'log']
     install_symlink(name + '_replica_' + tool, install_dir: dir, pointing_to: name + '_replica')
   endforeach
   install_data(name / name + '_data', install_dir: dir, install_mode: 'rwxr-xr-x')

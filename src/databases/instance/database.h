@@ -57,6 +57,22 @@ struct signs {
 	size_t process_count;
 };
 
+/* The TCP connections of a server. */
+struct sessions {
+	size_t connections; /* all that it knows, also those of replicas */
+	size_t young, busy; /* of clients, as struct session_ender counts them */
+};
+
+/* Runs in the drain tool, a process of its own.  `server` is set; the state of the keeper is not. */
+struct session_ender {
+	/* Does what takes time, while clients are still served. */
+	int (*prepare)(struct instance *in, bool primary, int64_t young_ms, struct err *err);
+	/* Ends the sessions of clients that are outside a transaction, and at least young_ms old.  Counts the
+	 * younger ones, and the others that are left; it may leave out transactions younger than busy_ms. */
+	int (*end_idle)(struct instance *in, int64_t young_ms, int64_t busy_ms, struct sessions *ret,
+			struct err *err);
+};
+
 struct database {
 	const char *error_marks[3]; /* a line of the log with one of these explains a failure */
 	const char *noise_marks[2]; /* unless it has one of these */
@@ -64,6 +80,7 @@ struct database {
 	const struct table_reader *tables;   /* compare.h */
 	const struct upgrader *upgrader;     /* upgrade.h; NULL if the type has no property Upgrade */
 	const struct backup_engine *backups; /* backup/backup.h */
+	const struct session_ender *sessions;
 	int (*validate)(struct instance *in, struct err *err);
 	int (*peer_tool)(struct instance *in, struct err *err); /* NULL: it cannot have a peer */
 	/* Returns the major position of a primary of the peer that has this database, and names it in

@@ -168,6 +168,8 @@ static int run_method(struct instance *in, const char *prefix, struct err *err)
 		return archiver_run(in, err);
 	if (streq(name, "backup"))
 		return backup_tool_run(in, err);
+	if (streq(name, "drain"))
+		return drain_run(in, err);
 	if (streq(name, "log"))
 		return log_tail_run(in, err);
 	if (streq(name, "peer") && in->db->peer_tool)

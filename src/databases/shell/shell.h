@@ -57,3 +57,6 @@ void backup_add_status(struct shell *s, const struct keeper_action *action,
 
 /* slots_tool.c */
 int slots_tool_run(const struct instance *in, struct err *err);
+
+/* drain.c */
+int drain_run(struct instance *in, struct err *err);

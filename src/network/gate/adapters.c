@@ -8,6 +8,8 @@
 /* The first filter, because a filter that accepts a packet hides it from the later ones. */
 #define PRIORITY 1
 #define HANDLE	 0x5043
+/* After the filter of scalable services, which passes SYNs on to other nodes. */
+#define SYN_PRIORITY 20548
 
 static struct bpf_tc_hook hook_on(int ifindex, enum bpf_tc_attach_point point)
 {
@@ -16,17 +18,17 @@ static struct bpf_tc_hook hook_on(int ifindex, enum bpf_tc_attach_point point)
 				     .attach_point = point };
 }
 
-static struct bpf_tc_opts our_filter(void)
+static struct bpf_tc_opts our_filter(uint32_t priority)
 {
 	return (struct bpf_tc_opts){ .sz = sizeof(struct bpf_tc_opts),
 				     .handle = HANDLE,
-				     .priority = PRIORITY };
+				     .priority = priority };
 }
 
-static bool has_filter(int ifindex, enum bpf_tc_attach_point point, uint32_t program_id)
+static bool has_filter(int ifindex, enum bpf_tc_attach_point point, uint32_t priority, uint32_t program_id)
 {
 	struct bpf_tc_hook hook = hook_on(ifindex, point);
-	struct bpf_tc_opts filter = our_filter();
+	struct bpf_tc_opts filter = our_filter(priority);
 
 	return bpf_tc_query(&hook, &filter) == 0 && filter.prog_id == program_id;
 }
@@ -36,7 +38,7 @@ static bool has_filter(int ifindex, enum bpf_tc_attach_point point, uint32_t pro
 static int attach(int ifindex, int program_fd, uint32_t program_id)
 {
 	struct bpf_tc_hook hook = hook_on(ifindex, BPF_TC_EGRESS);
-	struct bpf_tc_opts filter = our_filter();
+	struct bpf_tc_opts filter = our_filter(PRIORITY);
 	int r = bpf_tc_hook_create(&hook);
 
 	if (r < 0 && r != -EEXIST)
@@ -44,9 +46,9 @@ static int attach(int ifindex, int program_fd, uint32_t program_id)
 	filter.prog_fd = program_fd;
 	filter.flags = BPF_TC_F_REPLACE;
 	r = bpf_tc_attach(&hook, &filter);
-	if (r < 0 || !has_filter(ifindex, BPF_TC_INGRESS, program_id))
+	if (r < 0 || !has_filter(ifindex, BPF_TC_INGRESS, PRIORITY, program_id))
 		return r;
-	filter = our_filter();
+	filter = our_filter(PRIORITY);
 	(void)bpf_tc_detach(&hook, &filter); /* if it stays, a parked node also receives less */
 	return -EBUSY;
 }
@@ -66,13 +68,38 @@ static int guard(struct rtnl_link *link, int program_fd, uint32_t program_id, st
 	int ifindex = rtnl_link_get_ifindex(link), r;
 	char name[IF_NAMESIZE];
 
-	if (!needs_filter(link) || has_filter(ifindex, BPF_TC_EGRESS, program_id))
+	if (!needs_filter(link) || has_filter(ifindex, BPF_TC_EGRESS, PRIORITY, program_id))
 		return 0;
 	r = attach(ifindex, program_fd, program_id);
 	if (r == 0 || (!if_indextoname((unsigned)ifindex, name) && errno == ENXIO))
 		return 0;
 	return err_set(err, r, "cannot attach the gate to adapter %s: %s", rtnl_link_get_name(link),
 		       r == -EBUSY ? "it has the qdisc ingress; use clsact instead" : strerror(-r));
+}
+
+/* Without the filter, new clients of this adapter are refused instead of held.  The gate does not need it. */
+static void add_syn_hold(struct rtnl_link *link, const struct gate_page *page)
+{
+	int ifindex = rtnl_link_get_ifindex(link);
+	struct bpf_tc_hook hook = hook_on(ifindex, BPF_TC_INGRESS);
+	struct bpf_tc_opts filter = our_filter(SYN_PRIORITY);
+	_cleanup_close_ int fd = -1;
+
+	if (!needs_filter(link) || !page->syn_id[SYN_PROGRAM] ||
+	    has_filter(ifindex, BPF_TC_INGRESS, SYN_PRIORITY, page->syn_id[SYN_PROGRAM]))
+		return;
+	filter.prog_fd = fd = gate_page_syn_object(page, SYN_PROGRAM);
+	filter.flags = BPF_TC_F_REPLACE;
+	(void)bpf_tc_attach(&hook, &filter);
+}
+
+/* Not all adapters have the filter. */
+static void detach(struct rtnl_link *link, enum bpf_tc_attach_point point, uint32_t priority)
+{
+	struct bpf_tc_hook hook = hook_on(rtnl_link_get_ifindex(link), point);
+	struct bpf_tc_opts filter = our_filter(priority);
+
+	(void)bpf_tc_detach(&hook, &filter);
 }
 
 static int read_links(struct nl_cache **ret, struct err *err)
@@ -95,11 +122,8 @@ int gate_adapters_release(struct err *err)
 		return r;
 	(void)libbpf_set_print(NULL);
 	for (struct nl_object *o = nl_cache_get_first(links); o; o = nl_cache_get_next(o)) {
-		struct bpf_tc_hook hook =
-			hook_on(rtnl_link_get_ifindex((struct rtnl_link *)o), BPF_TC_EGRESS);
-		struct bpf_tc_opts filter = our_filter();
-
-		(void)bpf_tc_detach(&hook, &filter); /* not all adapters have it */
+		detach((struct rtnl_link *)o, BPF_TC_EGRESS, PRIORITY);
+		detach((struct rtnl_link *)o, BPF_TC_INGRESS, SYN_PRIORITY);
 	}
 	nl_cache_free(links);
 	return 0;
@@ -121,6 +145,7 @@ int gate_adapters_guard(const struct gate_page *page, struct err *err)
 		int one = guard((struct rtnl_link *)o, fd, page->id[GATE_ADAPTER_PROGRAM], err);
 
 		r = one < 0 ? one : r;
+		add_syn_hold((struct rtnl_link *)o, page);
 	}
 	nl_cache_free(links);
 	return r;

@@ -6,6 +6,7 @@
 struct gate {
 	_Atomic uint64_t *closes_ns; /* in the kernel's table; NULL: not loaded */
 	int fd[GATE_OBJECT_COUNT];   /* they keep the objects in the kernel */
+	int syn_fd[SYN_OBJECT_COUNT];
 };
 
 /* Loads the eBPF programs, and writes their ids into the page.  The gate is open, and not attached yet. */

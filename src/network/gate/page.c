@@ -64,16 +64,25 @@ void gate_page_closep(struct gate_page **page)
 }
 
 /* Without libbpf, which would make each command and each supervisor of pmfd larger. */
-int gate_page_object(const struct gate_page *page, enum gate_object object)
+static int open_object(uint32_t id, bool is_map)
 {
 	union bpf_attr attr;
 	long fd;
 
 	memset(&attr, 0, sizeof attr);
-	attr.start_id = page->id[object];
-	fd = syscall(SYS_bpf, object == GATE_ADDRESSES ? BPF_MAP_GET_FD_BY_ID : BPF_PROG_GET_FD_BY_ID, &attr,
-		     sizeof attr);
+	attr.start_id = id;
+	fd = syscall(SYS_bpf, is_map ? BPF_MAP_GET_FD_BY_ID : BPF_PROG_GET_FD_BY_ID, &attr, sizeof attr);
 	return fd < 0 ? -errno : (int)fd;
+}
+
+int gate_page_object(const struct gate_page *page, enum gate_object object)
+{
+	return open_object(page->id[object], object == GATE_ADDRESSES);
+}
+
+int gate_page_syn_object(const struct gate_page *page, enum syn_object object)
+{
+	return open_object(page->syn_id[object], object != SYN_PROGRAM);
 }
 
 void gate_page_set_gap(struct gate_page *page, enum gate_gap gap, const char *why)

@@ -15,6 +15,9 @@ enum gate_object {
 	GATE_OBJECT_COUNT
 };
 
+/* Of syn_hold.bpf.c.  Parking does not depend on them. */
+enum syn_object { SYN_TABLE, SYN_RING, SYN_PROGRAM, SYN_OBJECT_COUNT };
+
 enum gate_gap {
 	GATE_GAP_KERNEL,    /* failfastd could not load the programs */
 	GATE_GAP_CGROUP,    /* pmfd has no guarded cgroup */
@@ -33,6 +36,7 @@ struct gate_page {
 	} gap[GATE_GAP_COUNT];
 	/* The file of release 0.2.0 ends here, and what follows reads as 0. */
 	uint32_t freezers_max; /* how many cgroups failfastd can freeze; 0: one */
+	uint32_t syn_id[SYN_OBJECT_COUNT];
 };
 
 /* False in tests that run the daemons on a host with PARHELION_ROOT: its adapters must not be touched. */
@@ -47,6 +51,7 @@ void gate_page_closep(struct gate_page **page); /* NULL is fine */
 
 /* A descriptor of the program or table, or a negative errno. */
 int gate_page_object(const struct gate_page *page, enum gate_object object);
+int gate_page_syn_object(const struct gate_page *page, enum syn_object object);
 
 /* While a gap is set, the node is unparkable.  why: a sentence for the administrator; NULL: no gap. */
 void gate_page_set_gap(struct gate_page *page, enum gate_gap gap, const char *why);

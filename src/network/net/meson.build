@@ -5,12 +5,15 @@ announce_frame_dep = declare_dependency(link_with: announce_frame, dependencies:
 knock = static_library('knock', 'knock.c', include_directories: inc, dependencies: base_dep)
 knock_dep = declare_dependency(link_with: knock)
 
-net = static_library('net', 'addr.c', 'announce.c', 'early_probe.c', 'hairpin.c', 'metric.c', 'move.c', 'objects.c', 'plumb.c', 'private.c', 'route_table.c',
-  'segment.c', 'setting.c', 'subnet_route.c', 'tcp_sockets.c', 'tunnel.c', 'tunnel_ping.c',
-  include_directories: inc, dependencies: [announce_frame_dep, nl3, nl_route])
-net_dep = declare_dependency(link_with: net, dependencies: [knock_dep, announce_frame_dep, nl3, nl_route])
+tcp_sockets = static_library('tcp_sockets', 'tcp_sockets.c', include_directories: inc, dependencies: [net_ip_dep, nl3, nl_route])
+tcp_sockets_dep = declare_dependency(link_with: tcp_sockets, dependencies: [net_ip_dep, nl3])
 
-net_guard = static_library('net_guard', 'guard.c', include_directories: inc, dependencies: [net_dep, gate_dep])
+net = static_library('net', 'addr.c', 'announce.c', 'early_probe.c', 'hairpin.c', 'metric.c', 'move.c', 'objects.c', 'plumb.c', 'private.c', 'route_table.c',
+  'segment.c', 'setting.c', 'subnet_route.c', 'tunnel.c', 'tunnel_ping.c',
+  include_directories: inc, dependencies: [announce_frame_dep, nl3, nl_route])
+net_dep = declare_dependency(link_with: net, dependencies: [knock_dep, tcp_sockets_dep, announce_frame_dep, nl3, nl_route])
+
+net_guard = static_library('net_guard', 'guard.c', 'syn_hold.c', include_directories: inc, dependencies: [net_dep, gate_dep])
 net_guard_dep = declare_dependency(link_with: net_guard, dependencies: [net_dep, gate_dep])
 
 dispatch_plan = static_library('dispatch_plan', 'dispatch/plan.c', include_directories: inc, dependencies: [net_ip_dep])

@@ -6,9 +6,8 @@
 
 #define PROTOCOL 250 /* marks our routes; net/objects.h does not list them */
 
-/* metric 0: removes them.  A blackhole needs no adapter, so it stays when the address moves to another one.
- */
-static int change(const struct net_ip *ip, uint32_t metric)
+/* A blackhole needs no adapter, so it stays when the address moves to another one. */
+static int change(const struct net_ip *ip, uint32_t metric, bool adds)
 {
 	_cleanup_(nl_socket_freep) struct nl_sock *socket = nl_socket_alloc();
 	_cleanup_(nl_addr_putp) struct nl_addr *to = nl_addr_build(ip->family, ip->bytes, net_ip_size(ip));
@@ -22,7 +21,7 @@ static int change(const struct net_ip *ip, uint32_t metric)
 	rtnl_route_set_protocol(route, PROTOCOL);
 	rtnl_route_set_scope(route, RT_SCOPE_UNIVERSE);
 	rtnl_route_set_priority(route, metric);
-	if (metric)
+	if (adds)
 		return rtnl_route_add(socket, route, NLM_F_CREATE | NLM_F_EXCL);
 	while (r == 0)
 		r = rtnl_route_delete(socket, route, 0);
@@ -39,14 +38,19 @@ static int fail(const char *verb, const struct net_ip *ip, int r, struct err *er
 
 int route_table_add(const struct net_ip *ip, uint32_t metric, struct err *err)
 {
-	int r = change(ip, metric);
+	int r = change(ip, metric, true);
 
 	return r == 0 || r == -NLE_EXIST ? r == 0 : fail("add", ip, r, err);
 }
 
-int route_table_remove(const struct net_ip *ip, struct err *err)
+int route_table_remove_metric(const struct net_ip *ip, uint32_t metric, struct err *err)
 {
-	int r = change(ip, 0);
+	int r = change(ip, metric, false);
 
 	return r < 0 ? fail("remove", ip, r, err) : 0;
+}
+
+int route_table_remove(const struct net_ip *ip, struct err *err)
+{
+	return route_table_remove_metric(ip, 0, err);
 }

@@ -10,3 +10,4 @@
 int route_table_add(const struct net_ip *ip, uint32_t metric, struct err *err);
 /* Removes the routes of this address with any metric.  It is no error if there is none. */
 int route_table_remove(const struct net_ip *ip, struct err *err);
+int route_table_remove_metric(const struct net_ip *ip, uint32_t metric, struct err *err);

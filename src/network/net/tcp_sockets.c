@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <linux/inet_diag.h>
 #include <linux/sock_diag.h>
+#include <netinet/tcp.h>
+#include <netlink/attr.h>
 #include <netlink/msg.h>
 
 #include "base/macros.h"
@@ -14,18 +16,50 @@ struct caller {
 	void *ctx;
 };
 
+/* The C library has only the first part of the kernel's struct tcp_info, and libnl rules out <linux/tcp.h>.
+ */
+struct long_tcp_info {
+	struct tcp_info first;
+	uint64_t pacing_rate, max_pacing_rate, bytes_acked, bytes_received;
+	uint32_t segs_out, segs_in, notsent_bytes, min_rtt, data_segs_in, data_segs_out;
+};
+static_assert(offsetof(struct long_tcp_info, bytes_acked) == 120, "as in the kernel");
+
+static struct tcp_traffic traffic_of(struct nlmsghdr *header)
+{
+	const struct inet_diag_msg *sock = nlmsg_data(header);
+	const struct nlattr *attribute = nlmsg_find_attr(header, sizeof *sock, INET_DIAG_INFO);
+	struct long_tcp_info info = { 0 };
+
+	if (attribute)
+		(void)nla_memcpy(&info, attribute, sizeof info);
+	return (struct tcp_traffic){ .unread_bytes = sock->idiag_rqueue,
+				     .unacknowledged_bytes = sock->idiag_wqueue,
+				     .received_ago_ms = info.first.tcpi_last_data_recv,
+				     .sent_ago_ms = info.first.tcpi_last_data_sent,
+				     .segments_in = info.data_segs_in,
+				     .segments_out = info.data_segs_out,
+				     .bytes_in = info.bytes_received,
+				     .bytes_out = info.bytes_acked,
+				     .retransmits = sock->idiag_retrans,
+				     .is_accepted = sock->idiag_inode };
+}
+
 static int on_socket(struct nl_msg *message, void *ctx)
 {
-	const struct nlmsghdr *header = nlmsg_hdr(message);
+	struct nlmsghdr *header = nlmsg_hdr(message);
 	const struct inet_diag_msg *sock = nlmsg_data(header);
 	const struct caller *caller = ctx;
 	struct tcp_socket socket;
 
 	if (!nlmsg_valid_hdr(header, sizeof *sock))
 		return NL_OK;
-	socket = (struct tcp_socket){
-		{ sock->idiag_family }, { sock->idiag_family }, sock->id.idiag_sport, sock->id.idiag_dport
-	};
+	socket = (struct tcp_socket){ .local.family = sock->idiag_family,
+				      .remote.family = sock->idiag_family,
+				      .local_port = sock->id.idiag_sport,
+				      .remote_port = sock->id.idiag_dport,
+				      .state = sock->idiag_state,
+				      .traffic = traffic_of(header) };
 	memcpy(socket.local.bytes, sock->id.idiag_src, net_ip_size(&socket.local));
 	memcpy(socket.remote.bytes, sock->id.idiag_dst, net_ip_size(&socket.remote));
 	caller->fn(&socket, caller->ctx);
@@ -33,17 +67,18 @@ static int on_socket(struct nl_msg *message, void *ctx)
 }
 
 /* Returns 0, or a negative error of libnl. */
-static int list_family(struct nl_sock *netlink, uint8_t family, uint32_t states)
+static int list_family(struct nl_sock *netlink, uint8_t family, uint32_t states, uint8_t extensions)
 {
 	struct inet_diag_req_v2 request = { .sdiag_family = family,
 					    .sdiag_protocol = IPPROTO_TCP,
+					    .idiag_ext = extensions,
 					    .idiag_states = states };
 	int r = nl_send_simple(netlink, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &request, sizeof request);
 
 	return r < 0 ? r : nl_recvmsgs_default(netlink);
 }
 
-int tcp_sockets_list(uint32_t states, tcp_socket_fn *fn, void *ctx)
+static int list(uint32_t states, uint8_t extensions, tcp_socket_fn *fn, void *ctx)
 {
 	_cleanup_(nl_socket_freep) struct nl_sock *netlink = nl_socket_alloc();
 	struct caller caller = { fn, ctx };
@@ -54,7 +89,17 @@ int tcp_sockets_list(uint32_t states, tcp_socket_fn *fn, void *ctx)
 	nl_socket_disable_auto_ack(netlink);
 	r = nl_socket_modify_cb(netlink, NL_CB_VALID, NL_CB_CUSTOM, on_socket, &caller)
 		    ?: nl_connect(netlink, NETLINK_SOCK_DIAG)
-		    ?: list_family(netlink, AF_INET, states)
-		    ?: list_family(netlink, AF_INET6, states);
+		    ?: list_family(netlink, AF_INET, states, extensions)
+		    ?: list_family(netlink, AF_INET6, states, extensions);
 	return r < 0 ? -EIO : 0;
+}
+
+int tcp_sockets_list(uint32_t states, tcp_socket_fn *fn, void *ctx)
+{
+	return list(states, 0, fn, ctx);
+}
+
+int tcp_sockets_list_traffic(uint32_t states, tcp_socket_fn *fn, void *ctx)
+{
+	return list(states, 1 << (INET_DIAG_INFO - 1), fn, ctx);
 }

@@ -24,6 +24,7 @@ struct peer {
 
 struct peers {
 	struct hints *hints;
+	peers_held_fn *held;
 	struct hmac_sha256_ctx key, other_key; /* the same, but during a rotation */
 	uint64_t keys_due_ms;
 	int fd;
@@ -75,7 +76,8 @@ static void renew_keys(struct peers *p, uint64_t now_ms)
 		set_keys(p, &keys);
 }
 
-int peers_new(const struct waked_request *config, struct hints *hints, struct peers **ret, struct err *err)
+int peers_new(const struct waked_request *config, struct hints *hints, peers_held_fn *held,
+	      struct peers **ret, struct err *err)
 {
 	struct cluster_keys keys;
 	int fd = cluster_keys_read(&keys, err) ?: open_port(err);
@@ -85,6 +87,7 @@ int peers_new(const struct waked_request *config, struct hints *hints, struct pe
 		return fd;
 	p = xcalloc(1, sizeof *p);
 	p->hints = hints;
+	p->held = held;
 	p->fd = fd;
 	p->out.node = (uint32_t)config->self;
 	p->out.incarnation = (uint64_t)config->incarnation;
@@ -149,7 +152,10 @@ static void take(struct peers *p, const struct datagram *d, uint64_t now_ms)
 	if (d->begins_list && d->with_orphans)
 		p->out.wants_list &= ~node_bit(d->node);
 	for (size_t i = 0; i < d->count; i++)
-		hints_take(p->hints, d->node, &d->hints[i], now_ms);
+		if (d->hints[i].kind == HINT_HELD)
+			p->held(&d->hints[i].connection);
+		else
+			hints_take(p->hints, d->node, &d->hints[i], now_ms);
 }
 
 /* The scope of an IPv6 address does not count. */

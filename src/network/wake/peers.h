@@ -5,8 +5,10 @@
 #include "network/wake/hints.h"
 
 struct peers;
-/* The result is never freed. */
-int peers_new(const struct waked_request *config, struct hints *hints, struct peers **ret, struct err *err);
+typedef void peers_held_fn(const struct connection *connection);
+/* held gets the hints of the kind HINT_HELD.  The result is never freed. */
+int peers_new(const struct waked_request *config, struct hints *hints, peers_held_fn *held,
+	      struct peers **ret, struct err *err);
 int peers_fd(const struct peers *peers);
 /* The connections of a node that the configuration names no more become orphans. */
 void peers_configure(struct peers *peers, const struct waked_request *config, uint64_t now_ms);

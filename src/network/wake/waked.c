@@ -1,5 +1,6 @@
 /* waked: wakes the clients that wait on a dead connection.  clusterd starts it, and tells it which nodes live
- * and which services are scalable.  Its request "await_session" is answered when a connection has lasted. */
+ * and which services are scalable.  Its request "await_session" is answered when a connection has lasted;
+ * "release" ends the hold of new connections. */
 #include <errno.h>
 #include <sched.h>
 #include <sys/stat.h>
@@ -8,6 +9,7 @@
 #include "base/log.h"
 #include "network/gate/page.h"
 #include "network/net/dispatch/plan.h"
+#include "network/wake/held.h"
 #include "network/wake/notify.h"
 #include "network/wake/peers.h"
 #include "network/wake/places.h"
@@ -29,15 +31,17 @@
 static struct {
 	uint32_t self;
 	uv_timer_t timer;
-	uv_poll_t kernel_poll, peers_poll, methods_poll;
+	uv_poll_t kernel_poll, peers_poll, methods_poll, held_poll;
 	struct gate_page *gate;
 	struct hints *hints;
 	struct places *places;
 	struct tracker *tracker; /* NULL: only the lists find the connections */
 	struct peers *peers;	 /* NULL: this node is alone */
+	struct held *held;	 /* NULL: this node holds no client */
 	struct dispatch_plan *plan;
 	int methods_fd;
 	uint64_t gather_ms, list_ms, wake_ms; /* when the next step of each is due; gather_ms: or 0 */
+	uint64_t routed_ms;		      /* when the routers know of the last new address */
 	int64_t paid_ms;
 	bool lists, with_orphans, orphans_wanted;
 	bool enters_containers;
@@ -84,6 +88,18 @@ static void wake(const struct connection *connection, bool briefly)
 static void on_own_hint(const struct hint *hint)
 {
 	hints_take(w.hints, w.self, hint, now_ms());
+}
+
+static void note_held(const struct connection *connection)
+{
+	if (w.held)
+		held_add(w.held, connection, now_ms());
+}
+
+static void on_own_held(const struct hint *hint)
+{
+	note_held(&hint->connection);
+	tell(hint);
 }
 
 static void on_socket(const struct tcp_socket *socket, void *ctx)
@@ -189,11 +205,14 @@ static void step(void)
 		wake_some();
 	if (now >= w.list_ms)
 		list();
+	if (w.held && now >= w.routed_ms && !atomic_load(&w.gate->closed))
+		held_wake(w.held, w.places, now);
 	warn_if_full();
 	next = w.peers ? peers_flush(w.peers, now) : HINTS_NEVER;
 	next = MIN(next, w.gather_ms ?: HINTS_NEVER);
 	next = MIN(next, w.list_ms);
 	next = MIN(next, wake_due_ms());
+	next = MIN(next, w.routed_ms > now ? w.routed_ms : HINTS_NEVER);
 	uv_timer_start(&w.timer, on_timer, next > now ? next - now : 0, 0);
 }
 
@@ -214,10 +233,27 @@ static void on_methods(uv_poll_t *poll, int status, int events)
 
 	while (recv(w.methods_fd, &routed, 1, 0) >= 0)
 		if (routed)
-			w.wake_ms = now_ms() + ROUTED_MS;
+			w.wake_ms = w.routed_ms = now_ms() + ROUTED_MS;
 	places_expire(w.places);
 	hints_look_again(w.hints);
 	step();
+}
+
+static void on_held(uv_poll_t *poll, int status, int events)
+{
+	held_read(w.held);
+	step();
+}
+
+/* The method that has added the address may not have been heard yet. */
+static void release(const struct waked_request *request)
+{
+	if (w.held) {
+		held_release(w.held, &request->release);
+		held_read(w.held);
+		on_methods(&w.methods_poll, 0, UV_READABLE);
+	}
+	control_say(ju_pack("{sI,ss}", "id", (json_int_t)request->id, "result", "ok"));
 }
 
 /* ---- start ---- */
@@ -263,6 +299,10 @@ static bool start(void)
 		log_warn("Clients whose connection is younger than 10 s may not be woken: %s", err.text);
 	else
 		watch(&w.kernel_poll, tracker_fd(w.tracker), on_kernel);
+	if (held_new(w.gate, on_own_held, &w.held, &err) < 0)
+		log_warn("New clients are refused while a group starts or stops here: %s", err.text);
+	else
+		watch(&w.held_poll, held_fd(w.held), on_held);
 	return true;
 }
 
@@ -271,7 +311,7 @@ static void meet_peers(const struct waked_request *config)
 	struct err err = { 0 };
 
 	if (!w.peers && config->peers.n) {
-		if (peers_new(config, w.hints, &w.peers, &err) < 0)
+		if (peers_new(config, w.hints, note_held, &w.peers, &err) < 0)
 			log_err("Clients are not woken when another node fails: %s", err.text);
 		else
 			watch(&w.peers_poll, peers_fd(w.peers), on_peers);
@@ -304,6 +344,10 @@ static void on_request(const json_t *json)
 
 	if (streq(config->op, "await_session")) {
 		w.session_request = config->id;
+		return;
+	}
+	if (streq(config->op, "release")) {
+		release(config);
 		return;
 	}
 	w.self = (uint32_t)config->self;

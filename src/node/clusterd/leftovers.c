@@ -13,6 +13,7 @@
 #include "network/net/dispatch/kernel.h"
 #include "network/net/guard.h"
 #include "network/net/plumb.h"
+#include "network/net/syn_hold.h"
 
 #define CHILDREN_END_MS 2000
 #define PMFD_ANSWER_MS	5000
@@ -72,12 +73,14 @@ static int remove_state(const char *path, struct err *err)
 int leftovers_remove(struct err *err)
 {
 	_cleanup_free_ char *alertd_mark = xasprintf("/run/cluster/alertd.%d", (int)getpid());
+	_cleanup_close_ int holds = syn_holds_open();
 	int r = end_children(err);
 
 	if (r == 0)
 		r = end_services(err);
 	if (r == 0)
 		r = net_guarded_remove(err);
+	syn_holds_end_all(holds);
 	(void)net_unplumb(NULL, NULL); /* no packet depends on it */
 	if (r == 0)
 		r = dispatch_kernel_detach_all(err);

@@ -23,6 +23,7 @@ foreach name, parts : {
   'patience':   [[], [patience_dep]],
   'blame':      [[], [footprint_blame_dep]],
   'rgm_election': [['rgm_world.c'], [ops_dep]],
+  'rgm_drain':  [['rgm_world.c'], [ops_dep]],
   'rgm_freeze': [['rgm_world.c'], [ops_dep]],
   'rgm_links':  [['rgm_world.c'], [ops_dep]],
   'rgm_boot':   [['rgm_world.c'], [ops_dep]],

@@ -107,7 +107,7 @@ static char *lists_of(const json_t *run)
 	json_t *argv = ju_arr(run, "argv");
 	const char *first = json_string_value(json_array_get(argv, 1));
 
-	return !first || *first == '-' ? xstrdup("") : xasprintf("(%s/%s)", first, json_string_value(json_array_get(argv, 2)));
+	return !first || *first == '-' || *first == '{' ? xstrdup("") : xasprintf("(%s/%s)", first, json_string_value(json_array_get(argv, 2)));
 }
 
 static void launched(uint32_t id, const json_t *run)

@@ -8,3 +8,5 @@ kernel_program = static_library('kernel_program', meson.project_source_root() / 
 test('dispatch_ring', executable('test_dispatch_ring', 'test_dispatch_ring.c', include_directories: [include_directories('kernel'), inc],
   link_with: kernel_program, dependencies: [dispatch_plan_dep]), suite: ['unit', 'net'] + long_with_sanitizers)
 test('hints', executable('test_hints', 'test_hints.c', include_directories: inc, dependencies: [hints_dep, cmocka]), suite: ['unit', 'net'])
+test('activity', executable('test_activity', 'test_activity.c', drain_activity, include_directories: inc, dependencies: [base_dep, cmocka]),
+  suite: ['unit', 'net'])

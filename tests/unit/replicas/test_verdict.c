@@ -99,9 +99,21 @@ static void test_a_replica_that_may_lack_a_commit(void **state)
 				 IS_ONE_OF(rows[i].check.path, passing));
 }
 
+static void test_a_primary_that_leaves(void **state)
+{
+	const struct check plain = { "/primary" }, asking = { "/primary", .tells_leaving = true };
+	const struct facts leaving = { RUNS, .is_primary = true, .is_leaving = true };
+
+	assert_int_equal(check_status(&plain, &leaving), STATUS_OK);
+	assert_int_equal(check_status(&asking, &leaving), STATUS_NOT_FOUND);
+	assert_int_equal(check_status(&asking, &nodes[0]), STATUS_OK);
+	assert_int_equal(check_status(&asking, &nodes[1]), STATUS_UNAVAILABLE);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(test_paths),
+					    cmocka_unit_test(test_a_primary_that_leaves),
 					    cmocka_unit_test(test_standby_leader),
 					    cmocka_unit_test(test_a_replica_that_may_lack_a_commit) };
 

@@ -173,6 +173,7 @@ static void test_group_facts(void **state)
 		{ "Takeover_after",                PROP_ENUM,        "Auto",      TUNE_ANYTIME     },
 		{ "Site",                          PROP_STRING,      "",          TUNE_ANYTIME     },
 		{ "Max_patience",                  PROP_INT,         "60000",     TUNE_ANYTIME     },
+		{ "Drain_timeout",                 PROP_INT,         "0",         TUNE_ANYTIME     },
 	};
 
 	assert_int_equal(group_prop_count(), ARRAY_SIZE(rows));

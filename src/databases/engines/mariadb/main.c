@@ -11,6 +11,7 @@ int main(int argc, char **argv)
 		.traits = { .counts_transactions = true, .asks_for_position = true },
 		.tables = &maria_tables,
 		.backups = &maria_backups,
+		.sessions = &maria_sessions,
 		.validate = maria_validate,
 		.inspect = maria_inspect,
 		.begin_job = maria_begin_job,

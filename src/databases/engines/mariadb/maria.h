@@ -238,3 +238,6 @@ bool maria_prepare_stop(struct instance *in, int64_t end_ms);
 
 int maria_check_adoption(const struct instance *in, struct err *err);
 int maria_validate(struct instance *in, struct err *err);
+
+/* drain.c */
+extern const struct session_ender maria_sessions;

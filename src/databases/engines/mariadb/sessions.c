@@ -6,7 +6,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "databases/engines/mariadb/maria.h"
+#include "databases/engines/mariadb/sessions.h"
 
 #define LOOK_MS		   2
 #define WATCH_MS	   90
@@ -18,15 +18,6 @@
 #define EXTRA_CONNECTIONS  64
 #define BACKUP_CONNECTIONS 16 /* each mariadb-backup needs four, and does not try twice */
 
-#define SESSIONS    " from information_schema.processlist where "
-#define IS_SERVER   "(user in ('system user', 'event_scheduler') or command = 'Daemon')"
-#define IS_REPLICA  "(user = '" REPLICATION_USER "' or user like '" MARIA_ACK_USER "%')"
-#define IS_CLIENT   "not " IS_SERVER " and not " IS_REPLICA
-#define IS_LOGIN    "(user = 'unauthenticated user')"
-#define IS_LOCAL    "(user = substring_index(current_user(), '@', 1))" /* keeper, probe or mariadb-backup */
-#define AWAITS_ACK  "(ifnull(state, '') like '%semi-sync ACK%')"
-#define AWAITS_LOCK "(state like 'Waiting for%lock' or state = 'Waiting for table flush')"
-
 static unsigned long id_of(MYSQL *conn)
 {
 	return conn ? mysql_thread_id(conn) : 0;
@@ -37,9 +28,9 @@ static int ask(MYSQL **conn, const char *sql, MYSQL_RES **ret, struct err *err)
 	return maria_query_until(conn, sql, monotonic_ms() + MARIA_ANSWER_MS, ret, err);
 }
 
-/* Returns how many there were.  A session that waits for an acknowledgement does so for a group of commits,
+/* A session that waits for an acknowledgement does so for a group of commits,
  * which all succeed when it is killed.  So it comes last, when the others have lost their clients. */
-static int kill_sessions(MYSQL **conn, const char *condition, struct err *err)
+int maria_kill_sessions(MYSQL **conn, const char *condition, struct err *err)
 {
 	_cleanup_free_ char *sql = xasprintf("select id" SESSIONS "id not in (%lu, %lu) and %s order by %s",
 					     id_of(maria.own), id_of(maria.side), condition, AWAITS_ACK);
@@ -72,11 +63,11 @@ void maria_end_blockers(struct instance *in, int64_t waited_ms)
 	    ask(&maria.side, sql, &row, NULL) < 0 || maria_number(row, "commits") ||
 	    (!maria_number(row, "locked") && !maria_number(row, "row_waits")))
 		return;
-	ended = kill_sessions(&maria.side,
-			      maria.serving ? IS_CLIENT
-				      " and command <> 'Killed' and (command = 'Sleep' or time_ms > 400)"
-					    : IS_CLIENT " and command <> 'Killed' and not " IS_LOGIN,
-			      NULL);
+	ended = maria_kill_sessions(
+		&maria.side,
+		maria.serving ? IS_CLIENT " and command <> 'Killed' and (command = 'Sleep' or time_ms > 400)"
+			      : IS_CLIENT " and command <> 'Killed' and not " IS_LOGIN,
+		NULL);
 	if (ended > 0)
 		log_notice("%d sessions were ended, because a lock held up %s", ended,
 			   maria.serving ? "the stop of the primary" : "the replica");
@@ -104,10 +95,10 @@ int maria_end_sessions(struct instance *in, bool replicas_too, struct err *err)
 		r = ask(&maria.own, count, &left, err);
 		if (r < 0 || !mysql_num_rows(left))
 			return r;
-		(void)kill_sessions(&maria.own, known, NULL);
+		(void)maria_kill_sessions(&maria.own, known, NULL);
 		(void)poll(NULL, 0, LOOK_MS);
 	}
-	return MIN(kill_sessions(&maria.own, all, err), 0);
+	return MIN(maria_kill_sessions(&maria.own, all, err), 0);
 }
 
 /* ---- a primary ---- */
@@ -140,11 +131,11 @@ static void end_waiting_commits(struct instance *in)
 	if (mysql_send_query(maria.side, gate, strlen(gate)) == 0 && await_side(AWAITS_LOCK, LOGIN_MS)) {
 		log_warn("the sessions of clients are ended, because their waiting commits keep the replicas "
 			 "out");
-		(void)kill_sessions(&maria.own,
-				    IS_CLIENT
-				    " and not " IS_LOGIN " and not (" IS_LOCAL " and (command = 'Sleep' or"
-				    " ifnull(info, '') regexp '^(BACKUP|SHOW|FLUSH NO_WRITE_TO_BINLOG) '))",
-				    NULL);
+		(void)maria_kill_sessions(
+			&maria.own,
+			IS_CLIENT " and not " IS_LOGIN " and not (" IS_LOCAL " and (command = 'Sleep' or"
+				  " ifnull(info, '') regexp '^(BACKUP|SHOW|FLUSH NO_WRITE_TO_BINLOG) '))",
+			NULL);
 		(void)await_side("command = 'Sleep'", MARIA_ANSWER_MS);
 	}
 	open_gate = xasprintf("kill connection %lu", id_of(maria.side));

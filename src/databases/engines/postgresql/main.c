@@ -14,6 +14,7 @@ int main(int argc, char **argv)
 		.tables = &pg_tables,
 		.upgrader = &pg_upgrader,
 		.backups = &pg_backups,
+		.sessions = &pg_sessions,
 		.validate = pg_validate,
 		.peer_tool = peer_tool_run,
 		.sound_peer = peer_sound,

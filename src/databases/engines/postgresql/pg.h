@@ -178,7 +178,6 @@ int pg_promote(struct instance *in, const struct log_position *from, uint64_t ma
 int pg_wait_for(struct instance *in, struct ack_set set, struct err *err);
 int pg_waits_for(struct instance *in, struct ack_set set, struct err *err);
 int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);
-bool pg_prepare_stop(struct instance *in, int64_t end_ms);
 bool pg_end_sessions(struct instance *in, int64_t end_ms);
 
 /* ---- slots.c, slots_gate.c ---- */
@@ -222,3 +221,7 @@ int unlogged_check_adoption(const struct instance *in, struct err *err);
 
 char *pg_scram_verifier(const char *secret); /* caller frees; NULL: no random numbers */
 int pg_validate(struct instance *in, struct err *err);
+
+/* drain.c */
+extern const struct session_ender pg_sessions;
+bool pg_prepare_stop(struct instance *in, int64_t end_ms);

@@ -310,16 +310,6 @@ int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *e
 	return in->peer.leads ? look_as_leader(in, ret, err) : look_as_primary(in, ret, err);
 }
 
-/* The checkpoint of the shutdown then has little to write.  And the last segment is nearly empty, which each
- * replica fetches twice from the next primary. */
-bool pg_prepare_stop(struct instance *in, int64_t end_ms)
-{
-	if (pg_connect_own(in, &pg.own, NULL) == 0)
-		(void)pg_query(in, &pg.own, "checkpoint; select pg_switch_wal(); checkpoint",
-			       end_ms - monotonic_ms(), NULL, NULL);
-	return false;
-}
-
 /* The last checkpoint begins when all sessions have ended. */
 static bool shuts_down(struct instance *in, const struct log_position *from)
 {

@@ -24,6 +24,7 @@ void engine_update_done(struct engine_update *u)
 	json_decref(u->fence);
 	json_decref(u->run);
 	json_decref(u->kill);
+	json_decref(u->release);
 	json_decref(u->answer);
 	json_decref(u->notes);
 	json_decref(u->journal);
@@ -169,6 +170,7 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 	core_move(&u->store, &c->store);
 	core_move(&u->run, &c->run);
 	core_move(&u->kill, &c->kill);
+	core_move(&u->release, &c->release);
 	core_move(&u->device, &c->device);
 	core_move(&e->commits, &c->commit);
 	FOR_EACH_READ(core_answer, answer, c->answer)

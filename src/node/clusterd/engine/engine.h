@@ -29,6 +29,7 @@ struct engine_update {
 	json_t *device;                 /* DeviceWork: engine_device() */
 	json_t *fence;                  /* FenceOrder: engine_fenced() */
 	json_t *run, *kill;             /* MethodRun: engine_ran(); MethodKill */
+	json_t *release;                /* SynRelease */
 	json_t *answer;                 /* ClientAnswer */
 	json_t *notes;                  /* LogNote, with a tag */
 	json_t *journal;                /* entries */

@@ -68,6 +68,8 @@ static void on_session(void *ctx, const json_t *request, const json_t *json)
 	struct node *node = ctx;
 	struct engine_update u;
 
+	if (!json_is_null(request)) /* a release; if it has failed, the hold ends at its deadline */
+		return;
 	node->waker->awaits_session = false;
 	if (node->off || !streq(result->result, "ok"))
 		return;
@@ -108,4 +110,11 @@ void waker_look(struct node *node)
 	json_decref(w->services);
 	*w = now;
 	child_configure(w->child, configuration(node, w));
+}
+
+void waker_release(struct node *node, const json_t *release)
+{
+	if (node->waker)
+		child_request(node->waker->child, release,
+			      ju_pack("{ss,sO}", "op", "release", "release", release));
 }

@@ -1,0 +1,23 @@
+/* Draining: before a planned stop, the requests that run may end, and new clients wait.  Private to
+ * src/core/rgm; src/network/drain/README.md has the whole design.
+ *
+ *   the decision ──> DRAIN_DUE: the monitors stop ──> DRAIN_RUNS: the program drain ──> the stop methods
+ *
+ * Only the node that stops knows of it.  No result of the program keeps the group from stopping. */
+#pragma once
+#include "core/rgm/model.h"
+
+#define DRAIN "Drain" /* the name of that run */
+
+bool rg_has_drain_timeout(const struct rgm_rg *rg);
+/* For the decision that stops the group on this node, before it changes the state. */
+bool drain_is_wanted(const struct rgm_rg *rg);
+void drain_advance(struct rgm_rg *rg, struct core_update *u);
+/* False: it is another run. */
+bool drain_ran(struct rgm_rg *rg, uint64_t run, const struct method_result *result, struct core_update *u);
+void drain_kill(struct rgm_rg *rg, struct core_update *u);
+
+/* The Start of an address has held new clients back, until their server is there. */
+void drain_note_start(struct rgm_rs *rs);
+/* Ends the holds of the group: it has started, or its stop has ended. */
+void drain_release(struct rgm_rg *rg, struct core_update *u);

@@ -1,0 +1,21 @@
+/* Holds back the new TCP connections to an address or a port (src/network/drain/README.md). */
+#pragma once
+#include "network/gate/syn_maps.h"
+#include "network/net/ip.h"
+
+/* A descriptor of the table of holds, or a negative errno.  The functions below accept that, too. */
+int syn_holds_open(void);
+
+struct syn_key syn_key_of_address(const struct net_ip *ip);
+struct syn_key syn_key_of_port(int port);
+
+/* Returns 0, or a negative errno. */
+int syn_hold_set(int table, struct syn_key key, enum syn_mode mode, int64_t duration_ms);
+enum syn_mode syn_hold_mode(int table, struct syn_key key); /* SYN_NONE also without a hold */
+void syn_hold_end(int table, struct syn_key key);	    /* leaves one of the mode SYN_NONE */
+void syn_holds_end_all(int table);
+
+/* For the methods of an address: before it is added, and after it is removed.  They cannot fail: without a
+ * hold, clients are refused for a moment. */
+void syn_hold_until_served(const struct net_ip *ip);
+void syn_hold_watch_late_clients(const struct net_ip *ip);
