@@ -34,7 +34,8 @@ def drains(cluster, node, group="web-rg"):
 
 def test_switch_restart_evacuation_and_standby(cluster):
     fails_no_request(cluster, ["clrg switch -n node3 web-rg", "clrg restart web-rg",
-                               "clnode evacuate -T 0 node3", "clnode standby node1", "clnode unstandby node1"],
+                               "clnode evacuate -T 0 node3", "clnode standby node1",
+                               "clnode unstandby node1"],
                      hosts=("10.88.0.201", "fd88::201"))
 
 

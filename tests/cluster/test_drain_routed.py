@@ -14,7 +14,7 @@ def test_a_routed_address(make_cluster):
     do(cluster, f"cluster service add web --address {ADDRESS} --routed --port 80 -n node1,node2 "
                 f"--run '{nginx(cluster, 'web', 80)}'")
     until(lambda: bgp.next_hop(ADDRESS) == "node1", lambda: "a route")
-    fails_no_request(cluster, [f"clrg {verb} web-rg" for verb in ("switch -n node2", "restart",
-                                                                   "switch -n node1")], ADDRESS)
+    verbs = "switch -n node2", "restart", "switch -n node1"
+    fails_no_request(cluster, [f"clrg {verb} web-rg" for verb in verbs], ADDRESS)
     until(lambda: [len(cluster.lab.sh(node, "ip route show table all proto 250").splitlines())
                    for node in ("node1", "node2")] == [1, 0], lambda: "only the newest route")

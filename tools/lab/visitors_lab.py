@@ -19,7 +19,8 @@ class Visit(NamedTuple):
 class Visitors:
     """As a context, it waits for an answer before the block and after it, and then for all open requests."""
 
-    def __init__(self, lab: Lab, protocol: str, host: str, port: int, interval_s: float, request: str) -> None:
+    def __init__(self, lab: Lab, protocol: str, host: str, port: int, interval_s: float,
+                 request: str) -> None:
         self.visits: list[Visit] = []
         program = pathlib.Path(__file__).with_name("visitors.py").read_text()
         self.process = lab.popen("client1", "/usr/bin/python3", "-c", program, protocol, host, str(port),

@@ -4,8 +4,8 @@
 
 #include "base/macros.h"
 
-#define SESSION_SEGMENTS 16	     /* in each direction; a login with TLS has fewer */
-#define SHORT_BYTES	 (16 * 1024) /* of the average request, and of the average answer */
+#define SESSION_SEGMENTS 16    /* in each direction; a login with TLS has fewer */
+#define SHORT_BYTES	 16384 /* of the average request, and of the average answer */
 
 /* The sizes tell it from a download or an upload with flow control, as in HTTP/2. */
 static bool is_session(const struct tcp_traffic *t)

@@ -18,7 +18,7 @@
 
 static const struct {
 	const char *name;
-	uint8_t state;
+	int64_t state;
 	struct tcp_traffic traffic;
 	enum activity want;
 } cases[] = {
@@ -47,7 +47,8 @@ static const struct {
 static void test_cases(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		const struct tcp_socket socket = { .state = cases[i].state, .traffic = cases[i].traffic };
+		const struct tcp_socket socket = { .state = (uint8_t)cases[i].state,
+						   .traffic = cases[i].traffic };
 
 		if (activity_of(&socket, LIMIT_MS) != cases[i].want)
 			fail_msg("%s: %d", cases[i].name, activity_of(&socket, LIMIT_MS));
