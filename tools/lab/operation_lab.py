@@ -38,7 +38,8 @@ class Terminal:
 
     def __init__(self, db: Database, node: str, *words: str) -> None:
         self.lab, self.node, self.said = db.lab, node, ""
-        self.process = db.lab.popen(node, "sh", "-c", 'echo $$; exec cluster database "$@"', "-", *words,
+        script = 'echo $$; exec env --default-signal cluster database "$@"'     # also under nohup
+        self.process = db.lab.popen(node, "sh", "-c", script, "-", *words,
                                     db.name, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.pid = self.process.stdout.readline().strip()
 
