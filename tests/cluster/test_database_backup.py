@@ -1,5 +1,6 @@
 """Backups and restores of both databases, with the real programs.  The tests of one database build on each
 other, and each ends with a whole database."""
+import datetime
 import re
 import subprocess
 import time
@@ -81,6 +82,9 @@ def restore_to_a_moment_across_two_failovers(db):
     await_sound(db)
     assert f"{db.data_dir}.before-restore-" in said
     assert [b["kind"] for b in backups(db)[len(first):]] == ["full"]
+    gap = datetime.datetime.fromtimestamp(backups(db)[-1]["ended"], datetime.timezone.utc).isoformat()
+    said = command(db, "restore", "--to", gap, "-y", ok=False)
+    assert "a restore or an upgrade has ended it" in said and "latest" not in said
 
     # The log that was taken back is still there, and the restored database can fail over.
     command(db, "restore", "--to", end.text, "-y")

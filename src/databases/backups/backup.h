@@ -44,6 +44,7 @@ struct recovery {
 	uint64_t major;		/* of the result */
 	const char *dir;	/* of the result */
 	uint64_t reach; /* a backup from before to_us ends at this `minor`, so the log must not end earlier */
+	int64_t resumes; /* the next backup has another history, as after a restore, and ends then; or 0 */
 	struct backups spares; /* that give the same result, the best one first */
 	bool is_trial;
 };
@@ -127,6 +128,8 @@ int repository_read_lineage(struct repository *repo, const char *series, uint64_
  * no choice, and there are no spares. */
 int repository_plan(struct repository *repo, int64_t to_us, const char *label, struct recovery *ret,
 		    struct err *err);
+/* The log has ended before the target.  end: a clause that says where, or "". */
+int recovery_refuse_late_time(const struct recovery *plan, const char *end, struct err *err);
 void recovery_done(struct recovery *recovery);
 
 /* ---- recover.c ---- */

@@ -151,6 +151,17 @@ static int choose_best(struct recovery *plan, const struct backups *backups, str
 	return 0;
 }
 
+static int64_t find_resumption(const struct recovery *plan, const struct backups *backups)
+{
+	for (const struct backup *b = backups->v; b < backups->v + backups->n; b++)
+		if (b->ended >= plan->to_us / 1000000)
+			return streq(b->series, plan->backup.series) &&
+					       lineage_has(&plan->lineage, b->major, b->last)
+				       ? 0
+				       : b->ended;
+	return 0;
+}
+
 int repository_plan(struct repository *repo, int64_t to_us, const char *label, struct recovery *ret,
 		    struct err *err)
 {
@@ -162,7 +173,24 @@ int repository_plan(struct repository *repo, int64_t to_us, const char *label, s
 	ret->to_us = to_us;
 	r = r ?: find_newest(repo, &backups, label ?: NEWEST_BACKUP, ret, err);
 	ret->reach = ret->backup.last;
+	ret->resumes = r == 0 ? find_resumption(ret, &backups) : 0;
 	return r ?: label ? 0 : choose_best(ret, &backups, err);
+}
+
+int recovery_refuse_late_time(const struct recovery *plan, const char *end, struct err *err)
+{
+	_cleanup_free_ char *next = plan->resumes ? time_text(plan->resumes + 1) : NULL;
+
+	if (!next)
+		return err_set(
+			err, -ENODATA,
+			"the archive has no commit after that time%s; choose an earlier time, or --to latest",
+			end);
+	return err_set(
+		err, -ENODATA,
+		"the history of that time has no later commit%s, because a restore or an upgrade has ended "
+		"it; choose an earlier time, or one from %s on",
+		end, next);
 }
 
 void recovery_done(struct recovery *recovery)

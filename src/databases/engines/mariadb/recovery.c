@@ -208,10 +208,9 @@ static int check_end(const struct replay *p, struct err *err)
 		return 0;
 	if (has_later)
 		return err_set(err, -ENODATA, "the archive has a gap after %s; choose an earlier time", last);
-	return err_set(err, -ENODATA,
-		       "the archive has no commit after that time, and ends at %s; choose an earlier time, "
-		       "or --to latest",
-		       last);
+	_cleanup_free_ char *end = xasprintf(", and ends at %s", last);
+
+	return recovery_refuse_late_time(p->plan, end, err);
 }
 
 static int replay_files(struct replay *p, struct err *err)

@@ -182,6 +182,14 @@ static int start_server(struct replay *p, bool replays, struct err *err)
 	return MIN(p->stage.server, 0);
 }
 
+static void forget_progress(const struct replay *p)
+{
+	_cleanup_free_ char *path = xasprintf("%s/replayed", p->work);
+	AS_USER(&p->stage);
+
+	(void)unlink(path);
+}
+
 static void tell_progress(const struct replay *p)
 {
 	char name[SEGMENT_NAME_BYTES + 1], last[SEGMENT_NAME_BYTES];
@@ -206,7 +214,7 @@ static int refuse_gap(const struct replay *p, struct err *err)
 /* The log of the server only words the message. */
 static int explain_end(const struct replay *p, struct err *err)
 {
-	_cleanup_free_ char *why = server_last_error(&p->stage), *log = NULL;
+	_cleanup_free_ char *why = server_last_error(&p->stage), *log = NULL, *end = NULL;
 	const char *last;
 	char segment[SEGMENT_NAME_BYTES + 1];
 	size_t len;
@@ -224,10 +232,8 @@ static int explain_end(const struct replay *p, struct err *err)
 	if (p->segments.has_later)
 		return refuse_gap(p, err);
 	last = strstr(log, LAST_COMMIT) ? strstr(log, LAST_COMMIT) + strlen(LAST_COMMIT) : "";
-	return err_set(
-		err, -ENODATA,
-		"the archive has no commit after that time%s%.*s; choose an earlier time, or --to latest",
-		*last ? ", its last one is of " : "", (int)strcspn(last, "\n"), last);
+	end = xasprintf("%s%.*s", *last ? ", its last one is of " : "", (int)strcspn(last, "\n"), last);
+	return recovery_refuse_late_time(p->plan, end, err);
 }
 
 static int run_server(struct replay *p, bool replays, struct err *err)
@@ -318,6 +324,7 @@ int pg_replay(struct repository *repo, const struct recovery *recovery, struct e
 	if (r < 0)
 		return r;
 	(void)unlink(p.stage.log_path);
+	forget_progress(&p);
 	p.segments.first = recovery->backup.first / p.segments.size;
 	r = segments_find(repo, recovery->backup.series, &p.segments, err);
 	if (r == 0 && (p.segments.missing * p.segments.size < recovery->reach ||
