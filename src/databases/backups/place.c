@@ -185,6 +185,17 @@ static void warn_of_owner(struct repository *repo)
 		(void)printf("caution: %s\n", why.text);
 }
 
+static const char *passphrase_hint(const struct method *m)
+{
+	if (m->create)
+		return "";
+	if (method_given(m, "Backup_passphrase_file"))
+		return " (another passphrase needs a new place)";
+	return *method_str(m, "Backup_passphrase_file", "")
+		       ? " (if it is not encrypted, add -p Backup_passphrase_file=)"
+		       : "";
+}
+
 static int check_place(struct instance *in, struct err *err)
 {
 	_cleanup_(repository_done) struct repository repo = { 0 };
@@ -200,10 +211,7 @@ static int check_place(struct instance *in, struct err *err)
 		return 0;
 	}
 	if (r == 0 && (r = in->db->backups->list(&repo, &backups, err)) < 0)
-		return err_prefix(err, r, "cannot read %s%s", repo.place,
-				  method_given(in->m, "Backup_passphrase_file") && !in->m->create
-					  ? " (another passphrase needs a new place)"
-					  : "");
+		return err_prefix(err, r, "cannot read %s%s", repo.place, passphrase_hint(in->m));
 	if (r == 0 && in->db->backups->check_recovery(in, NULL, &limit) < 0)
 		(void)printf("caution: restore --to will refuse: %s\n", limit.text);
 	if (r == 0 && backup_is_active(in))

@@ -7,7 +7,7 @@
 #define LOOK_MS	   60000  /* also before the first try: a backup often follows a restore or a failover */
 #define AGAIN_MS   600000 /* after a trial without a verdict */
 #define SKIPPED_MS 3600000
-#define RUNS	   "its trial runs"
+#define RUNS	   "its trial has not ended yet"
 
 static bool is_due(const struct trials *t)
 {
