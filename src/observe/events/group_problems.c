@@ -4,6 +4,9 @@
 #include "observe/events/routine.h"
 
 #define RESUME "Resume it when the maintenance is done."
+#define LONG_STOP                                                                                     \
+	"If this lasts, find out there what the stop waits for. A server may wait until its clients " \
+	"disconnect."
 
 static void blame_machine(struct search *s, struct strlist *consequences, const struct group_on_node *on,
 			  const struct group_status *group)
@@ -82,7 +85,9 @@ static bool check_resource(struct search *s, const struct group_status *group,
 		p.detail = text(s, "The cluster waits for its %s.",
 				streq(on->state, "STARTING") ? "start" : "stop");
 		p.output = streq(on->status, "UNKNOWN") ? NULL : on->message;
-		p.cure = p.output ? "If this lasts, look at its output." : NO_ACTION;
+		p.cure = p.output			? "If this lasts, look at its output."
+			 : streq(on->state, "STOPPING") ? LONG_STOP
+							: NO_ACTION;
 		p.until = on->until;
 		if (resource->outage_limit && streq(on->state, "STARTING") && !group->suspended)
 			p.cure = text(s,
@@ -178,6 +183,17 @@ static int64_t timeouts_end(const struct group_status *group, const char *node)
 	return until;
 }
 
+/* The resources that stop on that node; "": none. */
+static const char *list_stopping(struct search *s, const struct group_status *group, const char *node)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+
+	FOR_ALL(resource, group->resources)
+		if (streq(resource_on(resource, node)->state, "STOPPING"))
+			strlist_add(&names, resource->name);
+	return listing(s, &names);
+}
+
 /* True: the group is on its way, or waits for something. */
 static bool check_motion(struct search *s, const struct group_status *group)
 {
@@ -192,14 +208,19 @@ static bool check_motion(struct search *s, const struct group_status *group)
 			return true;
 		}
 	const char *complaint = starts ? complaint_of_start(group, starts->node) : NULL;
+	const char *stopping = on && !starts ? list_stopping(s, group, on->node) : "";
 
 	if (on)
 		add(s, MOTION,
 		    (struct draft){
 			    text(s, "%s is %s on %s", name, starts ? "starting" : "stopping", on->node),
-			    sentence(s, group->why),
-			    complaint ? "If this lasts, look at its output." : NO_ACTION, complaint,
-			    .node = on->node, .group = name, .until = timeouts_end(group, on->node),
+			    join(s, sentence(s, group->why),
+				 *stopping ? text(s, "It waits for the stop of %s.", stopping) : ""),
+			    complaint	? "If this lasts, look at its output."
+			    : *stopping ? LONG_STOP
+					: NO_ACTION,
+			    complaint, .node = on->node, .group = name,
+			    .until = timeouts_end(group, on->node),
 			    .of_many = starts ? "are starting" : "are stopping" });
 	else if (blocked)
 		add(s, RISK,

@@ -52,6 +52,8 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	{ OFFLINE WEB "admin_offline=true", "info: web is offline on n1|info: web was switched off", "", "", "_wanted{group=\"web\"} 0\n" },
 	{ OFFLINE WEB "nodes.1.state=PENDING_ONLINE", "info: web is offline on n1|info: web is starting on n2", "motion: web is starting on n2",
 	  "No action", "parhelion_group_state{group=\"web\",node=\"n2\",state=\"PENDING_ONLINE\"} 1\n" },
+	{ WEB "nodes.0.state=PENDING_OFFLINE|" APP "state=STOPPING", "info: resource app is stopping on n1|info: web is stopping on n1",
+	  "motion: web is stopping on n1", "It waits for the stop of app.", "" },
 	{ WEB "nodes.0.state=ERROR_STOP_FAILED|" APP "state=STOP_FAILED", "info: resource app failed to stop on n1|error: web failed to stop on n1",
 	  "down: web failed to stop on n1", "[\"clresource\",\"clear\",\"-n\",\"n1\",\"app\"]", "status=\"blocked\"} 1\n" },
 	{ APP "status=DEGRADED|" APP "message=slow", "warning: resource app is degraded on n1", "risk: app of web is degraded", "slow", "DEGRADED" },
