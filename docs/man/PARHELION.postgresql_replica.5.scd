@@ -85,6 +85,10 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 *Clients*
 	Networks whose users may log in with a password, after the access rules: 10.0.0.0/8, samenet, all. Default: samenet.
 
+*Pooler*
+	The resource of the type *PARHELION.pooler*(5). The servers then admit each user with a password from the private addresses of the nodes.
+	*cluster database set --pooler* and *--no-pooler* set it. Default: empty.
+
 *Access_rules*
 	The lines of pg_hba.conf for all servers, separated by ";". A backslash protects the next character. *cluster database set --access* _FILE_ fills it.
 	Default: empty; then the pg_hba.conf in the data directory of each node counts.

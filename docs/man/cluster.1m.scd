@@ -226,7 +226,11 @@ Creates the groups _DATABASE_-instances-rg and _DATABASE_-rg, and waits until th
 With *--follow* the database is a read-only copy of a PostgreSQL outside the cluster, and needs *--peer-password-file*.
 
 Without *--address* it prints the connection strings for the clients, and so does *database status*. *--health-port* and *--routed* are as for *service add*.
+*--pooler* is as for *database set*.
 @more database set@
+*--pooler* creates _DATABASE_-pooler-rg with a *PARHELION.pooler*(5) on port 6432 of _HOST_. Its clients keep their connections when the primary moves. It needs PostgreSQL, the
+package pgbouncer on each node, and a committed upgrade from 0.3.0. See /usr/share/doc/parhelion/databases-pooler.md.
+
 *--access* replaces the pg\_hba.conf of all nodes by the rules in _FILE_. The server of each node checks settings and rules first, also with *--dry-run*.
 
 Every user can read the values of *-s*. *--secret-setting* keeps a value out of the configuration, and so out of exports. Only root may be able to read its _FILE_. A dry run stores no secret.

@@ -6,6 +6,7 @@ from clusterlab_lib import Lab
 from conftest import BUILD
 from database_lab import HOST_VERSION, NO_DEBIAN_SERVER, SCHEMA, Writer
 from peer_lab import PeerDatabase, start_sides
+from pooler_lab import Session
 
 EAST, WEST = ["node1", "node2"], ["node3", "node4"]
 ETC = f"/etc/postgresql/{HOST_VERSION}/old"
@@ -45,6 +46,15 @@ def adopted(sides):
 def test_an_adopted_database_keeps_its_rows_and_settings(adopted):
     assert adopted.settle() == "node2"
     assert [adopted.sql(node, KEPT) for node in EAST] == ["7MB|7"] * 2
+
+
+def test_a_session_of_the_pooler_survives_a_switch(adopted):
+    adopted.command("set", "--pooler", "app2")
+    with Session(adopted) as session:
+        assert session.primary() == adopted.settle() == "node2"
+        adopted.command("switch")
+        assert session.primary() == adopted.settle() == "node1"
+    adopted.command("set", "--no-pooler")
 
 
 def test_a_handover_to_a_follower_loses_no_commit(sides, adopted):

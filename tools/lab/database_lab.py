@@ -58,13 +58,14 @@ class Writer:
     """Runs database_writer.py on the client of the lab."""
     count = 0
 
-    def __init__(self, lab: Lab, host: str, retry_ms: int = 10, pause_ms: int = 2) -> None:
+    def __init__(self, lab: Lab, host: str, retry_ms: int = 10, pause_ms: int = 2,
+                 port: int = 5432) -> None:
         Writer.count += 1
         self.commits: list[Commit] = []
         with open(WRITER, encoding="utf-8") as program:
-            self.process = lab.popen("client1", "/usr/bin/python3", "-c", program.read(), host,
-                                     str(Writer.count * 10**9), str(retry_ms), str(pause_ms),
-                                     stdout=subprocess.PIPE, text=True)
+            self.process = lab.popen("client1", "env", f"PGPORT={port}", "/usr/bin/python3", "-c",
+                                     program.read(), host, str(Writer.count * 10**9), str(retry_ms),
+                                     str(pause_ms), stdout=subprocess.PIPE, text=True)
         self.reader = threading.Thread(target=self.read, daemon=True)
         self.reader.start()
 

@@ -5,7 +5,7 @@ foreach name : ['Cluster', 'Pmf', 'Manager']
   descriptions += files(meson.project_source_root() / 'docs/api/org.parhelion.' + name + '.varlink')
   outputs += [name.to_lower() + '.h', name.to_lower() + '.c']
 endforeach
-foreach name : ['events', 'effects', 'daemons', 'journal', 'forecast', 'commands', 'install', 'web', 'operations']
+foreach name : ['events', 'effects', 'daemons', 'journal', 'forecast', 'commands', 'install', 'web', 'operations', 'pooler']
   descriptions += files(name + '.varlink')
   outputs += [name + '.h', name + '.c']
 endforeach

@@ -9,6 +9,7 @@
 #include "cmd/config/xml.h"
 #include "cmd/databases/backup.h"
 #include "cmd/databases/operation.h"
+#include "cmd/databases/pooler.h"
 #include "cmd/install/create_forms.h"
 
 /* ---- the tables ---- */
@@ -160,6 +161,7 @@ static const struct form service_log_forms[] = {
 #define SECRET_SETTING { OPT_SECRET_SETTING, "secret-setting", "NAME=FILE", "a setting whose value is a secret: the first line of the file", true }
 #define OF_INSTANCES   { 'p', "property", "NAME=VALUE", "a property of the instances, such as Durability=ALWAYS", true }
 #define ACCESS         { 'a', "access", "FILE", "access rules of all PostgreSQL servers, in the format of pg_hba.conf" }
+#define POOLER         { OPT_POOLER, "pooler", "HOST", "host name for a PgBouncer, whose clients keep their sessions in a switchover" }
 #define PEER_LOGIN \
 	{ 'G', "peer-user", "USER", "user for the replication from a peer that is no cluster of this kind" }, \
 	{ 'P', "peer-password-file", "FILE", "file with the password for the replication between the database and its peer" }
@@ -173,19 +175,21 @@ static const struct option_info database_create_options[] = {
 	{ 'd', "data-dir", "DIRECTORY", "directory of the data on each node" },
 	{ 't', "type", "KIND", "postgresql (the default) or mariadb" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
-	CLIENT_OPTIONS, SETTING, SECRET_SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
+	POOLER, CLIENT_OPTIONS, SETTING, SECRET_SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_create_forms[] = {
-	{ "", "36RCH48UFGPdtnsSap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create,
-	  NULL, DATABASE, .plans = true },
+	{ "", "36ORCH48UFGPdtnsSap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs",
+	  cluster_database_create, NULL, DATABASE, .plans = true },
 };
 static const struct option_info database_set_options[] = {
 	SETTING, SECRET_SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, PEER_LOGIN, OF_INSTANCES, ONLY_CHECK,
 	{ OPT_BACKUP_KEY, "backup-key", "FILE", "a file with the line KEY_ID:SECRET for the S3 store of the backups" },
 	{ OPT_BACKUP_PASSPHRASE, "backup-passphrase", "FILE", "a file with the passphrase that encrypts the backups" },
+	POOLER, { OPT_NO_POOLER, "no-pooler", NULL, "remove the pooler; its clients lose their connections" },
 };
 static const struct form database_set_forms[] = {
-	{ "", "sSuapGPKE52", "sSuapGPKE", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
+	{ "", "sSuapGPKEO52", "sSuapGPKEO", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
+	{ "N", "5", NULL, PRIVILEGE_CHANGE, "remove the pooler", cluster_database_remove_pooler, NULL, DATABASE },
 };
 static const struct option_info database_switch_options[] = {
 	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: a ready replica with the least lag)" },

@@ -35,6 +35,35 @@ const struct engine_profile *database_engine(const struct database_view *db)
 	return engine_of_type(db->config->type) ?: engines[0];
 }
 
+/* Addresses and storage stop at once.  An application may wait for its clients, and they for the primary. */
+static bool is_guest(const struct database_view *db, const struct resource_config *resource)
+{
+	static const char *const quick[] = { "SUNW.LogicalHostname",	 "SUNW.SharedAddress",
+					     "SUNW.HAStorage",		 "SUNW.HAStoragePlus",
+					     "PARHELION.public_network", "PARHELION.health_check" };
+	_cleanup_free_ char *type = xstrndup(resource->type, strcspn(resource->type, ":"));
+
+	return resource != db->role_config && resource->enabled && !IS_ONE_OF(type, quick);
+}
+
+char *database_describe_guests(const struct database_view *db)
+{
+	const char *group = db->role_config->group;
+	_cleanup_(buf_done) struct buf names = { 0 };
+
+	FOR_ALL(resource, database_group_config(db, group)->resources)
+		if (is_guest(db, resource))
+			buf_printf(&names, "%s%s (up to %s s)", names.len ? ", " : "", resource->name,
+				   stored_property(resource, "Stop_timeout"));
+	if (!names.len)
+		return NULL;
+	return xasprintf("each switch of database %s waits for the stop of %s in %s; a server that waits for "
+			 "its clients "
+			 "needs a group of its own%s",
+			 db->config->name, names.s, group,
+			 database_engine(db)->lacks.pooler ? "" : ", which --pooler makes for PgBouncer");
+}
+
 int database_read(const struct cmdline *line, const char *verb, struct objects *objects,
 		  struct database_view *ret)
 {
@@ -133,7 +162,7 @@ int database_check_service_removal(const struct cmdline *line, const struct obje
 	FOR_ALL(rs, resources) {
 		if (!database_find(objects, rs->name, &db) ||
 		    !(streq(group, db.role_config->group) || streq(group, rs->group) ||
-		      streq(group, database_readers_group(&db))))
+		      streq(group, database_readers_group(&db)) || streq(group, database_pooler(&db)->group)))
 			continue;
 		why = xasprintf("it is %sa replicated database; use: cluster database remove %s",
 				streq(service, rs->name) ? "" : "a part of ", rs->name);

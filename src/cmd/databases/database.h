@@ -36,6 +36,8 @@ int database_check_resource_removal(const struct cmdline *line, const struct obj
 				    const struct strlist *names);
 int database_check_service_removal(const struct cmdline *line, const struct objects *objects,
 				   const char *service, const char *group);
+/* A sentence about the applications in the group of the primary; NULL: there is none.  Caller frees. */
+char *database_describe_guests(const struct database_view *db);
 const struct engine_profile *database_engine(const struct database_view *db);
 /* Refuses unless a database of this engine can have a peer in this cluster. */
 int database_need_peers(const struct cmdline *line, const struct objects *objects,

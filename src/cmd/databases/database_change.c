@@ -9,6 +9,7 @@
 #include "cmd/common/view.h"
 #include "cmd/databases/backup.h"
 #include "cmd/databases/operation.h"
+#include "cmd/databases/pooler.h"
 #include "cmd/groups/steps.h"
 #include "databases/engines/postgresql/hba.h"
 
@@ -67,6 +68,7 @@ int cluster_database_set(const struct cmdline *line)
 	struct database_view db;
 	int code, r = database_read(line, "change", &objects, &db);
 
+	r = r ?: pooler_check(line, &objects, database_engine(&db));
 	r = r ?: database_settings(line, &objects, db.config, &settings, &files);
 	r = r ?: backup_prepare_set(line, &objects, &backup_key);
 	r = r ?: database_access(line, database_engine(&db), &access);
@@ -84,13 +86,14 @@ int cluster_database_set(const struct cmdline *line)
 		step_property(&words, "Backup_key_file", backup_key);
 	if (access)
 		step_property(&words, "Access_rules", access);
+	pooler_add_property(line, &words);
 	FOR_ALL(property, line->values['p']) {
 		strlist_add(&words, "-p");
 		strlist_add(&words, property);
 	}
 	strlist_add(&words, db.config->name);
-	code = steps_end(line, step_run(line, &words));
-	return code || cmdline_has(line, OPT_ONLY_PRINT) ? code : await_configured(line, &objects);
+	code = steps_end(line, step_run(line, &words) ?: pooler_add(line, &objects, &db));
+	return code || cmdline_has(line, OPT_ONLY_PRINT) ? code : await_configured(line, &objects) ?: pooler_await(line);
 }
 
 /* ---- switch and restart ---- */
@@ -109,7 +112,7 @@ static const char *best_replica(const struct database_view *db)
 static int switch_to(const struct cmdline *line, const struct database_view *db, const char *node)
 {
 	_cleanup_free_ char *what = xasprintf("switch database %s", db->config->name), *why = NULL,
-			    *command = NULL;
+			    *command = NULL, *guests = database_describe_guests(db);
 	const struct instance_report next = database_report(db, node),
 				     primary = database_report(db, db->primary);
 	bool force = cmdline_has(line, OPT_UNFIT);
@@ -129,6 +132,8 @@ static int switch_to(const struct cmdline *line, const struct database_view *db,
 	if (*primary.left_behind)
 		command_note(line, "Warning: by a switch, database %s would lose %s", db->config->name,
 			     primary.left_behind);
+	if (guests)
+		command_note(line, "Warning: %s", guests);
 	command = xasprintf("clresourcegroup switch%s -n %s", force ? " --force" : "", node);
 	code = step_on(line, command, db->role_config->group);
 	return code ? EXIT_NUMBER + code : EXIT_OK;

@@ -9,6 +9,7 @@
 #include "cmd/common/view.h"
 #include "cmd/databases/backup.h"
 #include "cmd/databases/operation.h"
+#include "cmd/databases/pooler.h"
 #include "observe/events/databases.h"
 
 static int read_forecast(const struct cmdline *line, const struct objects *objects,
@@ -83,6 +84,7 @@ static void print_database(const struct objects *objects, const struct database_
 	enum peer_link follower = database_report(db, db->primary).follower;
 	struct cl_table table = { columns, ARRAY_SIZE(columns) };
 	_cleanup_json_ json_t *upgrade = database_upgrade_json(db);
+	_cleanup_free_ char *guests = database_describe_guests(db);
 
 	cl_title(title);
 	FOR_ALL(on, db->instances->nodes) {
@@ -103,6 +105,8 @@ static void print_database(const struct objects *objects, const struct database_
 		(void)puts(follower == PEER_STREAMING
 				   ? "Another cluster follows it."
 				   : "It admits another cluster, but none follows it now.");
+	if (guests)
+		(void)printf("Warning: %s.\n", guests);
 	database_print_tls(db);
 	database_print_slot_summary(db);
 	if (upgrade)
@@ -110,16 +114,20 @@ static void print_database(const struct objects *objects, const struct database_
 	operation_print_status(db);
 	backup_print_status(db);
 	database_print_connection_strings(objects, db);
+	pooler_print_status(db);
 }
 
 static json_t *database_json(const struct objects *objects, const struct database_view *db, json_t *forecast)
 {
-	return ju_pack("{ss,ss,ss,ss?,sb,sO?,so,sO,so,sO*}", "name", db->config->name, "type",
+	json_t *strings = database_connection_strings(objects, db);
+
+	pooler_add_connection_strings(db, strings);
+	return ju_pack("{ss,ss,ss,ss?,sb,sO?,so,sO,so,sO*,so*}", "name", db->config->name, "type",
 		       db->config->type, "durability", resource_prop(db->config, "Durability")->value,
 		       "primary", db->primary, "follows", database_follows(db), "election",
 		       db->role->election.json, "instances", LIST_JSON(db->instances->nodes), "forecast",
-		       forecast, "connect", database_connection_strings(objects, db), "operation",
-		       database_operation(db)->json);
+		       forecast, "connect", strings, "operation", database_operation(db)->json, "pooler",
+		       pooler_json(db));
 }
 
 int cluster_database_status(const struct cmdline *line)

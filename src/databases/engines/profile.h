@@ -16,7 +16,8 @@ struct engine_profile {
 
 	/* Each is NULL if the engine has the feature, or else what a user is told. */
 	struct {
-		const char *access_rules, *peer, *upgrade, *slots, *fractions_of_seconds, *several_acks;
+		const char *access_rules, *peer, *upgrade, *slots, *fractions_of_seconds, *several_acks,
+			*pooler;
 	} lacks;
 	bool has_unlogged_tables;
 

@@ -10,7 +10,8 @@
 
 #define REPLICATION_USER "parhelion"
 #define PEER_USER	 "parhelion_peer" /* between two clusters */
-#define DERIVED_BYTES	 65		  /* 64 hexadecimal digits */
+#define LOG_DIR		 "/var/cluster/logs"
+#define DERIVED_BYTES	 65 /* 64 hexadecimal digits */
 
 struct peer {
 	/* These two change only while the server is neither promoted nor follows anybody. */
@@ -167,9 +168,10 @@ void instance_load_level(struct instance *in);
 /* The upgrade from 0.2.0 is not committed, so stored input means what it meant to that release. */
 bool instance_is_at_level_2(const struct instance *in);
 int instance_load_nodes(struct instance *in, struct err *err);
-uint32_t instance_node(const struct instance *in, const char *name);  /* 0: unknown */
-char *instance_host(const struct instance *in, uint32_t node);	      /* for replication; caller frees */
-char *instance_common_host(const struct instance *in, uint32_t node); /* the same from all nodes */
+uint32_t instance_node(const struct instance *in, const char *name);   /* 0: unknown */
+char *instance_host(const struct instance *in, uint32_t node);	       /* for replication; caller frees */
+char *instance_common_host(const struct instance *in, uint32_t node);  /* the same from all nodes */
+char *instance_private_host(const struct instance *in, uint32_t node); /* its per-node address; NULL: none */
 /* Writes a file of run_dir that only the user of the database can read.  1: its text is new. */
 int instance_write(const struct instance *in, const char *name, const char *text, struct err *err);
 

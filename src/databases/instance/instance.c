@@ -19,7 +19,6 @@
 #include "databases/instance/dirs.h"
 #include "network/net/private.h"
 
-#define LOG_DIR	   "/var/cluster/logs"
 #define OUTPUT_MAX 65536
 
 /* Every node has the key of the cluster, so these secrets need no file and no transfer. */
@@ -136,12 +135,10 @@ uint32_t instance_node(const struct instance *in, const char *name)
 }
 
 /* The private name is not in the name service of every node, so it is looked up here. */
-static char *find_host(const struct instance *in, uint32_t node, bool pairwise)
+static char *find_private(const struct instance *in, uint32_t node, bool pairwise)
 {
-	char *host = xstrdup(in->names[node]);
+	char *host = NULL;
 
-	if (node == PEER || !strieq(method_str(in->m, "Network", ""), "INTERCONNECT"))
-		return host;
 	FOR_LINES(line, PRIVATE_HOSTS) {
 		const char *name = strchr(line, ' ');
 
@@ -153,6 +150,18 @@ static char *find_host(const struct instance *in, uint32_t node, bool pairwise)
 			break;
 	}
 	return host;
+}
+
+static char *find_host(const struct instance *in, uint32_t node, bool pairwise)
+{
+	bool is_private = node != PEER && strieq(method_str(in->m, "Network", ""), "INTERCONNECT");
+
+	return (is_private ? find_private(in, node, pairwise) : NULL) ?: xstrdup(in->names[node]);
+}
+
+char *instance_private_host(const struct instance *in, uint32_t node)
+{
+	return in->private_names[node] ? find_private(in, node, false) : NULL;
 }
 
 char *instance_host(const struct instance *in, uint32_t node)

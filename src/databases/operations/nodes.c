@@ -134,10 +134,8 @@ static enum step_result move_primary(struct runner *r)
 	return result;
 }
 
-static enum step_result move_readers(struct runner *r)
+static enum step_result move_group(struct runner *r, const char *group)
 {
-	const char *group = database_readers_group(&r->db);
-
 	FOR_ALL(on, r->db.instances->nodes)
 		if (group_is_on(r, group, r->facts->node) && !streq(on->node, r->facts->node) &&
 		    instance_is_online(&r->db, on->node))
@@ -150,7 +148,8 @@ static enum step_result vacate(struct runner *r)
 {
 	enum step_result result = await_primary(r) ?: await_other_replica(r);
 
-	result = result ?: move_primary(r) ?: move_readers(r);
+	result = result ?: move_primary(r) ?: move_group(r, database_readers_group(&r->db));
+	result = result ?: move_group(r, database_pooler(&r->db)->group);
 	result = result ?: group_set_online(r, r->db.config->group, r->facts->node, false);
 	return result ?: runner_await(r, !database_is_in_record(&r->db, r->facts->node));
 }
@@ -169,7 +168,7 @@ static enum step_result leave_groups(struct runner *r)
 	const char *instances = r->db.config->group;
 	enum step_result result = r->scene->only_prints ? STEP_DONE : vacate(r);
 
-	result = result ?: leave_group(r, r->db.role_config->group);
+	result = result ?: leave_group(r, r->db.role_config->group) ?: leave_group(r, database_pooler(&r->db)->group);
 	result = result ?: remove_items(r, instances, "Load_balancing_weights") ?: leave_group(r, instances);
 	return result ?: count_instances(r, false) ?: leave_group(r, database_readers_group(&r->db));
 }
@@ -212,7 +211,8 @@ static enum step_result remove_new_instance(struct runner *r)
 static enum step_result join_role(struct runner *r)
 {
 	const char *node = r->facts->node;
-	enum step_result result = join_group(r, r->db.role_config->group);
+	enum step_result result =
+		join_group(r, r->db.role_config->group) ?: join_group(r, database_pooler(&r->db)->group);
 
 	if (runner_lasts(r, "record", !result, ABSENCE_MS))
 		runner_note(r, "Commits do not wait for %s now; see cluster database status", node);

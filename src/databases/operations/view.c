@@ -57,6 +57,15 @@ const char *database_readers_group(const struct database_view *db)
 	return find_config(db->cluster_config, database_value(db, "Network_resources_used"))->group;
 }
 
+const struct resource_config *database_pooler(const struct database_view *db)
+{
+	const struct resource_config *pooler = find_config(db->cluster_config, database_value(db, "Pooler"));
+
+	return streq(stored_property(pooler, "Instances"), db->config->name) && pooler != db->role_config
+		       ? pooler
+		       : &no_resource_config;
+}
+
 bool database_follows(const struct database_view *db)
 {
 	return strieq(database_value(db, "Follows"), "TRUE");

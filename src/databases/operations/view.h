@@ -22,7 +22,8 @@ const char *stored_property(const struct resource_config *resource, const char *
 const char *database_value(const struct database_view *db, const char *property);
 const struct group_config *database_group_config(const struct database_view *db, const char *group);
 const struct group_status *database_group(const struct database_view *db, const char *group);
-const char *database_readers_group(const struct database_view *db); /* "": none */
+const char *database_readers_group(const struct database_view *db);	       /* "": none */
+const struct resource_config *database_pooler(const struct database_view *db); /* or an empty record */
 bool database_follows(const struct database_view *db);
 bool database_always_waits(const struct database_view *db); /* commits, for a replica */
 struct major_upgrade database_upgrade(const struct database_view *db);

@@ -19,3 +19,5 @@ test('event_status', executable('test_event_status', 'test_event_status.c', repl
   dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
 test('conf_file', executable('test_conf_file', 'test_conf_file.c', replicas_conf_file,
   dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
+test('pooler_rules', executable('test_pooler_rules', 'test_pooler_rules.c', replicas_pooler_rules,
+  dependencies: [engine_profiles_dep, cmocka]), suite: ['unit', 'replicas'])

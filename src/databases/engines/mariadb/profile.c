@@ -47,6 +47,7 @@ const struct engine_profile mariadb_profile = {
 	.lacks.peer = "only PostgreSQL can follow a server outside the cluster",
 	.lacks.upgrade = "this command upgrades only PostgreSQL; for MariaDB, make a new database with the "
 			 "new version, and load a dump into it",
+	.lacks.pooler = "the pooler is PgBouncer, which is only for PostgreSQL; leave out --pooler",
 	.lacks.slots = "MariaDB has none; a consumer of its binary log keeps its place as a GTID",
 	.lacks.fractions_of_seconds = "The binlog has whole seconds, so the time is rounded down",
 	.lacks.several_acks = "A MariaDB commit waits for one replica at most.  ",

@@ -11,9 +11,10 @@
 #include "base/log.h"
 #include "databases/engines/postgresql/hba.h"
 #include "databases/engines/postgresql/peer.h"
+#include "databases/engines/postgresql/pooler.h"
 #include "databases/engines/postgresql/rules.h"
 
-#define OWN_LINES (5 + PEER_HBA_LINES)
+#define OWN_LINES (6 + PEER_HBA_LINES)
 #define RETRY_MS  30000 /* a rule may be refused only because a host name does not resolve now */
 
 /* Each text has rules of the user; NULL: none.  They outlast a server. */
@@ -91,13 +92,14 @@ static char *with_clients(const struct instance *in, const char *rules)
 static int write_file(const struct instance *in, const char *rules, struct err *err)
 {
 	_cleanup_free_ char *theirs = with_clients(in, rules), *of_peer = peer_access_rules(in);
+	_cleanup_free_ char *of_pooler = rules ? pooler_server_rule(in) : NULL;
 	_cleanup_free_ char *text =
 		xasprintf("# Written by the cluster.  To change the rules: cluster database set --access\n"
 			  "local postgres \"%s\" peer\n"
 			  "%s replication,postgres " REPLICATION_USER " all scram-sha-256\n"
 			  "local all " REPLICATION_USER " reject\n"
-			  "host all,replication " REPLICATION_USER " all reject\n%s%s",
-			  in->user, pg_tls_rule_type(in), of_peer, theirs);
+			  "host all,replication " REPLICATION_USER " all reject\n%s%s\n%s",
+			  in->user, pg_tls_rule_type(in), of_peer, of_pooler ?: "# No pooler.", theirs);
 
 	return instance_write(in, "pg_hba.conf", text, err);
 }
@@ -165,9 +167,8 @@ static int take_wanted(struct instance *in, bool *ret_tried, struct err *err)
 	return r;
 }
 
-static void set_digest(const struct instance *in, struct findings *ret)
+static void set_digest(const struct instance *in, const char *text, struct findings *ret)
 {
-	_cleanup_free_ char *text = with_clients(in, known.in_force);
 	uint8_t digest[(sizeof ret->access - 1) / 2];
 	struct sha256_ctx sha;
 
@@ -184,13 +185,14 @@ void pg_check_access(struct instance *in, struct findings *ret)
 	struct err err = { 0 }, unwritten = { 0 };
 	bool tried;
 	int r = take_wanted(in, &tried, &err), written = write_file(in, known.in_force, &unwritten);
+	_cleanup_free_ char *in_force = with_clients(in, known.in_force);
 
 	if (written > 0 || (written == 0 && tried))
 		(void)kill(in->server, SIGHUP);
-	if (written < 0)
+	if (written < 0 || pooler_offer_rules(in, in_force, &unwritten) < 0)
 		finding_add(ret->problem, "%s", unwritten.text);
 	else if (r < 0 && r != -EINTR)
 		finding_add(ret->problem, "%s until the access rules are corrected: %s",
 			    known.in_force ? "the last good rules stay" : "no client can log in", err.text);
-	set_digest(in, ret);
+	set_digest(in, in_force, ret);
 }

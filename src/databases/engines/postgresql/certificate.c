@@ -47,13 +47,22 @@ static int certificate_make(char **ret_pem, struct err *err)
 	return 0;
 }
 
+int pg_own_certificate(const struct instance *in, char **ret_path, struct err *err)
+{
+	_cleanup_free_ char *pem = NULL;
+
+	*ret_path = xasprintf("%s/" CERTIFICATE, in->run_dir);
+	if (access(*ret_path, F_OK) == 0)
+		return 0;
+	return certificate_make(&pem, err) ?: MIN(instance_write(in, CERTIFICATE, pem, err), 0);
+}
+
 int pg_add_own_certificate(const struct instance *in, struct buf *text, struct err *err)
 {
-	_cleanup_free_ char *path = xasprintf("%s/" CERTIFICATE, in->run_dir), *pem = NULL;
+	_cleanup_free_ char *path = NULL;
+	int r = pg_own_certificate(in, &path, err);
 
 	pg_add_line(text, "ssl_cert_file", path);
 	pg_add_line(text, "ssl_key_file", path);
-	if (access(path, F_OK) == 0)
-		return 0;
-	return certificate_make(&pem, err) ?: MIN(instance_write(in, CERTIFICATE, pem, err), 0);
+	return r;
 }

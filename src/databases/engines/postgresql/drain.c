@@ -3,7 +3,7 @@
 #include <sys/stat.h>
 
 #include "base/clock.h"
-#include "databases/engines/postgresql/pg.h"
+#include "databases/engines/postgresql/pooler.h"
 
 #define CHECKPOINT_MS 300000
 #define MARK	      "drained" /* a file that is as old as the last checkpoint of a drain */
@@ -25,8 +25,11 @@ bool pg_prepare_stop(struct instance *in, int64_t end_ms)
 	bool is_fresh = lstat(mark, &st) == 0 && realtime_ms() - st.st_mtime * 1000 < FRESH_MS;
 
 	(void)unlink(mark);
-	if (!is_fresh)
+	if (is_fresh)
+		(void)pg_connect_own(in, &pg.own, NULL);
+	else
 		(void)checkpoint(in, end_ms - monotonic_ms(), NULL);
+	pooler_await_pause(in, end_ms);
 	return false;
 }
 
@@ -42,10 +45,12 @@ static int prepare(struct instance *in, bool primary, int64_t young_ms, struct e
 }
 
 /* A session is idle before it has sent its last answer, so it must also wait for its client.  The consumers
- * of slots are no client backends; the stop ends them in its own order. */
+ * of slots are no client backends; the stop ends them in its own order.  The pooler closes its sessions
+ * by itself, when it pauses. */
 static int end_idle(struct instance *in, int64_t young_ms, int64_t busy_ms, struct sessions *ret,
 		    struct err *err)
 {
+	_cleanup_free_ char *pool = pooler_network(in);
 	_cleanup_free_ char *sql = xasprintf(
 		"select count(*), count(*) filter (where client and young),"
 		" count(*) filter (where client and not young and case when state = 'idle' and"
@@ -53,9 +58,10 @@ static int end_idle(struct instance *in, int64_t young_ms, int64_t busy_ms, stru
 		"now()) <="
 		" now() - interval '%" PRId64 " ms' end)"
 		" from (select *, backend_type = 'client backend' and usename not in ('" REPLICATION_USER
-		"', '" PEER_USER "') as client, backend_start > now() - interval '%" PRId64 " ms' as young"
+		"', '" PEER_USER "') and not client_addr <<= '%s'"
+		" as client, backend_start > now() - interval '%" PRId64 " ms' as young"
 		" from pg_stat_activity where client_port > 0) as sessions",
-		busy_ms, young_ms);
+		busy_ms, pool ?: "0.0.0.0/32", young_ms);
 	_cleanup_rows_ PGresult *rows = NULL;
 	int r = pg_ask(in, sql, &rows, err);
 

@@ -1,6 +1,7 @@
-/* PARHELION.postgresql_replica. */
+/* PARHELION.postgresql_replica and PARHELION.pooler. */
 #include "databases/engines/postgresql/peer.h"
 #include "databases/engines/postgresql/pgbackrest.h"
+#include "databases/engines/postgresql/pooler.h"
 
 struct pg pg;
 
@@ -46,5 +47,7 @@ int main(int argc, char **argv)
 		.end_sessions = pg_end_sessions,
 	};
 
+	if (text_after(basename(argv[0]), "pooler_"))
+		return pooler_main(argc, argv);
 	return replica_main(&postgresql, argc, argv);
 }

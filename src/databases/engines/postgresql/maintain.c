@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "databases/engines/postgresql/peer.h"
+#include "databases/engines/postgresql/pooler.h"
 
 /* ---- the user for replication ---- */
 
@@ -95,6 +96,7 @@ int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct 
 	pg_check_access(in, ret);
 	pg_check_unused(in, ret);
 	r = primary ? check_user(in, ret, err) ?: pg_check_subscriptions(in, ret, err) : 0;
+	r = r ?: primary ? pooler_maintain(in, ret, err) : 0;
 	r = r ?: peer_maintain(in, primary, ret, err);
 	r = r ?: check_commits(in, ret, err) ?: pg_maintain_tls(in, ret, err);
 	if (!primary)

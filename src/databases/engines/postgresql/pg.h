@@ -126,6 +126,8 @@ const char *pg_tls_options(const struct instance *in, enum tls_state state); /* 
 const char *pg_tls_rule_type(const struct instance *in);		     /* in pg_hba.conf */
 bool pg_line_ends_tls(const struct instance *in, const char *line);	     /* of postgresql.auto.conf */
 int pg_add_tls_settings(const struct instance *in, struct buf *text, struct err *err);
+/* Makes a file with a certificate and its key, unless it exists.  *ret_path is always set; caller frees. */
+int pg_own_certificate(const struct instance *in, char **ret_path, struct err *err);
 int pg_add_own_certificate(const struct instance *in, struct buf *text, struct err *err);
 int pg_validate_tls(const struct instance *in, struct err *err);
 int pg_maintain_tls(struct instance *in, struct findings *ret, struct err *err);
