@@ -47,6 +47,9 @@ online. It names those that do not start. Groups that others have changed meanwh
 *--exact* does not change nodes, addresses of the interconnect, votes, the level, or where groups run. It refuses a file with other nodes or addresses.
 Passwords stay as they are. A file without the table infrastructure changes only types, groups and resources. XML must be an export of the whole
 cluster; that of *clresourcegroup export* or *cluster export -t* is refused.
+
+*--exact* ends no maintenance: a node stays on standby, a group suspended, and a device group or a quorum device disabled. A note names each one, and the
+command that ends it. A file that was exported during maintenance begins it again.
 @more create@
 With *--nodes*, run the command once, on one of the machines or on another one with the same release. It logs in to each other machine by *ssh*(1), with
 your keys and your configuration; a user other than root needs *sudo*(8) without a password there. If you run the command by sudo, it logs in with your own

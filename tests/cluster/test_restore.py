@@ -1,4 +1,4 @@
-"""A backup restores, and "cluster apply --exact" undoes any change."""
+"""A backup restores, and "cluster apply --exact" undoes any change but maintenance."""
 
 import json
 import re
@@ -106,13 +106,12 @@ DRIFTS = {
     "not tunable": ["clrs delete -F fixed", "clrs create -g fixed-rg -t ACME.fixed -p Resting=b fixed"],
     "tunable when disabled": ["clrs disable user", "clrs disable fixed", "clrs set -p Resting=c fixed",
                               "clrs enable fixed", "clrs enable user"],
-    "states": ["clrg resume paused-rg", "clrg suspend app-rg", "clrs enable spare", "clrs disable web",
+    "states": ["clrg resume paused-rg", "clrs enable spare", "clrs disable web",
                "clrg online -M idle-rg", "clrg set -p RG_system=FALSE system-rg",
                "clrg set -p RG_description=x -p RG_system=TRUE system-rg",
                "clrt set -p RT_system=TRUE ACME.app"],
     "another group": ["clrs delete spare", "clrs create -g web-rg -t ACME.app spare"],
-    "disks": ["cldevice set -p default_fencing=nofencing d1", "cldevice unmonitor -n node1 d2",
-              "clquorum disable qd"],
+    "disks": ["cldevice set -p default_fencing=nofencing d1", "cldevice unmonitor -n node1 d2"],
 }
 QUICK = ("properties", "more objects", "not tunable")
 
@@ -134,6 +133,24 @@ def test_exact_undoes(whole, drift, form):
     for group in ("web-rg", "fixed-rg"):
         whole.wait_online(group)
     run(whole, "clnode fence-test +")
+
+
+MAINTENANCE = {"clnode standby node2": "clnode unstandby node2", "clrg suspend app-rg": "clrg resume app-rg",
+               "clquorum disable qd": "clquorum enable qd", "cldg disable files": "cldg enable files"}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("form", ["text", "xml"])
+def test_exact_ends_no_maintenance(whole, form):
+    run(whole, "clrg offline global-files-rg", *MAINTENANCE)
+    during = run(whole, "cluster export --text")
+    assert changed(whole, "apply --exact", whole.exports[form]) is False
+    run(whole, "cluster set -p quarantine_deaths=3", "clrs set -p Token_lifetime=5 app")
+    done = send(whole, "apply --exact", whole.exports[form])
+    assert done.returncode == 0 and all(cure in done.stderr for cure in MAINTENANCE.values()), done.stderr
+    assert comparable(run(whole, "cluster export --text")) == comparable(during)
+    run(whole, *MAINTENANCE.values(), "clrg online global-files-rg")
+    assert "stays" not in send(whole, "apply --exact", whole.exports["text"]).stderr
 
 
 def test_exact_moves_a_group_off_a_node_that_it_loses(whole):

@@ -42,6 +42,14 @@ void converge_refuse(struct converge *c, int code, const char *what, const char 
 		converge_failed(c, command_failed(c->line, (enum command_exit)code, what, reason), what);
 }
 
+/* Programs apply the same file again and again, and do not know who works on a machine at that moment. */
+bool converge_keeps(const struct converge *c, const char *name, const char *state, const char *cure)
+{
+	if (c->keeps_maintenance && c->planning)
+		command_note(c->line, "%s stays %s; to end that, run %s %s", name, state, cure, name);
+	return c->keeps_maintenance;
+}
+
 void converge_refresh(struct converge *c)
 {
 	json_t *now = NULL, *generations = NULL;
@@ -288,7 +296,9 @@ static int await_databases(const struct converge *c, const json_t *before)
 static int converge(const struct cmdline *line, bool exact)
 {
 	_cleanup_(export_file_done) struct export_file file = { 0 };
-	_cleanup_(converge_done) struct converge c = { .line = line, .file = &file, .exact = exact };
+	_cleanup_(converge_done) struct converge c = {
+		.line = line, .file = &file, .exact = exact, .keeps_maintenance = exact
+	};
 	_cleanup_json_ json_t *before = NULL, *tables = NULL;
 	int r = export_file_read(line, &file);
 	bool changed;

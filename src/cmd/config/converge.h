@@ -20,6 +20,7 @@ struct converge {
 	const struct cmdline *line;
 	const struct export_file *file;
 	bool exact; /* removes what the file lacks, and goes back after the first failure; else it goes on */
+	bool keeps_maintenance;	   /* see converge_keeps() */
 	bool planning;		   /* no step is taken */
 	json_t *now, *generations; /* the present tables */
 	json_t *wanted;	      /* the types and groups of the file, written as the cluster would write them */
@@ -54,6 +55,10 @@ void converge_failed(struct converge *c, int code, const char *what);
 /* Prints "Failed to WHAT - REASON", and notes it. */
 void converge_refuse(struct converge *c, int code, const char *what, const char *reason_fmt, ...)
 	_printf_(4, 5);
+
+/* An object is in maintenance, and the file says that it is not.  True: it stays so, and the user is told.
+ * state: "on standby"; cure: the command that ends it, without the name. */
+bool converge_keeps(const struct converge *c, const char *name, const char *state, const char *cure);
 
 /* converge_cluster.c */
 void converge_nodes(struct converge *c);

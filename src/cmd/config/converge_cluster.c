@@ -143,6 +143,16 @@ static void put_settings(const struct converge *c, json_t *goal, const char *pre
 		ju_set_strf(goal, json_string_value(v), "%s%s", prefix, key);
 }
 
+static void keep_standby(const struct converge *c, unsigned id, json_t *wanted)
+{
+	const json_t *now = present_cluster(c);
+	const char *standby = infra_node(now, id, NODE_STANDBY);
+
+	if (*standby && !streq(standby, ju_str(wanted, "properties.standby", "")) &&
+	    converge_keeps(c, infra_node(now, id, NODE_NAME), "on standby", "clnode unstandby"))
+		ju_set_str(wanted, "properties.standby", standby);
+}
+
 static void put_node(const struct converge *c, json_t *goal, unsigned was, unsigned is)
 {
 	_cleanup_json_ json_t *wanted = selected(infra_below_node(file_cluster(c), was, ""), is_node_setting);
@@ -153,6 +163,7 @@ static void put_node(const struct converge *c, json_t *goal, unsigned was, unsig
 
 	if (streq(ju_str(wanted, "properties.private_hostname", old), old))
 		ju_set_str(wanted, "properties.private_hostname", dflt);
+	keep_standby(c, is, wanted);
 	put_settings(c, goal, prefix, wanted, now);
 }
 

@@ -138,10 +138,10 @@ static void put_device(struct converge *c, unsigned id)
 		     "set the site of quorum device", name);
 	if (streq(state, is ? infra_device(present_cluster(c), is, DEVICE_STATE) : "enabled"))
 		return;
-	if (streq(state, "enabled"))
-		named_step(c, "quorum_enable", "enable quorum device", name);
-	else
+	if (!streq(state, "enabled"))
 		named_step(c, "quorum_disable", "disable quorum device", name);
+	else if (!converge_keeps(c, name, "in maintenance", "clquorum enable"))
+		named_step(c, "quorum_enable", "enable quorum device", name);
 }
 
 static void set_install_mode(struct converge *c, bool enabled)

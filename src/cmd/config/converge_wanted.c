@@ -6,6 +6,7 @@
 #include "base/infrastructure.h"
 #include "cmd/config/converge.h"
 #include "cmd/groups/rtr_file.h"
+#include "core/rgm/rgm.h"
 
 struct rewrite {
 	struct converge *c;
@@ -187,13 +188,31 @@ static int rewrite_resource(struct rewrite *w, const char *rs)
 	return compare_properties(w, rs, rt);
 }
 
+static bool is_suspended(const json_t *group)
+{
+	return streq(group_setting(group, SUSPEND_PROPERTY), "TRUE");
+}
+
+/* A device group in maintenance is unmanaged, and its resource is disabled. */
+static void keep_maintenance(struct rewrite *w, const char *name, const struct strlist *resources)
+{
+	if (is_suspended(w->present) && !is_suspended(w->to) &&
+	    converge_keeps(w->c, name, "suspended", "clrg resume"))
+		ju_set_str(w->to, "rg.prop." SUSPEND_PROPERTY, "TRUE");
+	if (!group_has_type(w->present, DEVICE_GROUP_TYPE) || rgm_table_is_managed(w->present) ||
+	    !rgm_table_is_managed(w->to) || !converge_keeps(w->c, name, "in maintenance", "cldg enable"))
+		return;
+	ju_set_str(w->to, "rg.managed", "FALSE");
+	for (size_t i = 0; i < resources->n; i++)
+		keys_replace(w->to, w->present, "rs.%s.enabled", resources->v[i]);
+}
+
 static int rewrite_group(struct rewrite *w, const char *name)
 {
 	_cleanup_(strlist_done) struct strlist resources = { 0 };
 	const char *key;
 	json_t *v;
 
-	(void)name;
 	ju_set_str(w->to, "rg.managed", ju_str(w->from, "rg.managed", "FALSE"));
 	json_object_foreach((json_t *)w->from, key, v) {
 		const char *rs = text_after(key, "rs."), *property = text_after(key, "rg.prop.");
@@ -207,6 +226,7 @@ static int rewrite_group(struct rewrite *w, const char *name)
 	for (size_t i = 0; i < resources.n; i++)
 		if (rewrite_resource(w, resources.v[i]) < 0)
 			return -EINVAL;
+	keep_maintenance(w, name, &resources);
 	return 0;
 }
 
