@@ -22,7 +22,7 @@ While the group of a method is frozen, its time limit stands still, for at most 
 
 pmfd tracks all descendants of a process, even if they detach themselves or move to another cgroup.
 
-On a machine with systemd, methods and monitored commands get *XDG_SESSION_CLASS=none*. So *su*(1), *runuser -l* and *sudo -i* open no login session, and their
+On a machine with systemd, methods, monitored commands and OCF agents get *XDG_SESSION_CLASS=none*. So *su*(1), *runuser -l* and *sudo -i* open no login session, and their
 processes stay in the cgroup of pmfd. They have no *XDG_RUNTIME_DIR*. pam_systemd may log "Failed to create session" each time; that is harmless.
 
 pmfd registers with *failfastd*(1m), so the node panics when pmfd dies. pmfd panics the node itself when failfastd dies or hangs. On a node that is not in

@@ -68,6 +68,19 @@ def test_metadata_and_environment(cluster):
     assert "text has no default" in refused(cluster, "clrs create -g env-rg -t OCF.test.scripted other")
 
 
+@pytest.mark.long
+def test_su_in_an_agent_opens_no_login_session(cluster):
+    do(cluster, "mkdir -p /run/systemd/system")
+    try:
+        online(cluster, "su", group="-n node1")
+        wait_status(cluster, "su", "Service is online")
+        do(cluster, "clrg offline su-rg")
+    finally:
+        do(cluster, "rmdir /run/systemd/system")
+    for action in ("start", "monitor", "stop"):
+        assert environment(cluster, "su", action).get("XDG_SESSION_CLASS") == "none", action
+
+
 def test_wrong_names_and_agents(cluster):
     write(cluster, f"{AGENTS}/garbage", "#!/bin/sh\necho '<a'\n", ["node1"])
     for name, text in (("ocf:test:none", "there is no program"), ("ocf:test", "ocf:PROVIDER:AGENT"), ("ocf:test:../x", "ocf:PROVIDER:AGENT"),

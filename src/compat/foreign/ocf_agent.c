@@ -68,6 +68,8 @@ int ocf_agent_init(struct ocf_agent *agent, const char *type, struct err *err)
 				xasprintf(OCF_ROOT "/resource.d/%s/%s", agent->provider, agent->name);
 	for (size_t i = 0; i < ARRAY_SIZE(env); i++)
 		strlist_add(&agent->env, env[i]);
+	if (getenv("XDG_SESSION_CLASS"))        /* pmfd sets it, so that su opens no login session */
+		ocf_agent_set(agent, "XDG_SESSION_CLASS", getenv("XDG_SESSION_CLASS"));
 	strlist_take(&agent->env, xasprintf("OCF_RESOURCE_PROVIDER=%s", agent->provider));
 	strlist_take(&agent->env, xasprintf("OCF_RESOURCE_TYPE=%s", agent->name));
 	return 0;
