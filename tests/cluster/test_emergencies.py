@@ -161,6 +161,18 @@ def test_a_survivor_that_has_not_rebooted(cluster):
     cluster.wait_online(GROUP, on="node1")
 
 
+@pytest.mark.long
+def test_the_replacement_of_a_removed_node_is_in_the_groups_of_all_nodes(cluster):
+    run(cluster, "clrg create all-rg")
+    run(cluster, "clrg create -n node1,node2,node3 named-rg")
+    cluster.lab.crash("node3")
+    wait_for_problem(cluster, "node3 is down")
+    run(cluster, "clnode remove -F node3")
+    assert "all-rg" in run(cluster, "clnode add -e 10.88.1.4,10.88.2.4 node4")
+    for group, nodes in (("all-rg", "node1 node2 node4"), ("named-rg", "node1 node2")):
+        assert run(cluster, f"scha_resourcegroup_get -O NODELIST -G {group}").split() == nodes.split()
+
+
 def test_two_of_three_are_gone_for_good(cluster):
     assert "has its quorum" in refusal(cluster, "cluster force-quorum -y")
     run(cluster, "clrg create -n node3 lonely")

@@ -3,6 +3,7 @@
  * command can be repeated after a failure. */
 #include "base/json.h"
 #include "cmd/common/client.h"
+#include "cmd/config/tables.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/nodes/emergency.h"
 #include "core/ccr/ccr.h"
@@ -10,6 +11,7 @@
 struct removal {
 	const struct cmdline *line;
 	const struct view *view;
+	json_t *tables;
 	struct node_status_list nodes;
 	char *what;
 	bool checks; /* the first round changes nothing */
@@ -64,9 +66,12 @@ static int set_nodelist(const struct removal *r, const char *group, const char *
 							     group, "props", "Nodelist", nodes)));
 }
 
+/* Config lists all nodes for a group without a Nodelist.  Such a group must not get one: it is to have the
+ * machine that replaces this one, too.  So this reads the table. */
 static int leave_group(const struct removal *r, const struct group_config *group)
 {
-	const char *list = ju_str(group->properties, "Nodelist", "");
+	_cleanup_free_ char *table = xasprintf(GROUP_TABLE "%s", group->name);
+	const char *list = group_setting(ju_obj(r->tables, table), "Nodelist");
 	_cleanup_free_ char *rest = others(r, list);
 
 	if (streq(rest, list))
@@ -194,16 +199,19 @@ int clnode_remove_by_force(const struct cmdline *line)
 	_cleanup_free_ char *names = strlist_join(&line->operands, ", ");
 	_cleanup_free_ char *what = xasprintf("remove node %s", names);
 	_cleanup_(view_done) struct view view = { 0 };
+	_cleanup_json_ json_t *generations = NULL;
 	struct removal r = { .line = line, .view = &view, .what = what, .checks = true };
 	int code = view_read(line, false, &view);
 
 	code = code ? code : client_need_current(line, what, view.status);
 	code = code ? code : view_read_config(line, &view);
+	code = code ? code : tables_read(line, &r.tables, &generations);
 	code = code ? code : find_nodes(&r);
 	code = code ? code : all_steps(&r);
 	r.checks = false;
 	client_finish_steps();
 	code = code ? code : all_steps(&r);
 	free(r.nodes.v);
+	json_decref(r.tables);
 	return code;
 }
