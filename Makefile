@@ -274,8 +274,10 @@ sim-long: build
 	@$(BUILD)/tests/sim/sim -n 1000000 -j $(JOBS)
 
 # Each operation of a database gets each fault after each effect, and meets each other operation.  This seed has a database.
+# Then a roll gets a power cut after each effect.
 sim-operations: build
 	@$(BUILD)/tests/sim/sim -n 1 -s 204 -o
+	@$(BUILD)/tests/sim/sim -n 1 -s 62 -r
 
 # The same for the cluster file system: programs on several nodes, the server, a disk that loses power.
 sim-cfs: build

@@ -121,6 +121,20 @@ are unmanaged, and it prints the commands that bring them online. *--dry-run* do
 The archive has the state, the configuration, the history, the journal and the logs of this node. It includes another node if *ssh* logs in there
 without a password, as root or as a user with *sudo*(8) without a password. Under sudo, the user who ran it logs in; if that fails, root does. The command reports which nodes are missing. Passwords and keys are left out, but check the archive before you send it to
 others.
+@more roll@
+Write *--* before the command, and use *sh -c* for a line of the shell. For each node the roll checks the stop as *clnode check-stop* does, puts the node on
+standby, runs the command, reboots the node with *reboot*(8), ends the standby, and waits until all groups serve and all replicas have caught up. Without a
+command and without *--reboot* it only moves the groups, which restarts every service. The node with the fewest groups is first, and groups prefer finished nodes.
+
+The command runs as root in /, with no input and no time limit. Its output is in _/var/cluster/roll/output_ on that node, which only root can read. It must exit
+with 0, and must not reboot the node or stop the cluster software. Every user can read its words. A roll runs it at most once on a node.
+
+The roll is an operation with the name *cluster.roll*, and goes on without this command; see *operation wait*. It needs root or the group cluster-admin, and level 4.
+It stops at the first failure, with the exit code 9, and says how it leaves the node. These are failures, too: a node that is absent for 30 minutes, and a group or a
+replica that stays faulted for 60 s. A standby that an administrator has set stays; if that node is down, it is left out.
+
+Within a day, the same command line does not begin anew. It watches the roll while that is open, and does the rest of one that has stopped. If the roll is done, and
+no command has reported that, it only reports it.
 @more rotate-key@
 Run it on a member. It logs in to the other members as *create* does. They first accept the new key beside the old one, then sign with it, and after five
 seconds refuse the old one. The passwords for the replication of databases, the secrets of DRBD pairs, and the authority and the token of the manager change with it.
@@ -248,11 +262,14 @@ First warns of what the log does not carry, such as the rows of unlogged tables;
 @more operation wait@
 *database create*, *add-node*, *remove-node*, *recopy*, *restart*, *encrypt-replication*, *restore*, *upgrade*, *follow*, *promote* and *handover* begin an operation, which the cluster carries out, and watch it.
 It goes on without them. They and this subcommand have no time limit unless *--deadline* is given. A database has one operation at a time.
+For *roll*, give *cluster.roll* in the place of the database.
 
 This prints the output of the last operation from its beginning, and exits with its code. The output needs root or the group cluster-admin.
 Until an upgrade from 0.3.0 is committed, each command carries out its steps itself; after an interruption, run it again. See /usr/share/doc/parhelion/databases-operations.md.
 @more operation cancel@
 Returns when the operation is undone. After *--force* the database may be down; *database status* says what is left to do.
+
+A roll first finishes the node that it has begun to change. With *--force* it ends at once; its command runs on, and the node stays on standby.
 @more service add@
 Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg with the address and the program, and brings it online.
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can

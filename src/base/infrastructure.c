@@ -43,6 +43,7 @@ static const struct field node_fields[INFRA_NODE_COUNT] = {
 	[NODE_STANDBY]         = { "properties.standby", "" },
 	[NODE_ADDED_BY]        = { "properties.added_by", "" },
 	[NODE_SITE]            = { "properties.site", "" },
+	[NODE_STANDBY_BY]      = { "properties.standby_by", "" },
 };
 static const struct field link_fields[INFRA_LINK_COUNT] = {
 	[LINK_ADAPTER]   = { "name", "" },

@@ -34,7 +34,7 @@ foreach room, names : {
   'install': ['add_machine', 'cluster_create', 'create_nodes', 'difference', 'firewall', 'firewall_check', 'infrastructure', 'join',
     'machine', 'networks', 'probe', 'remote', 'rollout', 'rotate_key', 'scinstall', 'serve'],
   'network': ['cable'],
-  'nodes': ['fence_test', 'force_quorum', 'force_remove', 'node_address', 'node_rename', 'quorum_disk', 'quorum_type'],
+  'nodes': ['fence_test', 'force_quorum', 'force_remove', 'node_address', 'node_rename', 'quorum_disk', 'quorum_type', 'roll'],
   'setup': ['setup_menus', 'setup_values'],
   'status': ['cl_blocks', 'cluster_check', 'cluster_show', 'cluster_watch', 'overview', 'scconf_print'],
   'timeline': ['timeline', 'timeline_interruptions', 'timeline_states', 'timeline_story'],

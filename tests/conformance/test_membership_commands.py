@@ -413,6 +413,8 @@ WRONG = [
     ("clnode clear -F nobody", CL_ENOENT, "there is no object of this name"),
     ("cluster operation wait shop", CL_ENOENT, "no database of this name has had one"),
     ("cluster operation cancel -F shop", CL_ENOENT, "no database of this name has had one"),
+    ("cluster operation wait cluster.roll", CL_ENOENT, "there has been no roll"),
+    ("cluster roll --reboot -- apt-get -y upgrade", CL_ESTATE, "that needs level 4"),
     ("cluster force-quorum -y", CL_ESTATE, "the cluster has its quorum"),
     ("cluster rotate-key -F", CL_ESTATE, "first run scversions -c"),
     ("clnode copy-key -F nobody", CL_ENOENT, "a node is not in the configuration"),

@@ -20,6 +20,7 @@ static struct trial {
 static struct sweep {
 	bool has_pair[DB_COMMANDS][DB_COMMANDS], has_kind[DB_COMMANDS];
 	uint64_t done, undone, pairs, kinds;
+	pid_t trunk;
 	char failure[sizeof w.failure];
 } * sweep;
 
@@ -53,14 +54,19 @@ static void check_data(uint64_t losses, bool is_done)
 		fail("the operation %s is %s, but the database does not show that", kind, state);
 }
 
+void count_operation(bool is_done)
+{
+	*(sweep ? &sweep->done : &w.operations_done) += is_done;
+	*(sweep ? &sweep->undone : &w.operations_undone) += !is_done;
+}
+
 /* False: there is no database that takes commits, as there was none before. */
 static bool check_outcome(uint64_t losses)
 {
 	const struct operation_kind *kind = t.command->kind;
 	bool is_done = streq(seen.operation->state, OPERATION_DONE);
 
-	*(sweep ? &sweep->done : &w.operations_done) += is_done;
-	*(sweep ? &sweep->undone : &w.operations_undone) += !is_done;
+	count_operation(is_done);
 	if (!is_done && !(t.had_mishap && streq(seen.operation->state, OPERATION_UNDONE)))
 		fail("the operation %s has ended as %s in the step %s", kind->name, seen.operation->state,
 		     seen.operation->step);
@@ -82,8 +88,7 @@ static bool check_outcome(uint64_t losses)
 
 /* ---- branches of a sweep ---- */
 
-/* True in the branch.  The caller goes on when that has ended. */
-static bool branch(void)
+bool sweep_branch(void)
 {
 	pid_t pid = w.failure[0] ? 1 : fork();
 	int status = 0;
@@ -96,7 +101,12 @@ static bool branch(void)
 	return false;
 }
 
-static _Noreturn void end_branch(void)
+bool sweep_is_branch(void)
+{
+	return sweep && sweep->trunk != getpid();
+}
+
+_Noreturn void sweep_end_branch(void)
 {
 	memcpy(sweep->failure, w.failure, sizeof w.failure);
 	_exit(w.failure[0] != '\0');
@@ -114,7 +124,7 @@ static void cause(enum mishap mishap)
 static void after_effect(void)
 {
 	for (enum mishap mishap = 0; mishap < MISHAP_COUNT && t.forks; mishap++)
-		if (branch())
+		if (sweep_branch())
 			cause(mishap);
 	if (t.effects == t.first || t.effects == t.second)
 		cause(chance(30) ? POWER_CUT : (enum mishap)rnd_upto(MISHAP_COUNT));
@@ -125,7 +135,7 @@ static void try_replacement(void)
 {
 	const struct db_command *other = t.forks ? db_replacement() : NULL;
 
-	if (!other || !branch())
+	if (!other || !sweep_branch())
 		return;
 	t = (struct trial){ other, t.node, .first = UINT64_MAX, .second = UINT64_MAX, .had_mishap = true };
 	db_end_runner();
@@ -195,43 +205,61 @@ static void sweep_after(size_t last, unsigned depth)
 			nodes[i] = NULL;
 	}
 	for (size_t i = 0; i < DB_COMMANDS; i++) {
-		if (!nodes[i] || !branch())
+		if (!nodes[i] || !sweep_branch())
 			continue;
 		t = (struct trial){ &db_commands[i], nodes[i], .first = UINT64_MAX, .second = UINT64_MAX,
 				    .forks = claim(&sweep->has_kind[i], &sweep->kinds) };
 		if (run_trial() && !t.had_mishap && depth + 1 < SWEEP_DEPTH)
 			sweep_after(i, depth + 1);
-		end_branch();
+		sweep_end_branch();
 	}
 }
 
 static void sweep_all(void)
 {
-	sweep = mmap(NULL, sizeof *sweep, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	assert(sweep != MAP_FAILED);
 	sweep_after(0, 0);
-	w.operations_done = sweep->done;
-	w.operations_undone = sweep->undone;
 	(void)printf("sweep of seed %" PRIu64 ": %" PRIu64 " of %d kinds, %" PRIu64 " pairs\n", w.seed,
 		     sweep->kinds, DB_COMMANDS, sweep->pairs);
+}
+
+void sweep_run(void (*trials)(void))
+{
+	sweep = mmap(NULL, sizeof *sweep, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	assert(sweep != MAP_FAILED);
+	sweep->trunk = getpid();
+	trials();
+	w.operations_done = sweep->done;
+	w.operations_undone = sweep->undone;
 	(void)munmap(TAKE_PTR(sweep), sizeof *sweep);
 }
 
 /* Nobody repairs anything from here on. */
+static void end_repairs(void)
+{
+	db.next_repair = db.restored_major = UINT64_MAX;
+	for (uint32_t id = 1; id <= w.nodes; id++)
+		db.node[id].lags_until = 0; /* an upgrade would rightly go back */
+}
+
+bool db_prepare_roll(void)
+{
+	end_repairs();
+	return !db.peer.server.promoted && !db.is_async &&
+	       database_upgrade(&seen.view).phase == UPGRADE_NONE && db_await(is_whole, 1000);
+}
+
 void try_operations(bool sweeps)
 {
 	bool goes_on;
 
 	if (!has_database() || db.peer.server.promoted || db.is_async || w.stepped || !plug_in_cables())
 		return;
-	db.next_repair = db.restored_major = UINT64_MAX;
-	for (uint32_t id = 1; id <= w.nodes; id++)
-		db.node[id].lags_until = 0; /* an upgrade would rightly go back */
+	end_repairs();
 	db_tools_begin();
 	db_make_peer_follow();
 	goes_on = db_await(is_whole, 1000);
 	if (goes_on && sweeps)
-		sweep_all();
+		sweep_run(sweep_all);
 	for (int i = 0; i < OPERATIONS && goes_on && !sweeps; i++)
 		goes_on = try_at_random();
 	db_runner_done();

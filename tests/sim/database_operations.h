@@ -26,6 +26,8 @@ extern struct db_sight {
 	const struct operation_status *operation;
 } seen;
 
+extern const char *db_record; /* the name of the operation: INSTANCE, or ROLL_RECORD */
+
 bool db_look(void); /* false: there is no president now */
 bool db_await(bool (*holds)(void), uint64_t ms);
 int64_t db_ask(json_t *request); /* its code; SCHA_ERR_RECONF: no answer */
@@ -34,6 +36,20 @@ bool db_take_turn(void (*meanwhile)(void));
 void db_cause(enum mishap mishap);
 void db_end_runner(void);
 void db_runner_done(void);
+
+/* ---- database_operations.c ---- */
+
+void count_operation(bool is_done);
+bool db_prepare_roll(void); /* false: the database is not whole */
+void sweep_run(void (*trials)(void));
+bool sweep_branch(void); /* forks; true in the branch.  The caller goes on when that has ended */
+bool sweep_is_branch(void);
+_Noreturn void sweep_end_branch(void);
+
+/* ---- roll.c ---- */
+
+/* The reply to roll_task or check-stop; NULL: there is none.  Calls meanwhile() once. */
+json_t *roll_answer(const struct operation_effect *effect, void (*meanwhile)(void));
 
 /* ---- database_commands.c: when a kind may begin, and how its result looks ---- */
 

@@ -3,6 +3,7 @@
 #include "scha_err.h"
 
 struct db_sight seen;
+const char *db_record = INSTANCE;
 
 static struct driver {
 	uint32_t host;
@@ -49,15 +50,22 @@ static bool runner_lives(void)
 	return t.host && w.node[t.host].up && w.node[t.host].life == t.life && !w.failure[0];
 }
 
+static bool is_roll(void)
+{
+	return streq(db_record, ROLL_RECORD);
+}
+
 static json_t *with_groups(json_t *head, json_t *(*of)(const struct rgm *rgm, const char *name))
 {
 	const struct rgm *rgm = engine_rgm(w.node[t.host].engine);
 
 	ju_set_new(head, "groups", json_array());
-	if (rg_find(rgm, INSTANCES))
-		ju_push(ju_arr(head, "groups"), of(rgm, INSTANCES));
-	if (rg_find(rgm, ROLES))
-		ju_push(ju_arr(head, "groups"), of(rgm, ROLES));
+	for (size_t i = 0; i < rgm->rg_count; i++) {
+		const char *name = rgm->rgs[i]->name;
+
+		if (is_roll() || streq(name, INSTANCES) || streq(name, ROLES))
+			ju_push(ju_arr(head, "groups"), of(rgm, name));
+	}
 	return head;
 }
 
@@ -75,13 +83,14 @@ bool db_look(void)
 	t.host = id;
 	t.life = w.node[id].life;
 	config = with_groups(json_object(), rgm_group_config);
-	status = with_groups(engine_status_head(w.node[id].engine), rgm_group_status);
+	status = is_roll() ? engine_status(w.node[id].engine)
+			   : with_groups(engine_status_head(w.node[id].engine), rgm_group_status);
 	forget_scene();
-	seen.scene =
-		(struct operation_scene){ INSTANCE, ccr_table(engine_ccr(w.node[id].engine), OPERATION_TABLE),
-					  config_reply_read(config), status_reply_read(status),
-					  (int64_t)w.now };
-	seen.operation = operation_table_get(seen.scene.table, INSTANCE);
+	seen.scene = (struct operation_scene){ db_record,
+					       ccr_table(engine_ccr(w.node[id].engine), OPERATION_TABLE),
+					       config_reply_read(config), status_reply_read(status),
+					       (int64_t)w.now };
+	seen.operation = operation_table_get(seen.scene.table, db_record);
 	(void)database_view_find(seen.scene.config, seen.scene.status, INSTANCE, &seen.view);
 	return true;
 }
@@ -170,7 +179,7 @@ void db_cause(enum mishap mishap)
 	if (!runner_lives())
 		return;
 	trace("mishap %d of the operation", (int)mishap);
-	work = operation_work_get(ccr_table(engine_ccr(w.node[t.host].engine), OPERATION_TABLE), INSTANCE);
+	work = operation_work_get(ccr_table(engine_ccr(w.node[t.host].engine), OPERATION_TABLE), db_record);
 	for (uint32_t id = 1; id <= w.nodes && mishap == POWER_CUT; id++)
 		crash(id, "power cut");
 	if (mishap == RUNNER_CRASHES)
@@ -183,7 +192,7 @@ void db_cause(enum mishap mishap)
 		t.life = 0;
 	if (mishap == CANCELLATION)
 		admin_request(t.host,
-			      ju_pack("{ss,ss,sI}", "op", "operation_cancel", "rs", INSTANCE, "base",
+			      ju_pack("{ss,ss,sI}", "op", "operation_cancel", "rs", db_record, "base",
 				      (json_int_t)seen.operation->id),
 			      NULL);
 	if (mishap == TOOLS_FAIL)
@@ -211,6 +220,13 @@ bool db_take_turn(void (*meanwhile)(void))
 	if (!effect.request)
 		return false;
 	trace_effect(&effect);
+	if (effect.kind == OPERATION_CHECK_STOP || streq(ju_str(effect.request, "op", ""), "roll_task")) {
+		_cleanup_json_ json_t *reply = roll_answer(&effect, meanwhile);
+
+		if (reply)
+			operation_answered(&t.memory, &effect, 0, "", reply);
+		return true;
+	}
 	if (effect.kind == OPERATION_EXPLAIN) {
 		_cleanup_json_ json_t *told = rgm_explain(engine_rgm(w.node[t.host].engine), ROLES);
 

@@ -440,7 +440,7 @@ void ran(uint32_t id, uint64_t run)
 		return;
 	code = !w.calm && streq(method, "Start") && (chance(3) || ju_bool(r, "killed", false)) ? 1 : 0;
 	if (streq(method, NODECHECK) || streq(method, REHEARSE))
-		code = chance(20) && !(w.calm && has_database());       /* an operation without a mishap must succeed */
+		code = chance(20) && !(w.calm && has_database()) && !w.rolls;   /* an operation without a mishap must succeed */
 	else if (!end_storage_method(id, rs, method))
 		code = 1;
 	else if (streq(method, "Postnet_stop") || streq(method, "Stop"))

@@ -189,6 +189,7 @@ struct world {
 	nodeset  apart;                 /* nodes that form no ring with the others, although all machines hear each other; 0: none */
 	uint64_t flaps_until;           /* until then, rings break soon after they form */
 	nodeset  clique[NODES_MAX + 1]; /* nodes that form a ring with node i, as of the last change */
+	bool     rolls;                 /* a roll is being tried */
 	bool     calm;                  /* no more faults */
 	uint32_t absent;                /* this node does not boot after the faults stop */
 	uint64_t absent_until;          /* until this time; 0: all nodes boot */
@@ -349,6 +350,7 @@ void database_answered(uint32_t id, uint64_t request, int64_t code);            
 json_t *database_request(uint32_t id, const char *node);                                /* of an administrator; may be NULL */
 void check_database_converged(void);
 void try_operations(bool sweeps);
+void try_roll(bool sweeps);
 void operation_request_answered(const json_t *answer);                                  /* any request */
 
 /* faults.c */

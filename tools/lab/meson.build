@@ -8,7 +8,8 @@ executable('labfence', 'fence.c', include_directories: inc, install: true, insta
 fs.copyfile('clusterlab', install: true, install_dir: prefix / 'bin', install_mode: 'rwxr-xr-x')
 fs.copyfile('conda-tree', install: true, install_dir: sc_dir, install_mode: 'rwxr-xr-x')
 foreach module : ['bgp_lab.py', 'demo.py', 'cluster_lab.py', 'database_lab.py', 'database_upgrade_lab.py', 'database_writer.py', 'demo_database.py',
-    'peer_lab.py', 'pooler_lab.py', 'backup_lab.py', 'operation_lab.py', 'waiting_clients.py', 'visitors.py', 'visitors_lab.py',
+    'peer_lab.py', 'pooler_lab.py', 'backup_lab.py', 'operation_lab.py', 'reboot_lab.py',
+    'waiting_clients.py', 'visitors.py', 'visitors_lab.py',
     'database_clients.py', 'database_disks.py', 'streams_lab.py',
     'clusterlab_delay.py', 'clusterlab_disks.py', 'clusterlab_lib.py', 'clusterlab_power.py',
     'clusterlab_sites.py', 'clusterlab_switch.py', 'manager_lab.py', 'mariadb_lab.py', 'mariadb_writer.py', 'proving_lab.py']

@@ -308,7 +308,7 @@ static const struct form database_log_forms[] = {
 	{ "", "nl", NULL, PRIVILEGE_NONE, "print the end of the log of a server, as an administrator", cluster_database_log, NULL, DATABASE },
 };
 static const struct form operation_list_forms[] = {
-	{ "", "2", NULL, PRIVILEGE_NONE, "list the last operation of each database, and an open change of the configuration",
+	{ "", "2", NULL, PRIVILEGE_NONE, "list the last operation of each database, the last roll, and an open change of the configuration",
 	  cluster_operation_list },
 };
 static const struct form operation_wait_forms[] = {
@@ -318,6 +318,11 @@ static const struct form operation_wait_forms[] = {
 static const struct option_info operation_cancel_options[] = { { 'F', "force", NULL, "end it where it is, and undo nothing" } };
 static const struct form operation_cancel_forms[] = {
 	{ "", "F", NULL, PRIVILEGE_CHANGE, "undo it, unless it is past its point of no return", cluster_operation_cancel, NULL, DATABASE },
+};
+static const struct option_info roll_options[] = { { OPT_REBOOT, "reboot", NULL, "reboot each node, after the command" } };
+static const struct form roll_forms[] = {
+	{ "", "4", NULL, PRIVILEGE_CHANGE, "empty one node after the other, run the command there as root, and put the node back into service",
+	  cluster_roll, NULL, { "COMMAND", 0, OPERANDS_MANY } },
 };
 static const struct option_info simulate_options[] = {
 	{ '3', "crash", "NODE[,..]", "these nodes crash at the same time" },
@@ -507,7 +512,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster list-cmds",     "list the commands of this family",                    TABLE(cmds_options, cmds_forms) },
 	{ "cluster manager",       "show or change the address of the web page", TABLE(manager_options, manager_forms), .manager = MANAGER_NEVER },
 	{ "cluster mount",         "mount a file system on all members",       TABLE(mount_options, mount_forms) },
-	{ "cluster operation cancel", "cancel the operation of a database", TABLE(operation_cancel_options, operation_cancel_forms) },
+	{ "cluster operation cancel", "cancel the operation of a database, or the roll", TABLE(operation_cancel_options, operation_cancel_forms) },
 	{ "cluster operation list", "list restores, upgrades and other operations", TABLE(database_status_options, operation_list_forms) },
 	{ "cluster operation wait", "watch an operation until it has ended", NULL, 0, operation_wait_forms, ARRAY_SIZE(operation_wait_forms) },
 	{ "cluster remove-device", "remove a device that the cluster does not need", NULL, 0, remove_device_forms, ARRAY_SIZE(remove_device_forms),
@@ -516,6 +521,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster report", "collect data for a bug report", NULL, 0, report_forms, ARRAY_SIZE(report_forms), .manager = MANAGER_NEVER },
 	{ "cluster restore",       "put an exported configuration back",               TABLE(restore_options, restore_forms) },
 	{ "cluster restore-netprops", "use the default private network again", NULL, 0, restore_net_forms, ARRAY_SIZE(restore_net_forms) },
+	{ "cluster roll",          "patch or reboot one node after the other",         TABLE(roll_options, roll_forms) },
 	{ "cluster rotate-key",    "replace the key of the cluster", TABLE(rotate_options, rotate_forms), .manager = MANAGER_NEVER },
 	{ "cluster service add",    "make a program highly available",            TABLE(service_options, service_add_forms) },
 	{ "cluster service log",    "show the output of a service",               TABLE(service_log_options, service_log_forms) },

@@ -16,6 +16,8 @@ int cluster_show_netprops(const struct cmdline *line);
 int cluster_status(const struct cmdline *line);
 int cluster_set(const struct cmdline *line);
 int cluster_rename(const struct cmdline *line);
+#define OPT_REBOOT '4'
+int cluster_roll(const struct cmdline *line);
 int cluster_simulate(const struct cmdline *line);
 int cluster_shutdown(const struct cmdline *line);
 bool cluster_ask_to_continue(void);     /* true: the user answers yes */

@@ -85,7 +85,10 @@ void view_notices(const struct view *view, struct strlist *ret)
 		strlist_add(ret, "The cluster is in install mode, without default votes, until cluster set -p installmode=disabled");
 	add_upgrade_notice(view, ret);
 	FOR_ALL(node, view->status->nodes) {
-		if (*node->standby) {
+		if (node->standby_by_roll) {
+			strlist_take(ret, xasprintf("Node %s is on standby until cluster roll has finished it, or until clnode unstandby %s",
+						    node->name, node->name));
+		} else if (*node->standby) {
 			strlist_take(ret, xasprintf("Node %s is on standby: no group starts on it%s until clnode unstandby %s", node->name,
 						    streq(node->standby, "strict") ? "" : " while another node is left", node->name));
 		} else if (node->held_until) {

@@ -143,13 +143,18 @@ static void put_settings(const struct converge *c, json_t *goal, const char *pre
 		ju_set_strf(goal, json_string_value(v), "%s%s", prefix, key);
 }
 
+/* The standby of a roll never comes from a file, and no file ends it. */
 static void keep_standby(const struct converge *c, unsigned id, json_t *wanted)
 {
 	const json_t *now = present_cluster(c);
-	const char *standby = infra_node(now, id, NODE_STANDBY);
+	const char *standby = infra_node(now, id, NODE_STANDBY), *by = infra_node(now, id, NODE_STANDBY_BY);
 
+	if (json_object_del(wanted, "properties.standby_by") == 0)
+		json_object_del(wanted, "properties.standby");
+	if (*standby && *by)
+		ju_set_str(wanted, "properties.standby_by", by);
 	if (*standby && !streq(standby, ju_str(wanted, "properties.standby", "")) &&
-	    converge_keeps(c, infra_node(now, id, NODE_NAME), "on standby", "clnode unstandby"))
+	    (*by || converge_keeps(c, infra_node(now, id, NODE_NAME), "on standby", "clnode unstandby")))
 		ju_set_str(wanted, "properties.standby", standby);
 }
 

@@ -30,11 +30,14 @@ int operation_run(const struct cmdline *line, const struct database_view *db,
 
 /* ---- operation_watch.c ---- */
 
+#define ROLL_WHAT "roll the cluster"
+
 /* Prints what the operation of the driver's last look says, until it has ended.  It runs a private one, too.
  */
 int operation_watch(const struct cmdline *line, struct operation_driver *driver);
 int operation_look(const struct cmdline *line, struct operation_driver *driver);
-/* The user has been told that a restore has taken effect, so the same command may begin another one. */
+/* The user has been told that a restore has taken effect, or how a roll has ended.  So the same command may
+ * begin another one. */
 void operation_mark_told(const struct cmdline *line, const struct operation_status *operation);
 
 /* ---- operation_commands.c ---- */

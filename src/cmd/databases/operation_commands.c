@@ -77,8 +77,11 @@ static int find_operation(const struct cmdline *line, const char *what, struct o
 	int r = view_read(line, false, &view) ?: client_need_current(line, what, view.status);
 
 	if (r == EXIT_OK && !FIND(view.status->operations, database, driver->scene.database))
-		return command_failed(line, EXIT_NO_OBJECT, what,
-				      "no database of this name has had one; see cluster operation list");
+		return command_failed(
+			line, EXIT_NO_OBJECT, what,
+			streq(driver->scene.database, ROLL_RECORD)
+				? "there has been no roll"
+				: "no database of this name has had one; see cluster operation list");
 	return r ?: operation_look(line, driver);
 }
 
@@ -88,7 +91,7 @@ static int wait_for(const struct cmdline *line, const char *database)
 	_cleanup_free_ char *what = xasprintf("wait for the operation of %s", database);
 	int r = find_operation(line, what, &driver) ?: operation_watch(line, &driver);
 
-	if (r == EXIT_OK)
+	if (r == EXIT_OK && !operation_is_roll(driver.operation))
 		(void)printf("The operation %s of database %s is done.\n", driver.operation->kind, database);
 	return r;
 }
@@ -147,6 +150,25 @@ static int await_undone(const struct cmdline *line, const char *what, struct ope
 	return r;
 }
 
+/* A roll finishes the node that it has begun to change, and then stops. */
+static int await_roll_stopped(const struct cmdline *line, const char *what, struct operation_driver *driver)
+{
+	int64_t id = driver->operation->id;
+	int r;
+
+	while ((r = operation_look(line, driver)) == EXIT_OK && driver->operation->id == id &&
+	       operation_is_open(driver->operation)) {
+		if (!client_time_left(line))
+			return command_failed(line, EXIT_TIMEOUT, what,
+					      "it stops after the present node; see cluster operation wait");
+		(void)poll(NULL, 0, LOOK_MS);
+	}
+	if (r == EXIT_OK)
+		(void)puts("The roll has ended. cluster operation wait " ROLL_RECORD
+			   " shows how far it has come.");
+	return r;
+}
+
 int cluster_operation_cancel(const struct cmdline *given)
 {
 	const struct cmdline line = cmdline_without_deadline(given);
@@ -158,7 +180,8 @@ int cluster_operation_cancel(const struct cmdline *given)
 
 	if (r != EXIT_OK || !driver.operation)
 		return r;
-	if (operation_is_open(driver.operation) && driver.work->is_final && !force)
+	if (operation_is_open(driver.operation) && driver.work->is_final && !force &&
+	    !operation_is_roll(driver.operation))
 		return command_failed(&line, EXIT_STATE, what,
 				      "it is past its point of no return; wait for it, or leave it "
 				      "unfinished with --force");
@@ -166,6 +189,8 @@ int cluster_operation_cancel(const struct cmdline *given)
 			ju_pack("{ss,ss,sI,sb}", "op", "operation_cancel", "rs", database, "base",
 				(json_int_t)driver.operation->id, "force", force),
 			"%s", what);
+	if (operation_is_roll(driver.operation))
+		return r ?: await_roll_stopped(&line, what, &driver);
 	r = r ?: force ? EXIT_OK : await_undone(&line, what, &driver);
 	if (r == EXIT_OK)
 		(void)printf("The operation %s of database %s is %s.\n", driver.operation->kind, database,

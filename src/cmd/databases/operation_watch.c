@@ -113,6 +113,8 @@ static void print_progress(const struct watch *w, const struct operation_step *s
 	struct database_view db;
 
 	print_news(w, "", w->driver->work->progress);
+	if (operation_is_roll(w->driver->operation))
+		return;
 	(void)database_view_find(scene->config, scene->status,
 				 step->is_of_copy ? w->driver->work->facts.into : scene->database, &db);
 	FOR_ALL(on, db.instances->nodes) {
@@ -138,15 +140,16 @@ static int tell_end(const struct watch *w)
 	_cleanup_free_ char *why = *operation->cancelled_by
 					   ? xasprintf("%s has cancelled it", operation->cancelled_by)
 					   : xstrdup("only an administrator can see why");
+	bool is_done = streq(operation->state, OPERATION_DONE), is_roll = operation_is_roll(operation);
 
-	if (streq(operation->state, OPERATION_DONE)) {
-		if (!w->driver->is_private && *operation->untold && streq(operation->untold, work->goal))
-			operation_mark_told(w->line, operation);
+	if ((is_done || is_roll) && !w->driver->is_private && *operation->untold &&
+	    streq(operation->untold, work->goal))
+		operation_mark_told(w->line, operation);
+	if (is_done)
 		return EXIT_OK;
-	}
 	if (!work->code)
 		(void)command_failed(w->line, EXIT_STATE, w->what, why);
-	if (streq(operation->state, OPERATION_FAILED) && !w->driver->scene.only_prints)
+	if (streq(operation->state, OPERATION_FAILED) && !w->driver->scene.only_prints && !is_roll)
 		command_note(w->line, "The operation is not complete.  Remove the cause, then %s",
 			     streq(operation->kind, operation_create.name) ? "see cluster database status"
 									   : "repeat the command");
@@ -200,15 +203,23 @@ static int pause_ms(struct watch *w)
 	return operation_pause_ms(d->scene.now_ms - w->changed_ms);
 }
 
+/* Caller frees. */
+static char *purpose_of(const struct operation_driver *d)
+{
+	const struct operation_kind *kind = operation_kind_find(d->operation->kind);
+
+	if (operation_is_roll(d->operation))
+		return xstrdup(ROLL_WHAT);
+	return xasprintf("%s database %s", kind ? kind->verb : "change",
+			 *d->work->facts.of ? d->work->facts.of : d->scene.database);
+}
+
 int operation_watch(const struct cmdline *line, struct operation_driver *d)
 {
 	static const struct operation_step unknown = { 0 };
-	const struct operation_kind *kind = operation_kind_find(d->operation->kind);
 	_cleanup_(watch_done) struct watch w = { line,
 						 d,
-						 xasprintf("%s database %s", kind ? kind->verb : "change",
-							   *d->work->facts.of ? d->work->facts.of
-									      : d->scene.database),
+						 purpose_of(d),
 						 .said = json_object(),
 						 .faulted_ms = json_object(),
 						 .current_ms = d->scene.now_ms,

@@ -662,9 +662,23 @@ void aim_node_set(struct change *r, context *c, json_t *goal)
 				change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 		}
 		infra_set_node_at(goal, id, fence ? name : property, !*value && !fence && streq(property, PRIVATE_NAME) ? dflt : value);
+		if (streq(name, "standby"))
+			infra_set_node(goal, id, NODE_STANDBY_BY, "");
 		if (streq(name, "site") && !r->error[0] && site_check_nodes(r->op->ops->rgm, goal, &err) < 0)
 			change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	}
+}
+
+/* The standby of an administrator is neither replaced nor ended, even if it began during the roll. */
+void aim_roll_standby(struct change *r, context *c, json_t *goal)
+{
+	uint32_t id = change_need_node(r, c);
+	bool enabled = r->op->args.enabled;
+
+	if (!id || (*infra_node(goal, id, NODE_STANDBY) && !*infra_node(goal, id, NODE_STANDBY_BY)))
+		return;
+	infra_set_node(goal, id, NODE_STANDBY, enabled ? "yes" : "");
+	infra_set_node(goal, id, NODE_STANDBY_BY, enabled ? STANDBY_BY_ROLL : "");
 }
 
 static void put_limit(struct change *r, context *c, json_t *goal,

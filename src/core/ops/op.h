@@ -289,7 +289,7 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
 	start_resource_clear, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
 	start_record_skip, start_accept_loss, start_rehearse, start_resource_tool, start_operation_begin, start_operation_write,
-	start_operation_cancel, start_identity_set;
+	start_operation_cancel, start_identity_set, start_roll_task;
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
 	outcome_control, outcome_switch, outcome_restart;
 op_after_fn after_bring, after_suspend, after_resume;
@@ -299,7 +299,7 @@ change_aim_fn aim_quorum_add, aim_quorum_set, aim_quorum_remove, aim_quorum_enab
 	aim_node_maintain, aim_node_reset, aim_node_set, aim_limit_create, aim_limit_set, aim_limit_delete, aim_installmode, aim_cluster_set,
 	aim_disk_add, aim_disk_clear, aim_disk_combine, aim_disk_monitor, aim_disk_populate, aim_disk_remove, aim_disk_rename, aim_disk_repair,
 	aim_disk_set, aim_link_add, aim_link_remove, aim_link_set, aim_node_address, aim_container_add,
-	aim_container_remove, aim_level_commit;
+	aim_container_remove, aim_level_commit, aim_roll_standby;
 change_scrub_fn scrub_cleared, scrub_followers, scrub_removed, scrub_set;
 
 /* Does Failover_mode of the resource allow the tag? */

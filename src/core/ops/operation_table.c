@@ -53,6 +53,7 @@ void operation_table_put(json_t *table, const struct operation_status *operation
 	copy.has.ended = copy.ended;
 	copy.has.untold = *(copy.untold ?: "");
 	copy.has.cancelled_by = *(copy.cancelled_by ?: "");
+	copy.has.pending = copy.pending.n;
 	json = operation_status_json(&copy);
 	text = ju_dump(json);
 	ju_set_str(table, operation->database, text);
@@ -65,14 +66,17 @@ void operation_table_write(json_t *table, const json_t *request, int64_t serial,
 	_cleanup_shape_ const struct operation_status *before =
 		operation_table_get(table, ju_str(request, "rs", ""));
 	const json_t *data = ju_obj(request, "data");
+	_cleanup_(strlist_done) struct strlist pending = { 0 };
 	struct operation_status after = *before;
 
+	strlist_split(&pending, ju_str(data, "pending", ""), ",");
 	after.serial = serial;
 	after.untold = ju_str(data, "untold", before->untold);
 	if (operation_is_open(before)) {
 		after.state = ju_str(data, "state", before->state);
 		after.step = ju_str(data, "step", before->step);
 		after.doing = ju_str(data, "doing", before->doing);
+		after.pending = pending;
 		after.ended = operation_is_open(&after) ? 0 : now_ms;
 	}
 	operation_table_put(table, &after, ju_str(request, "work", NULL));

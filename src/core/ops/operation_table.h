@@ -1,16 +1,20 @@
-/* The table OPERATION_TABLE has the last operation of each replicated database.  It is no configuration.
+/* The table OPERATION_TABLE has the last operation of each replicated database, and the last roll.  It is
+ * no configuration.
  *
  *     DATABASE          an OperationStatus, as JSON
  *     DATABASE.work     a text that only src/databases/operations understands; it may quote a server
+ *     cluster.roll      ROLL_RECORD, in the place of a database
  *     cluster.identity  a random name.  It is here because no export has this table
  *
  * A table that is only read may be NULL. */
 #pragma once
 #include "base/shapes/cluster.h"
+#include "core/ccr/ccr.h"
 
 #define OPERATION_LEVEL	       4
 #define OPERATION_OF_OPERATORS "restart" /* the one kind that the group cluster-operate may begin */
 #define OPERATION_VERIFY       "verify"	 /* routine work, and no problem of the status */
+#define OPERATION_ROLL	       "roll"
 
 #define CLUSTER_IDENTITY "cluster.identity"
 
@@ -27,6 +31,11 @@
 static inline bool operation_is_open(const struct operation_status *operation)
 {
 	return streq(operation->state, OPERATION_RUNNING) || streq(operation->state, OPERATION_UNDOING);
+}
+
+static inline bool operation_is_roll(const struct operation_status *operation)
+{
+	return streq(operation->database, ROLL_RECORD);
 }
 
 /* An empty record if there is none.  The caller calls shape_free(). */

@@ -1,4 +1,4 @@
-/* The requests that store the record of a database operation.  The steps are in src/databases/operations. */
+/* The requests that store the record of an operation.  The steps are in src/databases/operations. */
 #include <errno.h>
 
 #include "core/ccr/ccr.h"
@@ -37,8 +37,8 @@ static int check_base(struct op *op, const struct operation_status *last)
 {
 	if (last->serial != op->args.base)
 		return op_fail(op, SCHA_ERR_SEQID,
-			       "an operation has changed database %s meanwhile; see cluster operation list",
-			       op->args.rs);
+			       "an operation has changed %s%s meanwhile; see cluster operation list",
+			       operation_is_roll(last) ? "" : "database ", op->args.rs);
 	return 0;
 }
 
@@ -47,7 +47,7 @@ static void drop_removed_databases(const struct rgm *rgm, json_t *table)
 	_cleanup_json_ json_t *all = operation_table_list(table);
 
 	FOR_EACH_READ(operation_status, one, all)
-		if (!operation_is_open(one) && !rs_find(rgm, one->database))
+		if (!operation_is_open(one) && !operation_is_roll(one) && !rs_find(rgm, one->database))
 			operation_table_drop(table, one->database);
 }
 
@@ -65,7 +65,11 @@ int start_operation_begin(struct rgm *rgm, struct op *op, struct core_update *u)
 					       .began = rgm->now_ms,
 					       .untold = last->untold };
 
-	if (!need_rs(rgm, op) || op_check_name(op, "operation", next.kind) < 0 || check_work(op) < 0)
+	if (streq(next.kind, OPERATION_ROLL) != operation_is_roll(&next))
+		return op_fail(op, SCHA_ERR_INVAL,
+			       "a roll, and no other operation, has the name " ROLL_RECORD);
+	if ((!operation_is_roll(&next) && !need_rs(rgm, op)) ||
+	    op_check_name(op, "operation", next.kind) < 0 || check_work(op) < 0)
 		return -EINVAL;
 	op->rg[0] = '\0';
 	if (operation_is_open(last) && !op->args.force)

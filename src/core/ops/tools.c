@@ -1,14 +1,26 @@
 /* The request resource_tool: a command runs a tool of a resource on other nodes.  A tool of a replicated
  * database is the program TYPE_TOOL in RT_basedir; those of all resources are service_TOOL.  A tool gets the
- * arguments of a method, and "-x Input=TEXT".  It does not wait for the methods, nor they for it. */
+ * arguments of a method, and "-x Input=TEXT".  It does not wait for the methods, nor they for it.
+ * The request roll_task runs a tool, too, but one without a resource. */
 #include <errno.h>
 
-#include "base/shapes/cluster.h"
+#include "core/ccr/ccr.h"
 #include "core/ops/op.h"
+#include "core/ops/operation_table.h"
 #include "core/ops/output.h"
 
 #define INPUT_MAX_BYTES 100000 /* it is one argument of a program, and Linux allows 128 KiB */
 #define TOOL_MAX_S	(7 * 86400)
+
+static int add_tool(struct op *op, const struct run *run)
+{
+	if (strlen(op->args.tool_input ?: "") > INPUT_MAX_BYTES)
+		return op_fail(op, SCHA_ERR_INVAL, "the input has more than %d bytes", INPUT_MAX_BYTES);
+	op_add_run(&op->validate, run);
+	op->args.check = op->acted = true;
+	op->tool_output = json_array();
+	return 0;
+}
 
 int start_resource_tool(struct rgm *rgm, struct op *op, struct core_update *u)
 {
@@ -23,18 +35,34 @@ int start_resource_tool(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (!tool_is_common(op->args.tool) &&
 	    (!IS_ONE_OF(op->args.tool, tools) || !text_ends_with(rs->rt->base, "_replica")))
 		return op_fail(op, SCHA_ERR_INVAL, "resource %s has no tool \"%s\"", rs->name, op->args.tool);
-	if (strlen(op->args.tool_input ?: "") > INPUT_MAX_BYTES)
-		return op_fail(op, SCHA_ERR_INVAL, "the input has more than %d bytes", INPUT_MAX_BYTES);
 	if (op->args.seconds < 1)
 		return op_fail(op, SCHA_ERR_INVAL, "seconds must be at least 1");
 	run.rs = rs->name;
 	run.type = rs->rt->name;
 	run.rg = rs->rg->name;
 	run.timeout = MIN(op->args.seconds, (int64_t)TOOL_MAX_S);
-	op_add_run(&op->validate, &run);
-	op->args.check = op->acted = true;
-	op->tool_output = json_array();
-	return 0;
+	return add_tool(op, &run);
+}
+
+int start_roll_task(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	_cleanup_shape_ const struct operation_status *roll =
+		operation_table_get(ccr_table(rgm->ccr, OPERATION_TABLE), ROLL_RECORD);
+	uint32_t id = rgm_node_id(rgm, op->args.node);
+	char none[] = "";
+
+	if (!nodeset_has(rgm->configured, id))
+		return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration", op->args.node);
+	if (!operation_is_open(roll))
+		return op_fail(op, SCHA_ERR_STATE, "no roll is open; run cluster roll");
+	return add_tool(op, &(struct run){ .method = METHOD_COUNT,
+					   .program = TOOL,
+					   .mode = TOOL_OF_ROLL,
+					   .rs = none,
+					   .type = none,
+					   .rg = none,
+					   .timeout = (int64_t)TOOL_MAX_S,
+					   .nodes = node_bit(id) });
 }
 
 void tool_ran(struct op *op, const char *node, const struct rgm_ran *ran)

@@ -217,7 +217,7 @@ static void load_kind(const char *table, const json_t *data, void *ctx)
 static int restore(void *core, const struct core_context *c, const json_t *snapshot, struct core_update *u,
 		   struct err *err)
 {
-	static const char *const prefixes[] = { "infrastructure", "rgm_rt_", "rgm_rg_",
+	static const char *const prefixes[] = { "infrastructure", OPERATION_TABLE, "rgm_rt_", "rgm_rg_",
 						RECORD_TABLE }; /* types before the groups that use them */
 	struct rgm *rgm = at(core, c);
 

@@ -1,5 +1,7 @@
 /* Loads the CCR tables into the model.  An invalid table changes nothing. */
 #include "base/infrastructure.h"
+#include "base/shapes/cluster.h"
+#include "core/ccr/ccr.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
@@ -58,6 +60,19 @@ static void load_infrastructure(struct rgm *rgm, const json_t *data)
 	rgm->configured = configured;
 	load_containers(rgm, data);
 	limits_read(rgm, data);
+}
+
+/* ---- operations ---- */
+
+static void load_roll(struct rgm *rgm, const json_t *data)
+{
+	_cleanup_json_ json_t *json = json_loads(ju_str(data, ROLL_RECORD, ""), 0, NULL);
+	_cleanup_shape_ const struct operation_status *roll = operation_status_read(json);
+
+	rgm->roll_pending = 0;
+	FOR_ALL(name, roll->pending)
+		if (!roll->has.ended && rgm_node_id(rgm, name))
+			rgm->roll_pending |= node_bit(rgm_node_id(rgm, name));
 }
 
 /* ---- types ---- */
@@ -461,6 +476,8 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 	} else if (text_after(table, RECORD_TABLE)) {
 		record_loaded(rgm, text_after(table, RECORD_TABLE), gen, data);
 		rgm->records.pruned = false;
+	} else if (streq(table, OPERATION_TABLE)) {
+		load_roll(rgm, data);
 	}
 	if (u)
 		exec_wake_waiting(rgm, u);

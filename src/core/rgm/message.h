@@ -71,6 +71,7 @@ struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_
 #define NODECHECK "nodecheck"
 #define REHEARSE  "rehearse"
 #define TOOL      "tool"
+#define TOOL_OF_ROLL "roll_task"        /* from level 4 on; it has no resource */
 /* The tools that every resource has. */
 static inline bool tool_is_common(const char *tool) { return streq(tool, "output") || streq(tool, "reload"); }
 struct rgm_run {

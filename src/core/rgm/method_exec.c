@@ -957,6 +957,8 @@ static json_t *program_argv(const struct rgm_run *run, const struct rt *rt, cons
 {
 	if (!streq(program, TOOL))
 		return ju_pack("[o,s]", json_sprintf(PREFIX_SC "/%s", program), run->rs);
+	if (streq(run->mode, TOOL_OF_ROLL))
+		return ju_pack("[s,s]", PREFIX_SC "/" TOOL_OF_ROLL, run->tool_input ?: "");
 	if (tool_is_common(run->mode))
 		return ju_pack("[o,s,s,s,s,s,s]", json_sprintf(PREFIX_SC "/service_%s", run->mode), "-R", run->rs, "-T", rt->name, "-G", run->rg);
 	return ju_pack("[o,s,s,s,s,s,s,s,o]", json_sprintf("%s/%s_%s", rt->basedir, rt->base, run->mode), "-R", run->rs, "-T", rt->name, "-G",
@@ -968,7 +970,7 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 	const struct rgm_run *run = message_body(message);
 	const struct rt *rt = type_find(nodeset_has(run->nodes, rgm->self) ? rgm_draft(rgm, run->draft) : rgm, run->type);
 	const char *program = streq(run->method, NODECHECK) ? NODECHECK : streq(run->method, REHEARSE) ? REHEARSE :
-			      streq(run->method, TOOL) && rt && run->mode ? TOOL : NULL;
+			      streq(run->method, TOOL) && run->mode && (rt || streq(run->mode, TOOL_OF_ROLL)) ? TOOL : NULL;
 	int method = program ? METHOD_COUNT : name_index(rt_method_names, METHOD_COUNT, run->method);
 	struct ad_hoc *what;
 	json_t *argv, *extra;

@@ -272,6 +272,7 @@ struct rgm {
 	char    *cluster_name;
 	struct rgm_node node[CMM_NODE_ID_MAX + 1];
 	nodeset  configured, containers;        /* machines; containers of all machines */
+	nodeset  roll_pending;                  /* machines that an open roll has yet to empty */
 	nodeset  known;                         /* all nodes on which a group or resource may have a state; also removed ones.  By rgm_know() */
 	struct hosted hosted[CMM_NODE_ID_MAX + 1];
 	uint64_t guest_counter;

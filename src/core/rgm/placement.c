@@ -3,7 +3,7 @@
  * The first check that fails rules a node out, and is the reason that people read: is the node up and open for groups, are the
  * resource types installed, do its Site and its strong affinities allow it, is there room (load.c), did starts fail there?  The other nodes are
  * ranked: where the group runs already, fewest failed checks and starts, weak affinities, soft load limits, the users of a device group,
- * sites, order of the Nodelist.
+ * sites, an open roll, order of the Nodelist.
  *
  * rg_goal() is where a group will be when all pending moves are done.  An affinity looks at the goal of its target.  So a group
  * leaves before its target does, and does not wait for a target that will not come.  graph.c refuses circles of strong affinities;
@@ -431,6 +431,14 @@ static int by_spread(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a,
 	return site_count(rgm, b, c->taken) - site_count(rgm, a, c->taken);
 }
 
+bool node_awaits_roll(const struct rgm *rgm, uint32_t id) { return nodeset_has(rgm->roll_pending, rgm_machine_of(rgm, id)); }
+
+/* On a node that the roll has finished, the group need not move again. */
+static int by_roll(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
+{
+	return (int)node_awaits_roll(rgm, b) - (int)node_awaits_roll(rgm, a);
+}
+
 /* The position of the node in the Nodelist of a group that uses the disks; the length of that list if it is not there. */
 static int user_rank(const struct rgm_rg *user, const struct rgm_rg *disks, uint32_t id)
 {
@@ -471,6 +479,7 @@ static const struct {
 	{ by_users,        "more of the resource groups that use the disks can run there" },
 	{ by_home,         "it is in the site where the group ran last" },
 	{ by_spread,       "its site has fewer instances" },
+	{ by_roll,         "the roll has yet to empty the other node" },
 	{ by_user_order,   "the resource groups that use the disks prefer it" },
 };
 

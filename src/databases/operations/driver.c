@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/paths.h"
+#include "base/program.h"
 #include "base/varlink.h"
 #include "core/ccr/ccr.h"
 #include "scha_err.h"
@@ -25,13 +26,21 @@ static void forget_scene(struct operation_driver *d)
 	shape_free(TAKE_PTR(d->work));
 }
 
+/* The first operation creates the table. */
+static int query_table(json_t **ret, struct err *err)
+{
+	_cleanup_free_ char *error = NULL;
+	int r = vl_call_sync(path_state(PATH_CLUSTERD_SOCK), METHOD("GetTable"),
+			     ju_pack("{ss}", "table", OPERATION_TABLE), QUERY_MS, ret, &error, err);
+
+	return error && streq(error, METHOD("NotFound")) ? 0 : r;
+}
+
 /* The record comes first, so the view is never older than it. */
 int driver_look(struct operation_driver *d, struct err *err)
 {
 	_cleanup_json_ json_t *table = NULL, *config = NULL, *status = NULL;
-	int r = d->is_private
-			? 0
-			: query(METHOD("GetTable"), ju_pack("{ss}", "table", OPERATION_TABLE), &table, err);
+	int r = d->is_private ? 0 : query_table(&table, err);
 
 	r = r ?: query(METHOD("Config"), NULL, &config, err) ?: query(METHOD("Status"), NULL, &status, err);
 	if (r < 0)
@@ -79,6 +88,23 @@ static int call(struct operation_driver *d, const struct operation_effect *effec
 	return 0;
 }
 
+/* The verdict needs a simulation of the cluster, which only the commands have. */
+static int check_stop(struct operation_driver *d, const struct operation_effect *effect)
+{
+	static const char clnode[] = PREFIX_BIN "/clnode";
+	const char *node = ju_str(effect->request, "node", "");
+	_cleanup_free_ char *output = NULL;
+	_cleanup_json_ json_t *verdict = NULL;
+	int status;
+
+	if (program_run((const char *[]){ clnode, "check-stop", "--json", "--", node, NULL }, &output,
+			&status, NULL) == 0)
+		verdict = json_loads(output, 0, NULL);
+	operation_answered(&d->memory, effect, verdict ? 0 : SCHA_ERR_STATE,
+			   "clnode check-stop has given no verdict; run it to see why", verdict);
+	return 0;
+}
+
 int driver_act(struct operation_driver *d)
 {
 	_cleanup_(operation_effect_done) struct operation_effect effect;
@@ -86,6 +112,8 @@ int driver_act(struct operation_driver *d)
 	operation_next(&d->memory, &d->scene, &effect);
 	if (!effect.request)
 		return effect.pause_ms;
+	if (effect.kind == OPERATION_CHECK_STOP)
+		return check_stop(d, &effect);
 	if (effect.kind != OPERATION_WRITE || !d->is_private)
 		return call(d, &effect);
 	operation_table_write(d->table, effect.request, d->operation->serial + 1, realtime_ms());

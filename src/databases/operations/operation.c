@@ -20,6 +20,7 @@ static const struct operation_kind *const kinds[] = {
 	&operation_restart, &operation_upgrade,	     &operation_upgrade_back, &operation_upgrade_confirm,
 	&operation_restore, &operation_restore_into, &operation_restore_anew, &operation_follow,
 	&operation_promote, &operation_handover,     &operation_verify,	      &operation_encrypt,
+	&operation_roll,
 };
 
 const struct operation_kind *operation_kind_find(const char *name)
@@ -73,19 +74,21 @@ static void write_if_changed(struct runner *r)
 {
 	_cleanup_free_ char *work = work_text(&r->work);
 	const struct operation_status *stored = r->stored;
+	bool is_roll = operation_is_roll(stored);
+	const char *doing = is_roll ? roll_doing(r) : r->step->doing;
 
 	if (streq(r->state, stored->state) && streq(r->step->name, stored->step) &&
 	    streq(work, operation_table_work(r->scene->table, stored->database)))
 		return;
 	operation_effect_done(r->effect);
 	r->effect->kind = OPERATION_WRITE;
-	r->effect->request =
-		ju_pack("{ss,ss,sI,ss,s{ss,ss,ss,ss*}}", "op", "operation_write", "rs", stored->database,
-			"base", (json_int_t)stored->serial, "work", work, "data", "state", r->state, "step",
-			r->step->name, "doing", r->step->doing, "untold",
-			r->work.is_final && r->kind->is_unrepeatable ? r->work.goal
-			: r->kind->creates			     ? ""
-								     : NULL);
+	r->effect->request = ju_pack("{ss,ss,sI,ss,s{ss,ss,ss,ss*,ss*}}", "op", "operation_write", "rs",
+				     stored->database, "base", (json_int_t)stored->serial, "work", work,
+				     "data", "state", r->state, "step", r->step->name, "doing", doing,
+				     "pending", is_roll ? r->facts->pending : NULL, "untold",
+				     (r->work.is_final || is_roll) && r->kind->is_unrepeatable ? r->work.goal
+				     : r->kind->creates					       ? ""
+											       : NULL);
 }
 
 /* ---- the memory ---- */
@@ -142,7 +145,8 @@ static bool look(struct runner *r)
 	const struct operation_scene *scene = r->scene;
 	const char *name = *r->facts->of ? r->facts->of : scene->database;
 
-	return database_view_find(scene->config, scene->status, r->step->is_of_copy ? r->facts->into : name,
+	return operation_is_roll(r->stored) ||
+	       database_view_find(scene->config, scene->status, r->step->is_of_copy ? r->facts->into : name,
 				  &r->db);
 }
 
@@ -173,11 +177,20 @@ static enum step_result run_step(struct runner *r)
 
 static void leave_step(struct runner *r)
 {
+	const struct operation_kind *kind = r->kind;
+	bool is_last = !r->step[1].name;
+
 	r->work.progress = "";
-	if (runner_undoes(r) ? r->step == r->kind->steps : !r->step[1].name)
-		r->state = runner_undoes(r) ? OPERATION_UNDONE : OPERATION_DONE;
-	else
-		r->step += runner_undoes(r) ? -1 : 1;
+	if (runner_undoes(r) && r->step == kind->steps) {
+		r->state = OPERATION_UNDONE;
+	} else if (runner_undoes(r)) {
+		r->step--;
+	} else if (kind->has_work_left ? !kind->has_work_left(r) : is_last) {
+		r->state = OPERATION_DONE;
+	} else {
+		r->step = is_last ? kind->steps : r->step + 1;
+		r->work.is_final &= !is_last;
+	}
 }
 
 static bool retry(struct runner *r)
@@ -195,6 +208,8 @@ static bool retry(struct runner *r)
 static void give_up(struct runner *r, bool can_undo)
 {
 	runner_add_line(r, TONE_ERROR, r->failure.text);
+	if (r->kind->tell_stop)
+		r->kind->tell_stop(r);
 	r->work.code = r->work.code ?: r->failure.code;
 	r->state = can_undo ? OPERATION_UNDOING : OPERATION_FAILED;
 }
@@ -272,4 +287,5 @@ void operation_next(struct operation_memory *memory, const struct operation_scen
 	ret->pause_ms =
 		operation_pause_ms(scene->now_ms - memory->acted_ms) / (r.step->stops_clients ? HURRY : 1);
 	strlist_done(&r.texts);
+	json_decref(r.objects);
 }

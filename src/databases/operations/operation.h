@@ -1,5 +1,5 @@
-/* An operation on a database: its record and a view of the cluster go in, one effect comes out.  Pure.
- * README.md has the design. */
+/* An operation on a database, or a roll: its record and a view of the cluster go in, one effect comes out.
+ * Pure.  README.md has the design. */
 #pragma once
 #include "base/shapes/operations.h"
 #include "core/ops/operation_table.h"
@@ -37,18 +37,27 @@ struct operation_kind {
 	bool (*has_taken_effect)(const struct runner *r);
 	bool is_unrepeatable; /* a second one would lose commits, so its goal stays as `untold` */
 	bool creates;	      /* the database, so its undo removes that */
+	/* The steps are one round, and are repeated while this is true.  Each round has its own point of no
+	 * return, and only the present one is undone.  May be NULL. */
+	bool (*has_work_left)(const struct runner *r);
+	void (*tell_stop)(struct runner *r); /* says what a failure leaves behind; may be NULL */
 };
 
 extern const struct operation_kind operation_create, operation_add_node, operation_remove_node,
 	operation_recopy, operation_restart, operation_upgrade, operation_upgrade_back,
 	operation_upgrade_confirm, operation_restore, operation_restore_into, operation_restore_anew,
-	operation_follow, operation_promote, operation_handover, operation_verify, operation_encrypt;
+	operation_follow, operation_promote, operation_handover, operation_verify, operation_encrypt,
+	operation_roll;
 
 const char *
 verify_obstacle(const struct database_view *db); /* why no replica can try a backup; NULL: one can */
 
 /* How far the exchange of a restore has come: `position` in its facts. */
 enum { NONE_HAS_YIELDED, SOME_MAY_HAVE_YIELDED, ALL_HAVE_YIELDED };
+
+/* How far the turn of a node in a roll has come: `position` in its facts. */
+enum { TURN_IS_NEW, TURN_MAY_HAVE_RUN, TURN_HAS_RUN, TURN_HAS_REBOOTED };
+bool roll_leaves_out(const struct node_status *node); /* it is down, and an administrator knows that */
 
 /* With the database, its engine, the new version and the node of the old copy. */
 #define UPGRADE_CHOICE_TEXT                                                                          \
@@ -94,10 +103,11 @@ struct operation_memory {
 
 enum operation_effect_kind {
 	OPERATION_ENDED,
-	OPERATION_PAUSE,   /* look again after pause_ms */
-	OPERATION_WRITE,   /* send the request, which changes the record */
-	OPERATION_REQUEST, /* send the request, and call operation_answered() */
-	OPERATION_EXPLAIN, /* the same, but `request` has the parameters of Explain */
+	OPERATION_PAUSE,      /* look again after pause_ms */
+	OPERATION_WRITE,      /* send the request, which changes the record */
+	OPERATION_REQUEST,    /* send the request, and call operation_answered() */
+	OPERATION_EXPLAIN,    /* the same, but `request` has the parameters of Explain */
+	OPERATION_CHECK_STOP, /* the same for the StopVerdict about {"node": NAME} */
 };
 
 struct operation_effect {

@@ -20,6 +20,15 @@ const char *runner_text(struct runner *r, const char *fmt, ...)
 	return keep(r, XFORMAT(fmt));
 }
 
+json_t *runner_object(struct runner *r)
+{
+	json_t *object = json_object();
+
+	r->objects = r->objects ?: json_array();
+	ju_push(r->objects, object);
+	return object;
+}
+
 const char *runner_dump(struct runner *r, json_t *json)
 {
 	const char *text = keep(r, ju_dump(json));
@@ -177,7 +186,26 @@ enum step_result runner_best_replica(struct runner *r, const char **ret)
 	return result;
 }
 
+enum step_result runner_check_stop(struct runner *r, const char *node, json_t **ret)
+{
+	return call(r, OPERATION_CHECK_STOP, runner_text(r, "check-stop %s", node),
+		    ju_pack("{ss}", "node", node), ret);
+}
+
+void runner_forget_check(struct runner *r, const char *node)
+{
+	(void)json_object_del(r->memory->answers, runner_text(r, "check-stop %s", node));
+}
+
 /* ---- tools ---- */
+
+static json_t *tool_request(const struct runner *r, const struct tool_run *run)
+{
+	if (operation_is_roll(r->stored))
+		return ju_pack("{ss,ss,ss}", "op", "roll_task", "node", run->node, "tool_input", run->input);
+	return ju_pack("{ss,ss,ss,ss*,s[s],si}", "op", "resource_tool", "rs", r->db.config->name, "tool",
+		       run->tool, "tool_input", run->input, "nodes", run->node, "seconds", TOOL_S);
+}
 
 static const char *tool_key(struct runner *r, const struct tool_run *run)
 {
@@ -186,10 +214,8 @@ static const char *tool_key(struct runner *r, const struct tool_run *run)
 
 enum step_result runner_tool(struct runner *r, const struct tool_run *run, const json_t **ret)
 {
-	json_t *json = NULL, *request = ju_pack("{ss,ss,ss,ss*,s[s],si}", "op", "resource_tool", "rs",
-						r->db.config->name, "tool", run->tool, "tool_input",
-						run->input, "nodes", run->node, "seconds", TOOL_S);
-	enum step_result result = call(r, OPERATION_REQUEST, tool_key(r, run), request, &json);
+	json_t *json = NULL;
+	enum step_result result = call(r, OPERATION_REQUEST, tool_key(r, run), tool_request(r, run), &json);
 	_cleanup_shape_ const struct request_reply *reply = request_reply_read(json);
 	const struct tool_result *ran = FIND(reply->tool_output, node, run->node);
 	json_t *answer = ju_obj(r->memory->answers, tool_key(r, run));

@@ -28,13 +28,15 @@ struct runner {
 		bool is_refusal; /* of a request or a tool */
 	} failure;
 	struct strlist texts;
+	json_t *objects;
 };
 
 /* ---- runner.c ---- */
 
 bool runner_undoes(const struct runner *r);
 const char *runner_text(struct runner *r, const char *fmt, ...)
-	_printf_(2, 3); /* lives as long as the turn */
+	_printf_(2, 3);			 /* lives as long as the turn */
+json_t *runner_object(struct runner *r); /* an empty one; the same */
 
 /* A step says each text once, however often it is called. */
 void runner_add_line(struct runner *r, const char *tone, const char *text);
@@ -59,6 +61,9 @@ enum step_result runner_try(struct runner *r, json_t *request);
 /* Changes a resource.  Takes the properties: {NAME: VALUE}. */
 enum step_result runner_set(struct runner *r, const char *resource, json_t *properties, bool is_shown);
 enum step_result runner_best_replica(struct runner *r, const char **ret);
+/* *ret: a StopVerdict; borrowed. */
+enum step_result runner_check_stop(struct runner *r, const char *node, json_t **ret);
+void runner_forget_check(struct runner *r, const char *node);
 
 struct tool_run {
 	const char *tool, *node;
@@ -89,6 +94,8 @@ enum step_result elect_first_primary(struct runner *r);
 
 /* ---- waits.c; each fails if an instance stays faulted ---- */
 
+bool instance_is_in_service(const struct database_view *db, const char *node,
+			    const struct instance_report *report);
 step_fn await_primary;
 step_fn await_replicas;	  /* until each instance that runs is the primary or a replica */
 step_fn await_protection; /* the same, and until a replica could take over */
@@ -115,3 +122,17 @@ void warn_of_loss(struct runner *r, const char *by); /* of what the log does not
 step_fn restart_where_needed;			     /* the replicas, one by one */
 step_fn restart_choose_primary, restart_primary, restart_await_all;
 bool restart_has_new_primary(const struct runner *r);
+
+/* ---- roll.c ---- */
+
+const char *roll_doing(struct runner *r);
+
+/* ---- roll_waits.c; each fails if a fault lasts ---- */
+
+#define ROLL_ABSENCE_MS 1800000 /* a roll waits so long for a node that is down */
+
+step_fn roll_take_baseline; /* notes in the facts what is wrong already; the other waits excuse that */
+step_fn roll_await_whole;   /* all nodes are members, all groups serve, and all replicas have caught up */
+step_fn roll_await_node;    /* the node of the facts is a member */
+step_fn roll_await_empty;   /* all is whole, and no group is on that node */
+step_fn roll_await_fit;	    /* cluster check finds nothing new on that node */

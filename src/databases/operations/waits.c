@@ -5,8 +5,8 @@
 
 typedef bool ready_fn(const struct database_view *db, const char *node, const struct instance_report *report);
 
-static bool is_in_service(const struct database_view *db, const char *node,
-			  const struct instance_report *report)
+bool instance_is_in_service(const struct database_view *db, const char *node,
+			    const struct instance_report *report)
 {
 	enum instance_role of_holder = database_follows(db) ? INSTANCE_STANDBY_LEADER : INSTANCE_PRIMARY;
 
@@ -17,7 +17,8 @@ static bool is_in_service(const struct database_view *db, const char *node,
 static bool is_protected(const struct database_view *db, const char *node,
 			 const struct instance_report *report)
 {
-	return is_in_service(db, node, report) && (!report->protected || report->protected == SAID_YES);
+	return instance_is_in_service(db, node, report) &&
+	       (!report->protected || report->protected == SAID_YES);
 }
 
 static bool can_be_elected(const struct database_view *db, const char *node,
@@ -74,7 +75,7 @@ enum step_result await_primary(struct runner *r)
 
 enum step_result await_replicas(struct runner *r)
 {
-	return await_primary(r) ?: await_instances(r, NULL, is_in_service);
+	return await_primary(r) ?: await_instances(r, NULL, instance_is_in_service);
 }
 
 enum step_result await_protection(struct runner *r)
@@ -92,7 +93,7 @@ enum step_result await_protection(struct runner *r)
 
 enum step_result await_node(struct runner *r)
 {
-	return await_primary(r) ?: await_instances(r, r->facts->node, is_in_service);
+	return await_primary(r) ?: await_instances(r, r->facts->node, instance_is_in_service);
 }
 
 enum step_result await_data(struct runner *r)

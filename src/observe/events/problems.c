@@ -39,9 +39,27 @@ static void check_open_change(struct search *s)
 						  "Wait for that. cluster history shows its steps.", .groups = change->groups });
 }
 
+/* The terminal of a roll may have ended with its node.  So a failure is a problem until somebody has seen it, and while it keeps a node empty. */
+static void check_roll(struct search *s, const struct operation_status *roll)
+{
+	const char *left = roll->pending.n ? text(s, "It has not finished %s.", listing(s, &roll->pending)) : "", *node = NULL;
+
+	FOR_ALL(one, s->status->nodes)
+		node = one->standby_by_roll ? one->name : node;
+	if (operation_is_open(roll))
+		add(s, MOTION, (struct draft) { text(s, "%s rolls the cluster", roll->by), join(s, text(s, "The roll is %s.", roll->doing), left),
+						  "Wait for that. cluster operation wait " ROLL_RECORD " shows its progress." });
+	else if (node || (*roll->untold && !*roll->cancelled_by && !streq(roll->state, OPERATION_DONE)))
+		add(s, RISK, (struct draft) { text(s, "The roll of %s has stopped", roll->by),
+						join(s, left, node ? text(s, "%s stays on standby.", node) : ""),
+						"cluster operation wait " ROLL_RECORD " shows the cause, and how to go on.", .node = node });
+}
+
 static void check_operation(struct search *s, const struct operation_status *one)
 {
-	if (operation_is_open(one) && !streq(one->kind, OPERATION_VERIFY))
+	if (operation_is_roll(one))
+		check_roll(s, one);
+	else if (operation_is_open(one) && !streq(one->kind, OPERATION_VERIFY))
 		add(s, MOTION, (struct draft) { text(s, "%s runs the operation %s on database %s", one->by, one->kind, one->database),
 						  text(s, "It is %s.", streq(one->state, OPERATION_UNDOING) ? "being undone" : one->doing),
 						  text(s, "Wait for that. cluster operation wait %s shows its progress.", one->database) });

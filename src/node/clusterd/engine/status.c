@@ -20,6 +20,8 @@ void status_add_votes(json_t *node, const struct cmm *cmm, const json_t *infrast
 	ju_set_int(node, "votes_present", reachable ? cmm_votes(cmm, id) : 0);
 	ju_set_int(node, "incarnation", nodeset_has(ms->members, id) ? (int64_t)ms->member[id].incarnation : 0);
 	ju_set_bool(node, "quarantined", false);
+	if (*infra_node(infrastructure, id, NODE_STANDBY) && *infra_node(infrastructure, id, NODE_STANDBY_BY))
+		ju_set_bool(node, "standby_by_roll", true);
 }
 
 void status_add_release(json_t *node, const struct cmm *cmm, uint32_t id)

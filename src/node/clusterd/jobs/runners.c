@@ -72,8 +72,8 @@ static void start(struct runners *all, const struct operation_status *operation)
 		.process.data = p, .next = all->first, .all = all, .id = operation->id, .is_wanted = true
 	};
 	all->first = p;
-	log_notice("running the operation %s of database %s for %s", operation->kind, operation->database,
-		   operation->by);
+	log_notice("running the operation %s of %s%s for %s", operation->kind,
+		   operation_is_roll(operation) ? "" : "database ", operation->database, operation->by);
 	if (launch(all->loop, &p->process, &options) < 0)
 		on_end(&p->process, LAUNCH_FAILED, 0);
 	else

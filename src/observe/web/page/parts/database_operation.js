@@ -1,4 +1,4 @@
-// The operation of a database that is under way, or has failed.
+// The operation of a database, or the roll, that is under way, or has failed.
 import { html } from '../vendor/lit-html.js';
 import { actionButton } from './command.js';
 
