@@ -42,6 +42,15 @@ All but the first two take effect at once.
 *Tls_cert_file*, *Tls_key_file*
 	Files on each node with the certificate and the key for clients. The pooler offers TLS if the servers do. Default: a self-signed certificate.
 
+# EXAMPLES
+
+A pooler for a database that exists, with larger pools:
+
+```
+cluster database set --pooler db-pool shop
+clresource set -p Pool_size=50 shop-pooler
+```
+
 # FILES
 
 /var/cluster/logs/_RESOURCE_.log

@@ -162,8 +162,9 @@ def test_the_shutdown_of_the_primarys_node_fails_no_transaction(db):
     bench = Pgbench(db, "shutdown", "-c4", "-R40")
     with Session(db) as session:
         assert session.primary() == "node1"
-        db.lab.exec("node1", "kill", "-TERM", "1", check=False)
-        assert session.primary() in NODES
+        db.lab.sh("node1", "kill -TERM $(pidof clusterd)")      # as systemd does, before it ends the rest
+        until(lambda: db.lab.exec("node1", "pidof", "clusterd", check=False).returncode, db.story)
+        db.lab.crash("node1")
         assert db.settle(["node2", "node3"]) == session.primary()
     code, said = bench.stop()
     assert code == 0, said
