@@ -30,7 +30,8 @@ def made(make_cluster):
     install(cluster, "patch-it", PATCH)
     install(cluster, "serve", SERVICE)
     for name in HOMES:
-        cluster.cmd("node1", "cluster", "service", "add", name, "--run", f"/usr/local/bin/serve {name}", check=True)
+        cluster.cmd("node1", "cluster", "service", "add", name, "--run", f"/usr/local/bin/serve {name}",
+                    check=True)
     return cluster
 
 
@@ -38,7 +39,8 @@ def made(make_cluster):
 def cluster(made, request):
     """node2 has the fewest services, so it is first.  Each test has a command of its own."""
     made.mend(60)
-    made.lab.sh("node1", "rm -f /shared/hold.* /shared/also.*; cluster operation cancel -F cluster.roll; clnode unstandby +")
+    made.lab.sh("node1", "rm -f /shared/hold.* /shared/also.*; "
+                         "cluster operation cancel -F cluster.roll; clnode unstandby +")
     install(made, "serve", SERVICE)
     for name, node in HOMES.items():
         do(made, f"clrg switch -n {node} {name}-rg")
@@ -80,7 +82,8 @@ def record(status):
 
 
 def await_end(cluster, node="node1"):
-    return record(cluster.wait_for(lambda status: "ended" in record(status), node, 200, "the end of the roll"))["state"]
+    ended = cluster.wait_for(lambda status: "ended" in record(status), node, 200, "the end of the roll")
+    return record(ended)["state"]
 
 
 def standby(cluster, node="node1"):
@@ -97,7 +100,8 @@ def is_told(cluster):
 
 def test_each_node_is_empty_for_the_command_and_each_service_moves_seldom(cluster):
     said = roll(cluster)
-    assert lines(cluster, "ran")[0] == ["node2", "0"] and sorted(lines(cluster, "ran")) == [[node, "0"] for node in NODES]
+    assert lines(cluster, "ran")[0] == ["node2", "0"]
+    assert sorted(lines(cluster, "ran")) == [[node, "0"] for node in NODES]
     assert sorted(name for name, _ in lines(cluster, "starts")) == ["a", "b", "c", "c", "d", "e"]
     assert "The roll is done." in said and standby(cluster) == [] and not is_told(cluster)
     assert "cluster roll: standby node2" in do(cluster, "cluster history -n 6")
@@ -106,7 +110,8 @@ def test_each_node_is_empty_for_the_command_and_each_service_moves_seldom(cluste
 def test_it_outlasts_the_reboot_of_its_terminal_and_of_the_president(cluster):
     with Reboots(cluster) as reboots:
         with begin(cluster, "--reboot", "node2") as terminal:
-            assert "cluster operation wait cluster.roll" in terminal.communicate(timeout=120)[0] and terminal.returncode
+            assert "cluster operation wait cluster.roll" in terminal.communicate(timeout=120)[0]
+            assert terminal.returncode
         assert await_end(cluster, "node2") == "done"
     assert sorted(reboots.done) == NODES and ran_on(cluster) == reboots.done
     assert "nobody has seen its end" in roll(cluster, "--reboot") and len(ran_on(cluster)) == 3
@@ -119,7 +124,8 @@ def test_a_failure_stops_it_and_the_same_command_goes_on(cluster):
         second = until(lambda: ran_on(cluster)[1:], lambda: problems(cluster))[0]
         terminal.terminate()
     assert f"The roll is running the command on {second}" in problems(cluster)
-    cluster.lab.sh("node1", f"echo 'echo the mirror is down; exit 100' >/shared/also.{second}; rm /shared/hold.*")
+    cluster.lab.sh("node1", f"echo 'echo the mirror is down; exit 100' >/shared/also.{second}; "
+                            "rm /shared/hold.*")
     assert await_end(cluster) == "failed" and standby(cluster) == [second] and len(ran_on(cluster)) == 2
     assert "has stopped" in problems(cluster) and f"{second} stays on standby" in problems(cluster)
     said = do(cluster, "cluster operation wait cluster.roll", 9, "node2")
@@ -134,7 +140,8 @@ def test_a_failure_stops_it_and_the_same_command_goes_on(cluster):
 def test_a_command_that_loses_its_node_is_not_repeated(cluster):
     with begin_held(cluster, "node2") as terminal:
         cluster.boot_again("node2")
-        assert "on node2, the command was interrupted" in terminal.communicate(timeout=120)[0] and terminal.returncode == 9
+        assert "on node2, the command was interrupted" in terminal.communicate(timeout=120)[0]
+        assert terminal.returncode == 9
     assert ran_on(cluster) == ["node2"] and standby(cluster) == ["node2"]
 
 
@@ -146,7 +153,8 @@ def test_a_new_president_waits_for_the_command_of_the_old_one(cluster):
     president = cluster.president()
     with begin_held(cluster, "node2", node="node2") as terminal:
         cluster.boot_again(president)
-        until(lambda: do(cluster, "pgrep -cx roll_task", node="node2") == "2\n", lambda: problems(cluster, "node2"))
+        until(lambda: do(cluster, "pgrep -cx roll_task", node="node2") == "2\n",
+              lambda: problems(cluster, "node2"))
         do(cluster, "rm /shared/hold.node2", node="node2")
         assert "The roll is done." in terminal.communicate(timeout=200)[0]
     assert sorted(ran_on(cluster)) == NODES
@@ -157,7 +165,8 @@ def test_no_node_reboots_while_another_one_is_down(cluster):
         cluster.lab.crash("node3")
         cluster.wait_members(["node1", "node2"])
         do(cluster, "rm /shared/hold.node2")
-        assert any("Waiting: node3 is not a member" in line for line in terminal.stdout) and reboots.done == []
+        assert any("Waiting: node3 is not a member" in line for line in terminal.stdout)
+        assert reboots.done == []
         terminal.terminate()
         cluster.lab.boot("node3")
         until(lambda: reboots.done, lambda: problems(cluster))
@@ -190,7 +199,8 @@ def test_a_file_neither_ends_nor_begins_the_standby_of_a_roll(cluster):
 def test_a_node_that_the_command_has_broken_gets_no_services(cluster):
     cluster.lab.sh("node1", "echo rm -f /usr/local/bin/serve >/shared/also.node2")
     said = roll(cluster, code=9)
-    assert "node2 is no longer fit for group a-rg" in said and standby(cluster) == ran_on(cluster) == ["node2"]
+    assert "node2 is no longer fit for group a-rg" in said
+    assert standby(cluster) == ran_on(cluster) == ["node2"]
     install(cluster, "serve", SERVICE)
     roll(cluster)
     assert sorted(ran_on(cluster)) == NODES and standby(cluster) == []
@@ -221,7 +231,8 @@ def test_there_is_one_roll_and_it_can_be_cancelled(cluster):
     with begin_held(cluster, "node2") as terminal:
         assert "has not ended" in do(cluster, "cluster roll -- true", 9)
         assert "it goes on" in roll(cluster, "--deadline 1", 31)
-        assert "stops after the present node" in do(cluster, "cluster operation cancel --deadline 1 cluster.roll", 31)
+        said = do(cluster, "cluster operation cancel --deadline 1 cluster.roll", 31)
+        assert "stops after the present node" in said
         do(cluster, "rm /shared/hold.node2")
         assert "has cancelled it" in terminal.communicate(timeout=120)[0] and terminal.returncode == 9
     assert ran_on(cluster) == ["node2"] and standby(cluster) == [] and not is_told(cluster)

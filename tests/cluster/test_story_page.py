@@ -28,7 +28,8 @@ def test_an_administrator_rolls_the_cluster(manager, cluster):
     operator = manager.login("operate")
     assert operator.call("POST", "commands", roll)[0] == 403
     begin = {"rs": "cluster.roll", "kind": "roll", "work": "{}", "base": 0}
-    for request, body, status in (("operation_begin", begin, 403), ("operation_begin", {**begin, "kind": "restart"}, 400),
+    for request, body, status in (("operation_begin", begin, 403),
+                                  ("operation_begin", {**begin, "kind": "restart"}, 400),
                                   ("roll_task", {"node": "node1", "tool_input": "{}"}, 403),
                                   ("roll_standby", {"node": "node1", "enabled": True}, 403)):
         assert operator.call("POST", f"requests/{request}", body)[0] == status
