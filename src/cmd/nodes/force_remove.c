@@ -205,8 +205,8 @@ int clnode_remove_by_force(const struct cmdline *line)
 
 	code = code ? code : client_need_current(line, what, view.status);
 	code = code ? code : view_read_config(line, &view);
-	code = code ? code : tables_read(line, &r.tables, &generations);
 	code = code ? code : find_nodes(&r);
+	code = code ? code : tables_read(line, &r.tables, &generations);
 	code = code ? code : all_steps(&r);
 	r.checks = false;
 	client_finish_steps();
