@@ -181,7 +181,8 @@ def test_a_replicated_mariadb_commits_during_the_upgrade(start, old):
     """Each release is the primary of the other one.  Nothing crashes: 0.2.0 makes its copies otherwise."""
     cluster = start(old, 3)
     db = MariaDatabase(cluster)
-    db.create("-p", "Durability=ALWAYS")
+    db.create()     # with ALWAYS, the create of 0.2.0 gives up if the first copy is slow
+    db.command("set", "-p", "Durability=ALWAYS")
     db.sql(db.settle(), SCHEMA)
     writer = MariaWriter(cluster.lab, db.address)
     try:
