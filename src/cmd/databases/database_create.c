@@ -30,17 +30,17 @@ static void plan_init(struct plan *p, const struct cmdline *line, const struct o
 {
 	const char *name = line->operands.v[0];
 
-	*p = (struct plan){.line = line,
-			   .objects = objects,
-			   .engine = engines[0],
-			   .name = name,
-			   .group = xasprintf("%s-rg", name),
-			   .instances_group = xasprintf("%s-instances-rg", name),
-			   .readers_group = xasprintf("%s-readers-rg", name),
-			   .pooler_group = xasprintf("%s-pooler-rg", name),
-			   .role = xasprintf("%s-primary", name),
-			   .address = xasprintf("%s-ip", name),
-			   .readers_address = xasprintf("%s-readers-ip", name)};
+	*p = (struct plan){ .line = line,
+			    .objects = objects,
+			    .engine = engines[0],
+			    .name = name,
+			    .group = xasprintf("%s-rg", name),
+			    .instances_group = xasprintf("%s-instances-rg", name),
+			    .readers_group = xasprintf("%s-readers-rg", name),
+			    .pooler_group = xasprintf("%s-pooler-rg", name),
+			    .role = xasprintf("%s-primary", name),
+			    .address = xasprintf("%s-ip", name),
+			    .readers_address = xasprintf("%s-readers-ip", name) };
 }
 
 static void plan_done(struct plan *p)
@@ -63,25 +63,27 @@ static void plan_done(struct plan *p)
 
 static int choose_nodes(struct plan *p, const struct status_reply *status, const char *what)
 {
-	_cleanup_(strlist_done) struct strlist given = {0}, nodes = {0};
+	_cleanup_(strlist_done) struct strlist given = { 0 }, nodes = { 0 };
 	const char *adopted = cmdline_get(p->line, OPT_ADOPT);
-	struct err err = {0};
+	struct err err = { 0 };
 
 	if (cmdline_has(p->line, 'n') && cmdline_list(p->line, 'n', &given) < 0)
 		return EXIT_USAGE;
 	FOR_ALL(node, status->nodes)
-	if (!cmdline_has(p->line, 'n'))
-		strlist_add(&given, node->name);
-	FOR_ALL(name, given)
-	{
+		if (!cmdline_has(p->line, 'n'))
+			strlist_add(&given, node->name);
+	FOR_ALL(name, given) {
 		const struct node_status *node = node_find(&status->nodes, name);
-		_cleanup_free_ char *why = xasprintf(
-			node ? "%s is not a member now; start it, or leave it out with -n" : "there is no node %s; clnode list shows them", name);
+		_cleanup_free_ char *why =
+			xasprintf(node ? "%s is not a member now; start it, or leave it out with -n"
+				       : "there is no node %s; clnode list shows them",
+				  name);
 
 		if (!node || !node->member)
 			return command_failed(p->line, node ? EXIT_STATE : EXIT_NO_OBJECT, what, why);
 		if (strlist_has(&nodes, node->name)) {
-			text_printf(err.text, sizeof err.text, "-n names %s twice; name each node once", node->name);
+			text_printf(err.text, sizeof err.text, "-n names %s twice; name each node once",
+				    node->name);
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
 		}
 		if (adopted ? node == node_find(&status->nodes, adopted) : !p->first)
@@ -91,7 +93,8 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 	p->nodes = strlist_join(&nodes, ",");
 	p->node_count = nodes.n;
 	if (nodes.n < 2 && !p->line->batch->is_open) /* restore --into may make a single copy */
-		return command_failed(p->line, EXIT_INVALID, what, "a replicated database needs two nodes at least");
+		return command_failed(p->line, EXIT_INVALID, what,
+				      "a replicated database needs two nodes at least");
 	if (p->first)
 		return EXIT_OK;
 	text_printf(err.text, sizeof err.text, "--adopt %s is none of its nodes: %s", adopted, p->nodes);
@@ -100,26 +103,31 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 
 static int check_plan(struct plan *p, const struct objects *objects)
 {
-	const char *const groups[] = {p->group, p->instances_group, p->readers_group};
-	const char *const hosts[] = {cmdline_get(p->line, OPT_ADDRESS), cmdline_get(p->line, OPT_READERS)};
+	const char *const groups[] = { p->group, p->instances_group, p->readers_group };
+	const char *const hosts[] = { cmdline_get(p->line, OPT_ADDRESS), cmdline_get(p->line, OPT_READERS) };
 	_cleanup_free_ char *what = xasprintf("create database %s", p->name);
 	const char *kind = cmdline_get(p->line, 't') ?: engines[0]->name;
 	bool runs_here = steps_use_node(p->line, objects->status->self);
-	struct err err = {0};
+	struct err err = { 0 };
 	int r;
 
 	for (size_t i = 0; engines[i]; i++)
 		if (strieq(engines[i]->name, kind))
 			p->engine = engines[i];
 	if (!strieq(p->engine->name, kind))
-		return command_usage(p->line, "there is no kind of database \"%s\"; use %s or %s", kind, engines[0]->name, engines[1]->name);
+		return command_usage(p->line, "there is no kind of database \"%s\"; use %s or %s", kind,
+				     engines[0]->name, engines[1]->name);
 	if (!object_name_valid(p->name))
-		return command_failed(p->line, EXIT_INVALID, what,
-				      name_cure(p->name, RGM_NAME_MAX, "a name has letters, digits, - and _, and begins with a letter"));
+		return command_failed(
+			p->line, EXIT_INVALID, what,
+			name_cure(p->name, RGM_NAME_MAX,
+				  "a name has letters, digits, - and _, and begins with a letter"));
 	if (cmdline_has(p->line, OPT_ADOPT) && !cmdline_has(p->line, 'd'))
 		return command_usage(p->line, "--adopt needs --data-dir, the directory of the database");
-	if (cmdline_has(p->line, OPT_EMPTY_UNLOGGED) && (!cmdline_has(p->line, OPT_ADOPT) || !p->engine->has_unlogged_tables))
-		return command_usage(p->line, "--empty-unlogged is only for --adopt of %s", engines[0]->title);
+	if (cmdline_has(p->line, OPT_EMPTY_UNLOGGED) &&
+	    (!cmdline_has(p->line, OPT_ADOPT) || !p->engine->has_unlogged_tables))
+		return command_usage(p->line, "--empty-unlogged is only for --adopt of %s",
+				     engines[0]->title);
 	if (cmdline_has(p->line, OPT_PEER) && cmdline_has(p->line, OPT_ADOPT))
 		return command_usage(p->line, "--follow copies the data of the peer; leave out --adopt");
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++) {
@@ -129,7 +137,9 @@ static int check_plan(struct plan *p, const struct objects *objects)
 			return command_failed(p->line, EXIT_EXISTS, what, why);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(hosts) && cmdline_has(p->line, OPT_ONLY_PRINT); i++)
-		if (hosts[i] && address_check(hosts[i], runs_here && (i > 0 || !cmdline_has(p->line, OPT_ROUTED)), &err) < 0)
+		if (hosts[i] &&
+		    address_check(hosts[i], runs_here && (i > 0 || !cmdline_has(p->line, OPT_ROUTED)), &err) <
+			    0)
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
 	p->knows_sites = objects->status->level >= 3;
 	r = pooler_check(p->line, objects, p->engine) ?: choose_nodes(p, objects->status, what);
@@ -160,7 +170,7 @@ static int make_group(struct plan *p, struct strlist *words, const char *name)
 
 static int make_readers_address(const struct plan *p)
 {
-	struct strlist words = {0};
+	struct strlist words = { 0 };
 
 	step_words(&words, "clressharedaddress create");
 	add_option(&words, "-g", p->readers_group);
@@ -170,7 +180,7 @@ static int make_readers_address(const struct plan *p)
 
 static int make_readers(struct plan *p)
 {
-	struct strlist words = {0};
+	struct strlist words = { 0 };
 
 	if (!cmdline_has(p->line, OPT_READERS))
 		return 0;
@@ -181,7 +191,7 @@ static int make_readers(struct plan *p)
 static int make_instances_group(struct plan *p)
 {
 	_cleanup_free_ char *count = xasprintf("%zu", p->node_count);
-	struct strlist words = {0};
+	struct strlist words = { 0 };
 
 	step_words(&words, "clresourcegroup create");
 	step_property(&words, "RG_mode", "Scalable");
@@ -196,15 +206,16 @@ static int make_instances_group(struct plan *p)
 static bool has_property(const struct cmdline *line, const char *beginning)
 {
 	FOR_ALL(property, line->values['p'])
-	if (strncasecmp(property, beginning, strlen(beginning)) == 0)
-		return true;
+		if (strncasecmp(property, beginning, strlen(beginning)) == 0)
+			return true;
 	return false;
 }
 
 /* An adopted pg_hba.conf says who may log in. */
 static bool leaves_clients_to_data(const struct plan *p)
 {
-	return cmdline_has(p->line, OPT_ADOPT) && !p->engine->lacks.access_rules && !p->access && !has_property(p->line, "Clients=");
+	return cmdline_has(p->line, OPT_ADOPT) && !p->engine->lacks.access_rules && !p->access &&
+	       !has_property(p->line, "Clients=");
 }
 
 /* Caller frees. */
@@ -220,9 +231,10 @@ static char *default_data_dir(const struct plan *p)
 static int make_instances(struct plan *p)
 {
 	const struct cmdline *line = p->line;
-	_cleanup_free_ char *dir = cmdline_has(line, 'd') ? xstrdup(cmdline_get(line, 'd')) : default_data_dir(p);
+	_cleanup_free_ char *dir =
+		cmdline_has(line, 'd') ? xstrdup(cmdline_get(line, 'd')) : default_data_dir(p);
 	_cleanup_free_ char *port = xasprintf("%s/tcp", cmdline_get(line, OPT_PORT) ?: "");
-	struct strlist words = {0};
+	struct strlist words = { 0 };
 
 	while (strlen(dir) > 1 && text_ends_with(dir, "/"))
 		dir[strlen(dir) - 1] = '\0';
@@ -237,7 +249,7 @@ static int make_instances(struct plan *p)
 	if (cmdline_has(line, OPT_PEER))
 		database_add_following(&words, cmdline_get(line, OPT_PEER));
 	FOR_ALL(word, p->peer_login)
-	strlist_add(&words, word);
+		strlist_add(&words, word);
 	if (p->knows_sites && !has_property(line, "Wait_for="))
 		step_property(&words, "Wait_for", "ENOUGH_REPLICAS");
 	if (p->objects->status->level >= OPERATION_LEVEL && !has_property(line, "Replication_tls="))
@@ -260,14 +272,14 @@ static int make_instances(struct plan *p)
 	}
 	pooler_add_property(line, &words);
 	FOR_ALL(property, line->values['p'])
-	add_option(&words, "-p", property);
+		add_option(&words, "-p", property);
 	return run_words(p, &words, p->name);
 }
 
 static int make_role(struct plan *p)
 {
 	_cleanup_free_ char *affinity = xasprintf("++%s", p->instances_group);
-	struct strlist words = {0};
+	struct strlist words = { 0 };
 	int code;
 
 	step_words(&words, "clresourcegroup create -p Pingpong_interval=60");
@@ -285,15 +297,17 @@ static int make_role(struct plan *p)
 
 static int make_pooler(const struct plan *p)
 {
-	const char *route_command = cmdline_has(p->line, OPT_ROUTED) ? cmdline_get(p->line, OPT_ROUTE_COMMAND) ?: "" : NULL;
+	const char *route_command =
+		cmdline_has(p->line, OPT_ROUTED) ? cmdline_get(p->line, OPT_ROUTE_COMMAND) ?: "" : NULL;
 
-	return pooler_collect_steps(p->line, p->objects, &(struct pooler_plan){p->name, p->nodes, p->first, route_command});
+	return pooler_collect_steps(p->line, p->objects,
+				    &(struct pooler_plan){ p->name, p->nodes, p->first, route_command });
 }
 
 /* All groups but that of the role come online with the change. */
 static int collect_steps(struct plan *p, const struct objects *objects)
 {
-	const char *const types[] = {p->engine->type, PRIMARY_TYPE};
+	const char *const types[] = { p->engine->type, PRIMARY_TYPE };
 	int code = 0;
 
 	steps_begin(p->line);
@@ -313,7 +327,8 @@ static int collect_steps(struct plan *p, const struct objects *objects)
 static void print_start(const struct plan *p)
 {
 	bool empties = cmdline_has(p->line, OPT_EMPTY_UNLOGGED) || has_property(p->line, "Empty_unlogged=");
-	_cleanup_free_ char *reset = xasprintf("clresource set -p First_node= -p Adopt=FALSE%s", empties ? " -p Empty_unlogged=FALSE" : "");
+	_cleanup_free_ char *reset = xasprintf("clresource set -p First_node= -p Adopt=FALSE%s",
+					       empties ? " -p Empty_unlogged=FALSE" : "");
 
 	(void)step_on(p->line, "clresourcegroup online -eM", p->group);
 	(void)step_on(p->line, reset, p->name);
@@ -322,22 +337,26 @@ static void print_start(const struct plan *p)
 /* The change is made, but an instance or the address of the readers has not started. */
 static void remove_again(const struct plan *p, const char *const *groups)
 {
-	_cleanup_(objects_done) struct objects objects = {0};
+	_cleanup_(objects_done) struct objects objects = { 0 };
 
 	(void)puts("The database has not started, so its configuration is removed.  Data that exist stay.");
-	if (objects_read(p->line, &objects) != EXIT_OK || steps_delete_groups(p->line, &objects, groups) != EXIT_OK)
+	if (objects_read(p->line, &objects) != EXIT_OK ||
+	    steps_delete_groups(p->line, &objects, groups) != EXIT_OK)
 		command_note(p->line, "To remove the rest: cluster database remove %s", p->name);
 }
 
 /* Signals wait from the change until the operation has begun. */
 static int configure_and_start(struct plan *p, const struct cmdline *patient)
 {
-	const char *groups[] = {cmdline_has(p->line, OPT_POOLER) ? p->pooler_group : "", p->group, p->instances_group,
-				cmdline_has(p->line, OPT_READERS) ? p->readers_group : "", NULL};
+	const char *groups[] = { cmdline_has(p->line, OPT_POOLER) ? p->pooler_group : "", p->group,
+				 p->instances_group,
+				 cmdline_has(p->line, OPT_READERS) ? p->readers_group : "", NULL };
 	bool has_started = false;
-	const struct operation_order order = {&operation_create, .replaces = true, .ret_is_final = &has_started,
-					      .facts = {.node = p->first, .groups = {(char **)groups, ARRAY_SIZE(groups) - 1}}};
-	_cleanup_(objects_done) struct objects objects = {0};
+	const struct operation_order order = {
+		&operation_create, .replaces = true, .ret_is_final = &has_started,
+		.facts = { .node = p->first, .groups = { (char **)groups, ARRAY_SIZE(groups) - 1 } }
+	};
+	_cleanup_(objects_done) struct objects objects = { 0 };
 	int r = collect_steps(p, p->objects);
 	struct database_view db;
 
@@ -346,7 +365,8 @@ static int configure_and_start(struct plan *p, const struct cmdline *patient)
 	if (r != EXIT_OK && p->line->batch->changed && !exit_is_hopeless(r))
 		remove_again(p, groups);
 	r = r ?: database_read(patient, "create", &objects, &db) ?: operation_run(patient, &db, &order);
-	if (r != EXIT_OK && p->line->batch->changed && (exit_is_hopeless(r) || (r == EXIT_TIMEOUT && p->objects->status->level < OPERATION_LEVEL)))
+	if (r != EXIT_OK && p->line->batch->changed &&
+	    (exit_is_hopeless(r) || (r == EXIT_TIMEOUT && p->objects->status->level < OPERATION_LEVEL)))
 		command_note(p->line,
 			     "The database is configured.  If cluster operation list does not show it, wait "
 			     "until %s has the data, "
@@ -362,15 +382,17 @@ static void print_ready(const struct plan *p, const struct objects *now, const s
 {
 	const char *address = cmdline_get(p->line, OPT_ADDRESS);
 
-	(void)printf("Database %s is ready%s%s; its %s is %s.\n", p->name, address ? " at " : "", address ?: "",
-		     database_follows(db) ? "standby leader" : "primary", p->first);
+	(void)printf("Database %s is ready%s%s; its %s is %s.\n", p->name, address ? " at " : "",
+		     address ?: "", database_follows(db) ? "standby leader" : "primary", p->first);
 	if (database_follows(db))
 		(void)printf("It is read-only until: cluster database promote %s\n", p->name);
 	if (leaves_clients_to_data(p))
-		(void)printf("Only its own pg_hba.conf says who may log in.  To admit the networks of the nodes: "
-			     "cluster database set -p Clients=samenet %s\n",
-			     p->name);
-	else if ((!address || cmdline_has(p->line, OPT_ROUTED)) && streq(resource_prop(db->config, "Clients")->value, "samenet"))
+		(void)printf(
+			"Only its own pg_hba.conf says who may log in.  To admit the networks of the nodes: "
+			"cluster database set -p Clients=samenet %s\n",
+			p->name);
+	else if ((!address || cmdline_has(p->line, OPT_ROUTED)) &&
+		 streq(resource_prop(db->config, "Clients")->value, "samenet"))
 		(void)printf("Each node admits only clients of its own subnets.  To admit other IPv4 or IPv6 "
 			     "networks: "
 			     "cluster database set -p Clients=samenet,NETWORK/PREFIX %s\n",
@@ -381,7 +403,7 @@ static void print_ready(const struct plan *p, const struct objects *now, const s
 int cluster_database_create(const struct cmdline *line)
 {
 	const struct cmdline patient = cmdline_without_deadline(line);
-	_cleanup_(objects_done) struct objects objects = {0}, now = {0};
+	_cleanup_(objects_done) struct objects objects = { 0 }, now = { 0 };
 	_cleanup_(plan_done) struct plan p;
 	struct database_view db;
 	int r;
@@ -405,25 +427,28 @@ int cluster_database_create(const struct cmdline *line)
 }
 
 /* Its properties and settings are in the configuration of the cluster, not in the data. */
-static void print_adoption(const struct objects *objects, const struct database_view *db, const struct plan *p)
+static void print_adoption(const struct objects *objects, const struct database_view *db,
+			   const struct plan *p)
 {
-	static const char *const given_otherwise[] = {"Role",	 "Data_dir", "First_node", "Adopt",   "Empty_unlogged", "Settings",
-						      "Follows", "Ticket",   "Handover",   "Upgrade", "Promotion",	"Pooler"};
+	static const char *const given_otherwise[] = { "Role",		 "Data_dir", "First_node", "Adopt",
+						       "Empty_unlogged", "Settings", "Follows",	   "Ticket",
+						       "Handover",	 "Upgrade",  "Promotion",  "Pooler" };
 	_cleanup_free_ char *health = xasprintf("%s-health", p->name);
 	const struct resource_config *address = resource_config(objects, p->address);
 	bool is_routed = strieq(resource_prop(address, "Routed")->value, "TRUE");
 	const char *const options[][2] = {
-		{"--address", resource_prop(address, "HostnameList")->value},
-		{"--route-command", is_routed ? resource_prop(address, "Route_command")->value : ""},
-		{"--health-port", resource_prop(resource_config(objects, health), "Port")->value},
-		{"--readers", resource_prop(resource_config(objects, p->readers_address), "HostnameList")->value},
-		{"--pooler", pooler_host(db)},
-		{"--adopt", db->primary ?: "NODE"},
-		{"--data-dir", resource_prop(db->config, "Data_dir")->value},
-		{"-n", group_prop(group_config(objects, db->config->group), "Nodelist")},
+		{ "--address", resource_prop(address, "HostnameList")->value },
+		{ "--route-command", is_routed ? resource_prop(address, "Route_command")->value : "" },
+		{ "--health-port", resource_prop(resource_config(objects, health), "Port")->value },
+		{ "--readers",
+		  resource_prop(resource_config(objects, p->readers_address), "HostnameList")->value },
+		{ "--pooler", pooler_host(db) },
+		{ "--adopt", db->primary ?: "NODE" },
+		{ "--data-dir", resource_prop(db->config, "Data_dir")->value },
+		{ "-n", group_prop(group_config(objects, db->config->group), "Nodelist") },
 	};
 	const char *ports = resource_prop(db->config, "Port_list")->value, *name;
-	_cleanup_(strlist_done) struct strlist words = {0};
+	_cleanup_(strlist_done) struct strlist words = { 0 };
 	_cleanup_json_ json_t *settings = NULL;
 	json_t *value;
 
@@ -438,11 +463,10 @@ static void print_adoption(const struct objects *objects, const struct database_
 	strlist_add(&words, "--port");
 	strlist_take(&words, xstrndup(ports, strcspn(ports, "/")));
 	FOR_ALL(property, db->config->properties)
-	if (property->extension && !IS_ONE_OF(property->name, given_otherwise))
-		step_property(&words, property->name, property->value);
+		if (property->extension && !IS_ONE_OF(property->name, given_otherwise))
+			step_property(&words, property->name, property->value);
 	(void)settings_parse(resource_prop(db->config, "Settings")->value, &settings, NULL);
-	json_object_foreach(settings, name, value)
-	{
+	json_object_foreach(settings, name, value) {
 		strlist_add(&words, "-s");
 		strlist_take(&words, xasprintf("%s=%s", name, json_string_value(value)));
 	}
@@ -464,7 +488,7 @@ static int find_remains(const struct cmdline *line, struct objects *objects, str
 
 int cluster_database_remove(const struct cmdline *line)
 {
-	_cleanup_(objects_done) struct objects objects = {0};
+	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(plan_done) struct plan p;
 	const char *role_group, *last;
 	struct database_view db;
@@ -474,14 +498,16 @@ int cluster_database_remove(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	role_group = *db.role_config->group ? db.role_config->group : group_config(&objects, p.group)->name;
-	r = steps_delete_groups(line, &objects,
-				(const char *[]){pooler_own_group(&db), role_group, db.config->group,
-						 *resource_config(&objects, p.readers_address)->name ? p.readers_group : "", NULL});
+	r = steps_delete_groups(
+		line, &objects,
+		(const char *[]){ pooler_own_group(&db), role_group, db.config->group,
+				  *resource_config(&objects, p.readers_address)->name ? p.readers_group : "",
+				  NULL });
 	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
 		return r;
 	last = database_follows(&db) ? NULL : db.primary;
-	(void)printf("The data stay in %s on each node%s%s.\n", resource_prop(db.config, "Data_dir")->value, last ? "; the last primary was " : "",
-		     last ?: "");
+	(void)printf("The data stay in %s on each node%s%s.\n", resource_prop(db.config, "Data_dir")->value,
+		     last ? "; the last primary was " : "", last ?: "");
 	if (database_follows(&db))
 		(void)printf("It was a follower.  To follow again, empty that directory on each node, and "
 			     "use cluster database create --follow.\n");

@@ -14,12 +14,13 @@
 
 /* ---- a new one ---- */
 
-int pooler_check(const struct cmdline *line, const struct objects *objects, const struct engine_profile *engine)
+int pooler_check(const struct cmdline *line, const struct objects *objects,
+		 const struct engine_profile *engine)
 {
 	const char *name = line->operands.v[0], *host = cmdline_get(line, OPT_POOLER);
 	_cleanup_free_ char *what = xasprintf("give database %s a pooler", name);
 	_cleanup_free_ char *group = xasprintf("%s-pooler-rg", name), *why = NULL;
-	struct err err = {0};
+	struct err err = { 0 };
 	struct database_view db;
 
 	if (!host)
@@ -52,13 +53,13 @@ void pooler_add_property(const struct cmdline *line, struct strlist *words)
 /* Its sessions end when it moves, so it keeps away from the node that is emptied with the primary. */
 static int make_group(const struct cmdline *line, const struct pooler_plan *plan, const char *group)
 {
-	_cleanup_(strlist_done) struct strlist given = {0}, nodes = {0};
-	struct strlist words = {0};
+	_cleanup_(strlist_done) struct strlist given = { 0 }, nodes = { 0 };
+	struct strlist words = { 0 };
 
 	strlist_split(&given, plan->nodes, ",");
 	FOR_ALL(node, given)
-	if (!streq(node, plan->primary ?: ""))
-		strlist_add(&nodes, node);
+		if (!streq(node, plan->primary ?: ""))
+			strlist_add(&nodes, node);
 	if (nodes.n < given.n)
 		strlist_add(&nodes, plan->primary);
 	step_words(&words, "clresourcegroup create -p Pingpong_interval=60 -p");
@@ -71,7 +72,7 @@ static int make_group(const struct cmdline *line, const struct pooler_plan *plan
 
 static int make_address(const struct cmdline *line, const struct pooler_plan *plan, const char *group)
 {
-	struct strlist words = {0};
+	struct strlist words = { 0 };
 
 	step_words(&words, "clreslogicalhostname create -g");
 	strlist_add(&words, group);
@@ -87,7 +88,7 @@ static int make_address(const struct cmdline *line, const struct pooler_plan *pl
 
 static int make_pooler(const struct cmdline *line, const struct pooler_plan *plan, const char *group)
 {
-	struct strlist words = {0};
+	struct strlist words = { 0 };
 
 	step_words(&words, "clresource create -t " POOLER_TYPE " -g");
 	strlist_add(&words, group);
@@ -96,7 +97,8 @@ static int make_pooler(const struct cmdline *line, const struct pooler_plan *pla
 	return step_run(line, &words);
 }
 
-int pooler_collect_steps(const struct cmdline *line, const struct objects *objects, const struct pooler_plan *plan)
+int pooler_collect_steps(const struct cmdline *line, const struct objects *objects,
+			 const struct pooler_plan *plan)
 {
 	_cleanup_free_ char *group = xasprintf("%s-pooler-rg", plan->database);
 	int code;
@@ -113,11 +115,11 @@ int pooler_collect_steps(const struct cmdline *line, const struct objects *objec
 int pooler_add(const struct cmdline *line, const struct objects *objects, const struct database_view *db)
 {
 	const struct group_config *group = group_config(objects, db->role_config->group);
-	struct pooler_plan plan = {db->config->name, group_prop(group, "Nodelist"), db->primary};
+	struct pooler_plan plan = { db->config->name, group_prop(group, "Nodelist"), db->primary };
 
 	FOR_ALL(resource, group->resources)
-	if (strieq(resource_prop(resource, "Routed")->value, "TRUE"))
-		plan.route_command = resource_prop(resource, "Route_command")->value;
+		if (strieq(resource_prop(resource, "Routed")->value, "TRUE"))
+			plan.route_command = resource_prop(resource, "Route_command")->value;
 	return pooler_collect_steps(line, objects, &plan);
 }
 
@@ -133,7 +135,7 @@ const char *pooler_own_group(const struct database_view *db)
 /* The property goes last, so that the command can be repeated. */
 int cluster_database_remove_pooler(const struct cmdline *line)
 {
-	_cleanup_(objects_done) struct objects objects = {0};
+	_cleanup_(objects_done) struct objects objects = { 0 };
 	struct database_view db;
 	int r = database_read(line, "change", &objects, &db);
 
@@ -142,9 +144,10 @@ int cluster_database_remove_pooler(const struct cmdline *line)
 	if (r != EXIT_OK || !*database_value(&db, "Pooler"))
 		return r;
 	if (*database_pooler(&db)->name && !*pooler_own_group(&db))
-		return command_failed(line, EXIT_STATE, "remove the pooler",
-				      "it was made by hand; first delete its resource with clresource delete -F");
-	r = steps_delete_groups(line, &objects, (const char *[]){pooler_own_group(&db), NULL});
+		return command_failed(
+			line, EXIT_STATE, "remove the pooler",
+			"it was made by hand; first delete its resource with clresource delete -F");
+	r = steps_delete_groups(line, &objects, (const char *[]){ pooler_own_group(&db), NULL });
 	if (r != EXIT_OK)
 		return r;
 	steps_begin(line);
@@ -156,8 +159,8 @@ int cluster_database_remove_pooler(const struct cmdline *line)
 const char *pooler_host(const struct database_view *db)
 {
 	FOR_ALL(resource, database_group_config(db, database_pooler(db)->group)->resources)
-	if (*stored_property(resource, "HostnameList"))
-		return stored_property(resource, "HostnameList");
+		if (*stored_property(resource, "HostnameList"))
+			return stored_property(resource, "HostnameList");
 	return "";
 }
 
@@ -176,8 +179,8 @@ static const struct resource_status *pooler_status(const struct database_view *d
 static const struct resource_on_node *pooler_on_node(const struct database_view *db)
 {
 	FOR_ALL(on, pooler_status(db)->nodes)
-	if (text_after(on->state, "ONLINE") && database_has_member(db, on->node))
-		return on;
+		if (text_after(on->state, "ONLINE") && database_has_member(db, on->node))
+			return on;
 	return &no_resource_on_node;
 }
 
@@ -191,8 +194,11 @@ void pooler_add_connection_strings(const struct database_view *db, json_t *strin
 {
 	if (!*pooler_host(db))
 		return;
-	connection_string_add(strings, "libpq", "pooler", "host=%s port=%ld", pooler_host(db), pooler_port(db));
-	connection_string_add(strings, "JDBC", "pooler", "jdbc:postgresql://%s:%ld/postgres?prepareThreshold=0", pooler_host(db), pooler_port(db));
+	connection_string_add(strings, "libpq", "pooler", "host=%s port=%ld", pooler_host(db),
+			      pooler_port(db));
+	connection_string_add(strings, "JDBC", "pooler",
+			      "jdbc:postgresql://%s:%ld/postgres?prepareThreshold=0", pooler_host(db),
+			      pooler_port(db));
 }
 
 json_t *pooler_json(const struct database_view *db)
@@ -201,8 +207,9 @@ json_t *pooler_json(const struct database_view *db)
 
 	if (!*database_pooler(db)->name)
 		return NULL;
-	return ju_pack("{ss,ss,sI,ss?,ss,ss}", "resource", database_pooler(db)->name, "host", pooler_host(db), "port", (json_int_t)pooler_port(db),
-		       "node", *on->node ? on->node : NULL, "state", pooler_state(db), "message", on->message);
+	return ju_pack("{ss,ss,sI,ss?,ss,ss}", "resource", database_pooler(db)->name, "host", pooler_host(db),
+		       "port", (json_int_t)pooler_port(db), "node", *on->node ? on->node : NULL, "state",
+		       pooler_state(db), "message", on->message);
 }
 
 void pooler_print_status(const struct database_view *db)
@@ -213,21 +220,25 @@ void pooler_print_status(const struct database_view *db)
 	size_t i;
 
 	if (!*database_pooler(db)->name && *database_value(db, "Pooler"))
-		(void)printf("\nIts pooler %s was deleted.  To finish that: cluster database set --no-pooler %s\n", database_value(db, "Pooler"),
-			     db->config->name);
+		(void)printf(
+			"\nIts pooler %s was deleted.  To finish that: cluster database set --no-pooler %s\n",
+			database_value(db, "Pooler"), db->config->name);
 	if (!*database_pooler(db)->name)
 		return;
 	if (*on->node)
-		(void)printf("\nPooler on %s: %s.\n", on->node, *on->message ? on->message : "It is starting");
+		(void)printf("\nPooler on %s: %s.\n", on->node,
+			     *on->message ? on->message : "It is starting");
 	else
-		(void)printf("\nThe pooler is offline; see clresourcegroup explain %s\n", database_pooler(db)->group);
+		(void)printf("\nThe pooler is offline; see clresourcegroup explain %s\n",
+			     database_pooler(db)->group);
 	pooler_add_connection_strings(db, strings);
-	json_array_foreach(strings, i, one)(void) printf("  %s: %s\n", ju_str(one, "client", ""), ju_str(one, "string", ""));
+	json_array_foreach(strings, i, one)
+		(void)printf("  %s: %s\n", ju_str(one, "client", ""), ju_str(one, "string", ""));
 }
 
 int pooler_await(const struct cmdline *line)
 {
-	_cleanup_(objects_done) struct objects objects = {0};
+	_cleanup_(objects_done) struct objects objects = { 0 };
 	int64_t end_ms = monotonic_ms() + SERVE_MS;
 	struct database_view db;
 	bool is_ready;
@@ -243,5 +254,6 @@ int pooler_await(const struct cmdline *line)
 	} while (!is_ready && monotonic_ms() < end_ms && database_pause(line, LOOK_MS));
 	pooler_print_status(&db);
 	return is_ready ? EXIT_OK
-			: command_failed(line, EXIT_STATE, "start the pooler", "it is configured, but does not serve; see cluster database status");
+			: command_failed(line, EXIT_STATE, "start the pooler",
+					 "it is configured, but does not serve; see cluster database status");
 }

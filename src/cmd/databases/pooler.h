@@ -11,10 +11,13 @@ struct pooler_plan {
 };
 
 /* The next five do nothing without the option --pooler. */
-int pooler_check(const struct cmdline *line, const struct objects *objects, const struct engine_profile *engine);
-void pooler_add_property(const struct cmdline *line, struct strlist *words); /* to the step for the instances */
+int pooler_check(const struct cmdline *line, const struct objects *objects,
+		 const struct engine_profile *engine);
+void pooler_add_property(const struct cmdline *line,
+			 struct strlist *words); /* to the step for the instances */
 /* The steps after that one.  Returns the exit code of their command. */
-int pooler_collect_steps(const struct cmdline *line, const struct objects *objects, const struct pooler_plan *plan);
+int pooler_collect_steps(const struct cmdline *line, const struct objects *objects,
+			 const struct pooler_plan *plan);
 /* The same for a database that exists. */
 int pooler_add(const struct cmdline *line, const struct objects *objects, const struct database_view *db);
 /* Waits until the new pooler serves, and prints where it is. */
