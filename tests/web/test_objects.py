@@ -6,7 +6,7 @@ import pytest
 from database_lab import NO_DEBIAN_SERVER, Database
 from forms import run_it, submit
 from harbour import do
-from operation_lab import Terminal, await_end, await_step, signal_runner
+from operation_lab import Terminal, await_end, await_step, operation, signal_runner
 
 pytestmark = pytest.mark.long
 
@@ -201,7 +201,7 @@ def test_an_operation_is_shown_and_cancelled(cluster, page):
     page.see("The operation restart of root", "p")
     page.click("Cancel the operation")
     page.click("Run it", "dialog")
-    page.see("is being undone", "p")
+    page.wait(lambda: operation(db).get("cancelled_by"), "the cancellation in the record")
     signal_runner(db, "CONT")
     assert await_end(db) == "undone" and terminal.wait()
     page.wait(lambda: "The operation restart" not in page.text("main"), "the end of the notice")
