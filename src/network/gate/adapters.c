@@ -88,7 +88,8 @@ static void add_syn_hold(struct rtnl_link *link, const struct gate_page *page)
 	if (!needs_filter(link) || !page->syn_id[SYN_PROGRAM] ||
 	    has_filter(ifindex, BPF_TC_INGRESS, SYN_PRIORITY, page->syn_id[SYN_PROGRAM]))
 		return;
-	filter.prog_fd = fd = gate_page_syn_object(page, SYN_PROGRAM);
+	fd = gate_page_syn_object(page, SYN_PROGRAM);
+	filter.prog_fd = fd;
 	filter.flags = BPF_TC_F_REPLACE;
 	(void)bpf_tc_attach(&hook, &filter);
 }
