@@ -271,7 +271,7 @@ uint64_t from_node_clock(const struct sim_node *n, uint64_t t);
 
 /* drains.c */
 void put_drain_timeout(json_t *table);
-uint64_t drain_method_begins(uint32_t id, const json_t *run);      /* returns how much longer than others it takes */
+uint64_t drain_method_begins(uint32_t id, const json_t *run);      /* returns the extra time of a drain */
 
 /* kernel.c: what the kernels really hold */
 void kernel_method_begins(uint32_t id, const char *rs, const char *method);

@@ -10,7 +10,7 @@
 #include "core/rgm/responders.h"
 
 #define PREPARE_S  300 /* for the tools, while the group still serves: a checkpoint may take long */
-#define SPARE_S	   5   /* the program keeps the limit by itself */
+#define SPARE_S	   5   /* added to the timeout: the program drain ends at Drain_timeout by itself */
 #define NOTICE_MS  250 /* two checks of the load balancer in the manual */
 #define LINK_DEPTH 16  /* ends the search if a table has a circle */
 

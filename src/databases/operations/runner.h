@@ -134,5 +134,5 @@ const char *roll_doing(struct runner *r);
 step_fn roll_take_baseline; /* notes in the facts what is wrong already; the other waits excuse that */
 step_fn roll_await_whole;   /* all nodes are members, all groups serve, and all replicas have caught up */
 step_fn roll_await_node;    /* the node of the facts is a member */
-step_fn roll_await_empty;   /* all is whole, and no group is on that node */
-step_fn roll_await_fit;	    /* cluster check finds nothing new on that node */
+step_fn roll_await_empty;   /* the services are whole, and the node of the facts has no group */
+step_fn roll_await_fit;	    /* cluster check finds nothing new on the node of the facts */

@@ -14,6 +14,6 @@ struct tool {
 
 void tool_start(struct tool *tool, const struct drain_tool *order);
 void tool_await_prepared(struct tool *tool, int64_t end_ms);
-void tool_begin(struct tool *tool); /* may be repeated */
+void tool_begin(struct tool *tool); /* lets the tool end the requests; a second call does nothing */
 bool tool_runs(struct tool *tool);
 void tool_kill(struct tool *tool);

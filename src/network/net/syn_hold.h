@@ -15,7 +15,7 @@ enum syn_mode syn_hold_mode(int table, struct syn_key key); /* SYN_NONE also wit
 void syn_hold_end(int table, struct syn_key key);	    /* leaves one of the mode SYN_NONE */
 void syn_holds_end_all(int table);
 
-/* For the methods of an address: before it is added, and after it is removed.  They cannot fail: without a
- * hold, clients are refused for a moment. */
+/* Start of an address calls the first function before it adds the address, and Stop the second one after
+ * it has removed the address.  Neither reports an error: without a hold, clients are refused for a moment. */
 void syn_hold_until_served(const struct net_ip *ip);
 void syn_hold_watch_late_clients(const struct net_ip *ip);
