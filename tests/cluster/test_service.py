@@ -92,7 +92,7 @@ def test_a_name_that_has_become_another_address_is_told(cluster):
     there = cluster.wait_online("glyph-rg")
     other = next(n for n in cluster.nodes() if n != there)
     ok(cluster, "sh", "-c", "sed -i '/app1/d' /etc/hosts; echo 10.88.0.207 app1 >>/etc/hosts", node=other)
-    ok(cluster, "clrg", "switch", "-n", other, "glyph-rg")
+    ok(cluster, "clrg", "switch", "--force", "-n", other, "glyph-rg")       # a check may have seen the name already
     status = ok(cluster, "clrs", "status", "-v")
     assert f"On {other} host name app1 is 10.88.0.207; at its last start, on {there}, host name app1 is" in status
 
