@@ -214,6 +214,15 @@ def test_an_address_is_plumbed_while_it_is_down(lab, agent):
     assert nonlocal_bind(lab) == ["0", "0"]
 
 
+def test_both_steps_in_one_process(lab, agent):
+    both = ("-x", "Both_steps=TRUE")
+    agent.lh("start", extra=both)
+    assert f"{V4}/24" in agent.addresses()
+    agent.lh("stop", extra=both)
+    assert f"{V4}/24" not in agent.addresses() and nonlocal_bind(lab) == ["0", "0"]
+    assert "ip" not in lab.sh("node1", "ls /run/cluster/logical-hostname").split()
+
+
 def test_plumbing_respects_others(lab, agent):
     """The administrator has set IPv6.  A second resource is plumbed at the same time, and never starts."""
     agent.set("ip2", resource("ip2", "SUNW.LogicalHostname:3", {}, {"HostnameList": "app2"}))

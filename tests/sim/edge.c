@@ -246,7 +246,7 @@ static const char boot_rtr[] = "INIT = init; FINI = fini; BOOT = boot;\n";
 static const char mode_rtr[] = "{ PROPERTY = Failover_mode; DEFAULT = SOFT; TUNABLE = ANYTIME; }\n";
 static const char address_rtr[] =
 	"RESOURCE_TYPE = LogicalHostname; VENDOR_ID = SUNW; RT_BASEDIR = /opt/sim; FAILOVER = TRUE; API_VERSION = 2;\n"
-	"PRENET_START = plumb; START = up; STOP = down; POSTNET_STOP = unplumb;\n#$holds nothing\n"
+	"PRENET_START = lh_prenet_start; START = up; STOP = down; POSTNET_STOP = unplumb;\n#$holds nothing\n"
 	"{ PROPERTY = Failover_mode; DEFAULT = SOFT; TUNABLE = ANYTIME; }\n";
 
 void put_table(json_t *disk, const char *name, json_t *data)

@@ -70,24 +70,31 @@ static void unplumb(const struct method *m)
 		log_warn("%s", why.text);
 }
 
+/* Start also does the work of Prenet_start, or Stop that of Postnet_stop (core/rgm/plumbing.h). */
+static bool does_both_steps(const struct method *m) { return method_given(m, "Both_steps"); }
+
 /* networks: what the cluster says about the public networks of this node; NULL: only the carriers count. */
+static int check_links(const struct lh_addresses *wanted, const struct public_networks_reply *networks, struct err *err)
+{
+	for (size_t i = 0; i < wanted->n; i++) {
+		const char *on = wanted->v[i].on.name, *down = lh_network_down(networks, on);
+		char text[NET_IP_TEXT];
+
+		if (!wanted->v[i].on.running)
+			return err_set(err, -ENETDOWN, "interface %s has no carrier for %s", on, net_ip_text(&wanted->v[i].ip, text));
+		if (down)
+			return err_set(err, -ENETDOWN, "the public network of %s (%s) is down on this node", on, down);
+	}
+	return 0;
+}
+
 static int check_interfaces(struct method *m, const struct public_networks_reply *networks, struct lh_addresses *ret, struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
 	_cleanup_free_ char *found = NULL;
 	struct lh_record record;
-	int r = survey(m, &net, ret, &record, &found, err);
 
-	for (size_t i = 0; r == 0 && i < ret->n; i++) {
-		const char *on = ret->v[i].on.name, *down = lh_network_down(networks, on);
-		char text[NET_IP_TEXT];
-
-		if (!ret->v[i].on.running)
-			r = err_set(err, -ENETDOWN, "interface %s has no carrier for %s", on, net_ip_text(&ret->v[i].ip, text));
-		else if (down)
-			r = err_set(err, -ENETDOWN, "the public network of %s (%s) is down on this node", on, down);
-	}
-	return r;
+	return survey(m, &net, ret, &record, &found, err) ?: check_links(ret, networks, err);
 }
 
 static int prenet_start(struct method *m, struct err *err)
@@ -195,6 +202,8 @@ static int start(struct method *m, struct err *err)
 	struct lh_record record;
 	int r = survey(m, &net, &wanted, &record, &found, err);
 
+	if (r == 0 && does_both_steps(m))
+		r = check_links(&wanted, NULL, err);
 	if (r == 0)
 		r = announce_new(wanted.v, wanted.n, &announce, err);
 	if (r < 0)
@@ -220,7 +229,7 @@ static int start(struct method *m, struct err *err)
 	return 0;
 }
 
-static int give_up(struct method *m, bool stay_plumbed, struct err *err)
+static int give_up(struct method *m, bool is_stop, struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
 	struct lh_record record;
@@ -229,15 +238,25 @@ static int give_up(struct method *m, bool stay_plumbed, struct err *err)
 	if (r < 0 || record.n == 0)
 		return r;
 	r = lh_enter_container(m, err);
-	for (size_t i = 0; r == 0 && stay_plumbed && i < record.n; i++)
+	for (size_t i = 0; r == 0 && is_stop && !does_both_steps(m) && i < record.n; i++)
 		plumb(m, &record.v[i]);
 	if (r == 0 || r == -ENOENT)             /* the container may have shared the network of the machine */
 		r = net_new(&net, err);
-	if (r == 0 && stay_plumbed && route_remove_later(m, &record)) {
+	if (r == 0 && is_stop && route_remove_later(m, &record)) {
 		record.metric = 0;
 		(void)lh_record_write(m->rs, &record, NULL);    /* after an error, Postnet_stop removes the routes */
 	}
 	return r < 0 ? r : remove_all(net, &record, err);
+}
+
+/* The last part of Postnet_stop; `r` is the result so far. */
+static int forget(struct method *m, int r)
+{
+	(void)lh_enter_container(m, NULL);      /* give_up() does not, if Start has never run; a container that is gone needs nothing */
+	unplumb(m);
+	if (r == 0)
+		lh_record_remove(m->rs);
+	return r;
 }
 
 static int stop(struct method *m, struct err *err)
@@ -246,19 +265,10 @@ static int stop(struct method *m, struct err *err)
 
 	if (r == 0)
 		method_status(m, SCHA_RSSTATUS_OFFLINE, is_shared(m) ? "SharedAddress offline." : "LogicalHostname offline.");
-	return r;
+	return does_both_steps(m) ? forget(m, r) : r;
 }
 
-static int postnet_stop(struct method *m, struct err *err)
-{
-	int r = give_up(m, false, err);
-
-	(void)lh_enter_container(m, NULL);      /* give_up() does not, if Start has never run; a container that is gone needs nothing */
-	unplumb(m);
-	if (r == 0)
-		lh_record_remove(m->rs);
-	return r;
-}
+static int postnet_stop(struct method *m, struct err *err) { return forget(m, give_up(m, false, err)); }
 
 static int check_route_command(const char *path, struct err *err)
 {

@@ -2,6 +2,8 @@
 #pragma once
 #include "core/rgm/model.h"
 
+#define OUTPUT_IN_REPORT 400    /* bytes of a failed method's output that the report contains */
+
 void rg_states_changed(struct rgm_rg *rg);
 void exec_wake_waiting(struct rgm *rgm, struct core_update *u); /* after events: groups that waited for another one may continue */
 /* The agent has restarted rs on `node` itself: restart the resources here that have a restart dependency on it. */
@@ -28,6 +30,10 @@ void exec_free(struct rgm *rgm);
 int64_t result_exit(const struct method_result *result);        /* -1: unknown */
 /* What the method waited for when it timed out; NULL: no timeout, or unknown. */
 const char *result_stuck(const struct method_result *result);
+/* Why the process monitor did not run the method, or what the method waited for when it timed out; else NULL. */
+const char *failure_cause(const struct method_result *result);
+/* The message of a method that failed: its first line at level error, without the log prefix; else its last line.  "": no output. */
+void last_words(const struct method_result *result, char said[OUTPUT_IN_REPORT]);
 /* For the log: what each of its processes was doing. */
 void note_stuck(const char *method, const char *rs, const struct method_result *result, struct core_update *u);
 json_t *method_argv(const struct rgm *rgm, const struct rt *rt, enum rt_method method, const char *rs, const char *rg);

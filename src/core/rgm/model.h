@@ -72,6 +72,7 @@ struct rs_local {
 	bool           status_set;              /* the resource has set its status itself since its last change of state */
 	bool           awaits_claim;            /* its next start method waits until the members know what it takes; holdings.c */
 	bool           lets_go;                 /* the program of let_go.h runs, in the place of Postnet_stop */
+	bool           both_steps;              /* its Start also does the work of Prenet_start, or its Stop that of Postnet_stop; plumbing.h */
 	bool           unwatched;               /* nobody saw what one of its start methods did to the kernel */
 	char          *cause;                   /* why its last method timed out or did not run; NULL: nothing is known */
 	char          *left_by;                 /* how a stop method of a 2.x service failed, although the resource counts as stopped; else NULL */

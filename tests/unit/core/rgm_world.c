@@ -1,4 +1,5 @@
 #include "rgm_world.h"
+#include "core/rgm/plumbing.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/members.h"
 #include "core/ops/message.h"
@@ -55,6 +56,8 @@ static const struct { const char *shorthand, *name, *rtr; } types[] = {
 	{ "lh", "SUNW.LogicalHostname", "RESOURCE_TYPE = LogicalHostname; VENDOR_ID = SUNW; RT_BASEDIR = /opt; API_VERSION = 2;"
 	  "PRENET_START = plumb; START = up; STOP = down; POSTNET_STOP = unplumb;"
 	  "{ PROPERTY = Failover_mode; DEFAULT = NONE; TUNABLE = ANYTIME; }" },
+	{ "ours", "SUNW.LogicalHostname:3", "RESOURCE_TYPE = LogicalHostname; VENDOR_ID = SUNW; RT_BASEDIR = /opt; API_VERSION = 2; RT_VERSION = 3;"
+	  "PRENET_START = lh_prenet_start; START = lh_start; STOP = lh_stop; POSTNET_STOP = lh_postnet_stop;\n#$upgrade\n" },
 };
 
 static struct {
@@ -101,12 +104,14 @@ static void wave_ends(void)
 	strlist_done(&w.wave);
 }
 
-/* For a 2.x service: "(mastered/not mastered)"; else "". */
+/* For a 2.x service: "(mastered/not mastered)"; for a method with BOTH_STEPS: "+"; else "". */
 static char *lists_of(const json_t *run)
 {
 	json_t *argv = ju_arr(run, "argv");
 	const char *first = json_string_value(json_array_get(argv, 1));
 
+	if (streq(json_string_value(json_array_get(argv, 8)) ?: "", BOTH_STEPS))
+		return xstrdup("+");
 	return !first || *first == '-' || *first == '{' ? xstrdup("") : xasprintf("(%s/%s)", first, json_string_value(json_array_get(argv, 2)));
 }
 

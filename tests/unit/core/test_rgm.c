@@ -61,6 +61,12 @@ static const struct { const char *what, *group, *slow, *start, *stop; } orders[]
 	  "a.Stop | ip1.Stop ip2.Stop | ip1.Postnet_stop ip2.Postnet_stop" },
 	{ "no implicit dependency", "g Implicit_network_dependencies=FALSE: ip lh; a svc", NULL,
 	  "a.Start ip.Prenet_start | ip.Start", "a.Stop ip.Stop | ip.Postnet_stop" },
+	{ "the shipped address does two steps in one", "g: ip ours; a svc", NULL, "ip.Start+ | a.Start", "a.Stop | ip.Stop+" },
+	{ "two of them", "g: ip1 ours; ip2 ours; a svc", NULL, "ip1.Start+ ip2.Start+ | a.Start", "a.Stop | ip1.Stop+ ip2.Stop+" },
+	{ "but it is plumbed for the methods of a store", "g: l ours; h store; a svc h", NULL,
+	  "h.Prenet_start l.Prenet_start | l.Start | a.Start", "a.Stop | l.Stop | h.Postnet_stop | l.Postnet_stop" },
+	{ "and for a server that does not wait for it", "g Implicit_network_dependencies=FALSE: ip ours; a svc", NULL,
+	  "a.Start ip.Prenet_start | ip.Start", "a.Stop ip.Stop | ip.Postnet_stop" },
 	{ "what depends on a store starts after it", "g: h store; a svc h", NULL, "h.Prenet_start | a.Start",
 	  "a.Stop | h.Postnet_stop" },
 };

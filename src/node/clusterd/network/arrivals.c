@@ -7,6 +7,8 @@
 #include "core/rgm/message.h"
 #include "network/net/early_probe.h"
 
+#define SAME_MOVE_MS 100 /* a second probe within this time would only make Start wait longer */
+
 static void probe(uv_work_t *work)
 {
 	const struct arrivals *a = work->data;
@@ -32,34 +34,35 @@ static void on_probed(uv_work_t *work, int status)
 {
 	struct arrivals *a = work->data;
 
-	free(a->resource);
 	strlist_done(&a->addresses);
-	*a = (struct arrivals){ 0 };
+	a->busy = false;
 }
 
 static void begin(struct arrivals *a, uv_loop_t *loop, const struct rgm *rgm, const char *resource)
 {
-	if (a->busy)
+	if (a->busy ||
+	    (a->resource && streq(a->resource, resource) && uv_now(loop) - a->began_ms < SAME_MOVE_MS))
 		return;
 	rgm_arriving_addresses(rgm, resource, &a->addresses);
 	if (!a->addresses.n)
 		return;
 	a->busy = true;
+	a->began_ms = uv_now(loop);
+	free(a->resource);
 	a->resource = xstrdup(resource);
 	a->work.data = a;
 	(void)uv_queue_work(loop, &a->work, probe, on_probed); /* fails only without a callback */
 }
 
-/* The address is free when another node has stopped it, and at the latest when its group begins here. */
+/* The address is free when the Stop of another node says so, and at the latest when its start begins here. */
 void arrivals_look(struct arrivals *a, uv_loop_t *loop, const struct rgm *rgm,
 		   const struct engine_update *update)
 {
 	FOR_EACH_READ(tracked_entry, entry, update->journal)
-		if (streq(entry->msg.t, rgm_messages[RGM_REPORT].name) && entry->from != rgm_self(rgm))
-			FOR_EACH_READ(ended_method, ended, entry->msg.runs)
-				if (ended->ok && streq(ended->method, "Stop"))
-					begin(a, loop, rgm, ended->rs);
+		if (streq(entry->msg.t, rgm_messages[RGM_STATUS].name) && entry->from != rgm_self(rgm) &&
+		    streq(entry->msg.status, "OFFLINE"))
+			begin(a, loop, rgm, entry->msg.rs);
 	FOR_EACH_READ(method_run, run, update->run)
-		if (streq(run->method, "Prenet_start"))
+		if (streq(run->method, "Prenet_start") || streq(run->method, "Start"))
 			begin(a, loop, rgm, run->rs);
 }

@@ -8,8 +8,9 @@
 /* All zeros to begin with. */
 struct arrivals {
 	uv_work_t work;
-	bool busy; /* the rest belongs to the worker meanwhile */
-	char *resource;
+	uint64_t began_ms;
+	bool busy;	/* the rest belongs to the worker meanwhile */
+	char *resource; /* of the last probe */
 	struct strlist addresses;
 };
 

@@ -1,0 +1,9 @@
+/* Methods that are no step of a start or stop, such as Validate; they run on request of the president.
+ * Private to src/core/rgm.  method_exec.h has the functions that add one. */
+#pragma once
+#include "core/rgm/method_exec.h"
+
+/* Launches those whose turn has come. */
+void ad_hoc_launch(struct rgm *rgm, struct core_update *u);
+/* False: it is another run. */
+bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u);
