@@ -377,6 +377,22 @@ def test_run_environment(node):
     assert client.run("grep", "-E", "SigIgn|SigBlk", "/proc/self/status")["output"].split()[1::2] == ["0" * 16] * 2
 
 
+def test_a_reaper_serves_the_next_run_only_if_nothing_is_left(node):
+    client = Client(node.root)
+
+    def reaper(script="", *arguments):
+        return int(client.run("sh", "-c", script + "echo $PPID", *arguments)["output"])
+
+    first = until(lambda: (pid := reaper()) == reaper() and pid)
+    os.kill(first, signal.SIGKILL)
+    until(lambda: not alive(first))
+    with_orphan = reaper("sleep 100 >/dev/null & ")
+    assert first != with_orphan != reaper()
+    os.kill(with_orphan, signal.SIGUSR1)
+    last = reaper("", "x" * 100000)         # too long for an order
+    until(lambda: not alive(last) and not alive(with_orphan))
+
+
 def test_run_output_is_bounded(node):
     r = Client(node.root).run("sh", "-c", "head -c 100000 /dev/zero | tr '\\0' x")
     assert len(r["output"]) == 65536 and r["truncated"] == 100000 - 65536 and r["exit"] == 0

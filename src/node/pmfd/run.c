@@ -4,14 +4,13 @@
  * what the processes do (stuck.c) and sends signals -> child_ended() replies.  Processes that the program left behind continue.  If they still
  * hold our pipe, we continue to read and discard their output (linger).  If we closed the pipe, a daemon would die of SIGPIPE at its next line.
  *
- * A small reaper process stands between pmfd and the program, outside its cgroup.  It adopts the orphans, so that all processes can be found
+ * A small reaper process (reapers.h) stands between pmfd and the program, outside its cgroup.  It adopts the orphans, so that all processes can be found
  * below it, in whatever cgroup they are.  It passes the exit status on, and stays until the last of them has ended.
  *
  * Invariant: run->call is NULL after the reply, or after the client has disconnected, and never before. */
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include "base/clock.h"
@@ -19,6 +18,7 @@
 #include "base/project.h"
 #include "node/pmfd/parking.h"
 #include "node/pmfd/pmf.h"
+#include "node/pmfd/reapers.h"
 #include "node/pmfd/stale_owner.h"
 #include "node/pmfd/spawn.h"
 #include "node/pmfd/stuck.h"
@@ -29,8 +29,6 @@
 #define KILL_AFTER_MS 5000
 #define MOVE_AFTER_MS 200               /* see child_ended() */
 
-struct run_end { pid_t program; int status; };  /* the report of the reaper; program: or a negative errno */
-
 struct run {
 	struct pmf    *pmf;
 	struct run    *next;            /* in pmf->runs */
@@ -38,8 +36,8 @@ struct run {
 	char          *name, *id;       /* id: for KillRun and FreezeRun; NULL: none */
 	char          *of;              /* resource that the method belongs to (stale_owner.h); NULL: none */
 	struct tree    tree;
-	pid_t          pid;             /* of the reaper */
-	int            out_fd, report_fd, status_fd;    /* status_fd: from the reaper */
+	struct run_reaper reaper;       /* pid 0: it has gone on to other runs */
+	int            out_fd, report_fd;
 	uv_poll_t      child, out;
 	struct pmf_limit limit;
 	int            handles;
@@ -67,7 +65,7 @@ static void run_release(uv_handle_t *handle)
 		return;
 	fd_done(&run->out_fd);
 	fd_done(&run->report_fd);
-	fd_done(&run->status_fd);
+	fd_done(&run->reaper.fd);
 	tree_free(&run->tree);
 	buf_done(&run->output);
 	json_decref(run->seen);
@@ -143,16 +141,16 @@ static void run_reply(struct run *run, pid_t program, int status)
 static void run_kill(struct run *run)
 {
 	run->killed = true;
-	(void)kill(run->pid, REAPER_KILL);
-	tree_signal(&run->tree, run->pid, SIGKILL);
+	(void)kill(run->reaper.pid, REAPER_KILL);
+	tree_signal(&run->tree, run->reaper.pid, SIGKILL);
 }
 
 /* For the log: the oldest child of the reaper. */
 static int program_of(const struct run *run)
 {
-	pid_t program = run->pid;
+	pid_t program = run->reaper.pid;
 
-	(void)descendants_list(run->pid, &program, 1);
+	(void)descendants_list(run->reaper.pid, &program, 1);
 	return program;
 }
 
@@ -193,7 +191,7 @@ static void forget_run(struct run *run)
 static bool is_reaper_of_run(const struct pmf *pmf, pid_t pid)
 {
 	for (const struct run *run = pmf->runs; run; run = run->next)
-		if (run->pid == pid)
+		if (run->reaper.pid == pid)
 			return true;
 	return false;
 }
@@ -225,7 +223,7 @@ static void retire(struct run *run)
 {
 	forget_run(run);
 	uv_close((uv_handle_t *)&run->limit, run_release);
-	tree_leave(&run->tree, run->pid, run->of);
+	tree_leave(&run->tree, run->reaper.pid, run->of);
 	reap_children(run->pmf);
 	tell_if_none(run->pmf);
 }
@@ -246,10 +244,10 @@ void pmf_retire_runs(struct pmf *pmf, const char *of)
 static void child_ended(uv_poll_t *handle, int poll_status, int events)
 {
 	struct run *run = handle->data;
-	struct run_end end = { .program = run->pid, .status = SIGKILL };       /* stays if the reaper was killed */
+	struct run_end end = { .program = run->reaper.pid, .status = SIGKILL };       /* stays if the reaper was killed */
 	size_t drained = 0;
 	bool eof = false;
-	ssize_t n = read(run->status_fd, &end, sizeof end);
+	ssize_t n = read(run->reaper.fd, &end, sizeof end);
 
 	if (n < 0)
 		return;
@@ -263,7 +261,11 @@ static void child_ended(uv_poll_t *handle, int poll_status, int events)
 	parking_look_soon(run->pmf);
 	buf_done(&run->output);
 	uv_close((uv_handle_t *)&run->child, run_release);
-	if (run->of && !run->killed && !run->pmf->no_runs && descendants_list(run->pid, &(pid_t) { 0 }, 1))
+	if (end.is_idle && !run->killed) {
+		reapers_keep(run->pmf->loop, run->reaper);
+		run->reaper = (struct run_reaper) { .fd = -1 };
+	}
+	if (run->of && !run->killed && !run->pmf->no_runs && !end.is_idle)
 		(void)uv_timer_start(&run->limit.timer, on_move_due, MOVE_AFTER_MS, 0);
 	else
 		retire(run);
@@ -278,7 +280,7 @@ static void child_ended(uv_poll_t *handle, int poll_status, int events)
 static void run_abort(struct run *run)
 {
 	run->aborted = true;
-	tree_signal(&run->tree, run->pid, SIGABRT);
+	tree_signal(&run->tree, run->reaper.pid, SIGABRT);
 }
 
 static void run_took_too_long(uv_timer_t *timer);
@@ -306,7 +308,7 @@ static void run_took_too_long(uv_timer_t *timer)
 	}
 	run->timed_out = true;
 	pmf_limit_freeze(&run->limit, false);
-	run->stuck = stuck_look(run->pmf->loop, &run->tree, run->pid, was_seen, run);
+	run->stuck = stuck_look(run->pmf->loop, &run->tree, run->reaper.pid, was_seen, run);
 }
 
 static void client_gone(struct vl_call *call, void *ctx)
@@ -318,37 +320,6 @@ static void client_gone(struct vl_call *call, void *ctx)
 	run_kill(run);
 }
 
-/* pmfd blocks REAPER_KILL, so that it cannot arrive too early. */
-static _Noreturn void reaper_main(const struct spawn *spawn, int status_fd)
-{
-	struct run_end end = { 0 };
-
-	reaper_begin("pmf-run", NULL);
-	end.program = spawn_child(spawn, NULL);
-	(void)dup2(status_fd, 3);               /* keep only this pipe: the others must be closed so that pmfd sees their end */
-	(void)syscall(SYS_close_range, 4u, ~0u, 0);
-	(void)syscall(SYS_close_range, 0u, 2u, 0);
-	if (end.program > 0)
-		end.status = reaper_await(end.program);
-	(void)!write(3, &end, sizeof end);
-	reaper_await_all();
-	_exit(0);
-}
-
-static int run_spawn(struct run *run, const struct spawn *spawn)
-{
-	int fds[2];
-
-	if (pipe2(fds, O_CLOEXEC | O_NONBLOCK) < 0)
-		return -errno;
-	run->pid = spawn_fork(-1, NULL);
-	if (run->pid == 0)
-		reaper_main(spawn, fds[1]);
-	close(fds[1]);
-	run->status_fd = fds[0];
-	return MIN(run->pid, 0);
-}
-
 static void run_watch(struct run *run, int64_t timeout_ms)
 {
 	uv_loop_t *loop = run->pmf->loop;
@@ -356,7 +327,7 @@ static void run_watch(struct run *run, int64_t timeout_ms)
 
 	run->handles = 3;
 	run->child.data = run->out.data = run->limit.timer.data = run;
-	r = uv_poll_init(loop, &run->child, run->status_fd);
+	r = uv_poll_init(loop, &run->child, run->reaper.fd);
 	assert(r == 0);
 	r = uv_poll_init(loop, &run->out, run->out_fd);
 	assert(r == 0);
@@ -385,12 +356,11 @@ static int run_start(struct run *run, struct spawn *spawn, int64_t timeout_ms, c
 	spawn->report_fd = report[1];
 	run->out_fd = out[0];
 	run->report_fd = report[0];
-	run->status_fd = -1;
 	tree_new(&run->tree, project, run->of);
 	spawn->cgroup_fd = run->tree.fd;
 	run->started_ms = (int64_t)(clock_ns(CLOCK_REALTIME) / 1000000);
 	run->begun_ns = clock_ns(CLOCK_MONOTONIC);
-	r = run_spawn(run, spawn);
+	r = reapers_start(spawn, &run->reaper);
 	close(out[1]);
 	close(report[1]);
 	if (r == 0) {
@@ -399,7 +369,7 @@ static int run_start(struct run *run, struct spawn *spawn, int64_t timeout_ms, c
 	}
 	fd_done(&run->out_fd);
 	fd_done(&run->report_fd);
-	fd_done(&run->status_fd);
+	fd_done(&run->reaper.fd);
 	tree_free(&run->tree);
 	return r;
 }
@@ -470,7 +440,7 @@ const char *pmf_run_owner(const struct pmf *pmf, const char *tree)
 const char *pmf_reaper_owner(const struct pmf *pmf, pid_t reaper)
 {
 	for (const struct run *run = pmf->runs; run; run = run->next)
-		if (run->pid == reaper)
+		if (run->reaper.pid == reaper)
 			return run->of;
 	return NULL;
 }

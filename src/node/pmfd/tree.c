@@ -246,7 +246,7 @@ void tree_leave(struct tree *tree, pid_t root, const char *owner)
 
 	if (tree->fd < 0)
 		return;
-	if (owner && descendants_list(root, &(pid_t) { 0 }, 1)) {
+	if (owner && root && descendants_list(root, &(pid_t) { 0 }, 1)) {
 		make_left(&left, tree, owner);
 		leave_root(&left, root);
 	}
