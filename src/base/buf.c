@@ -3,11 +3,13 @@
 #include <errno.h>
 #include <stdio.h>
 
+#define FIRST_CAP 120u                  /* most texts fit, and need no realloc() */
+
 static void buf_need(struct buf *b, size_t more)
 {
 	if (b->len + more + 1 <= b->cap)
 		return;
-	b->cap = MAX(b->len + more + 1, b->cap * 2);
+	b->cap = MAX(b->len + more + 1, b->cap ? b->cap * 2 : FIRST_CAP);
 	b->s = xrealloc(b->s, b->cap);
 }
 

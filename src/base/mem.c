@@ -56,7 +56,7 @@ char *xasprintf(const char *fmt, ...)
 
 bool strieq(const char *a, const char *b)
 {
-	return strcasecmp(a, b) == 0;
+	return (*a | 0x20) == (*b | 0x20) && strcasecmp(a, b) == 0;    /* most names differ in their first letter */
 }
 
 uint64_t hash_text(uint64_t hash, const char *text)

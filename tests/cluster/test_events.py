@@ -95,6 +95,19 @@ assert "org.parhelion.TooManyConnections" in [next(c) for c in calls]
 
 
 @pytest.mark.long
+def test_a_watcher_right_after_a_change_gets_the_new_state(cluster):
+    client(cluster, """
+import itertools, subprocess
+for node in "node1", "node2", "node3":
+    subprocess.run(["clrg", "switch", "-n", node, "web-rg"], check=True)
+    replies = call()
+    group, = (r["group"] for r in itertools.takewhile(lambda r: "complete" not in r, replies) if "group" in r)
+    replies.close()
+    assert [on["node"] for on in group["nodes"] if on["state"] == "ONLINE"] == [node], group
+""")
+
+
+@pytest.mark.long
 def test_watch_groups_replies_to_changes_of_its_groups(cluster):
     client(cluster, """
 import subprocess

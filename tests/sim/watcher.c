@@ -6,6 +6,7 @@
 #include "observe/events/status.h"
 
 #define WATCHED_SEEDS 100               /* one seed of so many, because this check is slow */
+#define DEFERS_MS 200                   /* in one such period of three the tracker defers the states, as it does without a client */
 
 struct watcher {
 	struct feed *feed;
@@ -68,15 +69,15 @@ static void read_reply(struct watcher *c, const json_t *json)
 	}
 }
 
-static void compare_with_status(struct watcher *c, const struct engine *engine)
+static void compare_with_status(struct watcher *c, const struct engine *engine, bool has_states)
 {
 	_cleanup_json_ json_t *json = rgm_status(engine_rgm(engine)), *states = json_object();
 	_cleanup_shape_ const struct status_reply *status = status_reply_read(json);
 
-	if (status->groups.n != json_object_size(c->groups))
+	if (has_states && status->groups.n != json_object_size(c->groups))
 		fail("Watch: the client has %zu groups, and Status has not", json_object_size(c->groups));
 	FOR_ALL(group, status->groups) {
-		if (!json_equal(group->json, ju_obj(c->groups, group->name)))
+		if (has_states && !json_equal(group->json, ju_obj(c->groups, group->name)))
 			fail("Watch: the client has an old state of %s", group->name);
 		FOR_ALL(on, group->nodes) {
 			expect_state(c, group->name, on->node, on->state);
@@ -91,11 +92,13 @@ void check_watcher(uint32_t id, const json_t *journal)
 {
 	_cleanup_(buf_done) struct buf text = { 0 };
 	struct sim_node *n = &w.node[id];
+	bool defers = w.now / DEFERS_MS % 3 == 0;
 
 	if (!is_watched(id))
 		return;
 	if (!n->watcher)
 		n->watcher = watcher_new(n->engine);
+	tracker_defer_states(n->watcher->tracker, defers);
 	tracker_look(n->watcher->tracker, (struct engine_time) { .mono_ms = w.now }, journal);
 	while (tracker_work(n->watcher->tracker))
 		;
@@ -104,5 +107,5 @@ void check_watcher(uint32_t id, const json_t *journal)
 
 		read_reply(n->watcher, reply);
 	}
-	compare_with_status(n->watcher, n->engine);
+	compare_with_status(n->watcher, n->engine, !defers);
 }

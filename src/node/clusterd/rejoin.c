@@ -23,7 +23,7 @@
 #define REASON_VARIABLE "PARHELION_REJOIN_REASON"
 #define UNDO_VARIABLE	"PARHELION_REJOIN_UNDO" /* a descriptor; the file has what must be undone, as JSON */
 #define COROSYNC_WAIT_S 30
-#define LAST_WRITES_MS	10 /* for the journal, and for answers to clients */
+#define LAST_WRITES_MS	15 /* for the journal, and for answers to clients */
 #define LOG_FLUSH_MS	200
 
 static _Noreturn void give_up(struct node *node, const char *why)

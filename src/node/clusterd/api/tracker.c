@@ -46,6 +46,8 @@ struct tracker {
 	json_t  *explanations;          /* group -> hash of its explanation */
 	struct strlist to_explain;
 	size_t   explained;             /* index in to_explain */
+	bool     defers;
+	json_t  *deferred;              /* set of groups whose state in the feed is old */
 };
 
 /* ---- work ---- */
@@ -86,13 +88,16 @@ static void set_group(struct tracker *t, const char *name, json_t *status, json_
 	_cleanup_json_ json_t *reply = ju_pack("{ss,sO*,so*}", "name", name, "group", group, "explain", explain);
 
 	ju_set_int(t->explanations, name, hash_of(explain));
+	json_object_del(t->deferred, name);
 	feed_set_group(t->feed, name, reply);
 }
 
 /* The explanation is made now, so it may be newer than the copy. */
 static void work_on_group(struct tracker *t, struct copy *copy)
 {
-	if (copy->data || ju_int(t->fingerprints, copy->name, 0) == (int64_t)copy->fingerprint)
+	if (t->defers)
+		ju_set_bool(t->deferred, copy->name, true);
+	else if (copy->data || ju_int(t->fingerprints, copy->name, 0) == (int64_t)copy->fingerprint)
 		set_group(t, copy->name, copy->data, rgm_explain(engine_rgm(t->engine), copy->name));
 	publish(t, copy, changes_of_group(t->changes, TAKE_PTR(copy->group), copy->mono_ms, copy->member));
 }
@@ -100,6 +105,7 @@ static void work_on_group(struct tracker *t, struct copy *copy)
 static void work_on_removal(struct tracker *t, struct copy *copy)
 {
 	json_object_del(t->explanations, copy->name);
+	json_object_del(t->deferred, copy->name);
 	changes_forget_group(t->changes, copy->name);
 	feed_remove_group(t->feed, copy->name);
 }
@@ -145,11 +151,29 @@ static void drop_first(struct tracker *t)
 	free(copy);
 }
 
+static void catch_up(struct tracker *t)
+{
+	_cleanup_free_ char *name = xstrdup(json_object_iter_key(json_object_iter(t->deferred)));
+
+	set_group(t, name, NULL, rgm_explain(engine_rgm(t->engine), name));
+}
+
+void tracker_defer_states(struct tracker *t, bool defers) { t->defers = defers; }
+
+bool tracker_owes_states(const struct tracker *t) { return json_object_size(t->deferred); }
+
+/* Deferred states come after the copies: they are the present ones, and no older one may follow. */
 bool tracker_work(struct tracker *t)
 {
 	if (t->first) {
 		t->first->work(t, t->first);
 		drop_first(t);
+		return true;
+	}
+	if (t->defers)
+		return false;
+	if (tracker_owes_states(t)) {
+		catch_up(t);
 		return true;
 	}
 	if (t->explained == t->to_explain.n)
@@ -222,7 +246,7 @@ static void look_at_group(void *ctx, const char *name, uint64_t fingerprint)
 	}
 	ju_set_int(t->fingerprints, name, (int64_t)fingerprint);
 	status = rgm_group_status(engine_rgm(t->engine), name);
-	copy = add_copy(t, work_on_group, name, t->backlog < BACKLOG_BUSY ? json_incref(status) : NULL);
+	copy = add_copy(t, work_on_group, name, t->backlog < BACKLOG_BUSY && !t->defers ? json_incref(status) : NULL);
 	copy->group = shape_copy(&group_status_shape, status);
 	copy->fingerprint = fingerprint;
 }
@@ -332,7 +356,7 @@ struct tracker *tracker_new(const struct engine *engine, struct feed *feed, json
 	struct tracker *t = xcalloc(1, sizeof *t);
 
 	*t = (struct tracker) { .engine = engine, .feed = feed, .read_head = head, .ctx = ctx, .fingerprints = json_object(), .last = &t->first,
-				.changes = changes_new(), .explanations = json_object() };
+				.changes = changes_new(), .explanations = json_object(), .deferred = json_object() };
 	tracker_look(t, (struct engine_time) { 0 }, NULL);
 	while (tracker_work(t))
 		;
@@ -348,6 +372,7 @@ struct tracker *tracker_free(struct tracker *t)
 	changes_free(t->changes);
 	json_decref(t->fingerprints);
 	json_decref(t->explanations);
+	json_decref(t->deferred);
 	strlist_done(&t->to_explain);
 	free(t);
 	return NULL;

@@ -23,3 +23,7 @@ void tracker_look_at_head(struct tracker *tracker, struct engine_time now);
 size_t tracker_explain_all(struct tracker *tracker);
 /* Handles one group, one head or one other entry.  False: there was nothing to do. */
 bool tracker_work(struct tracker *tracker);
+/* While nobody reads the feed, it needs each event, but only the last state of a group that keeps changing.  Those states are work again
+ * after a call with false. */
+void tracker_defer_states(struct tracker *tracker, bool defers);
+bool tracker_owes_states(const struct tracker *tracker);

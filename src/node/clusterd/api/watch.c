@@ -16,11 +16,19 @@
 #define GATHER_MS        20             /* between an event of the engine and the next look at the head or at all explanations */
 #define LULL_MS          15             /* events come faster while a group moves; its methods get the processor first, */
 #define YIELD_MS         80             /* but no longer than this */
+#define QUIET_MS         100            /* without watchers, the states of groups wait until none has changed for this long */
 #define HEAD_SHARE       100            /* reading the head takes at most 1/100 of the time, but it is read at each beat */
 #define EXPLAIN_GROUP_MS 20             /* pause between two rounds of all explanations, for each group */
 #define EXPLAIN_IDLE_MS  60000          /* the same pause when nothing happens: failed starts expire without an event */
 
-struct watcher { struct watcher *next; struct watch *watch; struct vl_call *call; struct feed_reader *reader; };
+struct watcher {
+	struct watcher *next;
+	struct watch *watch;
+	struct vl_call *call;
+	char *stream;                   /* and `after`: where it resumes; NULL: it does not */
+	int64_t after;
+	struct feed_reader *reader;     /* NULL: it waits for the states that were deferred */
+};
 
 struct watch {
 	struct node *node;
@@ -79,9 +87,16 @@ static void on_work(uv_timer_t *timer)
 {
 	struct watch *w = timer->data;
 	uint64_t end_ns = uv_hrtime() + WORK_NS;
+	bool defers = !w->watchers && uv_now(timer->loop) < w->lull_ms + QUIET_MS;
 
-	if (yields(w, timer, on_work) || !tracker_work(w->tracker))
+	tracker_defer_states(w->tracker, defers);
+	if (yields(w, timer, on_work))
 		return;
+	if (!tracker_work(w->tracker)) {
+		if (defers)
+			run_within(timer, on_work, QUIET_MS);
+		return;
+	}
 	while (uv_hrtime() < end_ns && tracker_work(w->tracker))
 		;
 	for (struct watcher *watcher = w->watchers; watcher; watcher = watcher->next)
@@ -176,7 +191,9 @@ static bool next_reply(void *ctx, struct buf *out)
 	struct watcher *watcher = ctx;
 	size_t from = out->len;
 
-	if (!feed_next(watcher->reader, out))
+	if (!watcher->reader && !tracker_owes_states(watcher->watch->tracker))
+		watcher->reader = feed_read(watcher->watch->feed, watcher->stream, watcher->after);
+	if (!watcher->reader || !feed_next(watcher->reader, out))
 		return false;
 	if (api_hides_output(watcher->watch->node, watcher->call, NULL))
 		output_filter_text(out, from);
@@ -191,6 +208,7 @@ static void watcher_gone(void *ctx)
 		at = &(*at)->next;
 	*at = watcher->next;
 	feed_reader_free(watcher->reader);
+	free(watcher->stream);
 	free(watcher);
 }
 
@@ -225,8 +243,10 @@ void watch_call(struct watch *w, struct vl_call *call, const json_t *params)
 			      WATCH_USER_CALLS);
 	} else {
 		watcher = xcalloc(1, sizeof *watcher);
-		*watcher = (struct watcher) { w->watchers, w, call, feed_read(w->feed, stream, json_integer_value(after)) };
+		*watcher = (struct watcher) { w->watchers, w, call, stream ? xstrdup(stream) : NULL, json_integer_value(after) };
 		w->watchers = watcher;
+		tracker_defer_states(w->tracker, false);
+		run_within(&w->work, on_work, 0);
 		run_within(&w->head, on_head, FEED_BEAT_MS);
 		vl_reply_stream(call, &replies, watcher);
 	}

@@ -11,6 +11,7 @@
 #include "base/paths.h"
 
 #define LOOK_MAX 1000                   /* old entries that one call of journal_next() skips at most */
+#define PAUSE_MS 5                      /* after a write, so that a burst of entries does not wake the worker for each */
 
 struct line { struct line *next; int64_t wall_ms; size_t len; char text[]; };
 
@@ -24,6 +25,7 @@ struct journal {
 	struct buf pending, writing;
 	bool busy;
 	uv_work_t work;
+	uv_timer_t pause;
 };
 
 static char *file_name(unsigned n)
@@ -79,14 +81,21 @@ static void write_out(uv_work_t *work)
 
 static void flush(struct journal *j);
 
+static void paused(uv_timer_t *timer)
+{
+	struct journal *j = timer->data;
+
+	j->busy = false;
+	flush(j);
+}
+
 static void written(uv_work_t *work, int status)
 {
 	struct journal *j = work->data;
 
 	(void)status;
-	j->busy = false;
 	j->writing.len = 0;
-	flush(j);
+	(void)uv_timer_start(&j->pause, paused, PAUSE_MS, 0);   /* cannot fail */
 }
 
 static void flush(struct journal *j)
@@ -186,7 +195,8 @@ struct journal *journal_new(uv_loop_t *loop)
 
 	j->loop = loop;
 	j->last = &j->first;
-	j->work.data = j;
+	j->work.data = j->pause.data = j;
+	(void)uv_timer_init(loop, &j->pause);   /* cannot fail */
 	(void)path_mkdirs(path_state(PATH_JOURNAL), 0755);
 	load_tail(j);
 	return j;
