@@ -20,8 +20,7 @@ class Player:
         self.resets = 0
         system.install()
         system.settle()
-        self.users = Users(self.lab, self.service.protocol, system.host,
-                           80 if self.service.protocol == "http" else 5432)
+        self.users = Users(self.lab, self.service.protocol, system.host, self.service.port)
         time.sleep(WARM_UP_S)
         prove(self.users.are_served(0), "the users are not served")
 
@@ -96,5 +95,5 @@ class Player:
         prove(self.users.are_served(began) or self.await_service(), "the service has not come back")
         loss = self.users.loss(began, time.monotonic())
         prove(event.seconds or loss.seconds or loss.failed or loss.broken, f"{event} has had no effect")
-        least = least_seconds(event, self.service.start_s, self.service.protocol == "sql")
+        least = least_seconds(event, self.service.start_s, self.service.protocol != "http")
         return loss._replace(resets=self.resets, least_seconds=least, repairs=not has_recovered)

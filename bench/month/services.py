@@ -15,6 +15,7 @@ http { access_log off; server { listen 80; location / {
 NGINX = "/usr/sbin/nginx -c /etc/nginx-web-rg.conf"
 URL = "http://127.0.0.1/"
 WAL = "/var/lib/postgresql/patroni/pg_wal /var/lib/postgresql/cluster/db/pg_wal"
+MARIADB = "/var/lib/mariadb-cluster/db"
 
 OCF_NGINX = f"""<primitive id="web" class="ocf" provider="heartbeat" type="nginx">
 <instance_attributes id="web-parameters"><nvpair id="w1" name="configfile" value="/etc/nginx-web-rg.conf"/>
@@ -31,6 +32,7 @@ class Service(NamedTuple):
     start_s: float = 0.0
     is_imported: bool = False
     protocol: str = "http"
+    port: int = 80
     process: str = "nginx"
     break_node: str = "touch /run/broken"
     repair_node: str = "rm -f /run/broken"
@@ -44,7 +46,10 @@ SERVICES = {
     "nginx": Service("nginx", ("pacemaker", "keepalived")),
     "slow": Service("a program that needs 8 s to start", ("pacemaker",), start_s=8),
     "imported": Service("IPaddr2 and nginx, from one CIB", ("pacemaker",), is_imported=True),
-    "postgresql": Service("PostgreSQL", ("patroni",), protocol="sql", process="postgres",
+    "mariadb": Service("MariaDB", (), protocol="mariadb", port=3306, process="mariadbd",
+                       break_node=f"chmod 0 {MARIADB}; pkill -KILL -x mariadbd",
+                       repair_node=f"chmod 700 {MARIADB}"),
+    "postgresql": Service("PostgreSQL", ("patroni",), protocol="sql", port=5432, process="postgres",
                           break_node=f"chmod -f 0 {WAL}; pkill -KILL -x postgres",
                           repair_node=f"chmod -f 700 {WAL} || :"),
 }

@@ -8,6 +8,7 @@ import replicas_peers
 from cluster_lab import Cluster
 from clusterlab_lib import LabError
 from database_lab import Database, until
+from mariadb_lab import ADD_USER, SCHEMA, MariaDatabase
 from proving_lab import ProvingLab
 
 from .services import NGINX, NGINX_CONF, OCF_ADDRESS, OCF_NGINX, URL, Service
@@ -91,9 +92,16 @@ class Parhelion(System):
         self.cluster.poll_max_s = 0.5
         self.cluster.up()
         self.write_nginx_files()
-        self.database = Database(self.cluster) if self.service.protocol == "sql" else None
-        if self.database:
+        self.database: Database | None = None
+        if self.service.protocol == "sql":
+            self.database = Database(self.cluster)
             self.database.create()
+        elif self.service.protocol == "mariadb":
+            self.database = MariaDatabase(self.cluster)
+            for node in NODES:
+                self.lab.sh(node, ADD_USER)
+            self.database.create()
+            self.database.sql(self.database.settle(), SCHEMA)
         elif self.service.is_imported:
             nodes = "".join(f'<node id="{node[-1]}" uname="{node}"/>' for node in NODES)
             cib = CIB.replace("<nodes/>", f"<nodes>{nodes}</nodes>") % (OCF_ADDRESS + OCF_NGINX)

@@ -1,4 +1,4 @@
-"""The users of a service.  Runs on the client of a lab:  users.py http|sql HOST PORT
+"""The users of a service.  Runs on the client of a lab:  users.py http|sql|mariadb HOST PORT
 
 Visitors make one request on a new connection, and come at a fixed rate, however many others still wait.
 Regulars keep their connections.  No request is repeated.
@@ -6,6 +6,7 @@ Prints a line for each outcome: TIME ok|failed|broken.
 """
 import asyncio
 import base64
+import concurrent.futures
 import hashlib
 import hmac
 import itertools
@@ -14,11 +15,12 @@ import sys
 import time
 
 import psycopg2  # type: ignore[import]
+import pymysql  # type: ignore[import]
 
 REGULARS, REGULAR_S = 10, 0.1
-VISITOR_S = {"http": 0.02, "sql": 0.1}
+VISITOR_S = {"http": 0.02, "sql": 0.1, "mariadb": 0.1}
 GIVE_UP_S = 30
-FAILURES = (OSError, EOFError, asyncio.TimeoutError, psycopg2.Error)
+FAILURES = (OSError, EOFError, asyncio.TimeoutError, psycopg2.Error, pymysql.Error)
 protocol, host, port = sys.argv[1:]
 row_numbers = itertools.count(time.time_ns())
 
@@ -97,11 +99,36 @@ class Sql:
         self.connection, self.is_established = None, False
 
 
-def new_session() -> Http | Sql:
-    return Http() if protocol == "http" else Sql()
+class Maria:
+    """The driver blocks, so each request has a thread."""
+    threads = concurrent.futures.ThreadPoolExecutor(REGULARS + round(GIVE_UP_S / VISITOR_S["mariadb"]))
+
+    def __init__(self) -> None:
+        self.connection: pymysql.Connection = None
+        self.is_established = False
+
+    def insert(self, number: int) -> bool:
+        self.connection = self.connection or pymysql.connect(
+            host=host, port=int(port), user="writer", password="secret", autocommit=True,
+            connect_timeout=GIVE_UP_S, read_timeout=GIVE_UP_S)
+        self.connection.cursor().execute("insert into shop.numbers values (%s)", [number])
+        self.is_established = True
+        return True
+
+    async def request(self) -> bool:
+        return await asyncio.get_running_loop().run_in_executor(self.threads, self.insert, next(row_numbers))
+
+    def close(self) -> None:
+        if self.connection and self.connection.open:
+            self.connection.close()
+        self.connection, self.is_established = None, False
 
 
-async def ask(session: Http | Sql) -> None:
+def new_session() -> Http | Sql | Maria:
+    return Http() if protocol == "http" else Sql() if protocol == "sql" else Maria()
+
+
+async def ask(session: Http | Sql | Maria) -> None:
     try:
         say("ok" if await asyncio.wait_for(session.request(), GIVE_UP_S) else "failed")
     except FAILURES:
