@@ -4,7 +4,7 @@
     [SUITE=trixie] live.py BUILD OLD [STORY...]
 
 The packages are in BUILD/deb, those of the last release in OLD.
-STORY: install, parking, service, upgrade or years; default: all.
+STORY: install, parking, roll, service, upgrade or years; default: all.
 It needs root, and runs in namespaces of its own.
 """
 
@@ -21,13 +21,14 @@ sys.path += [str(HERE.parent / "cluster"), str(HERE.parents[1] / "tools/lab")]
 
 import story_install  # noqa: E402
 import story_parking  # noqa: E402
+import story_roll  # noqa: E402
 import story_service  # noqa: E402
 import story_upgrade  # noqa: E402
 import story_years  # noqa: E402
 from machines import Failure, Site, fresh_system, run  # noqa: E402
 from manual import wait_members  # noqa: E402
 
-STORIES = {"install": story_install, "parking": story_parking, "service": story_service,
+STORIES = {"install": story_install, "parking": story_parking, "roll": story_roll, "service": story_service,
            "upgrade": story_upgrade, "years": story_years}
 
 
