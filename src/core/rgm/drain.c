@@ -8,6 +8,7 @@
 #include "core/rgm/ocf_holds.h"
 #include "core/rgm/placement.h"
 #include "core/rgm/responders.h"
+#include "core/rgm/services.h"
 
 #define PREPARE_S  300 /* for the tools, while the group still serves: a checkpoint may take long */
 #define SPARE_S	   5   /* added to the timeout: the program drain ends at Drain_timeout by itself */
@@ -241,7 +242,8 @@ void drain_advance(struct rgm_rg *rg, struct core_update *u)
 	if (rg->here.drain != DRAIN_DUE)
 		return;
 	for (size_t i = 0; i < rg->rs_count; i++)
-		if (rg->rs[i]->here.running != METHOD_COUNT || exec_is_checking(rg->rgm, rg->rs[i]->name))
+		if (rg->rs[i]->here.running != METHOD_COUNT || service_waits(rg->rs[i]) ||
+		    exec_is_checking(rg->rgm, rg->rs[i]->name))
 			return;
 	if (!rg_stop_held(rg) && !awaits_user(rg))
 		launch(rg, u);
