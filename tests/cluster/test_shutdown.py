@@ -49,7 +49,7 @@ def test_shutdown_of_the_cluster_and_its_return(cluster, command):
         assert "left the cluster in order" in cluster.log(node)
     methods = [r["rs"] + " " + r["method"] for e in cluster.journal("node1") if e["w"] >= began
                for r in e.get("msg", {}).get("runs", [])]
-    assert [m for m in methods if "Monitor" not in m] == ["web Stop", "app1 Stop", "app1 Postnet_stop"]
+    assert [m for m in methods if "Monitor" not in m] == ["web Stop", "app1 Stop"]
     assert {m for m in methods if "Monitor" in m} == {"web Monitor_stop", "app1 Monitor_stop"}      # in parallel
     for node in cluster.nodes():
         cluster.lab.boot(node)

@@ -292,7 +292,8 @@ static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method met
 	       rs->rt->methods[method], rs->name, rs->rg->name, (long long)rs_method_timeout(rs, method));
 	exec_launch(rgm, runs_on_machine(rs->rt, rs),
 		    (struct method_run) { .run = (int64_t)l->run, .rg = rs->rg->name, .rs = rs->name, .method = rt_method_names[method],
-					  .timeout = rs_method_timeout(rs, method), .of = of, .leftovers = leftovers(rs, method), .watch = watch }, argv, u);
+					  .timeout = rs_method_timeout(rs, method), .of = of, .leftovers = leftovers(rs, method), .watch = watch },
+		    argv, u);
 }
 
 /* The last step of a stop.  False: nothing is left, so it is not needed. */

@@ -4,7 +4,7 @@
  * what the processes do (stuck.c) and sends signals -> child_ended() replies.  Processes that the program left behind continue.  If they still
  * hold our pipe, we continue to read and discard their output (linger).  If we closed the pipe, a daemon would die of SIGPIPE at its next line.
  *
- * A small reaper process (reapers.h) stands between pmfd and the program, outside its cgroup.  It adopts the orphans, so that all processes can be found
+ * A reaper (reapers.h) stands between pmfd and the program, outside its cgroup.  It adopts the orphans, so that all processes can be found
  * below it, in whatever cgroup they are.  It passes the exit status on, and stays until the last of them has ended.
  *
  * Invariant: run->call is NULL after the reply, or after the client has disconnected, and never before. */
