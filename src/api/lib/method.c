@@ -363,7 +363,9 @@ void method_warn_of_neighbours(const struct method *m)
 	_cleanup_shape_ const struct config_reply *config = NULL;
 	_cleanup_free_ char *conflict = NULL;
 
-	if (m->create && ASK_READ("Config", NULL, config_reply, &config, NULL) == SCHA_ERR_NOERR)
+	if (!m->create || (!*self.ports && !neighbour_is_exclusive(&self)))
+		return;                         /* with hundreds of new resources, each would read all the others */
+	if (ASK_READ("Config", NULL, config_reply, &config, NULL) == SCHA_ERR_NOERR)
 		conflict = neighbour_conflict(config, &self);
 	if (conflict)
 		(void)printf("caution: %s\n", conflict);
