@@ -121,14 +121,14 @@ def test_a_power_cut_after_the_drain_leaves_no_client_held(cluster, step, on, vi
     do(cluster, "cluster service add paced --address app2 --port 81 -n node2,node3,node1 "
                 f"--run '{pause('start')}; exec {nginx(cluster, 'paced', 81)}' "
                 f"-p Stop_command='{pause('stop')}'")
-    cluster.lab.sh(on, f"touch /run/pause-{step}")
+    cluster.lab.sh(on, f"rm -f /run/paused; touch /run/pause-{step}")
     with Visitors(cluster.lab, "http", "app2", 81, 0.05, "/") as visitors:
         switch = cluster.lab.popen("node1", "/usr/cluster/bin/clrg", "switch", "-n", "node3", "paced-rg")
         cluster.lab.sh(on, "until [ -e /run/paused ]; do sleep 0.01; done", timeout=30)
         assert cluster.cmd("client1", "curl", "-sm0.5", "http://app2:81/").returncode == 28, "it is not held"
         cluster.lab.crash(victim)
         if on != victim:
-            cluster.lab.sh(on, f"rm /run/pause-{step} /run/paused")
+            cluster.lab.sh(on, f"rm /run/pause-{step}")
         switch.wait()
     assert [failure for failure in visitors.failures if "Timeout" in failure.outcome] == []
     until(lambda: cluster.cmd("client1", "curl", "-sm1", "http://app2:82/").returncode == 7,

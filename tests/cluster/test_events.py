@@ -98,7 +98,7 @@ assert "org.parhelion.TooManyConnections" in [next(c) for c in calls]
 def test_a_watcher_right_after_a_change_gets_the_new_state(cluster):
     client(cluster, """
 import itertools, subprocess
-for node in "node1", "node2", "node3":
+for node in "node2", "node3", "node1":
     subprocess.run(["clrg", "switch", "-n", node, "web-rg"], check=True)
     replies = call()
     group, = (r["group"] for r in itertools.takewhile(lambda r: "complete" not in r, replies) if "group" in r)
