@@ -18,6 +18,7 @@
 
 #define FIRST_CHECK_MS 5000 /* check-stop may refuse so long before the first node */
 #define CHECK_AGAIN_MS 2000
+#define OWN_HOLD_MS    5000 /* a hold that lasts longer is not that of drain() */
 
 /* ---- the nodes ---- */
 
@@ -320,12 +321,22 @@ static enum step_result give_back(struct runner *r)
 	return set_standby(r, false);
 }
 
+/* An evacuation keeps groups off its node for a second, which can outlast a short turn.  The groups of the
+ * next node would then go to a pending one, and move twice. */
+static enum step_result await_end_of_hold(struct runner *r)
+{
+	bool is_held = turn_of(r)->held_until;
+
+	return runner_await(r, runner_lasts(r, "held", is_held, OWN_HOLD_MS) || !is_held);
+}
+
 static enum step_result settle(struct runner *r)
 {
 	enum step_result result = roll_await_node(r) ?: roll_await_whole(r);
 
 	if (result == STEP_WAITS && *r->stored->cancelled_by)
 		return runner_fail(r, SCHA_ERR_STATE, "%s has cancelled it", r->stored->cancelled_by);
+	result = result ?: await_end_of_hold(r);
 	if (result != STEP_DONE)
 		return result;
 	runner_say(r, "%s: finished%s", r->facts->node,
