@@ -221,7 +221,9 @@ def test_later_filters_of_the_administrator_work(cluster):
 @pytest.mark.long
 def test_a_node_that_leaves_cleans_up(cluster):
     def left(node):
-        return cluster.lab.sh(node, "tc filter show dev eth0 ingress; ip -o address show dev lo to 10.88.0.201")
+        # The filter of the gate that holds SYNs stays, until clusterd --sweep.
+        return cluster.lab.sh(node, "tc filter show dev eth0 ingress | grep -v ' pref 20548 '; "
+                                    "ip -o address show dev lo to 10.88.0.201")
     assert "from_clients" in left("node2")
     do(cluster, "scswitch -S -h node2")
     cluster.lab.sh("node2", "pkill -TERM clusterd; while pgrep clusterd; do sleep 0.05; done")
