@@ -224,7 +224,8 @@ MANAGERS = {
     "nspawn with private users": f"{NSPAWN} --private-users=1000000 --private-users-ownership=off --private-network {SC}/sc_ng_zones",
     "nspawn with systemd": f"SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 {NSPAWN} --private-network --boot -- systemd.hostname=real "
                            "systemd.unit=parhelion-container.service",
-    "podman": "podman --storage-driver=vfs --cgroup-manager=cgroupfs run --rm --cgroups=disabled --network=host --ulimit=host --tmpfs /run "
+    "podman": "podman --root=/tmp/podman --storage-driver=vfs --cgroup-manager=cgroupfs "
+              "run --rm --cgroups=disabled --network=host --ulimit=host --tmpfs /run "
               f"--hostname=real -v $D:/run/cluster-machine:ro --rootfs /srv/root {SC}/sc_ng_zones",
 }
 
