@@ -250,12 +250,15 @@ static void due_forget(struct simulation *r, uint32_t node)
 	}
 }
 
-/* The one failure that is known in advance: an address does not start without a public network. */
+/* The one failure that is known in advance: an address does not start without a public network.  Its first method may be
+ * Start (core/rgm/plumbing.h). */
 static bool lacks_network(const struct rgm *rgm, const struct simulation_run *run)
 {
 	const struct rgm_rs *rs = rgm->node[run->node].cut_off ? rs_find(rgm, run->rs) : NULL;
 
-	return rs && rs_is_address(rs) && streq(run->method, rt_method_names[METHOD_PRENET_START]);
+	return rs && rs_is_address(rs) &&
+	       (streq(run->method, rt_method_names[METHOD_PRENET_START]) ||
+		streq(run->method, rt_method_names[METHOD_START]));
 }
 
 static void launch_method(struct simulation *r, uint32_t id, const json_t *json)
