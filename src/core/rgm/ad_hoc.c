@@ -144,6 +144,7 @@ static json_t *program_argv(const struct rgm_run *run, const struct rt *rt, cons
 		return ju_pack("[o,s]", json_sprintf(PREFIX_SC "/%s", program), run->rs);
 	if (streq(run->mode, TOOL_OF_ROLL))
 		return ju_pack("[s,s]", PREFIX_SC "/" TOOL_OF_ROLL, run->tool_input ?: "");
+	assert(rt); /* only the tool of a roll runs without a type */
 	if (tool_is_common(run->mode))
 		return ju_pack("[o,s,s,s,s,s,s]", json_sprintf(PREFIX_SC "/service_%s", run->mode), "-R",
 			       run->rs, "-T", rt->name, "-G", run->rg);
