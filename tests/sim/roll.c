@@ -29,13 +29,25 @@ static uint32_t id_of(const char *node)
 	return (uint32_t)status_machine(seen.scene.status, node)->id;
 }
 
+/* With Durability=ALWAYS the last replica stays on its node, and the real check-stop would refuse. */
+static bool needs_each_copy(void)
+{
+	unsigned copies = 0;
+
+	if (!has_database() || !database_always_waits(&seen.view))
+		return false;
+	FOR_ALL(on, seen.view.instances->nodes)
+		copies += id_of(on->node) != t.on_standby;
+	return copies == 2;
+}
+
 /* No group needs a certain node, so nothing but a fault may stop the roll. */
 static bool is_plain(void)
 {
 	for (int g = 0; g < GROUPS; g++)
 		if (w.shape[g].link_to >= 0 || w.shape[g].dep_on >= 0)
 			return false;
-	return !w.load_limit && !seen.scene.status->containers.n && !has_device_group();
+	return !w.load_limit && !seen.scene.status->containers.n && !has_device_group() && !needs_each_copy();
 }
 
 /* ---- the nodes ---- */
