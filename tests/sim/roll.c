@@ -41,13 +41,24 @@ static bool needs_each_copy(void)
 	return copies == 2;
 }
 
+/* A group does not go to a node where its service is disabled. */
+static bool has_partly_disabled_resource(void)
+{
+	FOR_ALL(group, seen.scene.status->groups)
+		FOR_ALL(resource, group->resources)
+			if (resource->disabled_on.n && resource->disabled_on.n < group->nodes.n)
+				return true;
+	return false;
+}
+
 /* No group needs a certain node, so nothing but a fault may stop the roll. */
 static bool is_plain(void)
 {
 	for (int g = 0; g < GROUPS; g++)
 		if (w.shape[g].link_to >= 0 || w.shape[g].dep_on >= 0)
 			return false;
-	return !w.load_limit && !seen.scene.status->containers.n && !has_device_group() && !needs_each_copy();
+	return !w.load_limit && !seen.scene.status->containers.n && !has_device_group() &&
+	       !needs_each_copy() && !has_partly_disabled_resource();
 }
 
 /* ---- the nodes ---- */
