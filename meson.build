@@ -48,7 +48,7 @@ layers = [
   'compat/foreign', 'compat/pacemaker',
   'observe/events', 'observe/web',
   'databases/operations', 'databases/instance', 'databases/backups', 'databases/shell', 'databases/engines',
-  'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/nodecheck', 'node/footprint', 'node/failfastd', 'node/pmfd', 'node/clusterd',
+  'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/nodecheck', 'node/files', 'node/footprint', 'node/failfastd', 'node/pmfd', 'node/clusterd',
   'cmd',
 ]
 foreach layer : layers

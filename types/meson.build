@@ -1,7 +1,7 @@
 # Resource types.  RTR files are installed where the registration command looks for them, and methods where the RTR files expect them.
 types_inc = include_directories('.')
 foreach type, vendor : {'HAStoragePlus': 'SUNW', 'HAStorage': 'SUNW', 'LogicalHostname': 'SUNW', 'SharedAddress': 'SUNW', 'devicegroup': 'DCS', 'filesystem': 'DCS', 'gds': 'SUNW', 'loghost': 'HADS',
-                       'health_check': 'PARHELION', 'public_network': 'PARHELION'}
+                       'health_check': 'PARHELION', 'job': 'PARHELION', 'public_network': 'PARHELION'}
   configure_file(input: type / vendor + '.' + type + '.in', output: vendor + '.' + type,
     configuration: {'TYPES_DIR': types_dir}, install: true, install_dir: rtreg_dir)
   if fs.exists(type / 'meson.build')

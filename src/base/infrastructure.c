@@ -354,3 +354,14 @@ bool infra_name_ok(const char *name)
 
 	return n >= 1 && n <= INFRA_NAME_MAX && !name[n] && !strchr("-_.", name[0]);
 }
+
+const char *infra_site_in_other_case(const json_t *table, const char *site)
+{
+	const char *key;
+	json_t *v;
+
+	json_object_foreach((json_t *)table, key, v)
+		if (text_ends_with(key, ".properties.site") && strieq(json_string_value(v), site) && !streq(json_string_value(v), site))
+			return json_string_value(v);
+	return NULL;
+}

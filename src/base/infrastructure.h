@@ -94,3 +94,7 @@ unsigned infra_find_device(const json_t *table, const char *name);
 
 #define INFRA_NAME_MAX 63
 bool infra_name_ok(const char *name);   /* of a cluster, a node or an adapter */
+
+/* The site of a node or quorum device that differs from this name only in case; NULL: there is none. */
+const char *infra_site_in_other_case(const json_t *table, const char *site);
+#define SITES_DIFFER_IN_CASE "Warning: %s and %s count as two sites; if they are one, spell them alike"

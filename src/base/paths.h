@@ -57,6 +57,8 @@ void daemon_ready(void);
 #define OUTPUT_FILE_BYTES   (1 << 20)           /* then a new OUTPUT_FILE begins */
 #define PATH_PANIC_LOG      PATH_LOGS "/failfast.log"
 #define PATH_STARTS         "/var/cluster/cmm/starts"
+#define PATH_FILES          "/var/cluster/files"        /* GROUP in it: what cluster service sync has copied and replaced */
+#define PATH_COPIED         "/var/cluster/copied"       /* DIRECTORY/time in it is as old as the copy that --data has made */
 #define PATH_ROLL           "/var/cluster/roll"
 #define PATH_ROLL_OUTPUT    PATH_ROLL "/output"         /* of the command of the last roll */
 #define PATH_REJOIN_LOG     PATH_LOGS "/rejoin.log"

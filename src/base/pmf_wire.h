@@ -19,6 +19,8 @@
 #define PMF_PROOF_BYTES 32
 #define PMF_KEY_MAX     4096            /* bytes of the key file that are used */
 #define PMF_ANSWER_MAX  (64u << 20)     /* pmfadm refuses a longer text */
+#define PMF_BUNDLE_MAX  (8u << 20)      /* of a file in PATH_FILES */
+#define BUNDLE_QUESTION "bundle 1"      /* as `owner`: asks for the file GROUP/ID in PATH_FILES, which `tag` names; only inside TLS */
 #define PMF_KEY_FILE    "/etc/corosync/authkey"
 
 struct pmf_key { unsigned char bytes[PMF_KEY_MAX]; size_t len; };

@@ -11,3 +11,5 @@
 char *type_name_canonical(const char *given);
 /* The part of a canonical name after "VENDOR."; NULL: the type has another vendor. */
 const char *type_name_after(const char *type, const char *vendor);
+
+#define JOB_TYPE "PARHELION.job"

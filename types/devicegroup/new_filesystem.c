@@ -8,6 +8,8 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
+#include "base/file.h"
+#include "base/paths.h"
 #include "base/program.h"
 #include "base/scan.h"
 #include "devicegroup/fstab.h"
@@ -156,6 +158,39 @@ static int shape_top(const char *device, mode_t mode, struct err *err)
 		       ?: RUN(err, "debugfs", "-w", "-R", "rmdir lost+found", device);
 }
 
+static struct { const char *device; size_t top; struct err *err; } dating;     /* nftw() has no context */
+
+/* mkfs.ext4 of Debian 12 keeps only 32 bits of a time. */
+static int mend_date(const char *path, const struct stat *st, int kind, struct FTW *at)
+{
+	_cleanup_(buf_done) struct buf request = { 0 };
+
+	if (st->st_mtime <= INT32_MAX)
+		return 0;
+	buf_puts(&request, "set_inode_field \"/");
+	for (const char *c = path + dating.top; *c; c++)
+		buf_printf(&request, *c == '"' ? "%c\"" : "%c", *c);
+	buf_printf(&request, "\" mtime @%lld", (long long)st->st_mtime);
+	return RUN(dating.err, "debugfs", "-w", "-R", request.s, dating.device);
+}
+
+static int mend_dates(const char *directory, const char *device, struct err *err)
+{
+	dating.device = device;
+	dating.top = strlen(directory);
+	dating.err = err;
+	return nftw(directory, mend_date, 16, FTW_PHYS) == 0 ? 0 : -EIO;
+}
+
+/* "cluster service add" compares the files of the directory with the time of this one. */
+static void note_copy(const char *directory)
+{
+	_cleanup_free_ char *folder = xasprintf(PATH_COPIED "%s", directory), *path = xasprintf("%s/time", folder);
+
+	(void)path_mkdirs(folder, 0755);
+	(void)file_write(path, "", 0, 0644, true, NULL);        /* without it the command only warns */
+}
+
 static int make_copy(const struct devices *d, const char *device, struct err *err)
 {
 	const struct passwd *user = *d->owner ? getpwnam(d->owner) : NULL;
@@ -163,16 +198,17 @@ static int make_copy(const struct devices *d, const char *device, struct err *er
 	bool exists = stat(d->mount_point, &st) == 0;
 	_cleanup_free_ char *options =
 		xasprintf("nodiscard,root_owner=%u:%u", user ? user->pw_uid : st.st_uid,
-			  user ? user->pw_gid : st.st_gid);
+			  user && !exists ? user->pw_gid : st.st_gid);
 
 	if (!is_source(d))
 		return err_set(err, -EPERM, "only %s has the files for the new file system", d->copy_from);
 	if (check_no_writer(d->mount_point, err) < 0)
 		return -EBUSY;
+	note_copy(d->mount_point);
 	/* Without the directory, the list of arguments ends before -d. */
-	if (RUN(err, "mkfs.ext4", "-q", "-b", "4096", "-E", options, device, exists ? "-d" : NULL,
+	if (RUN(err, "mkfs.ext4", "-q", "-b", "4096", "-I", "256", "-E", options, device, exists ? "-d" : NULL,
 		d->mount_point) == 0 &&
-	    shape_top(device, st.st_mode, err) == 0)
+	    shape_top(device, st.st_mode, err) == 0 && (!exists || mend_dates(d->mount_point, device, err) == 0))
 		return 0;
 	(void)RUN(NULL, "wipefs", "--quiet", "--all", device); /* nobody must take a part for the whole */
 	return -EIO;

@@ -6,6 +6,7 @@
 #include <pwd.h>
 #include <rgm/libdsdev.h>
 #include <stdio.h>
+#include <sys/stat.h>
 
 #include "base/file.h"
 #include "service/env_file.h"
@@ -25,6 +26,16 @@ static int read_variables(const char *path, struct strlist *ret, struct err *err
 	return text && env_file_parse(text, ret, err) < 0 ? err_prefix(err, -EINVAL, "%s", path) : 0;
 }
 
+/* A program that opens /dev/stdout opens the pipe anew, which only its owner may do. */
+static void hand_over_output(const struct passwd *user)
+{
+	struct stat st;
+
+	for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO; fd++)
+		if (fstat(fd, &st) == 0 && S_ISFIFO(st.st_mode))
+			(void)!fchown(fd, user->pw_uid, user->pw_gid);
+}
+
 static int become(const char *name, struct err *err)
 {
 	const struct passwd *user = getpwnam(name);
@@ -32,6 +43,7 @@ static int become(const char *name, struct err *err)
 	if (!user)
 		return err_set(err, -ENOENT,
 			       "this node has no user %s; create it on each node, with the same id", name);
+	hand_over_output(user);
 	if (setenv("HOME", user->pw_dir, true) < 0 || setenv("USER", name, true) < 0 ||
 	    setenv("LOGNAME", name, true) < 0 || initgroups(name, user->pw_gid) < 0 ||
 	    setgid(user->pw_gid) < 0 || setuid(user->pw_uid) < 0)

@@ -20,13 +20,21 @@ static const struct {
 	{ "PARHELION.samba", SIGHUP },	 { "SUNW.apache", SIGUSR1 },	{ "SUNW.dns", SIGHUP },
 };
 
-static bool handles(pid_t pid, int signal)
+static bool catches(pid_t pid, int signal)
 {
 	FOR_LINES(line, "/proc/%d/status", pid)
 		if (text_after(line, "SigCgt:") || text_after(line, "SigBlk:")) /* blocked: for sigwait() */
 			if (strtoull(line + strlen("SigCgt:"), NULL, 16) >> (signal - 1) & 1)
 				return true;
 	return false;
+}
+
+/* With a trap for EXIT, bash catches all signals that end a process, and then ends. */
+static bool handles(pid_t pid, int signal)
+{
+	_cleanup_free_ char *link = xasprintf("/proc/%d/exe", pid), *program = realpath(link, NULL);
+
+	return catches(pid, signal) && !(text_ends_with(program ?: "", "/bash") && catches(pid, SIGVTALRM));
 }
 
 static bool is_below(const struct pmf_tag *tag, pid_t pid, pid_t above)
@@ -78,13 +86,44 @@ static int reload_unit(const char *unit, struct err *err)
 	return r;
 }
 
+/* Of "kill -HUP $MAINPID"; 0: the command is another one. */
+static int signal_of(const char *command)
+{
+	for (int signal = 1; signal < SIGRTMIN && sigabbrev_np(signal); signal++) {
+		_cleanup_free_ char *plain = xasprintf("kill -%s $MAINPID", sigabbrev_np(signal));
+
+		if (streq(command, plain) && signal != SIGKILL && signal != SIGTERM)
+			return signal;
+	}
+	return 0;
+}
+
+/* A server that finds a mistake goes on with its old configuration, and tells only its log.  Validate says
+ * what is wrong. */
+static int check_configuration(const struct method *m, const char *type, struct err *err)
+{
+	_cleanup_free_ char *validate =
+		xasprintf(PREFIX_LIB "/rgm/types/servers/%s_validate", strchr(type, '.') + 1);
+	const char *const argv[] = { validate, "-u", "-R", m->rs, "-T", m->rt, "-G", m->rg, NULL };
+	_cleanup_free_ char *output = NULL;
+	int status, r = program_run(argv, &output, &status, err);
+
+	return r ?: status ? err_set(err, -EINVAL, "the server goes on with its old configuration") : 0;
+}
+
 /* SUNW.gds replaces the variables of the command, and runs it as its other commands. */
 static int run_command(const struct method *m, struct err *err)
 {
 	static const char program[] = PREFIX_LIB "/rgm/types/gds/gds_reload";
-	pid_t pid = main_process(m, 0);
+	int signal = signal_of(method_str(m, "Reload_command", ""));
+	pid_t pid = main_process(m, signal);
 	_cleanup_free_ char *number = xasprintf("%d", pid);
 
+	if (!pid && main_process(m, 0))
+		return err_set(err, -ENOTSUP,
+			       "none of its processes handles SIG%s, so that would end it; restart it: "
+			       "cluster service restart %s",
+			       sigabbrev_np(signal), m->rs);
 	if (!pid)
 		return err_set(err, -ESRCH, "the program does not run here now; see clresource status %s",
 			       m->rs);
@@ -109,7 +148,7 @@ int service_reload(struct method *m, struct err *err)
 		return run_command(m, err);
 	for (size_t i = 0; i < ARRAY_SIZE(servers); i++)
 		if (streq(type, servers[i].type))
-			return send_signal(m, servers[i].signal, err);
+			return check_configuration(m, type, err) ?: send_signal(m, servers[i].signal, err);
 	if (method_prop(m, "Reload_command"))
 		return err_set(err, -ENOTSUP,
 			       "it has no command for that, and a signal ends most programs; set one: "

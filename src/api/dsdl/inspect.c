@@ -74,7 +74,7 @@ bool process_is_wrapper(pid_t pid)
 
 /* ---- programs ---- */
 
-static bool is_interpreter(const char *program)
+bool program_is_interpreter(const char *program)
 {
 	static const char *const names[] = { "bash", "dash", "java",   "ksh",  "lua", "node",
 					     "perl", "php",  "python", "ruby", "sh",  "tclsh" };
@@ -89,7 +89,7 @@ static void find_script(struct process *p)
 {
 	static const char *const inline_code[] = { "-c", "-e", "-m" };
 
-	for (size_t i = 1; i < p->words.n && is_interpreter(p->program); i++) {
+	for (size_t i = 1; i < p->words.n && program_is_interpreter(p->program); i++) {
 		const char *word = p->words.v[i];
 
 		if (IS_ONE_OF(word, inline_code))
@@ -117,7 +117,7 @@ static const char *replaced_file(struct process *p)
 	}
 	if (*name == '/' && !text_after(name, "/proc/") && stat(running, &old) == 0 &&
 	    stat_in(p, name, &now) && S_ISREG(now.st_mode) && now.st_ino != old.st_ino &&
-	    seconds(now.st_ctim) > seconds(old.st_ctim) && !is_interpreter(p->program))
+	    seconds(now.st_ctim) > seconds(old.st_ctim) && !program_is_interpreter(p->program))
 		return name;
 	if (*p->script && stat_in(p, p->script, &now) && S_ISREG(now.st_mode) &&
 	    seconds(now.st_ctim) > p->started)

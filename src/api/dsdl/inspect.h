@@ -21,3 +21,4 @@ json_t *inspection_values(const struct inspection *found, const struct method *m
 
 /* "sh -c COMMAND", which only waits for the command. */
 bool process_is_wrapper(pid_t pid);
+bool program_is_interpreter(const char *program); /* by its name or path */

@@ -439,6 +439,8 @@ static const struct optag table[] = {
 	GPROP("SITE", STRING, "Site"),
 	GPROP("MAX_PATIENCE", INT, "Max_patience"),
 	GPROP("DRAIN_TIMEOUT", INT, "Drain_timeout"),
+	GPROP("COMPARED_FILES", STRARRAY, "Compared_files"),
+	GPROP("EXCLUDED_FILES", STRARRAY, "Excluded_files"),
 	GPROP("NODELIST", STRARRAY, "Nodelist"),
 	{ "RESOURCE_LIST", GROUP, .out = OPTAG_STRARRAY, .value = field, .key = "resources" },
 	GPROP("RG_DEPENDENCIES", STRARRAY, "RG_dependencies"),

@@ -200,7 +200,7 @@ static size_t key_length(const char *s)
 /* An export writes the blanks at the beginning of a value, and "#", as they are.  So both belong to the value. */
 static int take_value(struct parser *p, const char *s, struct err *err)
 {
-	s += *s == ' ';
+	s = text_after(s, TEXT_NO_BREAK_SPACE) ?: s + (*s == ' ');
 	s += *s == '\t' ? strspn(s, " \t") : 0;
 	if (*s == ' ')
 		warn(p, "the value begins with a blank; if it should not, write only one blank behind \"=\"");
@@ -211,10 +211,18 @@ static int take_value(struct parser *p, const char *s, struct err *err)
 	return end_of_value(p, err);
 }
 
+/* No key has a no-break space. */
+static char *with_plain_blanks_before_value(char *s)
+{
+	for (char *at; (at = memmem(s, strcspn(s, "=|"), TEXT_NO_BREAK_SPACE, 2));)
+		at[0] = at[1] = ' ';
+	return s;
+}
+
 static int take_pair(struct parser *p, char *s, struct err *err)
 {
 	_cleanup_(buf_done) struct buf key = { 0 };
-	size_t n = key_length(s);
+	size_t n = key_length(with_plain_blanks_before_value(s));
 	char *op = s + n + strspn(s + n, " \t");
 
 	if (!p->now)

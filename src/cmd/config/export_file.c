@@ -14,12 +14,15 @@
 #include "cmd/common/view.h"
 #include "cmd/config/config_text.h"
 #include "cmd/config/xml.h"
+#include "cmd/groups/rtr_file.h"
 #include "core/ccr/schema.h"
 #include "core/rgm/record.h"
 
 #define HEAD	     "# The configuration of a cluster: \"cluster apply FILE\" makes it so again."
 #define VERSION_LINE "# export version "
 #define END_LINE     "# end of export"
+#define SHORT_LINE   "# short form: the usual resource types are left out"
+#define OPT_SHORT    '6'
 #define OPT_TEXT     '5'
 
 /* ---- writing ---- */
@@ -57,6 +60,18 @@ static bool has_elections(const json_t *tables)
 	return false;
 }
 
+/* A short export leaves out the types that need no more than their name. */
+static bool is_implied(const char *table, const json_t *data)
+{
+	const char *name = text_after(table, TYPE_TABLE), *path = ju_str(data, "path", "");
+	_cleanup_free_ char *usual_table = NULL;
+	_cleanup_json_ json_t *usual = NULL;
+
+	return name && (!*path || text_after(path, PREFIX_RTREG "/")) &&
+	       rtr_table(name, &usual_table, &usual, NULL) == 0 && streq(usual_table, table) &&
+	       json_equal(usual, data);
+}
+
 /* The text has no time and no node name, so equal configurations give equal texts. */
 static int export_text(const struct cmdline *line, const char *path)
 {
@@ -71,9 +86,13 @@ static int export_text(const struct cmdline *line, const char *path)
 		return r;
 	buf_printf(&b, HEAD "  A table that was changed since its\n# generation is not overwritten.\n");
 	buf_printf(&b, VERSION_LINE "%d\n", EXPORT_VERSION);
+	if (cmdline_has(line, OPT_SHORT))
+		buf_puts(&b, SHORT_LINE "\n");
 	json_object_foreach(tables, table, data) {
 		_cleanup_json_ json_t *shown = export_data(table, data);
 
+		if (cmdline_has(line, OPT_SHORT) && is_implied(table, data))
+			continue;
 		buf_puts(&b, "\n");
 		config_text_add(&b, table, ju_int(generations, table, 0), shown);
 	}
@@ -100,7 +119,7 @@ int cluster_export(const struct cmdline *line)
 	struct view view = { 0 };
 	int r;
 
-	if (cmdline_has(line, OPT_TEXT))
+	if (cmdline_has(line, OPT_TEXT) || cmdline_has(line, OPT_SHORT))
 		return export_text(line, operand ? operand : "-");
 	if (!operand || cmdline_all(line))
 		return xml_export_cluster(line);
@@ -204,6 +223,55 @@ static int check_characters(const char *table, const json_t *data, const json_t 
 	return 0;
 }
 
+/* People write "node1, node2".  The elements of these lists have no blanks. */
+static void tighten_lists(const char *table, json_t *data, const json_t *present)
+{
+	static const char lists[] =
+		"Nodelist RG_dependencies RG_affinities Resource_dependencies Resource_dependencies_weak "
+		"Resource_dependencies_restart Resource_dependencies_offline_restart Network_resources_used "
+		"Port_list HostnameList NetIfList installed_nodes";
+	const char *key;
+	json_t *v;
+
+	json_object_foreach(data, key, v) {
+		_cleanup_(strlist_done) struct strlist elements = { 0 };
+		_cleanup_free_ char *tight = NULL;
+
+		if (!text_after(table, "rgm_r") || json_equal(v, json_object_get(present, key)) ||
+		    !text_has_word(lists, " ", strrchr(key, '.') ? strrchr(key, '.') + 1 : key))
+			continue;
+		strlist_split_list(&elements, json_string_value(v));
+		tight = strlist_join(&elements, ",");
+		(void)json_string_set(v, tight);
+	}
+}
+
+/* Takes them from the cluster, or else as a registration would make them. */
+static void add_implied_types(struct export_file *file, const json_t *present, const json_t *generations)
+{
+	_cleanup_json_ json_t *given = json_copy(file->tables);
+	const char *table, *key;
+	json_t *data, *type;
+
+	json_object_foreach((json_t *)present, table, data)
+		if (!json_object_get(given, table) && is_implied(table, data)) {
+			ju_set_new(file->tables, table, json_deep_copy(data));
+			ju_set_int(file->generations, table, ju_int(generations, table, 0));
+		}
+	json_object_foreach(given, table, data)
+		json_object_foreach(text_after(table, GROUP_TABLE) ? data : NULL, key, type) {
+			_cleanup_free_ char *made_table = NULL;
+			_cleanup_json_ json_t *made = NULL;
+
+			if (text_after(key, "rs.") && text_ends_with(key, ".type") &&
+			    rtr_table(json_string_value(type), &made_table, &made, NULL) == 0 &&
+			    !json_object_get(file->tables, made_table) && !json_object_get(present, made_table)) {
+				json_object_set(file->tables, made_table, made);
+				ju_set_int(file->generations, made_table, 0);
+			}
+		}
+}
+
 /* Some things follow from the release that runs, and not from the file. */
 static void take_from_release(const char *table, json_t *data, const json_t *present)
 {
@@ -252,6 +320,8 @@ int export_file_read(const struct cmdline *line, struct export_file *ret)
 	print_warnings(line, ret, warnings, present);
 	if (r == 0 && ret->is_xml) /* XML names its own encoding */
 		r = xml_tables(bytes, len, present, generations, ret, &err);
+	if (r == 0 && !ret->is_xml && line_after(text, SHORT_LINE))
+		add_implied_types(ret, present, generations);
 	if (r == 0 && !json_object_size(ret->tables))
 		r = err_set(&err, -EINVAL, "the file has no table");
 	json_object_foreach(ret->tables, table, data) {
@@ -262,6 +332,7 @@ int export_file_read(const struct cmdline *line, struct export_file *ret)
 				    "remove it from the file",
 				    table);
 		r = r == 0 ? check_characters(table, data, ju_obj(present, table), &err) : r;
+		tighten_lists(table, data, ju_obj(present, table));
 		take_from_release(table, data, ju_obj(present, table));
 	}
 	if (r < 0) {

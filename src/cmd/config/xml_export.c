@@ -254,7 +254,7 @@ static void add_group(xmlNode *list, const struct group_config *group)
 	json_object_foreach(group->properties, key, v)
 		/* Release 0.1.0 refuses Takeover_after, 0.2.0 Site, and 0.3.0 the others.  So their defaults are left out. */
 		if (!IS_ONE_OF(key, elsewhere) &&
-		    !(text_has_word("Takeover_after Site Max_patience Drain_timeout", " ", key) &&
+		    !(group_prop_is_new(key) &&
 		      streq(json_string_value(v), group_prop_find(key)->dflt))) {
 			xmlNode *property = add_property(props, key, json_string_value(v));
 

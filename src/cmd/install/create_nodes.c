@@ -81,6 +81,11 @@ static int read_sites(const struct cmdline *line, struct order *order)
 	if (cmdline_has(line, OPT_SITES) && order->sites.n != order->nodes.n)
 		return command_usage(line, "--sites takes one site for each of the %zu nodes, such as a,a,b",
 				     order->nodes.n);
+	for (size_t i = 0; i < order->sites.n; i++)
+		for (size_t k = 0; k < i; k++)
+			if (strieq(order->sites.v[i], order->sites.v[k]) &&
+			    !streq(order->sites.v[i], order->sites.v[k]))
+				command_note(line, SITES_DIFFER_IN_CASE, order->sites.v[k], order->sites.v[i]);
 	FOR_ALL(site, order->sites)
 		if (infrastructure_check_name("site", site, &err) < 0)
 			return command_usage(line, "%s", err.text);

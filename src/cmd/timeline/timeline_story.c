@@ -394,7 +394,7 @@ static void tell_commit(struct story *s, int64_t from, const struct journal_mess
 	const char *group = strncmp(m->table, "rgm_rg_", 7) == 0 ? m->table + 7 : "";
 
 	(void)from;
-	if (streq(m->table, OPERATION_TABLE))
+	if (streq(m->table, OPERATION_TABLE) || streq(m->table, SERVICE_TABLE))
 		return;
 	fact_add(s, "configuration", TONE_DIM, WEIGHT_DETAIL, group, "", "configuration: table %s, generation %lld, by %s%s%s%s",
 		 m->table, (long long)m->n, m->has.by ? m->by : "somebody", *m->cmd ? " (" : "", m->cmd, *m->cmd ? ")" : "");

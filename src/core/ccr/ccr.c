@@ -368,7 +368,7 @@ static void commit_table(struct ccr *ccr, struct core_update *u)
 
 	json_object_foreach(tables, name, data) {
 		data = json_is_object(data) ? data : NULL;
-		if (!streq(name, PLAN_TABLE) && !streq(name, OPERATION_TABLE))
+		if (!ccr_is_state(name))
 			ju_push(parts, history_part(name, ccr_table_gen(ccr, name), ccr_table(ccr, name), data));
 		ccr_load(ccr, name, prep->n, data);
 	}

@@ -16,7 +16,14 @@
 #define PLAN_DROPS_LEVEL 4u             /* from this level on, a dead node can leave the groups of an open plan */
 #define PLAN_TABLE "change_plan"        /* exists between the commits of one request (core/ops/plan.h); the history leaves it out */
 #define OPERATION_TABLE "operations"    /* core/ops/operation_table.h; the history leaves it out, too */
+#define SERVICE_TABLE "service_state"   /* core/ops/service_state.h; so it does this one */
 #define ROLL_RECORD "cluster.roll"      /* a key of that table; no resource can have this name */
+
+/* The cluster keeps this table for itself, and it is no part of the configuration. */
+static inline bool ccr_is_state(const char *table)
+{
+	return streq(table, PLAN_TABLE) || streq(table, OPERATION_TABLE) || streq(table, SERVICE_TABLE);
+}
 
 /* ---- the file format ---- */
 /* "ccr_gennum\tN\nccr_checksum\tMD5\n", then a line "key\tvalue\n" for each pair, sorted; \n, \t and \\ in values are escaped.

@@ -39,6 +39,8 @@ static void check_site(struct change *r, context *c, const char *site)
 			      INFRA_NAME_MAX);
 	else if (*site && ops_feature_needs_level(3, "a site", c->table, &err) < 0)
 		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
+	else if (*site && infra_site_in_other_case(c->table, site))
+		text_printf(r->note, sizeof r->note, SITES_DIFFER_IN_CASE, site, infra_site_in_other_case(c->table, site));
 }
 
 /* ---- votes ---- */

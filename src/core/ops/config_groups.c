@@ -1,6 +1,7 @@
 /* Requests that create, change, manage and remove resource groups. */
 #include "core/ccr/ccr.h"
 #include "core/ops/op.h"
+#include "core/rgm/files.h"
 #include "core/rgm/links.h"
 #include "core/rgm/rt_impl.h"
 
@@ -80,7 +81,9 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 	if (streq(info->name, "Site") && *canonical && rgm->ccr &&
 	    ops_feature_needs_level(3, info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
-	if ((streq(info->name, "Max_patience") || streq(info->name, "Drain_timeout")) &&
+	if (streq(info->name, "Compared_files") && compared_files_check(canonical, &err) < 0)
+		return op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
+	if (text_has_word("Max_patience Drain_timeout Compared_files Excluded_files", " ", info->name) &&
 	    !streq(canonical, info->dflt) && rgm->ccr &&
 	    ops_feature_needs_level(4, info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);

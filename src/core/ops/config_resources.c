@@ -1,9 +1,12 @@
 /* Requests that create, change and remove resources. */
+#include "base/paths.h"
 #include "base/type_name.h"
 #include "core/ops/op.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/ocf_defaults.h"
+
+#define NAMES_MAX 239 /* pmfd names a cgroup after both */
 
 #include <errno.h>
 
@@ -21,6 +24,14 @@ int check_graph(struct rgm *rgm, struct op *op, const char *rg, bool complete)
 	return op->whole ? 0 : op_graph_result(op, graph_check(rgm, rg, op->data, complete, &err), &err);
 }
 
+/* Our types read these at each start, and their Update restarts the monitor.  Sun's commands keep Sun's rules. */
+static bool may_change_while_running(const struct op *op, const struct rt_param *p, const struct rgm_rs *rs)
+{
+	return op->args.running && rs && text_after(rs->rt->basedir, PREFIX_LIB "/rgm/types/") &&
+	       text_has_word(PROPS_OF_RUNNING_SERVICES, " ", p->name) &&
+	       !(rg_is_scalable(rs->rg) && streq(p->name, "Port_list"));
+}
+
 /* May the property be set now?  existing NULL: the resource is being created, and only TUNABLE NONE forbids
  * it. */
 static int check_tunable(struct op *op, const struct rt_param *p, const struct rgm_rs *existing)
@@ -28,6 +39,8 @@ static int check_tunable(struct op *op, const struct rt_param *p, const struct r
 	if (p->tunable == TUNE_NONE)
 		return op_fail(op, SCHA_ERR_PROP, "property %s cannot be set (TUNABLE is NONE)", p->name);
 	if (op_may_stop(op) && op->args.table) /* the plan disables the resource, or creates it anew */
+		return 0;
+	if (may_change_while_running(op, p, existing))
 		return 0;
 	if (existing && p->tunable == TUNE_AT_CREATION)
 		return op_fail(op, SCHA_ERR_PROP, "property %s can be set only when the resource is created",
@@ -145,9 +158,7 @@ int add_other_properties(struct op *op, const struct rt *rt, const char *rs, jso
 		const struct prop_info *info = group_prop_at(i);
 
 		/* Agents get the arguments that they have always got, unless this property is set. */
-		if ((streq(info->name, "Takeover_after") || streq(info->name, "Site") ||
-		     streq(info->name, "Max_patience") || streq(info->name, "Drain_timeout")) &&
-		    !ju_strf(op->data, NULL, "rg.prop.%s", info->name))
+		if (group_prop_is_new(info->name) && !ju_strf(op->data, NULL, "rg.prop.%s", info->name))
 			continue;
 		if (!info->query_only)
 			add_validate_arg(
@@ -221,6 +232,11 @@ int start_resource_add(struct rgm *rgm, struct op *op, struct core_update *u)
 		return -EINVAL;
 	if (check_new_resource(rgm, op, rt, name) < 0 || need_steady(rgm, op, rg) < 0)
 		return -EINVAL;
+	if (strlen(rg->name) + strlen(name) > NAMES_MAX)
+		return op_fail(op, SCHA_ERR_INVAL,
+			       "the names of a resource and its group may have %d characters together, or no "
+			       "method can run; choose shorter ones",
+			       NAMES_MAX);
 	if (json_object_get(rgm->records.names, name))
 		return op_fail(
 			op, SCHA_ERR_RECONF,

@@ -3,6 +3,7 @@
 #include "base/shapes/cluster.h"
 #include "base/shapes/daemons.h"
 #include "core/ops/output.h"
+#include "core/rgm/files.h"
 
 #define TEXT_BYTES   400 /* of a finding: every member keeps it, and it is part of each status */
 #define FINDINGS_MAX 64	 /* of a group */
@@ -13,7 +14,7 @@ void results_add(struct results *results, uint32_t node, const struct rgm_ran *r
 	if (ran->exit != 0 || ran->timed_out)
 		results->failed |= node_bit(node);
 	free(results->output[node]);
-	results->output[node] = xstrdup(ran->timed_out ? "it has timed out" : ran->output);
+	results->output[node] = xstrdup(ran->timed_out ? "it has timed out" : ran->tool_output ?: ran->output);
 }
 
 void results_clear(struct results *results)
@@ -140,6 +141,45 @@ void findings_of_nodecheck(json_t *found, const struct rgm_rs *rs, const struct 
 	FOR_EACH_NODE(id, nodes)
 		FOR_ALL(own, *seen[id])
 			judge(found, rs, id, own, seen, nodes);
+	FOR_EACH_NODE(id, nodes)
+		shape_free(seen[id]);
+}
+
+/* A value is KEY_ID:DIGEST, or "" for a path that the node lacks.  During a rotation the keys differ. */
+static void compare_digests(json_t *found, const struct rgm_rs *rs, uint32_t node, uint32_t model,
+			    const char *path, const struct observation_list *const *seen)
+{
+	const char *own = (FIND(*seen[node], subject, path) ?: &no_observation)->value,
+		   *right = (FIND(*seen[model], subject, path) ?: &no_observation)->value;
+	const char *here = rgm_node_name(rs->rg->rgm, node), *there = rgm_node_name(rs->rg->rgm, model);
+
+	if (!*own != !*right)
+		add(found, rs, node, FILES_CHECK, false, "%s has %s, and %s has not", *own ? here : there,
+		    path, *own ? there : here);
+	else if (!streq(own, right) && strncmp(own, right, strcspn(own, ":")) == 0)
+		add(found, rs, node, FILES_CHECK, false, "%s differs between %s and %s", path, here, there);
+}
+
+void findings_of_files(json_t *found, const struct rgm_rs *rs, const struct results *results)
+{
+	const struct observation_list *seen[CMM_NODE_ID_MAX + 1] = { 0 };
+	nodeset nodes = results->answered & ~results->failed;
+	uint32_t model = model_node(rs->rg, nodes);
+
+	FOR_EACH_NODE(id, results->failed) {
+		_cleanup_free_ char *said = output_for_people(results->output[id]);
+
+		add(found, rs, id, FILES_CHECK, false, "its files cannot be compared: %s", said);
+	}
+	FOR_EACH_NODE(id, nodes)
+		seen[id] = observations(results->output[id]);
+	FOR_EACH_NODE(id, nodes) {
+		FOR_ALL(own, *seen[id])
+			compare_digests(found, rs, id, model, own->subject, seen);
+		FOR_ALL(right, *seen[model])
+			if (!FIND(*seen[id], subject, right->subject))
+				compare_digests(found, rs, id, model, right->subject, seen);
+	}
 	FOR_EACH_NODE(id, nodes)
 		shape_free(seen[id]);
 }

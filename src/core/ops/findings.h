@@ -14,3 +14,4 @@ void results_clear(struct results *results);
  * is none, the first of the Nodelist. */
 void findings_of_validate(json_t *found, const struct rgm_rs *rs, const struct results *results);
 void findings_of_nodecheck(json_t *found, const struct rgm_rs *rs, const struct results *results);
+void findings_of_files(json_t *found, const struct rgm_rs *rs, const struct results *results);

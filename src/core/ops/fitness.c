@@ -4,6 +4,7 @@
 
 #include "core/ops/op.h"
 #include "core/ops/survey.h"
+#include "core/rgm/files.h"
 #include "core/rgm/moves.h"
 #include "core/rgm/obstacles.h"
 #include "core/rgm/placement.h"
@@ -54,6 +55,17 @@ static void warn_of_obstacle(struct op *op, const struct rgm_rg *rg, nodeset nod
 					     rgm_node_name(rg->rgm, id), why);
 }
 
+/* A finding compares with the node that had the group then.  So it also counts if the group is there now. */
+static void warn_of_files(struct op *op, const struct rgm_rg *rg, nodeset nodes)
+{
+	FOR_EACH_READ(group_finding, finding, nodes ? rg->all.findings : NULL)
+		if (!op->text && streq(finding->check, FILES_CHECK) &&
+		    nodeset_has(nodes | rg_nodes_in(rg, IN(RG_ONLINE)), rgm_node_id(rg->rgm, finding->node)))
+			op->text = xasprintf("Warning: resource group %s may serve other files now: %s; see "
+					     "cluster service sync --dry-run %s",
+					     rg->name, finding->text, finding->resource);
+}
+
 int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 {
 	_cleanup_list_ struct rg_list groups = rg_switched_along(rg);
@@ -72,7 +84,9 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 		FOR_EACH_NODE(id, new_nodes(group, rg, nodes) & group->all.unfit)
 			if (refuse(op, group, id) < 0)
 				return -EINVAL;
-	FOR_ALL(group, groups)
+	FOR_ALL(group, groups) {
 		warn_of_obstacle(op, group, new_nodes(group, rg, nodes));
+		warn_of_files(op, group, new_nodes(group, rg, nodes));
+	}
 	return 0;
 }

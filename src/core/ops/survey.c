@@ -6,6 +6,7 @@
 #include "core/ops/findings.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
+#include "core/rgm/files.h"
 #include "core/rgm/placement.h"
 
 #define PATIENCE_MS	    20000 /* for groups that do not come to rest */
@@ -18,7 +19,7 @@ struct lane {
 	char *group; /* NULL: the lane is free */
 	uint64_t ver, gen;
 	bool interrupted;
-	size_t step; /* that runs; each resource has two: nodecheck, then Validate */
+	size_t step; /* that runs; each resource has two: nodecheck, then Validate.  The files come last */
 	unsigned run;
 	nodeset waiting;
 	json_t *found;
@@ -80,9 +81,14 @@ void survey_add(struct op *op, const struct rgm_rg *rg)
 
 int start_cluster_check(struct rgm *rgm, struct op *op, struct core_update *u)
 {
-	(void)u;
+	const json_t *name;
+	size_t i;
+
 	begin(op);
-	for (size_t g = 0; g < rgm->rg_count; g++)
+	json_array_foreach(op->args.names, i, name)
+		if (rg_find(rgm, json_string_value(name)))
+			survey_add(op, rg_find(rgm, json_string_value(name)));
+	for (size_t g = 0; !op->args.names && g < rgm->rg_count; g++)
 		if (!op->args.again || rgm->rgs[g]->all.findings)
 			survey_add(op, rgm->rgs[g]);
 	return 0;
@@ -166,6 +172,25 @@ static void run_step(struct op *op, struct lane *lane, const struct rgm_rg *rg, 
 	op->waiting = 0;
 }
 
+static void compare_files(struct op *op, struct lane *lane, const struct rgm_rg *rg, struct core_update *u)
+{
+	const struct rgm_rs *rs = rg_service(rg);
+
+	op_run(rg->rgm, op,
+	       &(struct run){ .method = METHOD_COUNT,
+			      .program = TOOL,
+			      .mode = FILES_CHECK,
+			      .rs = rs->name,
+			      .type = rs->rt->name,
+			      .rg = rg->name,
+			      .timeout = NODECHECK_TIMEOUT_S,
+			      .nodes = present_nodes(rg) & ~rg->rgm->containers,
+			      .number = lane->run = ++op->survey->runs },
+	       u);
+	lane->waiting = op->waiting;
+	op->waiting = 0;
+}
+
 /* An absent node keeps its findings, so that no group fails back to it before it has been checked again. */
 static void publish(struct op *op, const struct rgm_rg *rg, json_t *found, struct core_update *u)
 {
@@ -238,7 +263,9 @@ static const struct rgm_rg *resume_group(struct rgm *rgm, struct survey *s, stru
 		clear_lane(lane);
 		return NULL;
 	}
-	if (lane->step % 2)
+	if (lane->step == 2 * rg->rs_count)
+		findings_of_files(lane->found, rg_service(rg), &lane->results);
+	else if (lane->step % 2)
 		findings_of_validate(lane->found, rg->rs[lane->step / 2], &lane->results);
 	else if (lane->results.answered)
 		take_nodecheck(s, lane, rg->rs[lane->step / 2]);
@@ -255,6 +282,10 @@ static void step_lane(struct rgm *rgm, struct op *op, struct lane *lane, struct 
 	while (!lane->waiting && (rg = resume_group(rgm, op->survey, lane) ?: begin_group(rgm, op, lane))) {
 		if (lane->step < 2 * rg->rs_count) {
 			run_step(op, lane, rg, u);
+			continue;
+		}
+		if (lane->step == 2 * rg->rs_count && rg_has_files(rg)) {
+			compare_files(op, lane, rg, u);
 			continue;
 		}
 		publish(op, rg, lane->found, u);

@@ -4,6 +4,7 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/election.h"
+#include "core/rgm/files.h"
 #include "core/rgm/holdings.h"
 
 struct ad_hoc {
@@ -145,6 +146,8 @@ static json_t *program_argv(const struct rgm_run *run, const struct rt *rt, cons
 	if (streq(run->mode, TOOL_OF_ROLL))
 		return ju_pack("[s,s]", PREFIX_SC "/" TOOL_OF_ROLL, run->tool_input ?: "");
 	assert(rt); /* only the tool of a roll runs without a type */
+	if (streq(run->mode, FILES_CHECK))
+		return ju_pack("[s,s,s]", PREFIX_SC "/service_files", run->rg, run->tool_input ?: "digest");
 	if (tool_is_common(run->mode))
 		return ju_pack("[o,s,s,s,s,s,s]", json_sprintf(PREFIX_SC "/service_%s", run->mode), "-R",
 			       run->rs, "-T", rt->name, "-G", run->rg);

@@ -73,7 +73,7 @@ struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_
 #define TOOL      "tool"
 #define TOOL_OF_ROLL "roll_task"        /* from level 4 on; it has no resource */
 /* The tools that every resource has. */
-static inline bool tool_is_common(const char *tool) { return streq(tool, "output") || streq(tool, "reload"); }
+static inline bool tool_is_common(const char *tool) { return streq(tool, "output") || streq(tool, "reload") || streq(tool, "files"); }
 struct rgm_run {
 	const char *id, *method, *rs, *type, *rg, *mode, *tool_input;
 	const char *draft;              /* the method reads the draft with this id; NULL: the present configuration */

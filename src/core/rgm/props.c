@@ -222,6 +222,10 @@ static const struct prop_info group_props[] = {
 	  .help = "Longest wait, in ms, for a silent node that runs the group" },
 	{ .name = "Drain_timeout", .type = PROP_INT, .dflt = "0", .min = 0, .max = 3600, .always = true, ANY,
 	  .help = "Seconds that running requests get before a planned stop, while new clients wait; 0: none" },
+	{ .name = "Compared_files", .type = PROP_STRINGARRAY, .dflt = "", .always = true, ANY,
+	  .help = "Files and directories that must be the same on all its nodes, besides those that its resources name" },
+	{ .name = "Excluded_files", .type = PROP_STRINGARRAY, .dflt = "", .always = true, ANY,
+	  .help = "Paths or patterns among these that may differ, and that no sync copies" },
 	{ .name = "RG_project_name", .type = PROP_STRING, .dflt = "default", .always = true, ANY, .help = "Project of /etc/project" },
 	{ .name = "RG_slm_type", .type = PROP_ENUM, .dflt = "manual", .enums = "automated,manual", .always = true, ANY,
 	  .help = "automated: the other RG_slm properties apply" },
@@ -252,6 +256,11 @@ static const struct { const char *prop, *other, *value; } value_aliases[] = {
 };
 
 size_t resource_prop_count(void) { return ARRAY_SIZE(resource_props); }
+bool group_prop_is_new(const char *name)
+{
+	return text_has_word("Takeover_after Site Max_patience Drain_timeout Compared_files Excluded_files", " ", name);
+}
+
 size_t group_prop_count(void) { return ARRAY_SIZE(group_props); }
 
 const struct prop_info *resource_prop_at(size_t i)

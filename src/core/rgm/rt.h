@@ -140,3 +140,9 @@ const struct prop_info *group_prop_at(size_t i);
  * -EINVAL with a sentence that names the property.  *ret: caller frees. */
 int prop_check(const struct prop_info *info, const char *value, char **ret, struct err *err);
 int rt_param_check(const struct rt_param *param, const char *value, char **ret, struct err *err);
+
+/* Release 0.1.0 did not have this property of groups.  It is shown, exported and passed to agents only when it is set. */
+bool group_prop_is_new(const char *name);
+/* What the request resource_change takes with the argument "running". */
+#define PROPS_OF_RUNNING_SERVICES \
+	"Start_command Stop_command Probe_command Validate_command Port_list Network_aware User Working_directory Environment_file"

@@ -15,6 +15,7 @@
 #include "core/dev/unclaimed.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "node/clusterd/jobs/boot_mounts.h"
+#include "node/clusterd/jobs/files.h"
 #include "node/clusterd/jobs/runners.h"
 #include "node/clusterd/network/knocker.h"
 #include "node/clusterd/network/waker.h"
@@ -294,6 +295,7 @@ void node_take(struct node *node, struct engine_update *u)
 		methods_kill(node, order);
 	methods_follow_freeze(node);
 	runners_look(node->runners);
+	files_follow(node->files);
 	set_timer(node, update.timer_ms);
 	watch_look(node->watch, update.journal);
 	FOR_EACH_READ(client_answer, answer, update.answer) {
@@ -416,6 +418,7 @@ void node_connect_parts(struct node *node)
 		node_exit(node, 1);
 	}
 	node->runners = runners_new(node->loop, node->engine);
+	node->files = files_new(node);
 	node->mesh = meshlink_new(node);
 	node->hinter = hinter_new(node);
 	node->store = store_queue_new(node->loop, on_stored, node);

@@ -7,6 +7,8 @@
 #include "node/pmfd/remote.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
 #include <sys/random.h>
 
 #include "base/cluster_keys.h"
@@ -123,6 +125,29 @@ static void on_secret_read(uv_work_t *work, int status)
 	visitor_release(v);
 }
 
+/* On a worker, as read_secret().  The file is JSON already. */
+static void read_bundle(uv_work_t *work)
+{
+	struct visitor *v = work->data;
+	char path[sizeof PATH_FILES + sizeof v->question.tag];
+	int fd;
+
+	(void)snprintf(path, sizeof path, PATH_FILES "/%s", v->question.tag);
+	fd = strchr(v->question.tag, '.') ? -1 : open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	if (read(fd, v->text, PMF_BUNDLE_MAX) <= 0)
+		memcpy(v->text, "{}", sizeof "{}");
+	closep(&fd);
+}
+
+static void on_bundle_read(uv_work_t *work, int status)
+{
+	struct visitor *v = work->data;
+
+	if (!uv_is_closing((uv_handle_t *)&v->tcp))
+		send_text(v);
+	visitor_release(v);
+}
+
 static void answer_visitor(struct visitor *v)
 {
 	const char *owner = v->question.owner;
@@ -131,6 +156,12 @@ static void answer_visitor(struct visitor *v)
 	if (streq(owner, SECRET_QUESTION)) {
 		v->handles++;
 		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_secret, on_secret_read);    /* fails only without a callback */
+		return;
+	}
+	if (streq(owner, BUNDLE_QUESTION) && v->stream == (uv_stream_t *)&v->tunnel) {
+		v->handles++;
+		v->text = xcalloc(1, PMF_BUNDLE_MAX + 1);
+		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_bundle, on_bundle_read);
 		return;
 	}
 	if (streq(owner, LOGOUT_QUESTION))

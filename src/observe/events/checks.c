@@ -1,6 +1,7 @@
 #include "observe/events/checks.h"
 
 #include "base/buf.h"
+#include "base/paths.h"
 #include "observe/events/status.h"
 #include "observe/events/takeover.h"
 
@@ -19,6 +20,9 @@ const struct check_row check_rows[] = {
 	  "Create the user with the same ids on all nodes of the group.", true },
 	{ "versions", "are the agents and the programs of the applications the same?",
 	  "Install the same version on all nodes of the group.", true },
+	{ "files", "are the scripts, variables and other files of each service the same?",
+	  "Run cluster service sync on the node with the right ones, or exclude them.", true },
+	{ "alerts", "are the alert programs the same?", "Copy " PATH_ALERTS " to all nodes." },
 	{ "ports", "is each port of Port_list free where the resource does not run?",
 	  "Stop and disable that server, or let it listen on an address of its own.", true },
 	{ "sharing", "can file servers, name servers and replicated databases run beside the other groups?",
@@ -122,6 +126,11 @@ static void check_host(json_t *found, const struct status_reply *status, const s
 		if (streq((FIND(disk->paths, node, name) ?: &no_disk_path)->status, "Fail"))
 			add(found, "disks", node, xasprintf("%s cannot use disk %s", name, disk->name),
 			    "Services that need this storage cannot run there.", NULL);
+	if (status_other_alerts(status, node))
+		add(found, "alerts", node,
+		    xasprintf("%s has other alert programs than %s", name,
+			      status_other_alerts(status, node)->name),
+		    OTHER_ALERTS, NULL);
 	if (llabs(node->clock_ms) >= CLOCK_SHOWN_MS)
 		add(found, "clocks", node,
 		    xasprintf("The clock of %s differs from that of %s by %.1f s", name, status->self,

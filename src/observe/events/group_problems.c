@@ -1,4 +1,5 @@
 /* The problems of a group and its resources.  Pure. */
+#include "base/type_name.h"
 #include "observe/events/checks.h"
 #include "observe/events/problem_search.h"
 #include "observe/events/routine.h"
@@ -79,6 +80,12 @@ static bool check_resource(struct search *s, const struct group_status *group,
 		p.detail = text(s, "Clients may reach that machine instead of %s.", node);
 		p.cure = text(s, "Find the machine with the MAC address %s, and remove %s from it.",
 			      ju_str(resource->values, "claimed_by", ""), address);
+	} else if (settled && streq(on->status, "DEGRADED") && text_after(resource->type, JOB_TYPE)) {
+		level = RISK;
+		p.title = text(s, "The last run of job %s has not succeeded", r);
+		p.detail = "This ends with the next run that succeeds.";
+		p.cure = "Look at its output.";
+		p.command = text(s, "cluster job log %s", r);
 	} else if (settled && (streq(on->state, "STARTING") || streq(on->state, "STOPPING"))) {
 		level = MOTION;
 		p.title = text(s, "%s of %s does not serve on %s", r, g, node);
@@ -411,6 +418,24 @@ static void check_fitness(struct search *s, const struct group_status *group)
 	}
 }
 
+static void check_files(struct search *s, const struct group_status *group)
+{
+	FOR_ALL(finding, group->findings)
+		if (streq(finding->check, "files") && status_machine(s->status, finding->node)->member) {
+			add(s, RISK,
+			    (struct draft){
+				    text(s, "The nodes of %s have different files", group->name),
+				    "After a move, the service may not be the same.",
+				    text(s,
+					 "On the node with the right ones, run cluster service sync %s. "
+					 "If they should differ, exclude them with cluster service set.",
+					 finding->resource),
+				    finding->text, .group = group->name,
+				    .of_many = "have different files on their nodes" });
+			return;
+		}
+}
+
 /* The health checks of a service are in a group of their own, whose Nodelist may lack a node of the service.
  */
 static void check_health_checks(struct search *s, const struct group_status *group,
@@ -498,8 +523,10 @@ void group_problems_find(struct search *s, const struct group_status *group)
 			    "it.",
 			    "Always name the groups in these commands, or make one cluster of both sites.",
 			    .group = group->name });
-	if (group_is_wanted(group))
+	if (group_is_wanted(group)) {
 		check_fitness(s, group);
+		check_files(s, group);
+	}
 	if (!group->managed || check_resources(s, group) || check_motion(s, group) || !group_is_wanted(group))
 		return;
 	for (size_t i = 0; i < ARRAY_SIZE(switches) && primaries &&

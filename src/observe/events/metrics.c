@@ -1,6 +1,7 @@
 #include "observe/events/metrics.h"
 
 #include "base/buf.h"
+#include "base/type_name.h"
 #include "databases/core/report.h"
 #include "observe/events/status.h"
 
@@ -60,7 +61,7 @@ enum family {
 	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
 	DATABASE_PEER,
 	DATABASE_SLOTS, DATABASE_SLOTS_UNSAFE, DATABASE_SLOT_BYTES, DATABASE_SLOT_LIMIT,
-	DATABASE_UPGRADE, NODE_PAUSES, NODE_PAUSED, NODE_PATIENCE, RESOURCE_SERVES,
+	DATABASE_UPGRADE, NODE_PAUSES, NODE_PAUSED, NODE_PATIENCE, RESOURCE_SERVES, JOB_LAST, JOB_NEXT, JOB_OUTCOME, JOB_INTERRUPTIONS,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -117,6 +118,10 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[DATABASE_READY]  = { "parhelion_database_ready", "1 if the instance has passed its checks in the last seconds." },
 	[DATABASE_LOSS]   = { "parhelion_database_loss_bytes", "The log with acknowledged commits that only the primary has." },
 	[DATABASE_PROTECTED] = { "parhelion_database_protected", "1 if a replica could take over from the primary." },
+	[JOB_LAST]        = { "parhelion_job_last_run_timestamp_seconds", "When the last run of the job has begun." },
+	[JOB_NEXT]        = { "parhelion_job_next_run_timestamp_seconds", "When its next run is due." },
+	[JOB_OUTCOME]     = { "parhelion_job_outcome", "1 for how its last run has ended: ok, failed, interrupted; or running." },
+	[JOB_INTERRUPTIONS] = { "parhelion_job_interruptions_total", "Runs of the job that were interrupted.", "counter" },
 	[HA_QUORATE]      = { "ha_cluster_corosync_quorate", "1 if this node is in a cluster with quorum." },
 	[HA_VOTES]        = { "ha_cluster_corosync_quorum_votes", "Votes, by the names that corosync has for them." },
 	[HA_MEMBER_VOTES] = { "ha_cluster_corosync_member_votes", "Votes of each member." },
@@ -282,10 +287,26 @@ static void add_instance(struct page *p, const char *name, const struct resource
 		SAMPLE(p, DATABASE_UPGRADE, 1, "database", name, "node", on->node, "phase", upgrade_phase_name(report.upgrade));
 }
 
+static void add_job(struct page *p, const struct resource_status *job)
+{
+	const char *outcome = ju_str(job->values, "outcome", "");
+
+	if (!job->values)
+		return;
+	SAMPLE(p, JOB_NEXT, strtod(ju_str(job->values, "next", ""), NULL) / 1000, "name", job->name);
+	SAMPLE(p, JOB_INTERRUPTIONS, strtod(ju_str(job->values, "interruptions", ""), NULL), "name", job->name);
+	if (!*outcome)
+		return;
+	SAMPLE(p, JOB_LAST, strtod(ju_str(job->values, "began", ""), NULL) / 1000, "name", job->name);
+	SAMPLE(p, JOB_OUTCOME, 1, "name", job->name, "outcome", outcome);
+}
+
 static void add_resource(struct page *p, const struct group_status *group, const struct resource_status *resource)
 {
 	bool somewhere = false;
 
+	if (text_after(resource->type, JOB_TYPE))
+		add_job(p, resource);
 	FOR_ALL(on, resource->nodes) {
 		if (streq(on->state, "OFFLINE"))
 			continue;

@@ -383,6 +383,15 @@ static void check_disks(struct search *s, const char *node)
 						fault, .node = node });
 }
 
+static void check_alerts(struct search *s, const struct node_status *node)
+{
+	const struct node_status *other = status_other_alerts(s->status, node);
+
+	if (other)
+		add(s, RISK, (struct draft) { text(s, "%s has other alert programs than %s", node->name, other->name), OTHER_ALERTS,
+					      check_row("alerts")->cure, .node = node->name });
+}
+
 static void check_space(struct search *s, const struct node_status *node)
 {
 	FOR_ALL(low, node->low_space) {
@@ -505,6 +514,7 @@ json_t *problems_find(const struct status_reply *status, const json_t *explain)
 		check_forced_out(&s, v);
 		check_disks(&s, v->name);
 		check_space(&s, v);
+		check_alerts(&s, v);
 	}
 	FOR_ALL(v, status->containers)
 		check_container(&s, v);

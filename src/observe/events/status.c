@@ -125,3 +125,17 @@ const char *resource_finding(const struct resource_status *resource, const struc
 
 	return resource_runs_on(on) && streq(ju_str(values, "seen_on", ""), on->node) ? ju_str(values, name, NULL) : NULL;
 }
+
+/* A digest is KEY_ID:HASH.  During a rotation the keys differ. */
+const struct node_status *status_other_alerts(const struct status_reply *status, const struct node_status *node)
+{
+	const struct node_status *first = NULL;
+
+	FOR_ALL(each, status->nodes) {
+		if (each->member && !each->has.alerts_digest)
+			return NULL;
+		first = !first && each->member ? each : first;
+	}
+	return node->member && !streq(node->alerts_digest, first->alerts_digest) &&
+	       strncmp(node->alerts_digest, first->alerts_digest, strcspn(first->alerts_digest, ":")) == 0 ? first : NULL;
+}

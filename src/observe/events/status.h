@@ -35,3 +35,7 @@ const struct reason *group_reason(const struct group_status *group);    /* also 
 enum reason_kind group_why_offline(const struct group_status *group);
 bool group_is_given_up(const struct group_status *group);               /* it is wanted, and stays offline */
 bool group_is_wanted(const struct group_status *group);                 /* managed, and not switched off */
+
+/* The first member, if the alert programs of this one differ from its; else NULL. */
+const struct node_status *status_other_alerts(const struct status_reply *status, const struct node_status *node);
+#define OTHER_ALERTS "One member delivers each alert, so it depends on that member whom an alert reaches."

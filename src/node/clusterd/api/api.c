@@ -1,5 +1,6 @@
 /* The socket of clusterd: docs/api/org.parhelion.Cluster.varlink.  Queries are answered at once from the state of the engine. */
 #include "core/ops/operation_table.h"
+#include "core/rgm/files.h"
 #include "node/clusterd/api/api.h"
 #include "node/clusterd/api/output_filter.h"
 #include "node/clusterd/disk/quarantine_file.h"
@@ -261,6 +262,8 @@ static void method_get_group(struct vl_call *call, json_t *json, void *ctx)
 
 	if (group && params->params)
 		ju_set_new(group, "params", rgm_group_params());
+	if (group && params->files)
+		(void)json_object_set_new(group, "files", rgm_group_files(rgm, params->group));        /* fails for NULL */
 	if (rgm)
 		found(call, mark_stale(ctx, group), SCHA_ERR_RG, "resource group", params->group);
 }
@@ -384,7 +387,7 @@ static void add_table_name(const char *table, const json_t *data, void *ctx)
 	struct { json_t *list; const struct ccr *ccr; } *c = ctx;
 
 	(void)data;
-	if (!streq(table, PLAN_TABLE) && !streq(table, OPERATION_TABLE))
+	if (!ccr_is_state(table))
 		ju_push(c->list, ju_pack("{ss,sI}", "table", table, "generation", (json_int_t)ccr_table_gen(c->ccr, table)));
 }
 

@@ -21,6 +21,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 	const char *fault = own->has.dispatch_fault ? own->dispatch_fault : NULL;
 	const char *lacks = own->has.network_fault ? own->network_fault : NULL;
 	const char *file = own->has.file_fault ? own->file_fault : NULL;
+	const char *alerts = own->has.alerts_digest ? own->alerts_digest : NULL;
 
 	if (own->json && cmm_view(e->cmm))
 		core_push(&u->send, message_write(&engine_messages[ENGINE_NET],
@@ -35,6 +36,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 									.connections = own->connections,
 									.low_space = own->low_space,
 									.cpu_faults = own->cpu_faults,
+									.alerts_digest = alerts,
 									.failing = e->failing }));
 }
 

@@ -17,7 +17,7 @@ struct engine_tail { nodeset view; uint64_t end; const json_t *log; };
  * fence: see engine_fence_answers(). */
 struct engine_net {
 	const json_t *links, *adapters, *measured, *fence, *connections, *low_space, *cpu_faults;
-	const char *dispatch_fault, *network_fault, *file_fault;
+	const char *dispatch_fault, *network_fault, *file_fault, *alerts_digest;
 	int64_t clock;
 	uint64_t failing;       /* quorum devices, bit id */
 };

@@ -16,6 +16,7 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "core/rgm/projects.h"
+#include "node/clusterd/jobs/files.h"
 #include "node/clusterd/jobs/methodqueue.h"
 #include "node/clusterd/jobs/projects.h"
 
@@ -230,7 +231,8 @@ static json_t *run_parameters(const struct method *m)
 	strlist_add(&env, "LANG=C");
 	strlist_add(&env, "HOME=/");
 	/* Methods may call programs beside them without a path; samples of the 2.x API do. */
-	strlist_take(&env, xasprintf("PATH=%s:/usr/bin:/usr/sbin:/bin:/sbin:%.*s", PREFIX_BIN, slash ? (int)(slash - path) : 0, path));
+	strlist_take(&env, xasprintf("PATH=%s:/usr/bin:/usr/sbin:/bin:/sbin:%.*s:/usr/local/bin:/usr/local/sbin", PREFIX_BIN,
+				     slash ? (int)(slash - path) : 0, path));
 	strlist_take(&env, xasprintf(ENV_METHOD "=%s", id));
 	if (m->run->has.draft)
 		strlist_take(&env, xasprintf("PARHELION_DRAFT=%s %s", m->run->draft, m->run->rs));
@@ -358,11 +360,19 @@ static bool awaits_project(const struct method *m)
 	return true;
 }
 
+static bool awaits_files(const struct method *m)
+{
+	if (!files_hold(m->methods->node->files, m->run->rg))
+		return false;
+	step_soon(m->methods, RETRY_MS);
+	return true;
+}
+
 /* A scalable service can bind its address only when this node has it.  A watched method waits for a look at the kernel. */
 static bool is_held(struct method *m)
 {
 	if ((strieq(m->run->method, "Prenet_start") || strieq(m->run->method, "Start")) &&
-	    (scaler_holds(m->methods->node->scaler, m->run->rs) || awaits_project(m)))
+	    (scaler_holds(m->methods->node->scaler, m->run->rs) || awaits_project(m) || awaits_files(m)))
 		return true;
 	return watch_of(m) && !footprint_open(watch_of(m), &m->window, m->run->run, m->run->rs, m->run->watch);
 }

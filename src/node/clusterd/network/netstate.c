@@ -44,6 +44,7 @@ struct netstate {
 	json_t  *report;                        /* the last one reported */
 	json_t  *connections;                   /* of scalable services; NULL: none */
 	json_t  *low_space;                     /* NULL: none */
+	char     alerts_digest[64];
 	json_t  *cpu_faults;                    /* NULL: none */
 	struct routes *routes;
 	char     dispatch_fault[256], mount_fault[256];
@@ -144,12 +145,12 @@ static void tell(struct netstate *s)
 
 	if (!s->knows_adapters)
 		return;
-	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*,sO*,sO*}",
+	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*,sO*,sO*,ss*}",
 			 "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s),
 			 "measured", s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL, "network_fault",
 			 publicnet_fault(s->public) ?: routes_fault(s->routes), "file_fault",
 			 publicnet_file_fault(s->public) ?: *s->mount_fault ? s->mount_fault : NULL, "connections", s->connections,
-			 "low_space", s->low_space, "cpu_faults", s->cpu_faults);
+			 "low_space", s->low_space, "cpu_faults", s->cpu_faults, "alerts_digest", *s->alerts_digest ? s->alerts_digest : NULL);
 	if (json_equal(report, s->report)) {
 		json_decref(report);
 		return;
@@ -307,6 +308,12 @@ void netstate_scaled(struct netstate *s, const char *fault, json_t *connections)
 void netstate_mount_fault(struct netstate *s, const char *text)
 {
 	text_printf(s->mount_fault, sizeof s->mount_fault, "%s", text);
+	tell(s);
+}
+
+void netstate_alerts_digest(struct netstate *s, const char *digest)
+{
+	text_printf(s->alerts_digest, sizeof s->alerts_digest, "%s", digest);
 	tell(s);
 }
 

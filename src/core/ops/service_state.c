@@ -1,0 +1,121 @@
+/* The requests that change SERVICE_TABLE. */
+#include <errno.h>
+
+#include "core/ops/job_record.h"
+#include "core/ops/op.h"
+
+#define TEXT_MAX 256
+
+/* Puts a copy of the table into the request, without the jobs and groups that are gone. */
+static void copy_table(const struct rgm *rgm, struct op *op)
+{
+	const char *key;
+	json_t *value;
+	void *next;
+
+	op->rg[0] = '\0'; /* a method may wait for the answer, so the answer cannot wait for the group */
+	op->table = xstrdup(SERVICE_TABLE);
+	op->data = json_deep_copy(ccr_table(rgm->ccr, SERVICE_TABLE)) ?: json_object();
+	json_object_foreach_safe(op->data, next, key, value)
+		if ((text_after(key, JOB_KEY) && !rs_find(rgm, text_after(key, JOB_KEY))) ||
+		    (text_after(key, FILES_KEY) && !rg_find(rgm, text_after(key, FILES_KEY))))
+			json_object_del(op->data, key);
+}
+
+/* Only the node that has the job may change its record.  NULL: op_fail() was called. */
+static const struct job_record *need_record(struct rgm *rgm, struct op *op)
+{
+	const struct rgm_rs *rs = need_rs(rgm, op);
+
+	if (!rs)
+		return NULL;
+	copy_table(rgm, op);
+	if (strlen(op->args.text ?: "") > TEXT_MAX)
+		op_fail(op, SCHA_ERR_INVAL, "the text has more than %d bytes", TEXT_MAX);
+	else if (rs->all.on[op->from].state == RS_OFFLINE)
+		op_fail(op, SCHA_ERR_STATE, "job %s is offline on %s", rs->name,
+			rgm_node_name(rgm, op->from));
+	else
+		return job_record_get(op->data, rs->name);
+	return NULL;
+}
+
+int start_job_schedule(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	_cleanup_shape_ const struct job_record *last = need_record(rgm, op);
+	struct job_record next;
+
+	if (!last)
+		return -EINVAL;
+	next = *last;
+	next.schedule = op->args.text;
+	job_pass(&next, op->args.due);
+	job_record_put(op->data, op->args.rs, &next);
+	return 0;
+}
+
+int start_job_begin(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	_cleanup_shape_ const struct job_record *last = need_record(rgm, op);
+	struct job_record next;
+
+	if (!last)
+		return -EINVAL;
+	if (streq(last->outcome, JOB_RUNNING))
+		return op_fail(op, SCHA_ERR_STATE, "the last run of job %s has not ended", op->args.rs);
+	if (op->args.again ? op->args.due != last->due || !job_may_repeat(last)
+			   : !job_may_begin(last, op->args.due))
+		return op_fail(op, SCHA_ERR_SEQID, "this run of job %s has begun before", op->args.rs);
+	next = *last;
+	next.due = op->args.due;
+	next.began = rgm->now_ms;
+	next.ended = 0;
+	next.node = rgm_node_name(rgm, op->from);
+	next.outcome = JOB_RUNNING;
+	next.how = "";
+	next.tries = op->args.again ? last->tries + 1 : 1;
+	job_pass(&next, next.due);
+	job_record_put(op->data, op->args.rs, &next);
+	return 0;
+}
+
+int start_job_end(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	static const char *const outcomes[] = { JOB_OK, JOB_FAILED, JOB_INTERRUPTED };
+	_cleanup_shape_ const struct job_record *last = need_record(rgm, op);
+	struct job_record next;
+
+	if (!last)
+		return -EINVAL;
+	if (!IS_ONE_OF(op->args.kind, outcomes))
+		return op_fail(op, SCHA_ERR_INVAL, "kind must be ok, failed or interrupted");
+	if (!streq(last->outcome, JOB_RUNNING) || last->due != op->args.due)
+		return op_fail(op, SCHA_ERR_SEQID, "this run of job %s has ended before", op->args.rs);
+	next = *last;
+	next.ended = rgm->now_ms;
+	next.outcome = op->args.kind;
+	next.how = op->args.text;
+	next.interruptions += streq(next.outcome, JOB_INTERRUPTED);
+	job_record_put(op->data, op->args.rs, &next);
+	return 0;
+}
+
+int start_files_synced(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	const struct rgm_rg *rg = need_rg(rgm, op);
+
+	if (!rg || op_check_name(op, "bundle", op->args.name) < 0)
+		return -EINVAL;
+	copy_table(rgm, op);
+	if (!streq(synced_bundle(op->data, rg->name), op->args.other))
+		return op_fail(op, SCHA_ERR_SEQID, "another sync of %s has come between; repeat the command",
+			       rg->name);
+	ju_set_strf(op->data, op->args.name, FILES_KEY "%s", rg->name);
+	return 0;
+}
+
+int start_service_forget(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	copy_table(rgm, op);
+	return 0;
+}

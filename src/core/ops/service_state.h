@@ -1,0 +1,19 @@
+/* The table SERVICE_TABLE.  It is no configuration, so no export has it.
+ *
+ *     job.RESOURCE  a JobRecord, as JSON
+ *     files.GROUP   the id of the bundle of its last sync (src/node/files)
+ *
+ * A table that is only read may be NULL. */
+#pragma once
+#include "base/shapes/daemons.h"
+#include "core/ccr/ccr.h"
+
+#define SERVICE_STATE_LEVEL 4
+#define FILES_KEY	    "files."
+#define JOB_KEY		    "job."
+
+/* "": the group has had no sync. */
+static inline const char *synced_bundle(const json_t *table, const char *group)
+{
+	return ju_strf(table, "", FILES_KEY "%s", group);
+}

@@ -1,0 +1,162 @@
+#include "core/rgm/files.h"
+
+#include <errno.h>
+
+#include "base/paths.h"
+#include "base/shapes/cluster.h"
+#include "base/type_name.h"
+#include "core/rgm/data.h"
+#include "core/rgm/things.h"
+
+#define FILES_LEVEL 4
+
+static const char *const commands[] = { "Start_command", "Stop_command", "Probe_command", "Reload_command",
+					"Job_command" };
+
+static const char *prop(const struct rgm_rs *rs, const char *name)
+{
+	return rt_param_find(rs->rt, name) ? rs_prop(rs, name) : "";
+}
+
+/* The Confdir_list of other types may have data. */
+static void add_known(const struct rgm_rs *rs, struct strlist *ret)
+{
+	const char *unit = type_name_after(rs->rt->name, VENDOR_SYSTEMD);
+
+	if (*prop(rs, "Environment_file"))
+		strlist_add(ret, prop(rs, "Environment_file"));
+	if (rt_name_matches(rs->rt->name, "PARHELION.nginx") || rt_name_matches(rs->rt->name, "SUNW.apache"))
+		strlist_split(ret, prop(rs, "Confdir_list"), ",");
+	for (int drop_ins = 0; unit && drop_ins <= 1; drop_ins++)
+		strlist_take(ret, xasprintf("/etc/systemd/system/%s%s%s", unit,
+					    text_has_word(".service .socket .target .mount .timer .path", " ", strrchr(unit, '.') ?: "?") ? "" : ".service",
+					    drop_ins ? ".d" : ""));
+}
+
+static void add_commands(const struct rgm_rs *rs, json_t *list)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(commands); i++)
+		if (*prop(rs, commands[i]))
+			ju_push(list, group_command_json(&(struct group_command){
+					      .text = prop(rs, commands[i]),
+					      .directory = prop(rs, "Working_directory") }));
+}
+
+/* Only one node has the files of storage that moves. */
+static void add_storage(const struct rgm_rs *rs, struct strlist *ret)
+{
+	rs_mount_points(rs, ret);
+	if (text_after(rs->rt->name, "OCF.heartbeat.Filesystem"))
+		strlist_add(ret, prop(rs, "directory"));
+}
+
+static void add_excluded(const struct rgm_rg *rg, struct strlist *ret)
+{
+	const char *point;
+	json_t *v;
+
+	data_index(rg->rgm);
+	strlist_split(ret, rg_prop(rg, "Excluded_files"), ",");
+	json_object_foreach(rg->rgm->data.cluster_fs, point, v)
+		strlist_add(ret, point);
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		const struct rgm_rs *rs = rg->rs[i];
+
+		strlist_split(ret, prop(rs, "Local_files"), ",");
+		add_storage(rs, ret);
+		for (size_t k = 0; k < rs->dep_count; k++)
+			for (size_t n = 0; rs->deps[k].target && n < rs->deps[k].target->rg->rs_count; n++)
+				if (rs->deps[k].target->rg != rg)
+					add_storage(rs->deps[k].target->rg->rs[n], ret);
+	}
+}
+
+bool rg_has_files(const struct rgm_rg *rg)
+{
+	_cleanup_(strlist_done) struct strlist known = { 0 };
+	_cleanup_json_ json_t *list = json_array();
+
+	if (rg->rgm->level < FILES_LEVEL || !rg->managed || !rg->rs_count || rg->node_count < 2)
+		return false;
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		add_known(rg->rs[i], &known);
+		add_commands(rg->rs[i], list);
+	}
+	return known.n || json_array_size(list) || *rg_prop(rg, "Compared_files");
+}
+
+const struct rgm_rs *rg_service(const struct rgm_rg *rg)
+{
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if (streq(text_after(rg->name, rg->rs[i]->name) ?: "", "-rg"))
+			return rg->rs[i];
+	return rg->rs[rg->rs_count - 1];
+}
+
+static bool is_below(const char *path, const char *directory)
+{
+	const char *rest = text_after(path, directory);
+
+	return rest && (!*rest || *rest == '/' || text_ends_with(directory, "/"));
+}
+
+int compared_files_check(const char *paths, struct err *err)
+{
+	static const char *const own[] = { "/boot",	    "/dev",  "/etc/cluster", "/etc/corosync",
+					   "/etc/hostname", "/proc", "/run",	     "/sys",
+					   "/var/cluster" };
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+
+	strlist_split(&list, paths, ",");
+	FOR_ALL(path, list) {
+		if (*path != '/' || strstr(path, "//") || text_has_word(path, "/", "..") ||
+		    text_has_word(path, "/", "."))
+			return err_set(err, -EINVAL, "give a plain, full path instead of %s", path);
+		for (size_t i = 0; i < ARRAY_SIZE(own) && !is_below(path, PATH_ALERTS); i++)
+			if (is_below(path, own[i]) || is_below(own[i], path))
+				return err_set(err, -EINVAL,
+					       "each node needs its own %s; instead of %s name the files "
+					       "of the service",
+					       own[i], path);
+	}
+	return 0;
+}
+
+json_t *rgm_group_files(const struct rgm *rgm, const char *group)
+{
+	const struct rgm_rg *rg = rg_find(rgm, group);
+	struct group_files files = { 0 };
+	json_t *json, *list;
+
+	if (!rg || rgm->level < FILES_LEVEL)
+		return NULL;
+	list = json_array();
+	strlist_split(&files.chosen, rg_prop(rg, "Compared_files"), ",");
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		add_known(rg->rs[i], &files.known);
+		add_commands(rg->rs[i], list);
+	}
+	add_excluded(rg, &files.excluded);
+	FOR_EACH_READ(group_finding, finding, rg->all.findings)
+		files.differ |= streq(finding->check, FILES_CHECK);
+	json = group_files_json(&files);
+	ju_set_new(json, "commands", list);
+	strlist_done(&files.chosen);
+	strlist_done(&files.known);
+	strlist_done(&files.excluded);
+	return json;
+}
+
+bool rgm_may_run_here(const struct rgm *rgm, const char *group)
+{
+	const struct rgm_rg *rg = rg_find(rgm, group);
+
+	return rg && nodeset_has(rg_nodelist(rg), rgm->self);
+}
+
+void rgm_groups_with_files(const struct rgm *rgm, struct strlist *ret)
+{
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		if (nodeset_has(rg_nodelist(rgm->rgs[g]), rgm->self) && rg_has_files(rgm->rgs[g]))
+			strlist_add(ret, rgm->rgs[g]->name);
+}

@@ -1,0 +1,17 @@
+/* Which files of a group must be the same on all its nodes, by its properties.  src/node/files reads them. */
+#pragma once
+#include "core/rgm/model.h"
+
+#define FILES_CHECK "files" /* the name of the check, and of the tool that serves it */
+
+bool rg_has_files(const struct rgm_rg *rg);
+/* The resource that stands for the group in findings: the service of that name, or else the last one. */
+const struct rgm_rs *rg_service(const struct rgm_rg *rg);
+/* Checks a value of Compared_files. */
+int compared_files_check(const char *paths, struct err *err);
+
+/* A GroupFiles; NULL: no such group, or the cluster is below level 4.  Caller decrefs. */
+json_t *rgm_group_files(const struct rgm *rgm, const char *group);
+/* Appends the groups that have files, and this machine in their Nodelist. */
+void rgm_groups_with_files(const struct rgm *rgm, struct strlist *ret);
+bool rgm_may_run_here(const struct rgm *rgm, const char *group);

@@ -1,0 +1,212 @@
+#include "node/clusterd/jobs/files.h"
+
+#include <sched.h>
+
+#include "base/log.h"
+#include "base/paths.h"
+#include "core/ops/service_state.h"
+#include "core/rgm/files.h"
+#include "node/clusterd/jobs/launch.h"
+#include "node/clusterd/node.h"
+
+#define LOOK_MS	      15000
+#define GROUP_MS      50    /* of the pause between two looks, for each group, if that is longer */
+#define HOLD_MS	      10000 /* then the group starts with the files that the node has */
+#define EXIT_FOR_GOOD 2	    /* of service_files: a repetition would change nothing */
+#define ALERTS_LINE   "alerts "
+
+struct errand {
+	struct errand *next;
+	struct files *files;
+	uv_process_t process;
+	uv_pipe_t output;
+	int handles;
+	char *group, *bundle; /* NULL: it looks */
+	uint64_t began_ms;
+	int64_t status;
+	size_t length;
+	char text[1024];
+};
+
+struct files {
+	struct node *node;
+	uv_timer_t timer;
+	struct errand *errands;
+	json_t *tried;	 /* group -> the bundle that needs no further try */
+	json_t *failed;	 /* group -> the bundle whose failure was logged */
+	uint64_t commit; /* that was acted on; 0: none */
+};
+
+static void take_look(const struct errand *c)
+{
+	const char *line = strstr(c->text, ALERTS_LINE), *digest = line ? line + strlen(ALERTS_LINE) : "";
+	_cleanup_free_ char *word = xstrndup(digest, strcspn(digest, "\n"));
+
+	if (c->files->node->net && !c->files->node->off)
+		netstate_alerts_digest(c->files->node->net, word);
+}
+
+static void take_install(struct errand *c)
+{
+	struct files *f = c->files;
+
+	c->text[strcspn(c->text, "\n")] = '\0';
+	if (*c->text && (!c->status || !streq(ju_str(f->failed, c->group, ""), c->bundle)))
+		log_tagged("Cluster.clusterd", c->status ? LOG_ERR : LOG_NOTICE, "files of %s: %s", c->group,
+			   c->text);
+	ju_set_str(c->status == 0 || c->status == EXIT_FOR_GOOD ? f->tried : f->failed, c->group, c->bundle);
+	f->commit = streq(synced_bundle(ccr_table(engine_ccr(f->node->engine), SERVICE_TABLE), c->group),
+			  c->bundle)
+			    ? f->commit
+			    : 0;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+	struct errand *c = handle->data, **at = &c->files->errands;
+
+	if (--c->handles)
+		return;
+	while (*at != c)
+		at = &(*at)->next;
+	*at = c->next;
+	if (c->group)
+		take_install(c);
+	else
+		take_look(c);
+	files_follow(c->files);
+	free(c->group);
+	free(c->bundle);
+	free(c);
+}
+
+static void on_end(uv_process_t *process, int64_t status, int signal)
+{
+	((struct errand *)process->data)->status = signal ? -1 : status;
+	uv_close((uv_handle_t *)process, on_closed);
+}
+
+static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
+{
+	struct errand *c = handle->data;
+
+	*ret = uv_buf_init(c->text + c->length, (unsigned)(sizeof c->text - 1 - c->length));
+}
+
+/* A full buffer is an error, too. */
+static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
+{
+	if (n < 0)
+		uv_close((uv_handle_t *)stream, on_closed);
+	else
+		((struct errand *)stream->data)->length += (size_t)n;
+}
+
+static struct errand *start(struct files *f, char **argv)
+{
+	struct errand *c = xcalloc(1, sizeof *c);
+	uv_stdio_container_t stdio[] = {
+		{ .flags = UV_IGNORE },
+		{ .flags = UV_CREATE_PIPE | UV_WRITABLE_PIPE, .data.stream = (uv_stream_t *)&c->output },
+	};
+	const uv_process_options_t options = { .file = argv[0],
+					       .args = argv,
+					       .exit_cb = on_end,
+					       .stdio = stdio,
+					       .stdio_count = ARRAY_SIZE(stdio) };
+
+	*c = (struct errand){ .next = f->errands,
+			     .files = f,
+			     .process.data = c,
+			     .output.data = c,
+			     .handles = 2,
+			     .began_ms = uv_now(f->node->loop) };
+	f->errands = c;
+	(void)uv_pipe_init(f->node->loop, &c->output, 0); /* cannot fail */
+	if (launch(f->node->loop, &c->process, &options) < 0)
+		on_end(&c->process, LAUNCH_FAILED, 0);
+	else
+		(void)sched_setscheduler(c->process.pid, SCHED_OTHER, &(struct sched_param){ 0 });
+	if (uv_read_start((uv_stream_t *)&c->output, give_room, on_read) < 0)
+		uv_close((uv_handle_t *)&c->output, on_closed);
+	return c;
+}
+
+/* group "": the one that looks. */
+static const struct errand *errand_of(const struct files *f, const char *group)
+{
+	const struct errand *c = f->errands;
+
+	while (c && !streq(c->group ?: "", group))
+		c = c->next;
+	return c;
+}
+
+static void install(struct files *f, const char *group, const char *bundle)
+{
+	_cleanup_free_ char *order = xasprintf("install %s", bundle);
+	struct errand *c = start(f, (char *[]){ (char *)PREFIX_SC "/service_files", (char *)group, order, NULL });
+
+	c->group = xstrdup(group);
+	c->bundle = xstrdup(bundle);
+}
+
+static void install_all(struct files *f)
+{
+	const char *key;
+	json_t *value;
+
+	json_object_foreach((json_t *)ccr_table(engine_ccr(f->node->engine), SERVICE_TABLE), key, value) {
+		const char *group = text_after(key, FILES_KEY), *bundle = json_string_value(value);
+
+		if (group && rgm_may_run_here(engine_rgm(f->node->engine), group) && !errand_of(f, group) &&
+		    !streq(ju_str(f->tried, group, ""), bundle))
+			install(f, group, bundle);
+	}
+}
+
+/* Any commit may add this node to a Nodelist. */
+void files_follow(struct files *f)
+{
+	uint64_t commit =
+		engine_is_ready(f->node->engine) ? ccr_last_commit(engine_ccr(f->node->engine)) + 1 : 0;
+
+	if (!commit || commit == f->commit)
+		return;
+	f->commit = commit;
+	install_all(f);
+}
+
+bool files_hold(const struct files *f, const char *group)
+{
+	const struct errand *c = errand_of(f, group);
+
+	return c && uv_now(f->node->loop) - c->began_ms < HOLD_MS;
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+	_cleanup_(strlist_done) struct strlist argv = { 0 };
+	struct files *f = timer->data;
+	const struct node *node = f->node;
+
+	if (engine_is_ready(node->engine) && !node->stopping && !node->local &&
+	    cmm_level(engine_cmm(node->engine)) >= SERVICE_STATE_LEVEL && !errand_of(f, "")) {
+		install_all(f);
+		strlist_add(&argv, PREFIX_SC "/service_files");
+		strlist_add(&argv, "--look");
+		rgm_groups_with_files(engine_rgm(node->engine), &argv);
+		(void)start(f, argv.v);
+	}
+	(void)uv_timer_start(timer, on_timer, MAX((uint64_t)LOOK_MS, argv.n * GROUP_MS), 0);
+}
+
+struct files *files_new(struct node *node)
+{
+	struct files *f = xcalloc(1, sizeof *f);
+
+	*f = (struct files){ .node = node, .timer.data = f, .tried = json_object(), .failed = json_object() };
+	(void)uv_timer_init(node->loop, &f->timer); /* these cannot fail */
+	(void)uv_timer_start(&f->timer, on_timer, LOOK_MS, 0);
+	return f;
+}

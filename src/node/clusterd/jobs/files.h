@@ -1,0 +1,13 @@
+/* Runs service_files (src/node/files) when this node must install a sync, and from time to time to look for
+ * changed files. */
+#pragma once
+#include <stdbool.h>
+
+struct node;
+struct files;
+
+struct files *files_new(struct node *node);
+/* Call it after each event. */
+void files_follow(struct files *files);
+/* True: the start of the group must wait, because its files are being installed. */
+bool files_hold(const struct files *files, const char *group);

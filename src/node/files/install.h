@@ -1,0 +1,7 @@
+#pragma once
+#include "node/files/changes.h"
+
+/* Makes these paths as the bundle has them.  *ret_kept: the directory with the versions that were replaced,
+ * or NULL; caller frees. */
+int install_paths(const char *group, const struct comparison *c, const struct strlist *paths, char **ret_kept,
+		  struct err *err);

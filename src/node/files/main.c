@@ -1,0 +1,179 @@
+/* service_files GROUP "ORDER [ARGUMENT]", or service_files --look GROUP...  See README.md. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+
+#include "api/lib/ask.h"
+#include "core/ops/service_state.h"
+#include "node/files/bundle.h"
+#include "node/files/install.h"
+#include "node/files/look.h"
+
+#define LISTED_BYTES  40000 /* a tool may print 64 KiB */
+#define EXIT_FOR_GOOD 2
+
+static void print(json_t *json /* taken */)
+{
+	_cleanup_free_ char *line = ju_dump(json);
+
+	json_decref(json);
+	(void)puts(line);
+}
+
+/* Prints an Observation for each root. */
+static int digest(const char *group, const char *unused, struct err *err)
+{
+	_cleanup_(group_tree_done) struct group_tree t = { 0 };
+	struct pmf_key key;
+	const char *root;
+	json_t *value;
+	int r = pmf_key_read(&key, err) ?: group_tree_read(group, &key, &t, err);
+
+	json_object_foreach(r == 0 ? t.digests : NULL, root, value)
+		print(observation_json(&(struct observation){
+			.check = "files", .subject = root, .value = json_string_value(value) }));
+	return r;
+}
+
+/* A path that this node lacks would be removed on all others.  Prints the id. */
+static int pack(const char *group, const char *how, struct err *err)
+{
+	_cleanup_(group_tree_done) struct group_tree t = { 0 };
+	_cleanup_close_ int lock = store_lock(group, err);
+	_cleanup_free_ char *id = NULL;
+	int r = lock < 0 ? lock : group_tree_read(group, NULL, &t, err);
+
+	if (r < 0)
+		return r;
+	FOR_ALL(root, t.group->files.chosen)
+		if (faccessat(AT_FDCWD, root, F_OK, AT_SYMLINK_NOFOLLOW) < 0)
+			return err_set(err, -ENOENT, "this node has no %s; run the command on the node that has it",
+				       root);
+	if (!t.roots.n)
+		return err_set(err, -ENOENT,
+			       "the cluster knows no files of it on this node; name them with cluster "
+			       "service set --files PATH");
+	r = bundle_pack(&t, streq(how, "force"), &id, err);
+	if (r == 0)
+		(void)printf("%s", id);
+	return r;
+}
+
+static int drop(const char *group, const char *id, struct err *err)
+{
+	_cleanup_free_ char *path = store_path(group, id);
+
+	return unlink(path) < 0 ? err_set(err, -errno, "cannot remove %s: %s", path, strerror(errno)) : 0;
+}
+
+static void comparison_done(struct comparison *c)
+{
+	shape_free(c->wanted);
+	shape_free(c->last);
+	json_decref(c->present);
+}
+
+static int compare(const char *group, const char *id, struct comparison *c, struct strlist *ret_paths,
+		   struct err *err)
+{
+	_cleanup_free_ char *installed = store_installed(group);
+	int r = bundle_fetch(group, id, &c->wanted, err) ?: comparison_read(c, err);
+
+	c->last = bundle_read(group, installed);
+	if (r == 0)
+		changed_paths(c, ret_paths);
+	return r;
+}
+
+/* Prints FileChanges. */
+static int plan(const char *group, const char *id, struct err *err)
+{
+	_cleanup_(comparison_done) struct comparison c = { 0 };
+	_cleanup_(strlist_done) struct strlist paths = { 0 };
+	_cleanup_json_ json_t *list = json_array();
+	size_t bytes = 0;
+	int r = compare(group, id, &c, &paths, err);
+
+	if (r < 0)
+		return r;
+	for (int edits = 1; edits >= 0; edits--)
+		FOR_ALL(path, paths)
+			if (needs_force(&c, path) == edits && (bytes += strlen(path) + 80) < LISTED_BYTES)
+				ju_push(list, file_change_json(&(struct file_change){
+						      .path = path, .change = change_text(&c, path), .is_edit = edits }));
+	print(ju_pack("{sO,sI}", "changes", list, "unlisted", (json_int_t)(paths.n - json_array_size(list))));
+	return 0;
+}
+
+/* A slow order must not undo a later sync. */
+static int check_is_newest(const char *group, const char *id, struct err *err)
+{
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
+
+	if (ASK_READ("GetTable", ju_pack("{ss}", "table", SERVICE_TABLE), get_table_reply, &table, err))
+		return -EIO;
+	return streq(synced_bundle(table->data, group), id)
+		       ? 0
+		       : err_set(err, -ECANCELED, "a later sync has replaced this one");
+}
+
+/* -ECANCELED: a repetition would change nothing. */
+static int install(const char *group, const char *id, struct err *err)
+{
+	_cleanup_close_ int lock = store_lock(group, err);
+	_cleanup_free_ char *installed = store_installed(group), *kept = NULL;
+	_cleanup_(comparison_done) struct comparison c = { 0 };
+	_cleanup_(strlist_done) struct strlist paths = { 0 };
+	int r;
+
+	if (lock < 0 || streq(installed, id))
+		return MIN(lock, 0);
+	r = check_is_newest(group, id, err) ?: compare(group, id, &c, &paths, err);
+	r = r ?: bundle_keep(group, id, c.wanted->json, err);
+	FOR_ALL(path, paths)
+		if (r == 0 && is_later_edit(&c, path))
+			r = err_set(err, -ECANCELED,
+				    "%s was edited on this node, so it keeps all its files; run cluster service "
+				    "sync --force on the node with the right ones",
+				    path);
+	r = r ?: install_paths(group, &c, &paths, &kept, err) ?: store_set_installed(group, id, err);
+	if (r == 0 && paths.n)
+		(void)printf("%zu changed as on %s%s%s", paths.n, c.wanted->node,
+			     kept ? "; the old versions are in " : "", kept ?: "");
+	return r;
+}
+
+static int obey(const char *group, const char *text, struct err *err)
+{
+	static const struct {
+		const char *word;
+		int (*run)(const char *group, const char *argument, struct err *err);
+		bool takes_id;
+	} orders[] = { { "digest", digest }, { "pack", pack },	       { "drop", drop, true },
+		       { "plan", plan, true }, { "install", install, true } };
+
+	for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
+		const char *rest = text_after(text, orders[i].word);
+
+		rest = rest && *rest == ' ' ? rest + 1 : rest;
+		if (rest && (!orders[i].takes_id || bundle_id_is_valid(rest)))
+			return orders[i].run(group, rest, err);
+	}
+	return err_set(err, -EINVAL, "there is no order \"%s\"", text);
+}
+
+int main(int argc, char **argv)
+{
+	struct err err = { 0 };
+	int r;
+
+	if (argc > 1 && streq(argv[1], "--look"))
+		r = look_for_changes(argv + 2, &err);
+	else if (argc == 3)
+		r = obey(argv[1], argv[2], &err);
+	else
+		r = err_set(&err, -EINVAL, "usage: service_files GROUP ORDER");
+	if (r < 0)
+		(void)fprintf(stderr, "%s\n", err.text);
+	return r == -ECANCELED ? EXIT_FOR_GOOD : r < 0;
+}
