@@ -90,6 +90,7 @@ Shows the old and the new value of each changed key. A change that was reverted 
 *cluster apply* and *cluster restore* read both forms. The option *-i* of the other commands reads the XML (*clconfiguration*(5cl)). Without
 options, an operand that is neither *+* nor the name of the cluster is a file for the text; write _./NAME_ for a file with the name of the cluster.
 An export follows symbolic links, and creates missing directories. It replaces a regular file in one step, and writes into a pipe or a device.
+*--short* leaves out each shipped resource type that is as its registration made it. *cluster apply* keeps these, and registers those that the file needs.
 
 The text has a section for each table, with its generation and with sorted keys. The same configuration gives the same text on any node, so you can
 compare it and keep it under version control. Keep its lines "# export version" and "# end of export": *--exact* and *restore* refuse a file that has
@@ -278,9 +279,15 @@ fix the cause.
 *--user*, *--dir*, *--env-file* and *--reload* set the properties User, Working\_directory, Environment\_file and Reload\_command. *--probe* sets Probe\_command, and
 Thorough\_probe\_interval and Probe\_timeout to 10. *--address* needs *--port*, except for a unit and with *--probe*.
 
+*--container* sets Start\_command, Stop\_command and Validate\_command for a container with the name parhelion-_SERVICE_. It uses the network of its node and the
+cgroup of its resource, so *-p*, *--network*, *--memory* and *--cpus* of podman are refused. No image is pulled.
+
+*--files* and *--exclude* set the group properties Compared\_files and Excluded\_files. *--with* creates no group: the resource joins that of the other service,
+and depends on its address.
+
 *--data* adds _SERVICE_-fs of the type *SUNW.HAStoragePlus*(5). Without *--disk*, the directory must be on a cluster file system, have a line in /etc/fstab, or have a device group
 already. With *--disk*, the command first checks all that does not need the data, and then makes the device group _SERVICE_-data (*cldevicegroup*(1m)). That stays
-if a later step is refused. A dry run does not check the disk.
+if a later step is refused. The command refuses a program that still runs in the directory, and a copy that is older than the files on this node. A dry run does not check the disk.
 
 Without *--address*, clients use the addresses of the nodes. With *--port* or *--health-port* the group then gets a *PARHELION.public\_network*(5), which moves
 it away from a node without network. *--health-port* creates _SERVICE_-health-rg with a *PARHELION.health\_check*(5) for load balancers. *--routed* and
@@ -295,10 +302,20 @@ A dry run starts nothing, so it does not notice that a machine outside the clust
 _SERVICE_ may be any resource. Each member sends at most 60 kB: from the files that *pmfd*(1m) keeps, or for a unit from the journal. Times are local. The
 types of *data\_services*(5) keep their output without times. A node that is down is named, and the command fails only if no node has answered.
 @more service reload@
-Runs Reload\_command of *SUNW.gds*(5), or *systemctl reload*. Apache gets SIGUSR1; nginx, BIND, Samba, PostgreSQL and MariaDB get SIGHUP, and only their own log says whether they have
-accepted the configuration. Other types are refused. Without *--local* it is an error if the service runs on no node.
+Runs Reload\_command of *SUNW.gds*(5), or *systemctl reload*. A signal goes to the first process that handles it; if none does, it is not sent. Apache gets SIGUSR1;
+nginx, BIND, Samba, PostgreSQL and MariaDB get SIGHUP. Before that, the Validate method of their type checks the configuration. Other types are refused. Without *--local* it is an error if the service runs on no node.
 @more service remove@
-Its groups are removed with all resources; a device group stays. A start that is under way is killed. For a replicated database, use *database remove*.
+Its groups are removed with all resources; a device group stays. A start that is under way is killed. Services that have joined it, and its jobs, must be removed first.
+For a replicated database, use *database remove*.
+@more service restart@
+Restarts its group, with draining. If the group has other services, only its resource is disabled and enabled; requests that it is serving are then cut off.
+@more service set@
+Each option replaces the whole setting, so *--port* and *--files* list the old values, too. A new command, container, user, directory or environment file restarts the service.
+For another address, for *--data*, or for a property that is tunable only when disabled, the service is disabled meanwhile. Everything else leaves it running.
+To take an address or the data away, or to change the type, remove the service and add it again. Needs level 4.
+@more service sync@
+Copies the compared files of its group with content, mode, owner and links, and removes those that this node lacks. Each node keeps what was replaced below
+/var/cluster/files. _SERVICE_ may be any resource. The limits are 4 MiB and 2000 files. Needs level 4.
 @more show@
 Shows the cluster, its nodes, quorum devices, shared disks and resource types, and the resource groups with their resources.
 @more show-schema@

@@ -53,7 +53,7 @@ static void print_argument(const char *argument)
 
 /* ---- what there is ---- */
 
-#define COMMANDS_MAX 64
+#define COMMANDS_MAX 128
 
 /* One command, or all commands of a family: first the one without a subcommand, then the others by name. */
 struct commands { const struct command_info *v[COMMANDS_MAX]; size_t n; const struct command_family *family; };

@@ -29,7 +29,7 @@ foreach room, names : {
   'forecast': ['check_removal', 'check_stop', 'cluster_simulate', 'foretell', 'remove_device', 'simulate', 'site_loss'],
   'groups': ['address_check', 'client_steps', 'clrg_config', 'clrg_explain', 'clrg_switch', 'clrs_accept_loss', 'clrs_change', 'clrs_list', 'filesystem', 'filesystem_space', 'filesystem_tables',
     'node_list', 'removal', 'rgm_blocks', 'rtr_file', 'scrgadm_print', 'resource_tool', 'service', 'service_data',
-    'service_program', 'service_tools', 'steps'],
+    'service_container', 'service_copy', 'service_list', 'service_move', 'service_program', 'service_set', 'service_sync', 'service_tools', 'steps'],
   'hads': ['disk_sets', 'hads_client', 'scconf_hads'],
   'install': ['add_machine', 'cluster_create', 'create_nodes', 'difference', 'firewall', 'firewall_check', 'infrastructure', 'join',
     'machine', 'networks', 'probe', 'remote', 'rollout', 'rotate_key', 'scinstall', 'serve'],

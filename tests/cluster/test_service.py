@@ -42,6 +42,15 @@ def test_one_line_makes_a_service(cluster):
     assert "there is already a resource group glyph-rg" in refused(cluster, "cluster", "service", "add", "glyph", "--run", "x")
 
 
+def test_a_file_that_differs_is_found_and_synced(cluster):
+    cluster.lab.sh("node1", "echo new >/etc/glyph.pem")
+    ok(cluster, "cluster", "service", "set", "glyph", "--files", "/etc/glyph.pem")
+    assert "/etc/glyph.pem" in cluster.cmd("node1", "cluster", "check", "-C", "files").stdout
+    assert "node3: /etc/glyph.pem is added" in ok(cluster, "cluster", "service", "sync", "glyph")
+    assert cluster.lab.sh("node3", "cat /etc/glyph.pem") == "new\n"
+    assert "glyph: online on" in ok(cluster, "cluster", "service", "status")
+
+
 def test_what_is_refused_leaves_nothing(cluster):
     before = ok(cluster, "cluster", "export", "--text")
     said = refused(cluster, "cluster", "service", "add", "bad", "--run", "/no/such/program")

@@ -3,6 +3,7 @@ import json
 import re
 
 import pytest
+from service_tools import attempt, each, refused, sh, until
 
 pytestmark = pytest.mark.long
 
@@ -29,34 +30,6 @@ def no_service_left(cluster):
     yield
     cluster.cmd("node1", "cluster", "service", "remove", "app", timeout=120)
     cluster.cmd("node1", "cldevicegroup", "delete", "app-data", timeout=120)
-
-
-def each(cluster, script, **more):
-    for node in cluster.nodes():
-        cluster.lab.exec(node, "sh", "-ec", script, **more)
-
-
-def attempt(cluster, script, node="node1"):
-    done = cluster.cmd(node, "sh", "-ec", f"PATH=/usr/cluster/bin:$PATH\n{script}", timeout=120)
-    return done.returncode, done.stdout + done.stderr
-
-
-def sh(cluster, script, node="node1"):
-    code, said = attempt(cluster, script, node)
-    assert code == 0, said
-    return said
-
-
-def refused(cluster, script, node="node1"):
-    before = sh(cluster, "cluster export --text | grep '^\\[rgm_rg' || :")
-    code, said = attempt(cluster, script, node)
-    assert code != 0, said
-    assert sh(cluster, "cluster export --text | grep '^\\[rgm_rg' || :") == before
-    return said
-
-
-def until(cluster, script, text, node="node1"):
-    cluster.wait_for(lambda _: text in attempt(cluster, script, node)[1], node, 60, f"{text} in {script}")
 
 
 def new_disk(cluster, name):
@@ -158,6 +131,29 @@ def test_reload_of_a_server_type(cluster):
     sh(cluster, "sed -i s/old/new/ /etc/app/nginx.conf")
     assert "got SIGHUP" in sh(cluster, "cluster service reload -v app", node="node2")
     until(cluster, "curl -s http://app1:81/", "new")
+    sh(cluster, "sed -i s/return/retrun/ /etc/app/nginx.conf")
+    assert 'unknown directive "retrun"' in refused(cluster, "cluster service reload app")
+
+
+def test_a_reload_reaches_the_process_that_handles_the_signal(cluster):
+    each(cluster, "cat >/opt/app/start; chmod +x /opt/app/start", input="#!/bin/sh\n/opt/app/run\necho end\n")
+    sh(cluster, "cluster service add app --run /opt/app/start --reload HUP")
+    until(cluster, "cluster service log app", "runs as")
+    sh(cluster, "cluster service reload app")
+    until(cluster, "cluster service log app", "reloaded")
+    sh(cluster, "cluster service set app --run 'sleep 999'")
+    assert "none of its processes handles SIGHUP" in refused(cluster, "cluster service reload app")
+
+
+def test_what_ordinary_programs_expect(cluster):
+    each(
+        cluster,
+        "echo 'A=  # none' >/etc/app.env; cat >/usr/local/bin/hello; chmod +x /usr/local/bin/hello",
+        input='#!/bin/sh\necho "A is <$A>" >/dev/stdout; exec sleep 999\n',
+    )
+    sh(cluster, "cluster service add app --run hello --user app --env-file /etc/app.env")
+    until(cluster, "cluster service log app", "A is <>")
+    assert "choose shorter ones" in refused(cluster, f"cluster service add {'a' * 125} --run hello")
 
 
 def test_output_is_bounded_and_stays_text(cluster):
@@ -268,6 +264,21 @@ def test_data_that_must_not_be_copied(cluster):
     for node in ("node2", "node3"):
         sh(cluster, "useradd --system --uid 802 odd", node)
     assert "user odd has the id 801" in refused(cluster, f"{add} /srv/new --user odd")
+
+
+def test_a_copy_misses_nothing(cluster):
+    disk = new_disk(cluster, "four")
+    add = f"cluster service add app --user app --data /srv/c --disk {disk} --run"
+    sh(cluster, "install -d -o app -g staff /srv/c; cp /opt/app/run /srv/c; touch -d 2040-01-02 /srv/c/late")
+    assert "has no program /srv/c/rum" in refused(cluster, f"{add} /srv/c/rum")
+    running = "/srv/c/run >/dev/null 2>&1 & trap 'kill $!' EXIT; until pgrep -P $! >/dev/null; do :; done"
+    assert "still uses /srv/c" in refused(cluster, f"{running}; {add} /srv/c/run")
+    sh(cluster, f"{add} /srv/c/run")
+    assert sh(cluster, "stat -c %G /srv/c; date -r /srv/c/late +%F") == "staff\n2040-01-02\n"
+    sh(cluster, "cluster service remove app")
+    until(cluster, "mountpoint /srv/c", "is not a mountpoint")
+    sh(cluster, "echo 99 >/srv/c/count")
+    assert "/srv/c/count has changed since it was copied" in refused(cluster, f"{add} /srv/c/run")
 
 
 def test_data_on_a_cluster_file_system(cluster):

@@ -37,7 +37,8 @@ def program(site):
     """a program with a user, variables, a probe and a data directory, in one command; reload and output"""
     each(site.nodes(), lambda node: node.sh(f"apt install {PACKAGES}"))
     site["node1"].sh("cluster create --nodes node1,node2,node3 demo; cluster set -p takeover_time=2000")
-    type_sections(site, "A program with a data directory", "Output, reload, updates")
+    type_sections(site, "A program with a data directory", "The same files on each node", "Change it",
+                  "Output, reload, updates")
     until(site["node1"], "cluster service log counter", "node2 reloaded")
     expect("reloaded", site["node1"].sh("cluster report /root/r.tar.gz; "
                                         "tar -xOzf /root/r.tar.gz ./node2/output/counter.txt"))

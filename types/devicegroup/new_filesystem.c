@@ -158,7 +158,11 @@ static int shape_top(const char *device, mode_t mode, struct err *err)
 		       ?: RUN(err, "debugfs", "-w", "-R", "rmdir lost+found", device);
 }
 
-static struct { const char *device; size_t top; struct err *err; } dating;     /* nftw() has no context */
+static struct {
+	const char *device;
+	size_t top;
+	struct err *err;
+} dating; /* nftw() has no context */
 
 /* mkfs.ext4 of Debian 12 keeps only 32 bits of a time. */
 static int mend_date(const char *path, const struct stat *st, int kind, struct FTW *at)
@@ -167,7 +171,7 @@ static int mend_date(const char *path, const struct stat *st, int kind, struct F
 
 	if (st->st_mtime <= INT32_MAX)
 		return 0;
-	buf_puts(&request, "set_inode_field \"/");
+	buf_puts(&request, "set_inode_field \"/.");
 	for (const char *c = path + dating.top; *c; c++)
 		buf_printf(&request, *c == '"' ? "%c\"" : "%c", *c);
 	buf_printf(&request, "\" mtime @%lld", (long long)st->st_mtime);
@@ -185,10 +189,11 @@ static int mend_dates(const char *directory, const char *device, struct err *err
 /* "cluster service add" compares the files of the directory with the time of this one. */
 static void note_copy(const char *directory)
 {
-	_cleanup_free_ char *folder = xasprintf(PATH_COPIED "%s", directory), *path = xasprintf("%s/time", folder);
+	_cleanup_free_ char *folder = xasprintf(PATH_COPIED "%s", directory),
+			    *path = xasprintf("%s/time", folder);
 
 	(void)path_mkdirs(folder, 0755);
-	(void)file_write(path, "", 0, 0644, true, NULL);        /* without it the command only warns */
+	(void)file_write(path, "", 0, 0644, true, NULL); /* without it the command only warns */
 }
 
 static int make_copy(const struct devices *d, const char *device, struct err *err)
@@ -206,9 +211,10 @@ static int make_copy(const struct devices *d, const char *device, struct err *er
 		return -EBUSY;
 	note_copy(d->mount_point);
 	/* Without the directory, the list of arguments ends before -d. */
-	if (RUN(err, "mkfs.ext4", "-q", "-b", "4096", "-I", "256", "-E", options, device, exists ? "-d" : NULL,
-		d->mount_point) == 0 &&
-	    shape_top(device, st.st_mode, err) == 0 && (!exists || mend_dates(d->mount_point, device, err) == 0))
+	if (RUN(err, "mkfs.ext4", "-q", "-b", "4096", "-I", "256", "-E", options, device,
+		exists ? "-d" : NULL, d->mount_point) == 0 &&
+	    shape_top(device, st.st_mode, err) == 0 &&
+	    (!exists || mend_dates(d->mount_point, device, err) == 0))
 		return 0;
 	(void)RUN(NULL, "wipefs", "--quiet", "--all", device); /* nobody must take a part for the whole */
 	return -EIO;

@@ -26,8 +26,8 @@ static const struct field {
 };
 
 static const char *const nicknames[][2] = {
-	{ "@hourly", "0 * * * *" },  { "@daily", "0 0 * * *" },	 { "@midnight", "0 0 * * *" },
-	{ "@weekly", "0 0 * * 0" },  { "@monthly", "0 0 1 * *" }, { "@yearly", "0 0 1 1 *" },
+	{ "@hourly", "0 * * * *" },   { "@daily", "0 0 * * *" },   { "@midnight", "0 0 * * *" },
+	{ "@weekly", "0 0 * * 0" },   { "@monthly", "0 0 1 * *" }, { "@yearly", "0 0 1 1 *" },
 	{ "@annually", "0 0 1 1 *" },
 };
 
@@ -53,7 +53,8 @@ static bool read_range(const struct field *f, char *text, uint64_t *bits)
 		return false;
 	if (f == &fields[WEEKDAY] && to == 0 && from > 0)
 		to = 7; /* "fri-sun" */
-	if (from > to || (step_text && ((!is_all && !to_text) || number_parse(step_text, 1, f->last, &step) < 0)))
+	if (from > to ||
+	    (step_text && ((!is_all && !to_text) || number_parse(step_text, 1, f->last, &step) < 0)))
 		return false;
 	for (int value = from; value <= to; value += step)
 		*bits |= UINT64_C(1) << (f == &fields[WEEKDAY] ? value % 7 : value);
@@ -68,10 +69,11 @@ static int read_field(enum crontab_field i, const char *text, struct crontab *re
 	ret->has_star[i] = *text == '*';
 	for (size_t k = 0; k < ranges.n; k++)
 		if (!read_range(&fields[i], ranges.v[k], &ret->bits[i]))
-			return err_set(err, -EINVAL,
-				       "\"%.40s\" is no %s: write *, numbers from %d to %d, or ranges such as "
-				       "1-5 and */2, with commas between them",
-				       text, fields[i].name, fields[i].first, fields[i].last);
+			return err_set(
+				err, -EINVAL,
+				"\"%.40s\" is no %s: write *, numbers from %d to %d, or ranges such as "
+				"1-5 and */2, with commas between them",
+				text, fields[i].name, fields[i].first, fields[i].last);
 	return 0;
 }
 
@@ -109,7 +111,9 @@ int crontab_parse(const char *text, struct crontab *ret, struct err *err)
 	for (enum crontab_field i = 0; i < CRONTAB_FIELDS; i++)
 		if (read_field(i, words.v[i], ret, err) < 0)
 			return -EINVAL;
-	return has_a_day(ret) ? 0 : err_set(err, -EINVAL, "no such month has that day, so the job would never run");
+	return has_a_day(ret)
+		       ? 0
+		       : err_set(err, -EINVAL, "no such month has that day, so the job would never run");
 }
 
 static time_t offset_at(time_t t)

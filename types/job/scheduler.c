@@ -109,7 +109,8 @@ static void publish_anew(const struct method *m, const struct crontab *schedule)
 /* ---- the steps ---- */
 
 /* If the scheduler is stopped meanwhile, the next one records an interruption. */
-static void end_run(const struct method *m, const struct crontab *schedule, int64_t due_ms, struct run_end end)
+static void end_run(const struct method *m, const struct crontab *schedule, int64_t due_ms,
+		    struct run_end end)
 {
 	scha_err_t e;
 
@@ -136,7 +137,8 @@ static int64_t take_step(const struct method *m, const struct crontab *schedule,
 		due_ms = crontab_latest(schedule, job_runs_after(r, now_ms) / 1000, now_ms / 1000) * 1000;
 
 	if (streq(r->outcome, JOB_RUNNING)) {
-		end_run(m, schedule, r->due, (struct run_end){ JOB_INTERRUPTED, "its node or its scheduler has ended" });
+		end_run(m, schedule, r->due,
+			(struct run_end){ JOB_INTERRUPTED, "its node or its scheduler has ended" });
 		return 0;
 	}
 	if (!streq(r->schedule, text))

@@ -42,5 +42,7 @@ int agent_from_unit(struct agent *agent, const char *name, const char *text, str
 /* The same for "podman run ..." or "docker run ...". */
 int agent_from_container(struct agent *agent, const char *command, struct buf *ret_run, struct buf *ret_stop, struct strlist *notes,
 			 struct err *err);
+/* For a service: what follows "podman run", quoted, without the options that the cluster sets.  The caller frees the results in any case. */
+int container_arguments(const char *command, struct buf *ret, char **ret_image, struct strlist *notes, struct err *err);
 /* Splits a line like systemd and shells: blanks, "..", '..', \.  -EINVAL: missing closing quote. */
 int words_split(const char *text, struct strlist *ret, struct err *err);

@@ -486,6 +486,8 @@ struct container {
 	const char *tool, *name;        /* "podman"; name of the container */
 	struct buf  arguments;          /* of "run", quoted */
 	struct buf  ports;
+	const char *image;
+	bool        is_service;         /* of "cluster service add" */
 	struct strlist *notes;
 	struct err *err;
 };
@@ -493,7 +495,7 @@ struct container {
 static void keep_word(struct container *c, const char *word)
 {
 	buf_puts(&c->arguments, " ");
-	template_shell_word(&c->arguments, word);
+	(c->is_service ? template_shell_argument : template_shell_word)(&c->arguments, word);
 }
 
 /* "80", "8080:80", "127.0.0.1:8080:80/tcp": the port of the host. */
@@ -526,6 +528,10 @@ static int container_option(struct container *c, const struct strlist *words, si
 	const char *value;
 
 	*ret_used = 1;
+	if (c->is_service && text_has_word("-p --publish --network --net", " ", name))
+		return err_set(c->err, -EINVAL, "the container uses the network of its node; leave out %s, and give its own port with --port", name);
+	if (c->is_service && text_has_word("-m --memory --cpus --cgroups --pull", " ", name))
+		return err_set(c->err, -EINVAL, "the cluster decides on the cgroup and the image of the container; leave out %s", name);
 	for (size_t k = 0; k < ARRAY_SIZE(run_options); k++) {
 		enum option_kind kind = run_options[k].kind;
 		bool takes = kind == KEEP_VALUE || kind == DROP_VALUE || kind == PUBLISH;
@@ -551,8 +557,8 @@ static int container_option(struct container *c, const struct strlist *words, si
 		keep_word(c, word);
 		return 0;
 	}
-	return err_set(c->err, -EINVAL, "unknown option %s: write --NAME=VALUE if it takes a value, or add it to the script afterwards",
-		       word);
+	return err_set(c->err, -EINVAL, "unknown option %s: write --NAME=VALUE if it takes a value, or %s", word,
+		       c->is_service ? "else --NAME=true" : "add it to the script afterwards");
 }
 
 static int container_words(struct container *c, const struct strlist *words)
@@ -572,6 +578,7 @@ static int container_words(struct container *c, const struct strlist *words)
 	}
 	if (r == 0 && i >= words->n)
 		return err_set(c->err, -EINVAL, "the name of the image is missing");
+	c->image = r == 0 ? words->v[i] : NULL;
 	for (; i < words->n && r == 0; i++)
 		keep_word(c, words->v[i]);
 	return r;
@@ -614,5 +621,19 @@ int agent_from_container(struct agent *agent, const char *command, struct buf *r
 		r = container_result(agent, &c, ret_run, ret_stop);
 	buf_done(&c.arguments);
 	buf_done(&c.ports);
+	return r;
+}
+
+int container_arguments(const char *command, struct buf *ret, char **ret_image, struct strlist *notes, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+	struct container c = { .is_service = true, .notes = notes, .err = err };
+	int r = words_split(command, &words, err);
+
+	if (r == 0 && (!words.n || !streq(words.v[0], "podman")))
+		return err_set(err, -EINVAL, "write it as: podman run [OPTION ...] IMAGE [COMMAND ...]");
+	r = r ?: container_words(&c, &words);
+	*ret = c.arguments;
+	*ret_image = r == 0 ? xstrdup(c.image) : NULL;
 	return r;
 }

@@ -10,6 +10,7 @@
 #include "cmd/databases/backup.h"
 #include "cmd/databases/operation.h"
 #include "cmd/databases/pooler.h"
+#include "cmd/groups/service.h"
 #include "cmd/install/create_forms.h"
 
 /* ---- the tables ---- */
@@ -119,6 +120,7 @@ static const struct option_info service_options[] = {
 	{ '3', "address", "HOST[,..]", "host name for the clients; its address moves with the service (default: none)" },
 	{ '4', "port", "PORT[,..]", "port of the service: PORT or PORT/PROTOCOL" },
 	{ '6', "run", "COMMAND", "shell command that starts the service" },
+	{ OPT_CONTAINER, "container", "COMMAND", "the command \"podman run ... IMAGE\" that starts the service" },
 	{ 't', "type", "TYPE", "resource type that runs the service, such as PARHELION.nginx or systemd:UNIT" },
 	{ 'u', "user", "USER", "with --run: the user who runs it (default: root)" },
 	{ 'd', "dir", "DIRECTORY", "with --run: its working directory" },
@@ -127,16 +129,44 @@ static const struct option_info service_options[] = {
 	{ 'P', "probe", "URL|COMMAND", "with --run or a unit: checks every 10 s that it works" },
 	{ 'D', "data", "DIRECTORY", "its files, which must move with it" },
 	{ 'k', "disk", "DISK", "with --data: an empty shared disk such as d1, or NODE:DISK,NODE:DISK for DRBD; it gets a copy of the files" },
+	{ OPT_FILES, "files", "PATH[,..]", "further files and directories that must be the same on all its nodes", true },
+	{ OPT_EXCLUDE, "exclude", "PATH[,..]", "those that are meant to differ; * is allowed", true },
+	{ OPT_WITH, "with", "SERVICE", "join the group and the address of this service" },
 	{ 'S', "scalable", NULL, "run on all nodes at once; the cluster distributes the clients" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	{ 'p', "property", "NAME=VALUE", "another property of the type or of SUNW.gds(5), such as Probe_command", true },
 	CLIENT_OPTIONS, ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
-	{ "6", "34uderPDkRCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
+	{ "6", "34uderPDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
-	{ "t", "34PDkRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
+	{ "t", "34PDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
+	{ "c", "34PDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 }, .plans = true },
+};
+static const struct form service_set_forms[] = {
+	{ "", "346cuderPDkfxRCHnp5", "346cuderPDfxHnp", PRIVILEGE_CHANGE, "change a service; an empty argument removes a setting.  Restarts it only if it must",
+	  cluster_service_set, NULL, { "SERVICE", 1, 1 } },
+};
+static const struct form service_list_forms[] = { { "", "2", NULL, PRIVILEGE_NONE, "list the services, and where they run", cluster_service_list } };
+static const struct form service_status_forms[] = {
+	{ "", "2", NULL, PRIVILEGE_NONE, "show the state and the settings of services", cluster_service_status, NULL, { "SERVICE", 0, OPERANDS_MANY } },
+};
+static const struct option_info service_move_options[] = {
+	{ '5', "dry-run", NULL, "only print the commands" }, { 'n', "node", "NODE", "where to (default: the first other node that is fit)" }, FORCE_SWITCH,
+};
+static const struct form service_move_forms[] = {
+	{ "", "n85", NULL, PRIVILEGE_CHANGE, "move a service, with those that share its group", cluster_service_move, NULL, { "SERVICE", 1, 1 } },
+};
+static const struct form service_restart_forms[] = {
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "stop and start a service where it runs", cluster_service_restart, NULL, { "SERVICE", 1, 1 } },
+};
+static const struct option_info service_sync_options[] = {
+	{ '5', "dry-run", NULL, "only show the difference" }, { 'F', "force", NULL, "also replace files that were edited on other nodes" },
+	{ 'r', "reload", NULL, "then reload the service, if it runs" },
+};
+static const struct form service_sync_forms[] = {
+	{ "", "5Fr", NULL, PRIVILEGE_CHANGE, "copy the files of a service from this node to the others", cluster_service_sync, NULL, { "SERVICE", 1, 1 } },
 };
 static const struct form service_remove_forms[] = {
 	{ "", "52", NULL, PRIVILEGE_CHANGE, "stop a service and remove it from the configuration", cluster_service_remove, NULL, { "SERVICE", 1, 1 },
@@ -373,6 +403,7 @@ static const struct option_info export_options[] = {
 	{ 'o', "output", "FILE", "output file (default and \"-\": standard output)" },
 	{ 't', "type", "TYPE[,..]", "only these: node, quorum, rt, rg, rs" },
 	{ '5', "text", NULL, "as text, which is easier to read and edit" },
+	{ '6', "short", NULL, "as text, without the resource types that Parhelion ships" },
 };
 static const struct form export_forms[] = {
 	{ "", "ot", "ot", PRIVILEGE_NONE, "write the configuration as XML", xml_export_cluster, CLUSTER },
@@ -380,6 +411,7 @@ static const struct form export_forms[] = {
 	  { "cluster | path", 0, 1, .all = true } },
 	{ "5", "", NULL, PRIVILEGE_NONE, "print the whole configuration as text, or write it to a file", cluster_export, NULL,
 	  { "FILE", 0, 1 } },
+	{ "6", "5", NULL, PRIVILEGE_NONE, "the same with only what you have chosen, for version control", cluster_export, NULL, { "FILE", 0, 1 } },
 };
 static const struct form apply_forms[] = {
 	{ "", "562", NULL, PRIVILEGE_CHANGE, "apply a configuration file (-: standard input)", cluster_apply, NULL,
@@ -524,10 +556,16 @@ static const struct command_info subcommands[] = {
 	{ "cluster roll",          "patch or reboot one node after the other",         TABLE(roll_options, roll_forms) },
 	{ "cluster rotate-key",    "replace the key of the cluster", TABLE(rotate_options, rotate_forms), .manager = MANAGER_NEVER },
 	{ "cluster service add",    "make a program highly available",            TABLE(service_options, service_add_forms) },
+	{ "cluster service list",   "list the services",                          TABLE(list_options, service_list_forms) },
 	{ "cluster service log",    "show the output of a service",               TABLE(service_log_options, service_log_forms) },
+	{ "cluster service move",   "move a service to another node", TABLE(service_move_options, service_move_forms), .manager = MANAGER_ANY },
 	{ "cluster service reload", "make a service read its configuration again", TABLE(service_reload_options, service_reload_forms) },
 	{ "cluster service remove", "stop a service and remove it from the configuration",
 	               TABLE(service_options, service_remove_forms) },
+	{ "cluster service restart", "stop and start a service", service_move_options, 1, service_restart_forms, 1, .manager = MANAGER_ANY },
+	{ "cluster service set",    "change a service",                           TABLE(service_options, service_set_forms) },
+	{ "cluster service status", "show the state and the settings of services", TABLE(list_options, service_status_forms) },
+	{ "cluster service sync",   "copy the files of a service to its other nodes", TABLE(service_sync_options, service_sync_forms) },
 	{ "cluster set",           "set properties of the cluster",                  TABLE(set_options, set_forms) },
 	{ "cluster set-netprops",  "change the private network",                          TABLE(net_options, set_net_forms) },
 	{ "cluster show",          "show the configuration of the cluster",               TABLE(show_options, show_forms) },

@@ -265,7 +265,8 @@ static void add_implied_types(struct export_file *file, const json_t *present, c
 
 			if (text_after(key, "rs.") && text_ends_with(key, ".type") &&
 			    rtr_table(json_string_value(type), &made_table, &made, NULL) == 0 &&
-			    !json_object_get(file->tables, made_table) && !json_object_get(present, made_table)) {
+			    !json_object_get(file->tables, made_table) &&
+			    !json_object_get(present, made_table)) {
 				json_object_set(file->tables, made_table, made);
 				ju_set_int(file->generations, made_table, 0);
 			}

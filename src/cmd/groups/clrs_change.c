@@ -110,6 +110,8 @@ static int set_one(const struct cmdline *line, const struct resource_config *res
 	json_t *body = ju_pack("{ss, ss}", "op", "resource_change", "rs", resource->name);
 	int r = add_props(line, resource_value, resource, body);
 
+	if (cmdline_has(line, '6'))
+		ju_set_new(body, "running", json_true());
 	if (r == EXIT_OK)
 		r = resolve_device_groups(line, body);
 	if (r == EXIT_OK)

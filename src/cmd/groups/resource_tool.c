@@ -1,6 +1,7 @@
 #include "cmd/groups/resource_tool.h"
 
 #include "base/json.h"
+#include "base/plain.h"
 #include "cmd/common/props.h"
 
 #define ANSWER_MS   10000 /* for the answer, after the time of the tool is over */
@@ -19,6 +20,16 @@ int resource_tool_run(const struct cmdline *given, const struct tool_call *call,
 	line.deadline_ms += ANSWER_MS;
 	return CLIENT_READ(&line, call->what, "Request",
 			   ju_pack("{so,ss}", "request", request, "cmd", line.text), request_reply, ret);
+}
+
+char *tool_result_text(const struct tool_result *result)
+{
+	_cleanup_(strlist_done) struct strlist lines = { 0 };
+	_cleanup_free_ char *joined = NULL;
+
+	strlist_split(&lines, result ? result->output : "the node has left the cluster", "\n");
+	joined = strlist_join(&lines, "; ");
+	return plain_text(joined);
 }
 
 int log_lines_wanted(const struct cmdline *line, int *ret)

@@ -12,5 +12,8 @@ struct tool_call {
 int resource_tool_run(const struct cmdline *line, const struct tool_call *call,
 		      const struct request_reply **ret);
 
+/* Its output as one line.  result: may be NULL.  Caller frees. */
+char *tool_result_text(const struct tool_result *result);
+
 /* The argument of --lines.  EXIT_OK, or the exit code after an error message. */
 int log_lines_wanted(const struct cmdline *line, int *ret);

@@ -18,30 +18,14 @@
 
 #define GENERIC_TYPE "SUNW.gds"
 
-/* "80, 443/tcp" -> "80/tcp,443/tcp".  A service without an address has its ports on all addresses of its node: "80/tcp/0.0.0.0". */
-static char *port_list(const struct cmdline *line)
-{
-	_cleanup_(strlist_done) struct strlist ports = { 0 };
-	struct buf b = { 0 };
-
-	strlist_split_list(&ports, cmdline_get(line, OPT_PORT));
-	for (size_t i = 0; i < ports.n; i++) {
-		const char *slash = strchr(ports.v[i], '/');
-
-		buf_printf(&b, "%s%s%s", i ? "," : "", ports.v[i], slash ? "" : "/tcp");
-		if (!cmdline_has(line, OPT_ADDRESS) && slash == strrchr(ports.v[i], '/'))
-			buf_puts(&b, slash && text_ends_with(slash, "6") ? "/::" : "/0.0.0.0");
-	}
-	return buf_take(&b);
-}
-
 struct service {
 	const char *name, *address, *type;
 	bool        scalable;
-	char       *group, *ip;         /* names of the group and the address resource */
+	const char *group, *ip;         /* names of the group and the address resource */
 	char       *address_group;      /* that of the address, if the service is scalable */
 	char       *health_group, *storage;
 	struct service_data data;
+	const struct resource_config *host;     /* the service of --with; else NULL */
 	bool        is_trial;           /* leave out the storage, which does not exist yet */
 };
 
@@ -56,7 +40,8 @@ static bool is_unit(const struct service *s)
 }
 
 /* drains: the objects of the cluster, if the group has clients to wait for; else NULL. */
-static int make_a_group(const struct cmdline *line, const char *command, const char *group, const char *usual_nodes, const struct objects *drains)
+static int make_a_group(const struct cmdline *line, const char *command, const char *group, const char *usual_nodes, const struct objects *drains,
+			bool has_files)
 {
 	const char *nodes = cmdline_get(line, 'n') ?: usual_nodes;
 	struct strlist words = { 0 };
@@ -64,6 +49,8 @@ static int make_a_group(const struct cmdline *line, const char *command, const c
 	step_words(&words, command);
 	if (drains)
 		step_drain(&words, drains);
+	if (has_files)
+		service_files_words(line, false, &words);
 	if (nodes) {
 		strlist_add(&words, "-n");
 		strlist_add(&words, nodes);
@@ -77,12 +64,25 @@ static int make_group(const struct cmdline *line, const struct objects *drains, 
 	_cleanup_free_ char *command = is_shared(s) ? xasprintf("clresourcegroup create -S -p RG_dependencies=%s", s->address_group)
 						    : xstrdup(s->scalable ? "clresourcegroup create -S" : "clresourcegroup create");
 
-	return make_a_group(line, command, s->group, s->data.nodes, drains);
+	return make_a_group(line, command, s->group, s->data.nodes, drains, true);
+}
+
+/* The group exists, so it only gets the further files. */
+static int join_group(const struct cmdline *line, const struct service *s)
+{
+	struct strlist words = { 0 };
+
+	if (!cmdline_has(line, OPT_FILES) && !cmdline_has(line, OPT_EXCLUDE))
+		return 0;
+	step_words(&words, "clresourcegroup set");
+	service_files_words(line, true, &words);
+	strlist_add(&words, s->group);
+	return step_run(line, &words);
 }
 
 static int make_address_group(const struct cmdline *line, const struct service *s)
 {
-	return make_a_group(line, "clresourcegroup create", s->address_group, NULL, NULL);
+	return make_a_group(line, "clresourcegroup create", s->address_group, NULL, NULL, false);
 }
 
 static int make_shared_address(const struct cmdline *line, const struct service *s)
@@ -99,7 +99,9 @@ static int make_shared_address(const struct cmdline *line, const struct service 
 
 static int make_application(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
-	_cleanup_free_ char *ports = cmdline_has(line, OPT_PORT) ? port_list(line) : NULL;
+	const char *ip = s->host ? service_address(objects, s->host)->name : s->address ? s->ip : "";
+	_cleanup_free_ char *ports = cmdline_has(line, OPT_PORT) ? service_port_list(line, *ip) : NULL;
+	_cleanup_free_ char *mark = s->host ? xasprintf(JOINED_MARK "%s", s->host->name) : NULL;
 	const struct strlist *more = &line->values['p'];
 	struct strlist words = { 0 };
 
@@ -109,11 +111,13 @@ static int make_application(const struct cmdline *line, const struct objects *ob
 	strlist_add(&words, s->type);
 	if (is_shared(s))
 		step_property(&words, "Scalable", "TRUE");
-	if (s->address)
-		step_property(&words, s->scalable ? "Network_resources_used" : "Resource_dependencies", s->ip);
+	if (mark)
+		step_property(&words, "R_description", mark);
+	if (*ip)
+		step_property(&words, s->scalable ? "Network_resources_used" : "Resource_dependencies", ip);
 	if (ports)
 		step_property(&words, "Port_list", ports);
-	else if (cmdline_has(line, OPT_RUN))
+	else if (!cmdline_has(line, 't'))
 		step_property(&words, "Network_aware", "FALSE");
 	if (s->data.directory && !s->is_trial)
 		step_property(&words, "Resource_dependencies_offline_restart", s->storage);
@@ -133,7 +137,7 @@ static int make_application(const struct cmdline *line, const struct objects *ob
 static int check_dry_run(const struct cmdline *line, const char *self, const char *what)
 {
 	const char *command = cmdline_has(line, OPT_RUN) ? cmdline_get(line, OPT_RUN) : "";
-	_cleanup_free_ char *ports = cmdline_has(line, OPT_PORT) ? port_list(line) : NULL, *canonical = NULL;
+	_cleanup_free_ char *ports = cmdline_has(line, OPT_PORT) ? service_port_list(line, cmdline_has(line, OPT_ADDRESS)) : NULL, *canonical = NULL;
 	_cleanup_free_ char *program = xstrndup(command, strcspn(command, " \t;&|<>"));
 	_cleanup_(strlist_done) struct strlist hosts = { 0 };
 	bool runs_here = steps_use_node(line, self);
@@ -151,6 +155,21 @@ static int check_dry_run(const struct cmdline *line, const char *self, const cha
 	return err.code ? command_failed(line, EXIT_INVALID, what, err.text) : EXIT_OK;
 }
 
+/* Services that have joined it would end with it, and its jobs would run alone. */
+static int check_no_guest(const struct cmdline *line, const struct objects *objects, const struct service *s, const char *what)
+{
+	_cleanup_list_ struct resource_config_list resources = objects_resources(objects);
+	_cleanup_free_ char *affinity = xasprintf("++%s", s->group), *why = NULL;
+
+	FOR_ALL(rs, resources) {
+		bool is_job = type_fits(rs->type, JOB_TYPE) && text_has_word(group_prop(group_config(objects, rs->group), "RG_affinities"), ",", affinity);
+
+		if (!why && (is_job || (streq(rs->group, s->group) && service_has_joined(rs))))
+			why = xasprintf("%s runs with it; first run: cluster %s remove %s", rs->name, is_job ? "job" : "service", rs->name);
+	}
+	return why ? command_failed(line, EXIT_STATE, what, why) : EXIT_OK;
+}
+
 /* Checks the arguments before the first step runs. */
 static int check_service(const struct cmdline *line, const struct objects *objects, const struct service *s, bool adding)
 {
@@ -159,10 +178,12 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 
 	if (client_need_current(line, what, objects->status) != EXIT_OK)
 		return EXIT_NOT_MEMBER;
+	if (s->host)
+		return cmdline_has(line, '5') && adding ? check_dry_run(line, objects->status->self, what) : EXIT_OK;
 	if ((FIND(objects->config->groups, name, s->group) != NULL) == adding)
 		return command_failed(line, adding ? EXIT_EXISTS : EXIT_NO_OBJECT, what, why);
 	if (!adding)
-		return database_check_service_removal(line, objects, s->name, s->group);
+		return database_check_service_removal(line, objects, s->name, s->group) ?: check_no_guest(line, objects, s, what);
 	return cmdline_has(line, '5') ? check_dry_run(line, objects->status->self, what) : EXIT_OK;
 }
 
@@ -173,7 +194,7 @@ static int make_health_checks(const struct cmdline *line, const struct objects *
 
 	if (!cmdline_has(line, OPT_HEALTH_PORT))
 		return 0;
-	code = make_a_group(line, "clresourcegroup create -S", s->health_group, s->data.nodes, NULL)
+	code = make_a_group(line, "clresourcegroup create -S", s->health_group, s->data.nodes, NULL, false)
 	       ?: step_health_check(line, objects, s->name, s->health_group);
 	if (!code)
 		step_online(line, s->health_group);
@@ -187,6 +208,8 @@ static int collect_steps(const struct cmdline *line, const struct objects *objec
 
 	steps_begin(line);
 	code = step_register(line, objects, s->type);
+	if (s->host)
+		return code ?: join_group(line, s) ?: make_application(line, objects, s);
 	if (is_shared(s))
 		code = code ?: make_address_group(line, s) ?: make_shared_address(line, s);
 	if (is_shared(s) && !code)
@@ -214,7 +237,7 @@ static int try_without_data(const struct cmdline *line, const struct objects *ob
 	trial.count[OPT_SHOW_ONLY] = 1;
 	without.is_trial = true;
 	code = collect_steps(&trial, objects, &without);
-	if (code || cmdline_has(line, OPT_RUN) || is_unit(s))
+	if (code || !cmdline_has(line, 't') || is_unit(s))
 		code = steps_end(&trial, code);
 	batch_done(&batch);
 	return code;
@@ -241,8 +264,8 @@ static void tell_outcome(const struct cmdline *line, const struct service *s, in
 	else if (code && s->data.disks)
 		(void)fprintf(stderr, "Only the device group %s stays, with a copy of %s.  The corrected command will use it.\n",
 			      s->data.device_group, s->data.directory);
-	else if (!code && cmdline_has(line, OPT_RUN) && !s->data.directory && !s->scalable && isatty(STDERR_FILENO))
-		command_note(line, "Files that the program writes stay on their node.  If it needs them after a failover, add it with --data");
+	else if (!code && cmdline_has(line, OPT_RUN) && !s->data.directory && !s->scalable && !s->host && isatty(STDERR_FILENO))
+		command_note(line, "Files that the program writes stay on their node.  If it needs them after a failover: cluster service set --data");
 }
 
 /* The configuration does not say on which addresses a program listens. */
@@ -267,6 +290,7 @@ static int add(const struct cmdline *line, const struct objects *objects, struct
 	_cleanup_free_ char *type = type_name_canonical(s->type);
 	int code = service_program_check(line, objects, type) ?: service_data_plan(line, objects, &s->data);
 
+	code = code ?: service_container_check(line) ?: s->host ? EXIT_OK : service_forget_sync(line, objects, s->group);
 	code = code ?: service_refresh_unit_type(line, objects, type) ?: s->data.disks ? make_storage(line, objects, s) : EXIT_OK;
 	if (code)
 		return code;
@@ -307,6 +331,35 @@ static int remove_groups(const struct cmdline *line, const struct objects *objec
 	return code;
 }
 
+static int leave_group(const struct cmdline *line, const struct service *s)
+{
+	int code = step_on(line, "clresource delete -F", s->name);
+
+	return code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+/* Sets host and group, for a service that joins another or has joined one. */
+static int find_host(const struct cmdline *line, const struct objects *objects, bool adding, struct service *s)
+{
+	static const char own[] = { OPT_ADDRESS, OPT_HEALTH_PORT, OPT_DATA, 'S', 'n' };
+	_cleanup_free_ char *what = xasprintf("add service %s", s->name);
+	int r = EXIT_OK;
+
+	for (size_t i = 0; i < ARRAY_SIZE(own) && cmdline_has(line, OPT_WITH); i++)
+		if (cmdline_has(line, own[i]))
+			return command_usage(line, "with --with it has the nodes, the address and the storage of the other service; leave out --%s",
+					     option_find(line->command, own[i])->name);
+	if (cmdline_has(line, OPT_WITH))
+		r = service_find(line, what, objects, cmdline_get(line, OPT_WITH), &s->host);
+	else if (!adding && service_has_joined(resource_config(objects, s->name)))
+		s->host = resource_config(objects, s->name);
+	if (r == EXIT_OK && s->host && adding && streq(group_prop(group_config(objects, s->host->group), "RG_mode"), "Scalable"))
+		return command_usage(line, "%s is scalable, so no service can join it", s->host->name);
+	if (r == EXIT_OK && s->host)
+		s->group = s->host->group;
+	return r;
+}
+
 static int run_steps(const struct cmdline *line, bool adding)
 {
 	const char *name = line->operands.v[0];
@@ -324,13 +377,13 @@ static int run_steps(const struct cmdline *line, bool adding)
 		return command_usage(line, "--scalable needs --address and --port, or --health-port for a load balancer");
 	if (s.scalable && cmdline_has(line, OPT_ROUTED))
 		return command_usage(line, "the address of a scalable service cannot be routed; use --health-port and a load balancer");
-	r = client_options_check(line) ?: objects_read(line, &objects);
+	r = client_options_check(line) ?: objects_read(line, &objects) ?: find_host(line, &objects, adding, &s);
 	if (r == EXIT_OK)
 		r = check_service(line, &objects, &s, adding);
 	if (r == EXIT_OK && adding)
 		r = add(line, &objects, &s);
 	else if (r == EXIT_OK)
-		r = remove_groups(line, &objects, &s);
+		r = s.host ? leave_group(line, &s) : remove_groups(line, &objects, &s);
 	service_data_done(&s.data);
 	objects_done(&objects);
 	return r;

@@ -2,21 +2,75 @@
 #pragma once
 #include "cmd/common/objects.h"
 
-#define OPT_PORT     '4'
-#define OPT_RUN	     '6'
-#define OPT_USER     'u'
-#define OPT_DIR	     'd'
-#define OPT_ENV_FILE 'e'
-#define OPT_PROBE    'P'
-#define OPT_RELOAD   'r'
-#define OPT_DATA     'D'
-#define OPT_DISK     'k'
-#define OPT_LOCAL    'L'
+#define OPT_PORT      '4'
+#define OPT_RUN	      '6'
+#define OPT_USER      'u'
+#define OPT_DIR	      'd'
+#define OPT_ENV_FILE  'e'
+#define OPT_PROBE     'P'
+#define OPT_RELOAD    'r'
+#define OPT_DATA      'D'
+#define OPT_DISK      'k'
+#define OPT_LOCAL     'L'
+#define OPT_CONTAINER 'c'
+#define OPT_FILES     'f'
+#define OPT_EXCLUDE   'x'
+#define OPT_WITH      'w'
+
+#define JOINED_MARK "service-with:" /* begins the R_description of a service that has joined another */
+
+int cluster_service_list(const struct cmdline *line);
+int cluster_service_move(const struct cmdline *line);
+int cluster_service_restart(const struct cmdline *line);
+int cluster_service_set(const struct cmdline *line);
+int cluster_service_status(const struct cmdline *line);
+int cluster_service_sync(const struct cmdline *line);
+
+/* ---- service_list.c: what a service is ---- */
+
+bool service_has_joined(const struct resource_config *resource);
+/* Of another service in its group; NULL: there is none. */
+const char *service_companion(const struct objects *objects, const struct resource_config *service);
+/* The resource with its address; an empty record if it has none. */
+const struct resource_config *service_address(const struct objects *objects,
+					      const struct resource_config *service);
+/* EXIT_OK, or the exit code after an error message. */
+int service_find(const struct cmdline *line, const char *what, const struct objects *objects,
+		 const char *name, const struct resource_config **ret);
+
+/* ---- service_move.c ---- */
+
+/* Returns the exit code of the commands. */
+int step_restart(const struct cmdline *line, const struct objects *objects,
+		 const struct resource_config *service);
+
+/* ---- service_container.c: the option --container ---- */
+
+/* EXIT_OK, or the exit code after an error message. */
+int service_container_check(const struct cmdline *line);
+void service_container_words(const struct cmdline *line, struct strlist *words);
+
+/* ---- service_sync.c: the options --files and --exclude ---- */
+
+/* Appends the properties to the words of a command for a group.  adding: to the values that the group has. */
+void service_files_words(const struct cmdline *line, bool adding, struct strlist *words);
+/* A new group must not get the files of an earlier one with its name. */
+int service_forget_sync(const struct cmdline *line, const struct objects *objects, const char *group);
+
+/* ---- service_copy.c: would the copy of --data miss anything? ---- */
+
+/* Both return EXIT_OK, or the exit code after an error message. */
+int service_check_before_copy(const struct cmdline *line, const char *what, const char *directory);
+int service_check_copy(const struct cmdline *line, const char *what, const char *directory,
+		       const char *device_group);
 
 /* ---- service_program.c: how the program is run and checked ---- */
 
 /* EXIT_OK, or the exit code after an error message. */
 int service_program_check(const struct cmdline *line, const struct objects *objects, const char *type);
+/* "80, 443/tcp" -> "80/tcp,443/tcp".  Without an address the ports are on all addresses of the node:
+ * "80/tcp/0.0.0.0".  Caller frees. */
+char *service_port_list(const struct cmdline *line, bool has_address);
 /* Appends the properties to the words of "clresource create".  absent: a directory that the nodes do not have
  * yet, so what needs it is left out; NULL: none. */
 void service_program_words(const struct cmdline *line, const char *absent, struct strlist *words);

@@ -136,6 +136,8 @@ static int use_device_group(const struct cmdline *line, const struct group_statu
 
 	if (ret->disks && !streq(ret->disks, disks))
 		return command_failed(line, EXIT_EXISTS, what, why);
+	if (service_check_copy(line, what, ret->directory, group->name) != EXIT_OK)
+		return EXIT_STATE;
 	command_note(line, "The service gets the files that the device group %s has", group->name);
 	free(TAKE_PTR(ret->disks));
 	free(ret->nodes);
@@ -146,7 +148,8 @@ static int use_device_group(const struct cmdline *line, const struct group_statu
 
 int service_data_plan(const struct cmdline *line, const struct objects *objects, struct service_data *ret)
 {
-	_cleanup_free_ char *what = xasprintf("add service %s", line->operands.v[0]), *shared = NULL;
+	const char *verb = line->form->run == cluster_service_set ? "change" : "add";
+	_cleanup_free_ char *what = xasprintf("%s service %s", verb, line->operands.v[0]), *shared = NULL;
 	const struct group_status *group;
 
 	*ret = (struct service_data){ 0 };
@@ -174,7 +177,7 @@ int service_data_plan(const struct cmdline *line, const struct objects *objects,
 	if (!ret->disks)
 		return is_in_fstab(ret->directory) ? EXIT_OK : ask_for_disk(line, objects, ret->directory);
 	ret->device_group = xasprintf("%s-data", line->operands.v[0]);
-	return check_unit_stopped(line, what);
+	return check_unit_stopped(line, what) ?: service_check_before_copy(line, what, ret->directory);
 }
 
 int step_device_group(const struct cmdline *line, const struct service_data *data)

@@ -14,6 +14,7 @@
 #define PROBE_S		   "10" /* interval and timeout of --probe */
 #define OUTAGE_LIMIT_S	   "45"
 #define OUTAGE_LIMIT_LEVEL 4
+#define FILES_LEVEL	   4
 
 static bool is_url(const char *probe)
 {
@@ -31,9 +32,16 @@ static bool has_login(const char *url)
 int service_program_check(const struct cmdline *line, const struct objects *objects, const char *type)
 {
 	static const char options[] = { OPT_USER, OPT_DIR, OPT_ENV_FILE, OPT_PROBE, OPT_RELOAD, OPT_DATA };
+	static const char newer[] = { OPT_FILES, OPT_EXCLUDE };
 	const char *probe = cmdline_get(line, OPT_PROBE);
+	bool is_change = line->form->run == cluster_service_set;
 
-	if (probe && !cmdline_has(line, OPT_RUN) && !type_name_after(type, VENDOR_SYSTEMD))
+	for (size_t i = 0; i < ARRAY_SIZE(newer); i++)
+		if (cmdline_has(line, newer[i]) && client_need_level(line, "compare the files of a service",
+								     objects->status, FILES_LEVEL) != EXIT_OK)
+			return EXIT_STATE;
+	if (probe && (is_change ? !type_fits(type, "SUNW.gds") : cmdline_has(line, 't')) &&
+	    !type_name_after(type, VENDOR_SYSTEMD))
 		return command_usage(
 			line, "the type %s has a probe of its own; --probe is for --run and for units", type);
 	if (probe && !is_url(probe) && memchr(probe, ':', strcspn(probe, " /")) && !strchr(probe, ' '))
@@ -48,7 +56,7 @@ int service_program_check(const struct cmdline *line, const struct objects *obje
 		_cleanup_free_ char *what =
 			xasprintf("add a service with --%s", option_find(line->command, options[i])->name);
 
-		if (value && !value[strspn(value, " \t")])
+		if (value && !value[strspn(value, " \t")] && !is_change)
 			return command_usage(line, "the argument of %s is empty", name);
 		if (value && client_need_level(line, what, objects->status, 3) != EXIT_OK)
 			return EXIT_STATE;
@@ -81,6 +89,22 @@ static char *reload_command(const char *reload)
 
 	return signal > 0 && sigabbrev_np(signal) ? xasprintf("kill -%s $MAINPID", sigabbrev_np(signal))
 						  : xstrdup(reload);
+}
+
+char *service_port_list(const struct cmdline *line, bool has_address)
+{
+	_cleanup_(strlist_done) struct strlist ports = { 0 };
+	struct buf b = { 0 };
+
+	strlist_split_list(&ports, cmdline_get(line, OPT_PORT));
+	for (size_t i = 0; i < ports.n; i++) {
+		const char *slash = strchr(ports.v[i], '/');
+
+		buf_printf(&b, "%s%s%s", i ? "," : "", ports.v[i], slash ? "" : "/tcp");
+		if (!has_address && slash == strrchr(ports.v[i], '/'))
+			buf_puts(&b, slash && text_ends_with(slash, "6") ? "/::" : "/0.0.0.0");
+	}
+	return buf_take(&b);
 }
 
 static bool is_in(const char *path, const char *absent)
@@ -116,9 +140,10 @@ void service_program_words(const struct cmdline *line, const char *absent, struc
 		      { OPT_ENV_FILE, "Environment_file" } };
 	const char *run = cmdline_get(line, OPT_RUN), *probe = cmdline_get(line, OPT_PROBE),
 		   *reload = cmdline_get(line, OPT_RELOAD);
-	_cleanup_free_ char *probing = probe ? probe_command(probe) : NULL,
+	_cleanup_free_ char *probing = probe && *probe ? probe_command(probe) : NULL,
 			    *reloading = reload ? reload_command(reload) : NULL;
 
+	service_container_words(line, words);
 	if (run)
 		step_property(words, "Start_command", needs(line, run, absent) ? "true" : run);
 	for (size_t i = 0; i < ARRAY_SIZE(plain); i++)
@@ -128,7 +153,9 @@ void service_program_words(const struct cmdline *line, const char *absent, struc
 		step_property(words, "Reload_command", reloading);
 	if (!probe || needs(line, probe, absent))
 		return;
-	step_property(words, "Probe_command", probing);
+	step_property(words, "Probe_command", probing ?: "");
+	if (!probing)
+		return;
 	add_default(line, words, "Thorough_probe_interval", PROBE_S);
 	add_default(line, words, "Probe_timeout", PROBE_S);
 }

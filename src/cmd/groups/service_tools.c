@@ -29,7 +29,7 @@ static int read_service(const struct cmdline *line, const char *what, struct obj
 static int report_reload(const struct cmdline *line, const char *node, const struct tool_result *result)
 {
 	_cleanup_free_ char *what = xasprintf("reload service %s on %s", line->operands.v[0], node);
-	_cleanup_free_ char *said = plain_text(result ? result->output : "the node has left the cluster");
+	_cleanup_free_ char *said = tool_result_text(result);
 
 	if (!result || !result->ok)
 		return command_failed(line, EXIT_METHOD, what, said);

@@ -85,7 +85,8 @@ static int read_sites(const struct cmdline *line, struct order *order)
 		for (size_t k = 0; k < i; k++)
 			if (strieq(order->sites.v[i], order->sites.v[k]) &&
 			    !streq(order->sites.v[i], order->sites.v[k]))
-				command_note(line, SITES_DIFFER_IN_CASE, order->sites.v[k], order->sites.v[i]);
+				command_note(line, SITES_DIFFER_IN_CASE, order->sites.v[k],
+					     order->sites.v[i]);
 	FOR_ALL(site, order->sites)
 		if (infrastructure_check_name("site", site, &err) < 0)
 			return command_usage(line, "%s", err.text);

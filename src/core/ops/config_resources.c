@@ -24,7 +24,8 @@ int check_graph(struct rgm *rgm, struct op *op, const char *rg, bool complete)
 	return op->whole ? 0 : op_graph_result(op, graph_check(rgm, rg, op->data, complete, &err), &err);
 }
 
-/* Our types read these at each start, and their Update restarts the monitor.  Sun's commands keep Sun's rules. */
+/* Our types read these at each start, and their Update restarts the monitor.  Sun's commands keep Sun's
+ * rules. */
 static bool may_change_while_running(const struct op *op, const struct rt_param *p, const struct rgm_rs *rs)
 {
 	return op->args.running && rs && text_after(rs->rt->basedir, PREFIX_LIB "/rgm/types/") &&

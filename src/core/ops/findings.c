@@ -174,6 +174,7 @@ void findings_of_files(json_t *found, const struct rgm_rs *rs, const struct resu
 	FOR_EACH_NODE(id, nodes)
 		seen[id] = observations(results->output[id]);
 	FOR_EACH_NODE(id, nodes) {
+		assert(seen[model]);
 		FOR_ALL(own, *seen[id])
 			compare_digests(found, rs, id, model, own->subject, seen);
 		FOR_ALL(right, *seen[model])

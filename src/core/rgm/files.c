@@ -29,7 +29,10 @@ static void add_known(const struct rgm_rs *rs, struct strlist *ret)
 		strlist_split(ret, prop(rs, "Confdir_list"), ",");
 	for (int drop_ins = 0; unit && drop_ins <= 1; drop_ins++)
 		strlist_take(ret, xasprintf("/etc/systemd/system/%s%s%s", unit,
-					    text_has_word(".service .socket .target .mount .timer .path", " ", strrchr(unit, '.') ?: "?") ? "" : ".service",
+					    text_has_word(".service .socket .target .mount .timer .path", " ",
+							  strrchr(unit, '.') ?: "?")
+						    ? ""
+						    : ".service",
 					    drop_ins ? ".d" : ""));
 }
 
@@ -102,9 +105,8 @@ static bool is_below(const char *path, const char *directory)
 
 int compared_files_check(const char *paths, struct err *err)
 {
-	static const char *const own[] = { "/boot",	    "/dev",  "/etc/cluster", "/etc/corosync",
-					   "/etc/hostname", "/proc", "/run",	     "/sys",
-					   "/var/cluster" };
+	static const char *const own[] = { "/boot", "/dev", "/etc/cluster", "/etc/corosync", "/etc/hostname",
+					   "/proc", "/run", "/sys",	    "/var/cluster" };
 	_cleanup_(strlist_done) struct strlist list = { 0 };
 
 	strlist_split(&list, paths, ",");

@@ -81,8 +81,9 @@ static int find_owner(struct work *w, struct step *s)
 
 	if ((!user && number_parse(s->wanted->user, 0, INT32_MAX, &uid) < 0) ||
 	    (!group && number_parse(s->wanted->group, 0, INT32_MAX, &gid) < 0))
-		return err_set(w->err, -ENOENT, "%s belongs to %s:%s; create that user and group on this node",
-			       s->path, s->wanted->user, s->wanted->group);
+		return err_set(w->err, -ENOENT,
+			       "%s belongs to %s:%s; create that user and group on this node", s->path,
+			       s->wanted->user, s->wanted->group);
 	s->uid = (uid_t)uid;
 	s->gid = (gid_t)gid;
 	return 0;
@@ -146,7 +147,8 @@ static int keep_versions(struct work *w, const char *group, char **ret_kept)
 
 static bool set_attributes(int fd, const struct step *s)
 {
-	const struct timespec mtime = { s->wanted->mtime / 1000, MAX(s->wanted->mtime % 1000, INT64_C(0)) * NS_PER_MS };
+	const struct timespec mtime = { s->wanted->mtime / 1000,
+					MAX(s->wanted->mtime % 1000, INT64_C(0)) * NS_PER_MS };
 
 	return fchown(fd, s->uid, s->gid) == 0 && fchmod(fd, (mode_t)s->wanted->mode & ALLPERMS) == 0 &&
 	       futimens(fd, (struct timespec[]){ mtime, mtime }) == 0 && fsync(fd) == 0;

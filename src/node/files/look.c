@@ -63,9 +63,8 @@ static void tidy(void)
 {
 	_cleanup_shape_ const struct get_table_reply *table = NULL;
 
-	if (access(PATH_FILES, F_OK) == 0 &&
-	    ASK_READ("GetTable", ju_pack("{ss}", "table", SERVICE_TABLE), get_table_reply, &table, NULL) ==
-		    SCHA_ERR_NOERR)
+	if (access(PATH_FILES, F_OK) == 0 && ASK_READ("GetTable", ju_pack("{ss}", "table", SERVICE_TABLE),
+						      get_table_reply, &table, NULL) == SCHA_ERR_NOERR)
 		store_tidy(table->data);
 }
 

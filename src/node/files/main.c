@@ -47,8 +47,8 @@ static int pack(const char *group, const char *how, struct err *err)
 		return r;
 	FOR_ALL(root, t.group->files.chosen)
 		if (faccessat(AT_FDCWD, root, F_OK, AT_SYMLINK_NOFOLLOW) < 0)
-			return err_set(err, -ENOENT, "this node has no %s; run the command on the node that has it",
-				       root);
+			return err_set(err, -ENOENT,
+				       "this node has no %s; run the command on the node that has it", root);
 	if (!t.roots.n)
 		return err_set(err, -ENOENT,
 			       "the cluster knows no files of it on this node; name them with cluster "
@@ -99,8 +99,10 @@ static int plan(const char *group, const char *id, struct err *err)
 	for (int edits = 1; edits >= 0; edits--)
 		FOR_ALL(path, paths)
 			if (needs_force(&c, path) == edits && (bytes += strlen(path) + 80) < LISTED_BYTES)
-				ju_push(list, file_change_json(&(struct file_change){
-						      .path = path, .change = change_text(&c, path), .is_edit = edits }));
+				ju_push(list, file_change_json(
+						      &(struct file_change){ .path = path,
+									     .change = change_text(&c, path),
+									     .is_edit = edits }));
 	print(ju_pack("{sO,sI}", "changes", list, "unlisted", (json_int_t)(paths.n - json_array_size(list))));
 	return 0;
 }
@@ -132,10 +134,11 @@ static int install(const char *group, const char *id, struct err *err)
 	r = r ?: bundle_keep(group, id, c.wanted->json, err);
 	FOR_ALL(path, paths)
 		if (r == 0 && is_later_edit(&c, path))
-			r = err_set(err, -ECANCELED,
-				    "%s was edited on this node, so it keeps all its files; run cluster service "
-				    "sync --force on the node with the right ones",
-				    path);
+			r = err_set(
+				err, -ECANCELED,
+				"%s was edited on this node, so it keeps all its files; run cluster service "
+				"sync --force on the node with the right ones",
+				path);
 	r = r ?: install_paths(group, &c, &paths, &kept, err) ?: store_set_installed(group, id, err);
 	if (r == 0 && paths.n)
 		(void)printf("%zu changed as on %s%s%s", paths.n, c.wanted->node,
@@ -149,8 +152,11 @@ static int obey(const char *group, const char *text, struct err *err)
 		const char *word;
 		int (*run)(const char *group, const char *argument, struct err *err);
 		bool takes_id;
-	} orders[] = { { "digest", digest }, { "pack", pack },	       { "drop", drop, true },
-		       { "plan", plan, true }, { "install", install, true } };
+	} orders[] = { { "digest", digest },
+		       { "pack", pack },
+		       { "drop", drop, true },
+		       { "plan", plan, true },
+		       { "install", install, true } };
 
 	for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
 		const char *rest = text_after(text, orders[i].word);

@@ -174,6 +174,8 @@ static void test_group_facts(void **state)
 		{ "Site",                          PROP_STRING,      "",          TUNE_ANYTIME     },
 		{ "Max_patience",                  PROP_INT,         "60000",     TUNE_ANYTIME     },
 		{ "Drain_timeout",                 PROP_INT,         "0",         TUNE_ANYTIME     },
+		{ "Compared_files",                PROP_STRINGARRAY, "",          TUNE_ANYTIME     },
+		{ "Excluded_files",                PROP_STRINGARRAY, "",          TUNE_ANYTIME     },
 	};
 
 	assert_int_equal(group_prop_count(), ARRAY_SIZE(rows));

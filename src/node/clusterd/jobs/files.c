@@ -116,11 +116,11 @@ static struct errand *start(struct files *f, char **argv)
 					       .stdio_count = ARRAY_SIZE(stdio) };
 
 	*c = (struct errand){ .next = f->errands,
-			     .files = f,
-			     .process.data = c,
-			     .output.data = c,
-			     .handles = 2,
-			     .began_ms = uv_now(f->node->loop) };
+			      .files = f,
+			      .process.data = c,
+			      .output.data = c,
+			      .handles = 2,
+			      .began_ms = uv_now(f->node->loop) };
 	f->errands = c;
 	(void)uv_pipe_init(f->node->loop, &c->output, 0); /* cannot fail */
 	if (launch(f->node->loop, &c->process, &options) < 0)
@@ -145,7 +145,8 @@ static const struct errand *errand_of(const struct files *f, const char *group)
 static void install(struct files *f, const char *group, const char *bundle)
 {
 	_cleanup_free_ char *order = xasprintf("install %s", bundle);
-	struct errand *c = start(f, (char *[]){ (char *)PREFIX_SC "/service_files", (char *)group, order, NULL });
+	struct errand *c =
+		start(f, (char *[]){ (char *)PREFIX_SC "/service_files", (char *)group, order, NULL });
 
 	c->group = xstrdup(group);
 	c->bundle = xstrdup(bundle);

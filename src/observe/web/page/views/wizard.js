@@ -6,13 +6,36 @@ import { field } from '../parts/field.js';
 import { onSubmit } from '../parts/widgets.js';
 
 const BY_COMMAND = 'A command';
+const BY_CONTAINER = 'A container';
 const BY_TYPE = 'A resource type';
 const FAILOVER = 'On one node at a time';
 const SCALABLE = 'On all its nodes at once';
 const SERVER_TYPES = ['PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql', 'PARHELION.samba', 'SUNW.apache', 'SUNW.dns', 'SUNW.nfs'];
-const EMPTY = { name: '', starter: BY_COMMAND, command: '', type: '', properties: '', address: '', port: '', health: '', mode: FAILOVER, nodes: [] };
+// Text fields that become the option of the same name. The last element says which way of starting takes it.
+const DETAILS = [
+  ['user', 'User', 'None: root.', [BY_COMMAND]],
+  ['dir', 'Working directory', '', [BY_COMMAND]],
+  ['env-file', 'Environment file', 'On each node, with lines NAME=VALUE.', [BY_COMMAND]],
+  ['reload', 'Reload', 'A signal such as HUP, or a command.', [BY_COMMAND]],
+  ['probe', 'Probe', 'A URL or a command that shows that it works.'],
+  ['files', 'Files', 'Further paths that must be the same on all nodes, with commas.'],
+  ['exclude', 'Excluded files', 'Those that are meant to differ.'],
+  ['data', 'Data directory', 'Files that must move with it.'],
+  ['disk', 'Disk for the data', 'An empty shared disk, such as d1.'],
+  ['with', 'Join the service', 'It shares the group and the address of that one.'],
+];
+const EMPTY = {
+  name: '', starter: BY_COMMAND, command: '', container: '', type: '', properties: '', address: '', port: '', health: '', mode: FAILOVER, nodes: [],
+  ...Object.fromEntries(DETAILS.map(([name]) => [name, ''])),
+};
+const STARTERS = {
+  [BY_COMMAND]: { option: '--run', name: 'command', label: 'Command', help: 'With its full path. It must exist on all nodes.' },
+  [BY_CONTAINER]: { option: '--container', name: 'container', label: 'Container', help: 'podman run ... IMAGE. All nodes must have the image.' },
+  [BY_TYPE]: { option: '--type', name: 'type', label: 'Resource type', suggestions: SERVER_TYPES, help: 'It is registered if necessary.' },
+};
 
 const form = { ...EMPTY };
+const details = () => DETAILS.filter(([, , , starters]) => !starters || starters.includes(form.starter));
 
 function command() {
   const option = (name, value) => (value.trim() ? [name, value.trim()] : []);
@@ -21,7 +44,8 @@ function command() {
     ...option('--address', form.address),
     ...option('--port', form.port),
     ...option('--health-port', form.health),
-    ...(form.starter === BY_TYPE ? option('--type', form.type) : option('--run', form.command)),
+    ...option(STARTERS[form.starter].option, form[STARTERS[form.starter].name]),
+    ...details().flatMap(([name]) => option(`--${name}`, form[name])),
     ...form.properties.split('\n').flatMap((line) => option('-p', line)),
     ...option('-n', form.nodes.join(',')),
     ...(form.mode === SCALABLE ? ['--scalable'] : []),
@@ -30,9 +54,10 @@ function command() {
 
 function submit() {
   const name = form.name.trim();
+  const group = `${form.with.trim() || name}-rg`;
   const onDone = () => {
     update(form, EMPTY);
-    location.hash = link('groups', `${name}-rg`);
+    location.hash = link('groups', group);
   };
   propose({ title: `Add the service ${name}`, argv: command(), onDone });
 }
@@ -53,10 +78,8 @@ export default function wizard({ status }) {
         <fieldset class="fields">
           <legend>1. What runs?</legend>
           ${field(form, { name: 'name', label: 'Name', required: true, help: 'Letters, digits, "-" and "_". The group is called NAME-rg.' })}
-          ${field(form, { name: 'starter', label: 'Started by', choices: [BY_COMMAND, BY_TYPE], help: 'A resource type also checks its server.' })}
-          ${field(form, form.starter === BY_TYPE
-            ? { name: 'type', label: 'Resource type', required: true, suggestions: SERVER_TYPES, help: 'It is registered if necessary.' }
-            : { name: 'command', label: 'Command', required: true, help: 'With its full path. It must exist on all nodes.' })}
+          ${field(form, { name: 'starter', label: 'Started by', choices: Object.keys(STARTERS), help: 'A resource type also checks its server.' })}
+          ${field(form, { ...STARTERS[form.starter], required: true })}
           ${field(form, { name: 'properties', label: 'Properties', lines: 2, help: 'One NAME=VALUE on each line.' })}
         </fieldset>
         <fieldset class="fields">
@@ -73,6 +96,10 @@ export default function wizard({ status }) {
             <small>Choose them in order of preference. None: all nodes.</small>
           </div>
           ${field(form, { name: 'mode', label: 'It runs', choices: [FAILOVER, SCALABLE], help: 'Several nodes share the clients.' })}
+        </fieldset>
+        <fieldset class="fields">
+          <legend>4. What else does it need?</legend>
+          ${details().map(([name, label, help]) => field(form, { name, label, help }))}
         </fieldset>
       </div>
       <div class="stack result">

@@ -1,0 +1,92 @@
+/* cluster service move, and cluster service restart. */
+#include "cmd/common/client.h"
+#include "cmd/groups/service.h"
+#include "cmd/groups/steps.h"
+
+static bool is_unfit(const struct group_status *group, const char *node)
+{
+	FOR_ALL(finding, group->findings)
+		if (finding->unfit && streq(finding->node, node))
+			return true;
+	return false;
+}
+
+/* NULL: there is none. */
+static const char *next_node(const struct objects *objects, const struct group_status *group)
+{
+	FOR_ALL(on, group->nodes) {
+		const struct node_status *node = FIND(objects->status->nodes, name, on->node);
+
+		if (node && node->member && !*node->standby && streq(on->state, "OFFLINE") &&
+		    !is_unfit(group, on->node))
+			return on->node;
+	}
+	return NULL;
+}
+
+static int move(const struct cmdline *line, const char *what, const struct objects *objects,
+		const struct resource_config *service)
+{
+	const char *node =
+		cmdline_get(line, 'n') ?: next_node(objects, group_status(objects, service->group));
+	struct strlist words = { 0 };
+	int code;
+
+	if (streq(group_prop(group_config(objects, service->group), "RG_mode"), "Scalable"))
+		return command_failed(line, EXIT_STATE, what,
+				      "it runs on all its nodes; change them with cluster service set -n");
+	if (!node)
+		return command_failed(line, EXIT_STATE, what,
+				      "no other node can take it now; see cluster service status");
+	step_words(&words, cmdline_has(line, OPT_UNFIT) ? "clresourcegroup switch --force -n"
+							: "clresourcegroup switch -n");
+	strlist_add(&words, node);
+	strlist_add(&words, service->group);
+	code = step_run(line, &words);
+	return code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+/* Other services in its group go on. */
+int step_restart(const struct cmdline *line, const struct objects *objects,
+		 const struct resource_config *service)
+{
+	if (!service_companion(objects, service))
+		return step_on(line, "clresourcegroup restart", service->group);
+	return step_on(line, "clresource disable", service->name)
+		       ?: step_on(line, "clresource enable", service->name);
+}
+
+static int restart(const struct cmdline *line, const char *what, const struct objects *objects,
+		   const struct resource_config *service)
+{
+	_cleanup_(strlist_done) struct strlist masters = { 0 };
+	_cleanup_free_ char *why =
+		xasprintf("it runs on no node; start it: clresourcegroup online -e %s", service->group);
+	int code;
+
+	group_masters(objects, service->group, &masters);
+	if (!masters.n || !service->enabled)
+		return command_failed(line, EXIT_STATE, what, why);
+	code = step_restart(line, objects, service);
+	return code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+static int on_service(const struct cmdline *line, const char *verb, typeof(move) *run)
+{
+	_cleanup_free_ char *what = xasprintf("%s service %s", verb, line->operands.v[0]);
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	const struct resource_config *service;
+
+	return objects_read(line, &objects) ?: client_need_current(line, what, objects.status)
+	       ?: service_find(line, what, &objects, line->operands.v[0], &service) ?: run(line, what, &objects, service);
+}
+
+int cluster_service_move(const struct cmdline *line)
+{
+	return on_service(line, "move", move);
+}
+
+int cluster_service_restart(const struct cmdline *line)
+{
+	return on_service(line, "restart", restart);
+}

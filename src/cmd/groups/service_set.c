@@ -1,0 +1,338 @@
+/* cluster service set.  Like "add", it runs the commands that an administrator would use, and prints them. */
+#include <stdio.h>
+
+#include "cmd/common/client.h"
+#include "cmd/groups/client_steps.h"
+#include "cmd/groups/service.h"
+#include "cmd/groups/steps.h"
+#include "core/rgm/rt.h"
+
+#define READ_AT_START "Start_command User Working_directory Environment_file"
+
+struct change {
+	const struct objects *objects;
+	const struct resource_config *service, *address;
+	struct strlist properties; /* "-p", "NAME=VALUE", ...: those that differ */
+	struct service_data data;
+	bool adds_address, moves_address, needs_running, needs_restart, needs_disabling;
+};
+
+static void change_done(struct change *c)
+{
+	strlist_done(&c->properties);
+	service_data_done(&c->data);
+}
+
+static void wanted_properties(const struct cmdline *line, const struct change *c, struct strlist *ret)
+{
+	bool is_generic = type_fits(c->service->type, "SUNW.gds");
+
+	if (cmdline_has(line, OPT_PORT)) {
+		_cleanup_free_ char *ports = service_port_list(line, c->address->json || c->adds_address);
+
+		step_property(ret, "Port_list", ports);
+		if (is_generic)
+			step_property(ret, "Network_aware", *ports ? "TRUE" : "FALSE");
+	}
+	if (cmdline_has(line, OPT_RUN) &&
+	    text_after(resource_prop(c->service, "Validate_command")->value, "/usr/bin/env podman image ")) {
+		step_property(ret, "Stop_command", "");
+		step_property(ret, "Validate_command", "");
+	}
+	if (c->adds_address) {
+		strlist_add(ret, "-p");
+		strlist_take(ret, xasprintf("Resource_dependencies+=%s-ip", c->service->name));
+	}
+	service_program_words(line, NULL, ret);
+	FOR_ALL(given, line->values['p']) {
+		strlist_add(ret, "-p");
+		strlist_add(ret, given);
+	}
+}
+
+/* A new probe leaves the times of the old one as they are. */
+static bool is_unasked(const struct cmdline *line, const struct change *c, const char *name, const char *word)
+{
+	return text_has_word("Thorough_probe_interval Probe_timeout", " ", name) &&
+	       *resource_prop(c->service, "Probe_command")->value && !strlist_has(&line->values['p'], word);
+}
+
+static void plan(const struct cmdline *line, struct change *c)
+{
+	_cleanup_(strlist_done) struct strlist wanted = { 0 };
+
+	c->adds_address = cmdline_has(line, OPT_ADDRESS) && !c->address->json;
+	c->needs_disabling = cmdline_has(line, OPT_DATA);
+	wanted_properties(line, c, &wanted);
+	for (size_t i = 1; i < wanted.n; i += 2) {
+		const char *word = wanted.v[i];
+		_cleanup_free_ char *name = xstrndup(word, strcspn(word, "+-={"));
+		const struct property *now = resource_prop(c->service, name);
+		const char *value = text_after(word + strlen(name), "=");
+
+		if ((now->json && value && streq(value, now->value)) || is_unasked(line, c, name, word))
+			continue;
+		strlist_add(&c->properties, "-p");
+		strlist_add(&c->properties, word);
+		c->needs_restart |= text_has_word(READ_AT_START, " ", now->name);
+		if (text_has_word(PROPS_OF_RUNNING_SERVICES, " ", now->name) &&
+		    !streq(now->tunable, "ANYTIME"))
+			c->needs_running = true;
+		else
+			c->needs_disabling |= streq(now->tunable, "WHEN_DISABLED");
+	}
+	c->moves_address =
+		cmdline_has(line, OPT_ADDRESS) && !c->adds_address &&
+		!streq(cmdline_get(line, OPT_ADDRESS), resource_prop(c->address, "HostnameList")->value);
+}
+
+static int set_group(const struct cmdline *line, const struct change *c)
+{
+	const char *nodes = cmdline_get(line, 'n') ?: c->data.nodes;
+	struct strlist words = { 0 };
+
+	if (!cmdline_has(line, OPT_FILES) && !cmdline_has(line, OPT_EXCLUDE) && !nodes)
+		return 0;
+	step_words(&words, "clresourcegroup set");
+	if (nodes)
+		step_property(&words, "Nodelist", nodes);
+	service_files_words(line, false, &words);
+	strlist_add(&words, c->service->group);
+	return step_run(line, &words);
+}
+
+/* A node that the service leaves keeps its health check, which says that the service is not there. */
+static int widen_health_checks(const struct cmdline *line, const struct group_config *group,
+			       const char *given)
+{
+	_cleanup_(strlist_done) struct strlist nodes = { 0 }, wanted = { 0 };
+	_cleanup_free_ char *list = NULL, *count = NULL;
+	struct strlist words = { 0 };
+	size_t before;
+
+	strlist_split_list(&nodes, group_prop(group, "Nodelist"));
+	strlist_split_list(&wanted, given);
+	before = nodes.n;
+	FOR_ALL(node, wanted)
+		if (!strlist_has(&nodes, node))
+			strlist_add(&nodes, node);
+	if (!before || nodes.n == before)
+		return 0;
+	list = strlist_join(&nodes, ",");
+	count = xasprintf("%zu", nodes.n);
+	step_words(&words, "clresourcegroup set");
+	step_property(&words, "Nodelist", list);
+	step_property(&words, "Maximum_primaries", count);
+	step_property(&words, "Desired_primaries", count);
+	strlist_add(&words, group->name);
+	return step_run(line, &words);
+}
+
+/* They have a group of their own, on the nodes of the service. */
+static int set_health_checks(const struct cmdline *line, const struct change *c)
+{
+	_cleanup_free_ char *group = xasprintf("%s-health-rg", c->service->name);
+	const char *given = cmdline_get(line, 'n') ?: c->data.nodes;
+	const char *nodes = given ?: group_prop(group_config(c->objects, c->service->group), "Nodelist");
+	struct strlist words = { 0 };
+	int code;
+
+	if (group_config(c->objects, group)->json)
+		return given ? widen_health_checks(line, group_config(c->objects, group), given) : 0;
+	if (!cmdline_has(line, OPT_HEALTH_PORT))
+		return 0;
+	step_words(&words, "clresourcegroup create -S");
+	if (*nodes)
+		step_property(&words, "Nodelist", nodes);
+	strlist_add(&words, group);
+	code = step_run(line, &words) ?: step_health_check(line, c->objects, c->service->name, group);
+	if (!code)
+		step_online(line, group);
+	return code;
+}
+
+static int set_address(const struct cmdline *line, const struct change *c)
+{
+	struct strlist words = { 0 };
+
+	if (c->adds_address)
+		return step_address(line, c->objects, c->service->name, c->service->group);
+	if (!c->moves_address)
+		return 0;
+	step_words(&words, "clresource set");
+	step_property(&words, "HostnameList", cmdline_get(line, OPT_ADDRESS));
+	strlist_add(&words, c->address->name);
+	return step_run(line, &words);
+}
+
+static int set_resource(const struct cmdline *line, const struct change *c)
+{
+	struct strlist words = { 0 };
+
+	if (!c->properties.n)
+		return 0;
+	step_words(&words, c->needs_running ? "clresource set --running" : "clresource set");
+	FOR_ALL(word, c->properties)
+		strlist_add(&words, word);
+	strlist_add(&words, c->service->name);
+	return step_run(line, &words);
+}
+
+/* One change, which is made as a whole or not at all. */
+static int set_all(const struct cmdline *line, const struct change *c)
+{
+	int code;
+
+	steps_begin(line);
+	code = (c->data.directory ? 0 : set_group(line, c)) ?: set_address(line, c) ?: set_resource(line, c) ?: set_health_checks(line, c);
+	/* A dry run has disabled nothing, so the cluster would refuse the change. */
+	if (!line->batch->steps.n ||
+	    (cmdline_has(line, OPT_SHOW_ONLY) && (c->needs_disabling || c->moves_address))) {
+		batch_done(line->batch);
+		line->batch->is_open = false;
+		return code ? EXIT_NUMBER + code : EXIT_OK;
+	}
+	return steps_end(line, code);
+}
+
+/* names: none runs nothing. */
+static int step_on_all(const struct cmdline *line, const char *command, const struct strlist *names)
+{
+	struct strlist words = { 0 };
+	int code;
+
+	if (!names->n)
+		return EXIT_OK;
+	step_words(&words, command);
+	FOR_ALL(name, *names)
+		strlist_add(&words, name);
+	code = step_run(line, &words);
+	return code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+/* Step by step, because Validate of the service needs the storage online. */
+static int add_data(const struct cmdline *line, struct change *c)
+{
+	_cleanup_free_ char *storage = xasprintf("%s-fs", c->service->name);
+	_cleanup_free_ char *depend =
+		xasprintf("clresource set -p Resource_dependencies_offline_restart+=%s", storage);
+	int r = service_data_plan(line, c->objects, &c->data), code;
+
+	if (r != EXIT_OK || !c->data.directory)
+		return r;
+	code = c->data.disks ? step_device_group(line, &c->data) : 0;
+	code = code ?: set_group(line, c) ?: step_storage(line, c->objects, &c->data, c->service->group, storage);
+	code = code ?: step_on(line, depend, c->service->name);
+	return code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+/* The resources are enabled again, also if the change is refused. */
+static int set_while_disabled(const struct cmdline *line, struct change *c)
+{
+	_cleanup_list_ struct resource_config_list all = objects_resources(c->objects);
+	_cleanup_(strlist_done) struct strlist related = { 0 }, enabled = { 0 };
+	int r, again;
+
+	strlist_add(&related, c->moves_address ? c->address->name : c->service->name);
+	resources_add_related(&all, true, &related);
+	FOR_ALL(name, related)
+		if (resource_config(c->objects, name)->enabled)
+			strlist_add(&enabled, name);
+	r = step_on_all(line, "clresource disable", &enabled) ?: add_data(line, c) ?: set_all(line, c);
+	again = step_on_all(line, "clresource enable", &enabled);
+	return r ?: again;
+}
+
+static int set_while_running(const struct cmdline *line, const struct change *c)
+{
+	_cleanup_(strlist_done) struct strlist masters = { 0 };
+	int code = set_all(line, c);
+
+	group_masters(c->objects, c->service->group, &masters);
+	if (code || !c->needs_restart || !masters.n || !c->service->enabled)
+		return code;
+	code = step_restart(line, c->objects, c->service);
+	if (code)
+		command_note(line,
+			     "The change is made, but the restart has failed; see cluster service log %s",
+			     c->service->name);
+	return code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+static bool has_part(const struct change *c, const char *suffix)
+{
+	_cleanup_free_ char *name = xasprintf("%s-%s", c->service->name, suffix);
+
+	return resource_config(c->objects, name)->json;
+}
+
+/* What "set" cannot do; NULL: nothing. */
+static const char *obstacle(const struct cmdline *line, const struct change *c)
+{
+	const struct group_config *group = group_config(c->objects, c->service->group);
+	bool is_plain = !service_has_joined(c->service) && !streq(group_prop(group, "RG_mode"), "Scalable");
+	bool adds_address = cmdline_has(line, OPT_ADDRESS) && !c->address->json;
+	_cleanup_(strlist_done) struct strlist masters = { 0 };
+
+	group_masters(c->objects, group->name, &masters);
+	if (cmdline_has(line, OPT_ADDRESS) && !*cmdline_get(line, OPT_ADDRESS))
+		return "an address cannot be taken away; remove the service and add it again";
+	if ((adds_address || cmdline_has(line, OPT_DATA)) && !is_plain)
+		return "a scalable or joined service gets no new address or data; remove it and add it again";
+	if (adds_address && !cmdline_has(line, OPT_PORT))
+		return "a new address needs --port";
+	if (cmdline_has(line, OPT_ROUTED) && !adds_address)
+		return "--routed is only for a new address; remove the service and add it again";
+	if (cmdline_has(line, OPT_HEALTH_PORT) && has_part(c, "health"))
+		return "it has a health port; first delete its group NAME-health-rg with clrg delete -F";
+	if (cmdline_has(line, OPT_DATA) && has_part(c, "fs"))
+		return "it has a data directory, and can have only one";
+	if (cmdline_has(line, OPT_DISK) && !cmdline_has(line, OPT_DATA))
+		return "--disk needs --data";
+	if (cmdline_has(line, OPT_DISK) && masters.n && !strlist_has(&masters, c->objects->status->self))
+		return "its files are on the node where it runs; run the command there";
+	return NULL;
+}
+
+static int check(const struct cmdline *line, const char *what, const struct change *c)
+{
+	static const char generic[] = { OPT_RUN, OPT_CONTAINER, OPT_USER, OPT_DIR, OPT_ENV_FILE, OPT_RELOAD };
+	const char *why;
+
+	for (size_t i = 0; i < ARRAY_SIZE(generic); i++)
+		if (cmdline_has(line, generic[i]) && !type_fits(c->service->type, "SUNW.gds"))
+			return command_usage(
+				line, "%s has the type %s, which takes no --%s; set its properties with -p",
+				c->service->name, c->service->type,
+				option_find(line->command, generic[i])->name);
+	why = obstacle(line, c);
+	if (why)
+		return command_failed(line, EXIT_STATE, what, why);
+	return client_options_check(line) ?: client_need_level(line, what, c->objects->status, 4)
+	       ?: service_program_check(line, c->objects, c->service->type) ?: service_container_check(line);
+}
+
+int cluster_service_set(const struct cmdline *line)
+{
+	_cleanup_free_ char *what = xasprintf("change service %s", line->operands.v[0]);
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_(change_done) struct change c = { .objects = &objects };
+	int r = objects_read(line, &objects) ?: client_need_current(line, what, objects.status)
+		?: service_find(line, what, &objects, line->operands.v[0], &c.service);
+
+	if (r != EXIT_OK)
+		return r;
+	c.address = service_address(&objects, c.service);
+	r = check(line, what, &c);
+	if (r != EXIT_OK)
+		return r;
+	plan(line, &c);
+	if (!c.properties.n && !c.moves_address && !c.needs_disabling &&
+	    !cmdline_has(line, OPT_HEALTH_PORT) && !cmdline_has(line, OPT_FILES) &&
+	    !cmdline_has(line, OPT_EXCLUDE) && !cmdline_has(line, 'n')) {
+		(void)puts("It has these settings already.");
+		return EXIT_OK;
+	}
+	return c.needs_disabling || c.moves_address ? set_while_disabled(line, &c)
+						    : set_while_running(line, &c);
+}

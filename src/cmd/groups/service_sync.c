@@ -1,0 +1,223 @@
+/* cluster service sync.  src/node/files/README.md has its steps. */
+#include <stdio.h>
+
+#include "base/json.h"
+#include "base/plain.h"
+#include "cmd/cluster/cluster.h"
+#include "cmd/groups/resource_tool.h"
+#include "cmd/groups/service.h"
+#include "cmd/groups/steps.h"
+#include "core/ops/service_state.h"
+#include "observe/events/status.h"
+
+#define OPT_FORCE 'F'
+
+void service_files_words(const struct cmdline *line, bool adding, struct strlist *words)
+{
+	static const struct {
+		char option;
+		const char *property;
+	} lists[] = { { OPT_FILES, "Compared_files" }, { OPT_EXCLUDE, "Excluded_files" } };
+
+	for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
+		_cleanup_free_ char *paths = strlist_join(&line->values[(int)lists[i].option], ",");
+
+		if (!cmdline_has(line, lists[i].option))
+			continue;
+		strlist_add(words, "-p");
+		strlist_take(words, xasprintf("%s%s=%s", lists[i].property, adding ? "+" : "", paths));
+	}
+}
+
+/* "": there was none.  The table does not exist before the first sync or job.  Caller frees. */
+static char *last_bundle(const struct cmdline *line, const char *group)
+{
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
+	struct cmdline quiet = *line;
+
+	quiet.quiet = true;
+	if (CLIENT_READ(&quiet, "read the last sync", "GetTable", ju_pack("{ss}", "table", SERVICE_TABLE),
+			get_table_reply, &table) != EXIT_OK)
+		return xstrdup("");
+	return xstrdup(synced_bundle(table->data, group));
+}
+
+int service_forget_sync(const struct cmdline *line, const struct objects *objects, const char *group)
+{
+	_cleanup_free_ char *last =
+		objects->status->level >= SERVICE_STATE_LEVEL ? last_bundle(line, group) : NULL;
+
+	if (!last || !*last || cmdline_has(line, OPT_SHOW_ONLY))
+		return EXIT_OK;
+	return request_run(line, ju_pack("{ss}", "op", "service_forget"),
+			   "forget the files of the earlier group %s", group);
+}
+
+struct sync {
+	const struct cmdline *line;
+	const char *what;
+	const struct resource_config *service;
+	struct strlist self, others, absent; /* its nodes */
+	char *id;
+	size_t changes, edits;
+};
+
+static void sync_done(struct sync *s)
+{
+	strlist_done(&s->self);
+	strlist_done(&s->others);
+	strlist_done(&s->absent);
+	free(s->id);
+}
+
+/* Gives the order to the nodes, and the output of each to take(), which may be NULL. */
+static int order(struct sync *s, const struct strlist *nodes, const char *verb, const char *argument,
+		 void (*take)(struct sync *s, const char *node, const char *output))
+{
+	_cleanup_free_ char *text = xasprintf("%s %s", verb, argument);
+	_cleanup_shape_ const struct request_reply *reply = NULL;
+	int r;
+
+	if (!nodes->n)
+		return EXIT_OK;
+	r = resource_tool_run(s->line, &(struct tool_call){ s->service->name, "files", text, nodes, s->what },
+			      &reply);
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(node, *nodes) {
+		const struct tool_result *result = FIND(reply->tool_output, node, node);
+		_cleanup_free_ char *what = xasprintf("%s on %s", s->what, node);
+		_cleanup_free_ char *said = tool_result_text(result);
+
+		if (!result || !result->ok)
+			r = command_failed(s->line, EXIT_METHOD, what, said);
+		else if (take)
+			take(s, node, result->output);
+	}
+	return r;
+}
+
+static void take_id(struct sync *s, const char *node, const char *output)
+{
+	s->id = xstrndup(output, strcspn(output, "\n"));
+}
+
+static void take_plan(struct sync *s, const char *node, const char *output)
+{
+	_cleanup_json_ json_t *json = json_loads(output, 0, NULL);
+	_cleanup_shape_ const struct file_changes *plan = file_changes_read(json);
+
+	FOR_ALL(change, plan->changes) {
+		_cleanup_free_ char *path = plain_text(change->path);
+
+		(void)printf("%s: %s %s%s\n", node, path, change->change,
+			     change->is_edit ? " (it was edited there)" : "");
+		s->edits += change->is_edit;
+	}
+	if (plan->unlisted)
+		(void)printf("%s: and %lld more\n", node, (long long)plan->unlisted);
+	s->changes += plan->changes.n;
+}
+
+static void take_result(struct sync *s, const char *node, const char *output)
+{
+	_cleanup_free_ char *said = plain_text(output);
+
+	if (*said)
+		(void)printf("%s: %s\n", node, said);
+}
+
+static int find_nodes(struct sync *s, const struct objects *objects)
+{
+	FOR_ALL(on, group_status(objects, s->service->group)->nodes) {
+		const struct node_status *node = FIND(objects->status->nodes, name, on->node);
+
+		if (node)
+			strlist_add(streq(on->node, objects->status->self) ? &s->self
+				    : node->member			   ? &s->others
+									   : &s->absent,
+				    on->node);
+	}
+	return s->self.n ? EXIT_OK
+			 : command_failed(s->line, EXIT_STATE, s->what,
+					  "this is not one of its nodes; run the command on the node that "
+					  "has the right files");
+}
+
+static int show_difference(struct sync *s)
+{
+	int r = order(s, &s->others, "plan", s->id, take_plan);
+
+	if (r == EXIT_OK && !s->changes)
+		(void)puts("The other members have the same files.");
+	(void)fflush(stdout);
+	if (r == EXIT_OK && s->edits && !cmdline_has(s->line, OPT_FORCE))
+		return command_failed(s->line, EXIT_STATE, s->what,
+				      "that would replace files that were edited on another node; run the "
+				      "command there, or add --force");
+	return r;
+}
+
+static int install(struct sync *s, const char *last)
+{
+	const char *group = s->service->group;
+	int r = request_run(
+		s->line,
+		ju_pack("{ss,ss,ss,ss}", "op", "files_synced", "rg", group, "name", s->id, "other", last),
+		"%s", s->what);
+
+	r = r ?: order(s, &s->self, "install", s->id, NULL) ?: order(s, &s->others, "install", s->id, take_result);
+	FOR_ALL(node, s->absent)
+		if (r == EXIT_OK)
+			(void)printf("%s: gets the files when it is back\n", node);
+	return r;
+}
+
+/* Takes the difference out of the status at once. */
+static int check_again(const struct sync *s, const struct objects *objects)
+{
+	if (!group_status(objects, s->service->group)->findings.n)
+		return EXIT_OK;
+	return request_run(s->line, ju_pack("{ss,s[s]}", "op", "cluster_check", "names", s->service->group),
+			   "check %s again", s->service->group);
+}
+
+static bool runs(const struct resource_status *service)
+{
+	FOR_ALL(on, service->nodes)
+		if (resource_runs_on(on))
+			return true;
+	return false;
+}
+
+int cluster_service_sync(const struct cmdline *line)
+{
+	_cleanup_free_ char *what = xasprintf("sync service %s", line->operands.v[0]), *last = NULL;
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_(sync_done) struct sync s = { .line = line, .what = what };
+	int r = objects_read(line, &objects) ?: client_need_current(line, what, objects.status)
+		?: client_need_level(line, what, objects.status, SERVICE_STATE_LEVEL);
+
+	if (r != EXIT_OK)
+		return r;
+	s.service = resource_config(&objects, line->operands.v[0]);
+	if (!s.service->json)
+		return command_failed(line, EXIT_NO_OBJECT, what,
+				      "there is no service of this name; cluster service list shows them");
+	last = last_bundle(line, s.service->group);
+	r = find_nodes(&s, &objects)
+		    ?: order(&s, &s.self, "pack", cmdline_has(line, OPT_FORCE) ? "force" : "", take_id);
+	if (r != EXIT_OK)
+		return r;
+	r = show_difference(&s);
+	if (r != EXIT_OK || cmdline_has(line, OPT_SHOW_ONLY)) {
+		int dropped = order(&s, &s.self, "drop", s.id, NULL);
+
+		return r ?: dropped;
+	}
+	r = install(&s, last) ?: check_again(&s, &objects);
+	return r == EXIT_OK && cmdline_has(line, OPT_RELOAD) &&
+			       runs(resource_status(&objects, s.service->name))
+		       ? cluster_service_reload(line)
+		       : r;
+}

@@ -1,0 +1,143 @@
+"""A service is changed with the noun that made it: list, status, set, restart, move.  Also containers."""
+import json
+import shutil
+
+import pytest
+from service_tools import attempt, each, refused, sh, until
+
+pytestmark = pytest.mark.long
+
+WEB = "python3 -m http.server"
+ADD = f"cluster service add web --address app1 --port 8000 --run '{WEB} 8000' -n node1,node2,node3"
+
+
+@pytest.fixture(scope="module")
+def cluster(make_cluster):
+    return make_cluster(nodes=3)
+
+
+@pytest.fixture(autouse=True)
+def no_service_left(cluster):
+    yield
+    for name in ("more", "web"):
+        attempt(cluster, f"cluster service remove {name}")
+    assert sh(cluster, "clrg list") == ""
+
+
+def service(cluster, name="web"):
+    return json.loads(sh(cluster, f"cluster service status --json {name}"))[0]
+
+
+def process(cluster, port=8000):
+    return sh(cluster, f"pgrep -f '^{WEB} {port}'")
+
+
+def test_list_status_move_restart(cluster):
+    assert "no service yet" in sh(cluster, "cluster service list")
+    sh(cluster, ADD)
+    assert ["web", "online", "node1", "app1", "8000/tcp"] in [
+        line.split() for line in sh(cluster, "cluster service list").splitlines()
+    ]
+    before = process(cluster)
+    sh(cluster, "cluster service restart web")
+    assert process(cluster) != before
+    sh(cluster, "clnode standby node2; cluster service move web; clnode unstandby node2")
+    assert "web: online on node3" in sh(cluster, "cluster service status")
+    sh(cluster, "cluster service move -n node2 web")
+    assert service(cluster)["nodes"] == ["node2"]
+    sh(cluster, "clrg offline web-rg")
+    assert "it runs on no node" in refused(cluster, "cluster service restart web")
+    for verb in ("move", "restart", "status", "set --port 1"):
+        assert "there is no service web-ip" in refused(cluster, f"cluster service {verb} web-ip")
+
+
+def test_set_restarts_only_if_it_must(cluster):
+    sh(cluster, ADD)
+    before = process(cluster)
+    sh(cluster, "cluster service set web --probe 'touch /run/probed' -p Thorough_probe_interval=1")
+    until(cluster, "ls /run", "probed")
+    sh(cluster, "cluster service set web --port 8000,8001/udp --probe '' --reload HUP -n node1,node3")
+    assert "already" in sh(cluster, f"cluster service set web --run '{WEB} 8000'")
+    assert "restart web-rg" in sh(cluster, "cluster service set web --dir /etc --dry-run")
+    assert "has no user nobody-here" in refused(cluster, "cluster service set web --user nobody-here")
+    assert process(cluster) == before
+    now = service(cluster)
+    assert (now["ports"], now["probe"], now["nodelist"]) == ("8000/tcp,8001/udp", "", "node1,node3")
+    sh(cluster, f"cluster service set web --run '{WEB} 8002' --port 8002 --dir /etc")
+    assert "passwd" in sh(cluster, "curl -s http://app1:8002/")
+    sh(cluster, "cluster service set web --address app2 -p Stop_signal=2")
+    assert "passwd" in sh(cluster, "curl -s http://app2:8002/")
+    assert attempt(cluster, "cluster service set web --address no-such-host")[0]
+    assert "passwd" in sh(cluster, "curl -s http://app2:8002/")
+
+
+def test_set_adds_an_address_a_health_port_and_data(cluster):
+    cluster.lab.disk_add("one", "32M", kind="scsi")
+    until(cluster, "cldevice list -v d1 | grep -c node | sed s/3/ready/", "ready")
+    each(cluster, "mkdir -p /srv/site; hostname >/srv/site/index.html")
+    sh(cluster, f"cluster service add web --run '{WEB} 8000' --dir /srv/site --port 8000 -n node1,node2")
+    before = process(cluster)
+    sh(cluster, "cluster service set web --address app1 --port 8000 --health-port 8008")
+    assert sh(cluster, "curl -s http://app1:8000/") == "node1\n" and process(cluster) == before
+    data = "cluster service set web --data /srv/site --disk d1 -n node1,node3"
+    assert "run the command there" in refused(cluster, data, "node2")
+    sh(cluster, f"{data}; cluster service move web")
+    assert sh(cluster, "curl -s http://app1:8000/") == "node1\n" and service(cluster)["nodes"] == ["node3"]
+    until(cluster, "curl -sw '%{http_code}' http://node3:8008/", "200")
+    sh(cluster, "cluster service remove web; cldevicegroup delete web-data")
+
+
+def test_a_service_joins_another(cluster):
+    sh(cluster, ADD)
+    before = process(cluster)
+    add = f"cluster service add more --with web --port 8001 --run '{WEB} 8001'"
+    assert "leave out --address" in refused(cluster, f"{add} --address app2")
+    sh(cluster, f"{add}; cluster service restart more; curl -sf http://app1:8001/")
+    assert process(cluster) == before
+    sh(cluster, "cluster service move more; curl -sf http://app1:8000/ http://app1:8001/")
+    assert service(cluster)["nodes"] == service(cluster, "more")["nodes"] == ["node2"]
+    assert "cluster service remove more" in refused(cluster, "cluster service remove web")
+    sh(cluster, "cluster service remove more; curl -sf http://app1:8000/; ! curl -s http://app1:8001/")
+
+
+def test_the_short_export_brings_a_service_back(cluster):
+    sh(cluster, f"{ADD}; cluster export --short /root/short; cluster export --text /root/long")
+    short, whole = (len(sh(cluster, f"cat /root/{name}").splitlines()) for name in ("short", "long"))
+    assert short * 3 < whole
+    sh(cluster, "cluster apply /root/short; cluster export --text | cmp - /root/long")
+    sh(cluster, "cluster service remove web; clrt unregister SUNW.gds")
+    sh(cluster, r"sed -i '/Nodelist/s/,/, /g; /Start_command/s/= /=\xc2\xa0/' /root/short")
+    sh(cluster, "cluster apply /root/short")
+    cluster.wait_online("web-rg")
+    assert (service(cluster)["run"], service(cluster)["nodelist"]) == (f"{WEB} 8000", "node1,node2,node3")
+
+
+# The lab has no overlay file system, and may not raise limits.
+PODMAN = """
+mkdir -p /etc/containers /root/image/usr; cd /root/image; ln -sf usr/bin usr/lib usr/lib64 .
+printf '[storage]\\ndriver="vfs"\\nrunroot="/run/containers"\\ngraphroot="/var/lib/containers/lab"\\n' \
+    >/etc/containers/storage.conf
+printf '[engine]\\ncgroup_manager="cgroupfs"\\nevents_logger="none"\\n' \
+    >/etc/containers/containers.conf
+tar -c . | podman import -q - localhost/site
+"""
+
+
+def test_a_container(cluster):
+    assert shutil.which("podman"), "install packaging/long-packages"
+    add = "cluster service add web --address app1 --port 8000 -n node1,node2,node3 --container"
+    run = f"--ulimit=host -v /usr:/usr:ro localhost/site {WEB} 8000"
+    each(cluster, PODMAN)
+    assert "leave out -p" in refused(cluster, f"{add} 'podman run -p 80:8000 {run}'")
+    assert "has no image localhost/none" in refused(cluster, f"{add} 'podman run localhost/none' >/dev/null")
+    sh(cluster, f"{add} 'podman run -d --name x {run}'; curl -sf http://app1:8000/")
+    assert "/pmf-" in sh(cluster, f"cat /proc/{process(cluster).strip()}/cgroup")  # so it parks
+    sh(cluster, "cluster service move -n node2 --deadline 30 web; curl -sf http://app1:8000/")
+    assert sh(cluster, "podman ps -aq") == ""
+    sh(cluster, "podman rmi localhost/site", "node3")
+    assert "has no image" in attempt(cluster, "cluster check")[1]
+    assert attempt(cluster, "cluster service move -n node3 web")[0]
+    cluster.boot_again("node2")
+    cluster.wait_online("web-rg", on="node1")
+    cluster.wait_members()
+    sh(cluster, "cluster service move -n node2 web; curl -sf http://app1:8000/")  # its name was still taken
