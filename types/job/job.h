@@ -2,8 +2,8 @@
 #pragma once
 #include "api/lib/method.h"
 
-#define SERVICE_EXEC PARHELION_PREFIX "/lib/sc/service_exec"
-#define GRACE_MS     10000 /* between SIGTERM and SIGKILL for a run that is stopped */
+#define SERVICE_EXEC (PARHELION_PREFIX "/lib/sc/service_exec")
+#define GRACE_MS     5000 /* between SIGTERM and SIGKILL for a run that is stopped */
 
 struct run_end {
 	const char *outcome;

@@ -3,10 +3,11 @@
 #include <stdio.h>
 
 #include "api/dsdl/pmf_client.h"
+#include "base/crontab.h"
 #include "base/program.h"
-#include "job/crontab.h"
 #include "job/job.h"
 
+#define RECORD_MS   2000 /* for the scheduler to record an interruption; else the next one does */
 #define HALF_YEAR_S (183 * 86400L)
 
 static int start(struct method *m, struct err *err)
@@ -20,7 +21,7 @@ static int stop(struct method *m, struct err *err)
 {
 	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc");
 
-	return pmf_stop(tag, SIGTERM, GRACE_MS, NULL) == 0 ? 0 : pmf_stop(tag, SIGKILL, -1, err);
+	return pmf_stop(tag, SIGTERM, GRACE_MS + RECORD_MS, NULL) == 0 ? 0 : pmf_stop(tag, SIGKILL, -1, err);
 }
 
 /* Nodes in different zones would each have their own time for a daily run.  The date is fixed, so that nodes
@@ -41,7 +42,9 @@ static int validate(struct method *m, struct err *err)
 {
 	int r = method_load(m, err);
 	const char *const check[] = { SERVICE_EXEC,
-				      *method_str(m, "Resource_dependencies", "") ? "check-user" : "check",
+				      *method_str(m, "Resource_dependencies_offline_restart", "")
+					      ? "check-user"
+					      : "check",
 				      method_str(m, "User", ""),
 				      method_str(m, "Working_directory", ""),
 				      method_str(m, "Environment_file", ""),

@@ -1,12 +1,15 @@
-#include <errno.h>
+/* Runs the command of a job, and ends all processes that it leaves. */
 #include <signal.h>
 #include <stdio.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
+#include "base/clock.h"
 #include "base/scan.h"
 #include "core/ops/job_record.h"
 #include "job/job.h"
+
+#define LOOK_MS 100
 
 static bool got_term; /* file scope: a signal is for the whole process */
 
@@ -50,13 +53,35 @@ static _Noreturn void become_command(const struct method *m)
 	_exit(127);
 }
 
-/* Also reaps the orphans of the run meanwhile. */
+/* Reaps the processes that have ended.  *pid becomes 0 if it is one of them.  False: none is left. */
+static bool reap(pid_t *pid, int *ret_status)
+{
+	pid_t ended;
+	int status;
+
+	while ((ended = waitpid(-1, &status, WNOHANG)) > 0)
+		if (ended == *pid) {
+			*pid = 0;
+			*ret_status = status;
+		}
+	return ended == 0;
+}
+
+/* Stop sends SIGTERM to all processes of the run.  A shell ends at once then, so its children get the grace
+ * period, too. */
 static int await_end(pid_t pid)
 {
+	const sigset_t both = signals(true);
 	int status = 0;
 
-	for (pid_t ended = 0; ended != pid && (ended >= 0 || errno == EINTR);)
-		ended = wait(&status);
+	while (reap(&pid, &status) && pid && !got_term)
+		got_term = sigwaitinfo(&both, NULL) == SIGTERM;
+	for (int64_t end_ms = monotonic_ms() + GRACE_MS;
+	     is_stopped(0) && reap(&pid, &status) && monotonic_ms() < end_ms;)
+		(void)sigtimedwait(&both, NULL, &(struct timespec){ .tv_nsec = LOOK_MS * NS_PER_MS });
+	do
+		kill_children();
+	while (wait(NULL) > 0);
 	return status;
 }
 
@@ -74,9 +99,6 @@ struct run_end run_command(const struct method *m)
 	if (pid < 0)
 		return (struct run_end){ JOB_FAILED, "the node cannot start a process" };
 	status = await_end(pid);
-	do
-		kill_children();
-	while (wait(NULL) > 0);
 	if (is_stopped(0))
 		return end;
 	end.outcome = status ? JOB_FAILED : JOB_OK;

@@ -6,8 +6,8 @@
 
 #include "api/lib/ask.h"
 #include "base/clock.h"
+#include "base/crontab.h"
 #include "core/ops/job_record.h"
-#include "job/crontab.h"
 #include "job/job.h"
 
 #define TURN_MS	 5000 /* so soon it notices new properties, and a step of the clock */
@@ -74,8 +74,22 @@ static void set_number(json_t *values, const char *name, int64_t n)
 	ju_set_str(values, name, text);
 }
 
-/* Only a change is published and logged, because each is a message to all nodes. */
-static void publish(const struct method *m, const struct crontab *schedule, const struct job_record *r)
+static bool is_bad(const struct job_record *r)
+{
+	return streq(r->outcome, JOB_FAILED) || streq(r->outcome, JOB_INTERRUPTED);
+}
+
+static bool is_published(const struct method *m, const char *text)
+{
+	const struct resource_instance *here = FIND(m->resource->nodes, node, m->resource->self);
+
+	return here && streq(here->message, text);
+}
+
+/* Only a change is published, because each is a message to all nodes.  was_bad: of the run before one that is
+ * under way; the problem lasts until a run has succeeded. */
+static void publish(const struct method *m, const struct crontab *schedule, const struct job_record *r,
+		    bool was_bad)
 {
 	static char *told;
 	int64_t next_ms = next_due(schedule, r, realtime_ms());
@@ -83,27 +97,29 @@ static void publish(const struct method *m, const struct crontab *schedule, cons
 			    *text = xasprintf("%s. Next run: %s.", last, when(next_ms).text);
 	_cleanup_json_ json_t *values =
 		ju_pack("{ss,ss,ss}", "outcome", r->outcome, "how", r->how, "node", r->node);
-	bool is_bad = streq(r->outcome, JOB_FAILED) || streq(r->outcome, JOB_INTERRUPTED);
+	bool is_new = !told || !streq(told, text);
 
-	if (told && streq(told, text))
+	if (!is_new && is_published(m, text))
 		return;
 	set_number(values, "due", r->due);
 	set_number(values, "began", r->began);
 	set_number(values, "ended", r->ended);
 	set_number(values, "next", next_ms);
 	set_number(values, "interruptions", r->interruptions);
-	method_publish(m, is_bad ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, text, NULL, values);
-	(void)dprintf(STDOUT_FILENO, "-- %s\n", text);
+	method_publish(m, is_bad(r) || was_bad ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, text, NULL,
+		       values);
+	if (is_new)
+		(void)dprintf(STDOUT_FILENO, "-- %s\n", text);
 	free(told);
 	told = TAKE_PTR(text);
 }
 
-static void publish_anew(const struct method *m, const struct crontab *schedule)
+static void publish_anew(const struct method *m, const struct crontab *schedule, bool was_bad)
 {
 	_cleanup_shape_ const struct job_record *record = read_record(m);
 
 	if (record)
-		publish(m, schedule, record);
+		publish(m, schedule, record, was_bad);
 }
 
 /* ---- the steps ---- */
@@ -112,19 +128,23 @@ static void publish_anew(const struct method *m, const struct crontab *schedule)
 static void end_run(const struct method *m, const struct crontab *schedule, int64_t due_ms,
 		    struct run_end end)
 {
+	json_int_t now_ms = realtime_ms();
 	scha_err_t e;
 
 	do
-		e = ask_for(m, "job_end", due_ms, ju_pack("{ss,ss}", "kind", end.outcome, "text", end.how));
+		e = ask_for(m, "job_end", due_ms,
+			    ju_pack("{ss,ss,sI}", "kind", end.outcome, "text", end.how, "at", now_ms));
 	while (e != SCHA_ERR_NOERR && e != SCHA_ERR_SEQID && !is_stopped(AGAIN_MS));
-	publish_anew(m, schedule);
+	publish_anew(m, schedule, false);
 }
 
-static bool run(const struct method *m, const struct crontab *schedule, int64_t due_ms, bool again)
+static bool run(const struct method *m, const struct crontab *schedule, const struct job_record *last,
+		int64_t due_ms, bool again)
 {
-	if (ask_for(m, "job_begin", due_ms, ju_pack("{sb}", "again", again)) != SCHA_ERR_NOERR)
+	if (ask_for(m, "job_begin", due_ms,
+		    ju_pack("{sb,sI}", "again", again, "at", (json_int_t)realtime_ms())) != SCHA_ERR_NOERR)
 		return false;
-	publish_anew(m, schedule);
+	publish_anew(m, schedule, is_bad(last));
 	end_run(m, schedule, due_ms, run_command(m));
 	return true;
 }
@@ -144,10 +164,10 @@ static int64_t take_step(const struct method *m, const struct crontab *schedule,
 	if (!streq(r->schedule, text))
 		return ask_for(m, "job_schedule", now_ms, ju_pack("{ss}", "text", text)) ? AGAIN_MS : 0;
 	if (due_ms)
-		return run(m, schedule, due_ms, false) ? 0 : AGAIN_MS;
+		return run(m, schedule, r, due_ms, false) ? 0 : AGAIN_MS;
 	if (job_may_repeat(r) && method_bool(m, "Repeat_interrupted", false))
-		return run(m, schedule, r->due, true) ? 0 : AGAIN_MS;
-	publish(m, schedule, r);
+		return run(m, schedule, r, r->due, true) ? 0 : AGAIN_MS;
+	publish(m, schedule, r, false);
 	return MIN(next_due(schedule, r, now_ms) - now_ms, (int64_t)TURN_MS);
 }
 

@@ -21,7 +21,7 @@ struct op_args {
 		*status, *msg, *found, *address, *other, *tool, *tool_input, *kind, *work;
 	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values, *steps, *tables, *bases, *start;
 	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again, stop, running;
-	int64_t  seconds, base, node_id, link, term, acks, due;
+	int64_t  seconds, base, node_id, link, term, acks, due, at;
 };
 
 struct op_kind;

@@ -68,7 +68,7 @@ int start_job_begin(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_SEQID, "this run of job %s has begun before", op->args.rs);
 	next = *last;
 	next.due = op->args.due;
-	next.began = rgm->now_ms;
+	next.began = op->args.at;
 	next.ended = 0;
 	next.node = rgm_node_name(rgm, op->from);
 	next.outcome = JOB_RUNNING;
@@ -92,7 +92,7 @@ int start_job_end(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (!streq(last->outcome, JOB_RUNNING) || last->due != op->args.due)
 		return op_fail(op, SCHA_ERR_SEQID, "this run of job %s has ended before", op->args.rs);
 	next = *last;
-	next.ended = rgm->now_ms;
+	next.ended = MAX(op->args.at, last->began);
 	next.outcome = op->args.kind;
 	next.how = op->args.text;
 	next.interruptions += streq(next.outcome, JOB_INTERRUPTED);

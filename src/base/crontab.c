@@ -1,4 +1,4 @@
-#include "job/crontab.h"
+#include "base/crontab.h"
 
 #include <errno.h>
 
@@ -10,7 +10,7 @@
 #define QUARTER_S (15 * MINUTE_S) /* hours and changes of the offset begin at multiples of this */
 #define HOUR_S	  (60 * MINUTE_S)
 #define DAY_S	  (24 * HOUR_S)
-#define RAREST_S  (41 * 366 * DAY_S) /* between two February 29 with the same weekday */
+#define RAREST_S  (DAY_S * 366 * 41) /* between two February 29 with the same weekday */
 #define SHIFT_S	  (3 * HOUR_S)	     /* no change of the offset is larger */
 
 static const struct field {
