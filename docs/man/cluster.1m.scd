@@ -118,6 +118,17 @@ another way or is not needed. "Left out" has what is lost. If anything is left o
 
 The command only adds: it refuses a group or a resource that exists already. If a step is refused, it undoes the steps before. It starts nothing: the groups
 are unmanaged, and it prints the commands that bring them online. *--dry-run* does not run Validate methods, and also works without a cluster.
+@more job add@
+Creates the group _JOB_-rg with a *PARHELION.job*(5), and brings it online. An upgrade from 0.3.0 must be committed. *--dry-run* checks the steps as that of *service add* does.
+
+With *--with* the group gets the affinity ++ to the group of that resource, or of the primary of that database, and the job gets an offline-restart dependency on that resource. So it follows them, and never moves them.
+See /usr/share/doc/parhelion/jobs.md.
+@more job list@
+Times are local. The outcome of a run is running, ok, failed or interrupted. A job that is offline has no next run.
+@more job log@
+As *service log*. The lines of the scheduler begin with two dashes.
+@more job remove@
+Removes the group of the job, and the record of its runs. Refuses if that group has other resources.
 @more report@
 The archive has the state, the configuration, the history, the journal and the logs of this node. It includes another node if *ssh* logs in there
 without a password, as root or as a user with *sudo*(8) without a password. Under sudo, the user who ran it logs in; if that fails, root does. The command reports which nodes are missing. Passwords and keys are left out, but check the archive before you send it to

@@ -6,7 +6,7 @@ pages = {
   '3ha': ['hads', 'scds_calls', 'scds_get_ext_property', 'scds_property_functions', 'scha_election_get'],
   '5': ['HADS.loghost', 'SUNW.HAStorage', 'SUNW.HAStoragePlus', 'SUNW.LogicalHostname', 'SUNW.SharedAddress', 'SUNW.gds',
         'SUNW.apache', 'SUNW.dns', 'SUNW.nfs', 'SUNW.oracle', 'PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql',
-        'PARHELION.health_check', 'PARHELION.pooler', 'PARHELION.public_network',
+        'PARHELION.health_check', 'PARHELION.job', 'PARHELION.pooler', 'PARHELION.public_network',
         'PARHELION.mariadb_replica', 'PARHELION.postgresql_replica', 'PARHELION.primary', 'PARHELION.samba', 'data_services'],
   '5cl': ['clconfiguration'],
 }

@@ -28,6 +28,7 @@ foreach room, names : {
   'disks': ['automatic_groups', 'device_add', 'device_groups', 'disk_pair', 'disks', 'global_devices'],
   'forecast': ['check_removal', 'check_stop', 'cluster_simulate', 'foretell', 'remove_device', 'simulate', 'site_loss'],
   'groups': ['address_check', 'client_steps', 'clrg_config', 'clrg_explain', 'clrg_switch', 'clrs_accept_loss', 'clrs_change', 'clrs_list', 'filesystem', 'filesystem_space', 'filesystem_tables',
+    'job', 'job_list',
     'node_list', 'removal', 'rgm_blocks', 'rtr_file', 'scrgadm_print', 'resource_tool', 'service', 'service_data',
     'service_container', 'service_copy', 'service_list', 'service_move', 'service_program', 'service_set', 'service_sync', 'service_tools', 'steps'],
   'hads': ['disk_sets', 'hads_client', 'scconf_hads'],

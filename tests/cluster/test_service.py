@@ -4,6 +4,7 @@ import re
 
 import pytest
 from drain_tools import fails_no_request, nginx
+from job_tools import Jobs
 
 SAMPLE = "/usr/cluster/lib/rgm/types/sample"
 SERVER = f"{SAMPLE}/glyphd -config {SAMPLE}/glyphd.cfg -port 7100"
@@ -79,6 +80,21 @@ def test_a_new_group_that_is_refused_is_taken_away_again(cluster):
     cluster.lab.exec("node1", "sh", "-c", "cat >/root/other", input=table)      # the table now names the program otherd
     assert "otherd cannot be executed" in refused(cluster, "cluster", "apply", "/root/other")
     assert "other" not in ok(cluster, "clrg", "list")
+
+
+def test_a_job_runs_once_wherever_it_moves(cluster):
+    jobs = Jobs(cluster)
+    jobs.add("-n node2,node3")
+    jobs.do("clrg offline report-rg")
+    jobs.set_day(1)
+    jobs.do("clrg online -n node3 report-rg")
+    jobs.wait(2, outcome="ok")
+    jobs.do("clrg switch -n node2 report-rg")
+    cluster.wait_for(lambda _: re.search(r"report +Last run: .* on node3, succeeded .* Next run: ",
+                                         jobs.do("cluster status --short")))
+    assert jobs.runs() == ["1 node3"]
+    jobs.do("cluster job remove report")
+    jobs.close()
 
 
 def test_a_node_on_standby_stays_empty(cluster):

@@ -359,7 +359,7 @@ def test_the_manager_runs_each_subcommand_that_needs_no_shell(manager, users):
     refused = set()
     for family in ("cluster clnode clquorum cldevice cldevicegroup clinterconnect clresourcetype clresourcegroup clresource "
                    "clreslogicalhostname clressharedaddress").split():
-        for words in re.findall(r"^  ((?:database |operation |service )?[a-z-]+) +(?! |\(not built)",
+        for words in re.findall(r"^  ((?:database |job |operation |service )?[a-z-]+) +(?! |\(not built)",
                                 do(manager.cluster, f"{family} --help"), re.M):
             if run(users["admin"], f"{family} {words} --help")[0] != 200:
                 refused.add(f"{family} {words}")

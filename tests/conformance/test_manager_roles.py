@@ -18,7 +18,7 @@ def role(*words):
 def test_each_subcommand_needs_the_known_role():
     lines = []
     for family in re.findall(r"^FAMILY\((\w+)", (SOURCE / "src/cmd/commands.inc").read_text(), re.M):
-        names = re.findall(r"^  ((?:database |operation |service )?[a-z-]+) ", output(family, "--help"),
+        names = re.findall(r"^  ((?:database |job |operation |service )?[a-z-]+) ", output(family, "--help"),
                            re.M)
         roles = {name: role(family, *name.split()) for name in names}
         for wanted in ("read", "admin"):

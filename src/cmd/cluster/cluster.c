@@ -10,6 +10,7 @@
 #include "cmd/databases/backup.h"
 #include "cmd/databases/operation.h"
 #include "cmd/databases/pooler.h"
+#include "cmd/groups/job_forms.h"
 #include "cmd/groups/service.h"
 #include "cmd/install/create_forms.h"
 
@@ -539,6 +540,10 @@ static const struct command_info subcommands[] = {
 	{ "cluster grow", "enlarge a cluster file system while it is in use", NULL, 0, grow_forms, ARRAY_SIZE(grow_forms), .manager = MANAGER_NEVER },
 	{ "cluster history",       "list the changes of the configuration",               TABLE(history_options, history_forms) },
 	{ "cluster import",        "import a configuration of Pacemaker",                 TABLE(import_options, import_forms) },
+	{ "cluster job add",       "run a command on a schedule, once in the cluster",    TABLE(job_add_options, job_add_forms) },
+	{ "cluster job list",      "list the jobs, with their last and next runs",        TABLE(list_options, job_list_forms) },
+	{ "cluster job log",       "show the output of a job",                            TABLE(service_log_options, job_log_forms) },
+	{ "cluster job remove",    "remove a job",                                        TABLE(job_remove_options, job_remove_forms) },
 	{ "cluster list",          "print the name of the cluster",                        TABLE(name_options, list_forms) },
 	{ "cluster list-checks",   "list the checks of cluster check",    &check_options[3], 1, list_checks_forms, ARRAY_SIZE(list_checks_forms) },
 	{ "cluster list-cmds",     "list the commands of this family",                    TABLE(cmds_options, cmds_forms) },

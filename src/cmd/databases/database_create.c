@@ -8,6 +8,7 @@
 #include "cmd/databases/pooler.h"
 #include "cmd/groups/address_check.h"
 #include "cmd/groups/client_steps.h"
+#include "cmd/groups/job.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt_impl.h"
 #include "databases/core/settings.h"
@@ -490,6 +491,7 @@ int cluster_database_remove(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(plan_done) struct plan p;
+	_cleanup_free_ char *what = xasprintf("remove database %s", line->operands.v[0]);
 	const char *role_group, *last;
 	struct database_view db;
 	int r = find_remains(line, &objects, &db);
@@ -498,11 +500,15 @@ int cluster_database_remove(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	role_group = *db.role_config->group ? db.role_config->group : group_config(&objects, p.group)->name;
-	r = steps_delete_groups(
-		line, &objects,
-		(const char *[]){ pooler_own_group(&db), role_group, db.config->group,
-				  *resource_config(&objects, p.readers_address)->name ? p.readers_group : "",
-				  NULL });
+	r = job_check_removal(line, &objects, role_group, what);
+	r = r
+		    ?: steps_delete_groups(
+			       line, &objects,
+			       (const char *[]){ pooler_own_group(&db), role_group, db.config->group,
+						 *resource_config(&objects, p.readers_address)->name
+							 ? p.readers_group
+							 : "",
+						 NULL });
 	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
 		return r;
 	last = database_follows(&db) ? NULL : db.primary;

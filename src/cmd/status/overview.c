@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/plain.h"
+#include "base/type_name.h"
 #include "base/varlink.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
@@ -159,6 +160,27 @@ static void add_groups(struct buf *out, const struct view *view, bool colour)
 	}
 }
 
+/* The status message of a job has its last and its next run. */
+static void add_jobs(struct buf *out, const struct view *view)
+{
+	const char *title = "\nJobs\n";
+
+	FOR_ALL(group, view->status->groups)
+		FOR_ALL(job, group->resources) {
+			const char *message = "It is offline, so no run is planned.";
+
+			if (!text_after(job->type, JOB_TYPE))
+				continue;
+			FOR_ALL(on, job->nodes)
+				message = resource_runs_on(on) ? on->message : message;
+			_cleanup_free_ char *safe = plain_text(message);
+
+			buf_puts(out, title);
+			title = "";
+			add_row(out, job->name, false, PLAIN, safe, "");
+		}
+}
+
 static void add_undeclared(struct buf *out, const struct view *view)
 {
 	_cleanup_(strlist_done) struct strlist notes = { 0 };
@@ -306,6 +328,7 @@ void overview_write(struct buf *out, const struct screen *screen, const struct v
 	}
 	add_nodes(out, view, screen->colour);
 	add_groups(out, view, screen->colour);
+	add_jobs(out, view);
 }
 
 /* The explanations only add to the list of problems, so a group whose call fails is left out. */

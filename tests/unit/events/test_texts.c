@@ -86,6 +86,10 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	  "parhelion_resource_serves{answer=\"no\",group=\"web\",node=\"n1\",resource=\"app\"} 1\n" },
 	{ APP "status=UNKNOWN", "info: resource app has an unknown status on n1", "risk: It is not known whether app of web serves", "leaves it",
 	  "answer=\"unknown\"" },
+	{ WEB "resources.0.type=PARHELION.job:1|" WEB "resources.0.values={\"next\":\"1900000020000\",\"outcome\":\"\"}", "", "", "",
+	  "parhelion_job_next_run_timestamp_seconds{name=\"app\"} 1900000020\n" },
+	{ WEB "resources.0.type=PARHELION.job:1|" WEB "resources.0.values={\"began\":\"1900000020000\",\"outcome\":\"ok\"}", "", "", "",
+	  "parhelion_job_last_run_timestamp_seconds{name=\"app\"} 1900000020\n" },
 	{ "nodes.0.clock_ms=-2500", "", "risk: The clock of n1 is 2.5 s behind that of n3", "chronyc", "_offset_seconds{node=\"n1\"} -2.5\n" },
 };
 
