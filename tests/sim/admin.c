@@ -284,6 +284,7 @@ void acknowledge(uint32_t id, const json_t *answer)
 	change_answered(a, answer);
 	operation_request_answered(answer);
 	database_answered(id, (uint64_t)ju_int(answer, "client", 0), ju_int(answer, "code", 1));
+	job_answered(id, (uint64_t)ju_int(answer, "client", 0), ju_int(answer, "code", 1));
 	w.drops += ju_int(answer, "code", 1) == 0 && ju_bool(a, "drops", false);
 	w.confirmed |= ju_int(answer, "code", 1) == 0 && ju_bool(a, "confirms", false);
 	if (a && ju_int(answer, "code", 1) == SCHA_ERR_SEQID && json_object_get(a, "value"))

@@ -336,6 +336,7 @@ void initial_disk(json_t *disk)
 	put_device_group(disk);
 	put_database(disk);
 	put_slow_plans(disk);
+	put_job(disk);
 	put_table(disk, "infrastructure", infra);
 	if (w.disk)
 		put_shared_disk(disk);

@@ -45,6 +45,7 @@ static void run_method(uint32_t id, const json_t *run)
 	check_start(id, rs, method);
 	check_storage_method(id, rs, method);
 	kernel_method_begins(id, rs, method);
+	job_method_begins(id, rs, method);
 	if (streq(method, "Start") || streq(method, "Prenet_start")) {
 		ju_set_bool(n->truth, rs, true);
 		check_running(rs);

@@ -93,6 +93,7 @@ static void handle(struct ev *e)
 	case EV_FENCED:     fence_ended(e->node, e->json); break;
 	case EV_CONTAINER:  container_event(e->node, e->json); break;
 	case EV_DATABASE:   database_step((uint32_t)e->arg); break;
+	case EV_JOB:        job_step(); break;
 	case EV_TIMER:      timer(e->node, e->arg); break;
 	case EV_RAN:        ran(e->node, e->arg); break;
 	case EV_FAILFAST:   failfast(e->node); break;
@@ -177,7 +178,7 @@ static void world_done(void)
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
 	     CHANGES, PLANS_UNDONE, STARTS_AHEAD, DROPS, HINTS, LONG_TOKENS, PAUSES, OPERATIONS_DONE, OPERATIONS_UNDONE,
-	     DRAINS, TOTALS };
+	     DRAINS, JOB_RUNS, JOB_REPEATS, TOTALS };
 
 static void choose_timers(void)
 {
@@ -279,6 +280,7 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	w.described = json_object();
 	connect_all();
 	database_begin();
+	schedule_job();
 	for (uint32_t id = 1; id <= w.nodes; id++)
 		make_node(id);
 	schedule(6000, EV_ADMIN, 0, 0, NULL);
@@ -321,6 +323,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	totals[REJOINS] += w.rejoins;
 	totals[UNDOS] += w.undos;
 	totals[DRAINS] += w.drains;
+	totals[JOB_RUNS] += w.job_runs;
+	totals[JOB_REPEATS] += w.job_repeats;
 	totals[THINGS] += w.things_taken;
 	totals[COMMITS] += w.commits;
 	totals[PROMOTIONS] += w.promotions;
@@ -444,6 +448,7 @@ int main(int argc, char **argv)
 	       " nodes dropped\n", totals[CHANGES], totals[PLANS_UNDONE], totals[STARTS_AHEAD], totals[DROPS]);
 	printf("calm rings: %" PRIu64 " hints, %" PRIu64 " waits for the long token\n", totals[HINTS], totals[LONG_TOKENS]);
 	printf("draining: %" PRIu64 " planned stops have drained\n", totals[DRAINS]);
+	printf("jobs: %" PRIu64 " runs, %" PRIu64 " of them repeated on request\n", totals[JOB_RUNS], totals[JOB_REPEATS]);
 	printf("patience: %" PRIu64 " pauses have cost nothing\n", totals[PAUSES]);
 	printf("kernels: %" PRIu64 " undeclared disks and addresses taken, %" PRIu64 " rejoins with data\n", totals[THINGS], totals[UNDOS]);
 	printf("sim: %" PRIu64 " seeds, %.0f seeds/s, %.0f simulated hours, %" PRIu64 " deliveries, %" PRIu64 " node deaths, %" PRIu64

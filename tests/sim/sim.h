@@ -17,7 +17,7 @@ enum { HANG_MS = 5000 };        /* failfastd ends a node whose clusterd has hung
 
 enum ev_type { EV_DELIVER, EV_REFORM, EV_SWITCH, EV_STORED, EV_DEVICE, EV_FENCED, EV_TIMER, EV_RAN, EV_FAILFAST, EV_FAULT, EV_TOKEN_LOST,
 	       EV_BOOT, EV_THAW, EV_RESUME, EV_ADMIN, EV_LEAVE, EV_HEAL, EV_FLAP, EV_DEVICE_BACK, EV_WIRE, EV_DATAGRAM, EV_REPORT, EV_WATCH,
-	       EV_UNSTALL, EV_CONTAINER, EV_DATABASE, EV_HINT, EV_LOOK, EV_LONG_TOKEN };
+	       EV_UNSTALL, EV_CONTAINER, EV_DATABASE, EV_HINT, EV_LOOK, EV_LONG_TOKEN, EV_JOB };
 struct ev {
 	uint64_t at, seq;
 	enum ev_type type;
@@ -205,6 +205,7 @@ struct world {
 	int64_t  newest_epoch;          /* the highest number in epochs */
 	uint64_t cable_struck_at;       /* when cable_struck was last set: the faults have stopped only then */
 	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone, starts_ahead, drops, drains;
+	uint64_t job_runs, job_repeats;
 	uint64_t runs, pauses;          /* of methods; pauses that patience had to cover */
 	uint64_t hints, long_tokens;    /* how many gathers a hint has started; how many the end of the long token has */
 	uint64_t commits, promotions, records, losses, operations_done, operations_undone;  /* of the database */
@@ -272,6 +273,13 @@ uint64_t from_node_clock(const struct sim_node *n, uint64_t t);
 /* drains.c */
 void put_drain_timeout(json_t *table);
 uint64_t drain_method_begins(uint32_t id, const json_t *run);      /* returns the extra time of a drain */
+
+/* jobs.c */
+void put_job(json_t *disk);
+void schedule_job(void);
+void job_step(void);
+void job_method_begins(uint32_t id, const char *rs, const char *method);        /* any method */
+void job_answered(uint32_t id, uint64_t request, int64_t code);                 /* any request */
 
 /* kernel.c: what the kernels really hold */
 void kernel_method_begins(uint32_t id, const char *rs, const char *method);
