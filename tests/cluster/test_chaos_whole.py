@@ -10,7 +10,7 @@ from conftest import BUILD, SOURCE
 sys.path.insert(0, str(SOURCE / "tests/chaos"))
 
 import verdict                                          # noqa: E402
-from whole import judge, plan, services, view           # noqa: E402
+from whole import job, judge, plan, services, view           # noqa: E402
 from whole.report import Report                         # noqa: E402
 
 NODES = list(services.NODES)
@@ -147,6 +147,10 @@ def test_each_count_fails_the_run(count, tmp_path, capsys):
     report.violation(count, "why", number=2)
     assert f"{count}: why" in capsys.readouterr().out
     assert not report.tally.is_clean() and f"     2  {count}" in report.tally.lines()
+
+
+def test_a_run_of_the_job_that_started_twice():
+    assert job.repeated(["60000 node1", "120000 node1", "120000 node2", "180000 node2"]) == ["120000"]
 
 
 def test_a_seed_is_a_plan():

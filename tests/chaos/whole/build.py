@@ -3,7 +3,7 @@ import stranger
 import test_containers
 import workload
 
-from whole import services
+from whole import job, services
 
 # As the server of the upgrade test, but it answers a probe without the file.
 SERVER = workload.SERVER.replace("        if line:\n", """\
@@ -19,7 +19,8 @@ error_log /var/log/nginx-ocf.log;
 events {}
 http { access_log off; server { listen 8080; return 200 served; } }
 """
-FILES = {"/opt/probe": PROBE, "/opt/box": test_containers.SERVER, "/etc/nginx-ocf.conf": NGINX}
+FILES = {"/opt/probe": PROBE, "/opt/box": test_containers.SERVER, "/etc/nginx-ocf.conf": NGINX,
+         "/opt/minutely": job.PROGRAM}
 
 OFTEN = f"-p Thorough_probe_interval={services.PROBE_INTERVAL_S} -p Retry_interval={services.MEMORY_S}"
 SERVERS = f"{OFTEN} -p Probe_timeout={services.PROBE_TIMEOUT_S}"
@@ -94,3 +95,4 @@ def build(cluster):
         start_container(cluster, container)
     add_ledger(cluster)
     lab.sh("node1", COMMANDS, timeout=300)
+    lab.sh("node1", job.COMMAND, timeout=300)

@@ -9,7 +9,7 @@ from clusterlab_lib import LabError
 
 import verdict
 from whole import build, faults_of_agents, faults_of_nodes, faults_of_people, faults_of_software
-from whole import judge, services, view
+from whole import job, judge, services, view
 from whole.clients import Client
 from whole.scene import NeedsPerson, Scene
 from whole.watcher import Watcher
@@ -26,6 +26,7 @@ class Run:
         self.watcher = Watcher(self.lab, self.clients, report)
         self.scene = Scene(cluster, self.clients, self.watcher, report)
         self.done = collections.Counter()
+        self.job_runs = []
         self.known = set()              # lost writes and ends that were reported
 
     def stop(self):
@@ -51,6 +52,7 @@ class Run:
         self.check_ends()
         with self.reporting():
             self.check_writes()
+            self.check_job()
 
     @contextlib.contextmanager
     def reporting(self):
@@ -125,11 +127,18 @@ class Run:
                 text = ", ".join(f"{write} of {verdict.clock(when)}" for write, when in lost[:5])
                 self.report.violation(count, text, number=len(lost))
 
+    def check_job(self):
+        self.job_runs = self.lab.exec("client1", "cat", job.RECORD).stdout.splitlines()
+        for due in set(job.repeated(self.job_runs)) - self.known:
+            self.known.add(due)
+            self.report.violation(judge.TWICE, f"the run that was due at {verdict.clock(int(due) / 1000)}")
+
     def figures(self):
         lines = [f"{self.done.total()} faults of {len(self.done)} kinds, {self.scene.forecasts} forecasts, "
                  f"{len(self.watcher.ends)} ends of nodes",
                  f"hiccups: {self.scene.hiccups[True]} without a reboot, "
                  f"{self.scene.hiccups[False]} with one"]
+        lines.append(f"the job has started {len(self.job_runs)} runs")
         lines.append(f"the problems were read {self.watcher.looks} times while a client failed")
         lines += [f"{what} was seen on {len(nodes)} nodes" for what, nodes in self.watcher.owners.items()]
         return lines + [f"{name}: {len(client.acknowledged)} requests served, {client.failed} failed; "

@@ -1,5 +1,5 @@
 """Reads a reply of Status.  No side effects."""
-from whole import services
+from whole import job, services
 
 
 def is_live(status):
@@ -32,7 +32,8 @@ def blemishes(status, name):
     found += [f"{name} is on the lost {node}" for node in active if node not in up]
     found += [f"{resource['name']} is {on['state']}, {on['status']} on {on['node']}: {on['message']}"
               for resource in group["resources"] for on in resource["nodes"]
-              if on["node"] in active and (on["state"], on["status"]) != ("ONLINE", "OK")]
+              if on["node"] in active and (on["state"], on["status"]) != ("ONLINE", "OK")
+              and (resource["name"], on["state"], on["status"]) != job.AFTER_AN_INTERRUPTION]
     if name == services.SCALABLE_GROUP:
         found += [f"{node['name']}: {node['dispatch_fault']}" for node in status["nodes"]
                   if node["member"] and node.get("dispatch_fault")]
