@@ -12,6 +12,7 @@
 #include "cmd/databases/database.h"
 #include "cmd/groups/address_check.h"
 #include "cmd/groups/client_steps.h"
+#include "cmd/groups/job.h"
 #include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt.h"
@@ -155,19 +156,16 @@ static int check_dry_run(const struct cmdline *line, const char *self, const cha
 	return err.code ? command_failed(line, EXIT_INVALID, what, err.text) : EXIT_OK;
 }
 
-/* Services that have joined it would end with it, and its jobs would run alone. */
+/* Services that have joined it would end with it. */
 static int check_no_guest(const struct cmdline *line, const struct objects *objects, const struct service *s, const char *what)
 {
-	_cleanup_list_ struct resource_config_list resources = objects_resources(objects);
-	_cleanup_free_ char *affinity = xasprintf("++%s", s->group), *why = NULL;
+	FOR_ALL(rs, group_config(objects, s->group)->resources)
+		if (service_has_joined(rs)) {
+			_cleanup_free_ char *why = xasprintf("%s runs with it; first run: cluster service remove %s", rs->name, rs->name);
 
-	FOR_ALL(rs, resources) {
-		bool is_job = type_fits(rs->type, JOB_TYPE) && text_has_word(group_prop(group_config(objects, rs->group), "RG_affinities"), ",", affinity);
-
-		if (!why && (is_job || (streq(rs->group, s->group) && service_has_joined(rs))))
-			why = xasprintf("%s runs with it; first run: cluster %s remove %s", rs->name, is_job ? "job" : "service", rs->name);
-	}
-	return why ? command_failed(line, EXIT_STATE, what, why) : EXIT_OK;
+			return command_failed(line, EXIT_STATE, what, why);
+		}
+	return job_check_removal(line, objects, s->group, what);
 }
 
 /* Checks the arguments before the first step runs. */

@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "base/plain.h"
 #include "cmd/cluster/cluster.h"
+#include "cmd/groups/job.h"
 #include "cmd/groups/resource_tool.h"
 #include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
@@ -29,17 +30,13 @@ void service_files_words(const struct cmdline *line, bool adding, struct strlist
 	}
 }
 
-/* "": there was none.  The table does not exist before the first sync or job.  Caller frees. */
+/* "": there was none.  Caller frees. */
 static char *last_bundle(const struct cmdline *line, const char *group)
 {
 	_cleanup_shape_ const struct get_table_reply *table = NULL;
-	struct cmdline quiet = *line;
 
-	quiet.quiet = true;
-	if (CLIENT_READ(&quiet, "read the last sync", "GetTable", ju_pack("{ss}", "table", SERVICE_TABLE),
-			get_table_reply, &table) != EXIT_OK)
-		return xstrdup("");
-	return xstrdup(synced_bundle(table->data, group));
+	(void)job_records_read(line, &table); /* after an error the next request fails, too */
+	return xstrdup(synced_bundle(table ? table->data : NULL, group));
 }
 
 int service_forget_sync(const struct cmdline *line, const struct objects *objects, const char *group)
