@@ -89,6 +89,7 @@ MAY_BLOCK = {
     'src/node/pmfd/parking.c': ('openat scan_process poll waitpid', 'on cgroups and /proc; WNOHANG; it waits only when the loop does not run again'),
     'src/node/pmfd/stale_owner.c': ('SCAN_LINE scan_process openat', 'on /proc and cgroups, which do not wait for a disk or process'),
     'src/node/pmfd/reapers.c': ('open waitpid', 'in the reaper, a separate process'),
+    'src/node/pmfd/remote.c': ('open read', 'on a worker'),
     'src/node/pmfd/run.c': ('read waitpid', 'non-blocking pipes, WNOHANG'),
     'src/node/pmfd/spawn.c': ('access open write execl execvp', 'in the child'),
     'src/node/pmfd/stuck.c': ('scan_text scan_process FOR_NAMES read waitpid', 'calls that a stuck process can block run in a child; WNOHANG'),

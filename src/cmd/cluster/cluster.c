@@ -139,22 +139,25 @@ static const struct option_info service_options[] = {
 	CLIENT_OPTIONS, ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
-	{ "6", "34uderPDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
-	  { "SERVICE", 1, 1 }, .plans = true },
+	{ "6", "34uderPDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add,
+	  NULL, { "SERVICE", 1, 1 }, .plans = true },
 	{ "t", "34PDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
-	{ "c", "34PDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 }, .plans = true },
+	{ "c", "34PDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 },
+	  .plans = true },
 };
 static const struct form service_set_forms[] = {
-	{ "", "346cuderPDkfxRCHnp5", "346cuderPDfxHnp", PRIVILEGE_CHANGE, "change a service; an empty argument removes a setting.  Restarts it only if it must",
-	  cluster_service_set, NULL, { "SERVICE", 1, 1 } },
+	{ "", "346cuderPDkfxRCHnp5", "346cuderPDfxHnp", PRIVILEGE_CHANGE,
+	  "change a service; an empty argument removes a setting.  Restarts it only if it must", cluster_service_set, NULL, { "SERVICE", 1, 1 } },
 };
 static const struct form service_list_forms[] = { { "", "2", NULL, PRIVILEGE_NONE, "list the services, and where they run", cluster_service_list } };
 static const struct form service_status_forms[] = {
-	{ "", "2", NULL, PRIVILEGE_NONE, "show the state and the settings of services", cluster_service_status, NULL, { "SERVICE", 0, OPERANDS_MANY } },
+	{ "", "2", NULL, PRIVILEGE_NONE, "show the state and the settings of services", cluster_service_status, NULL,
+	  { "SERVICE", 0, OPERANDS_MANY } },
 };
 static const struct option_info service_move_options[] = {
-	{ '5', "dry-run", NULL, "only print the commands" }, { 'n', "node", "NODE", "where to (default: the first other node that is fit)" }, FORCE_SWITCH,
+	{ '5', "dry-run", NULL, "only print the commands" }, { 'n', "node", "NODE", "where to (default: the first other node that is fit)" },
+	FORCE_SWITCH,
 };
 static const struct form service_move_forms[] = {
 	{ "", "n85", NULL, PRIVILEGE_CHANGE, "move a service, with those that share its group", cluster_service_move, NULL, { "SERVICE", 1, 1 } },
@@ -167,7 +170,8 @@ static const struct option_info service_sync_options[] = {
 	{ 'r', "reload", NULL, "then reload the service, if it runs" },
 };
 static const struct form service_sync_forms[] = {
-	{ "", "5Fr", NULL, PRIVILEGE_CHANGE, "copy the files of a service from this node to the others", cluster_service_sync, NULL, { "SERVICE", 1, 1 } },
+	{ "", "5Fr", NULL, PRIVILEGE_CHANGE, "copy the files of a service from this node to the others", cluster_service_sync, NULL,
+	  { "SERVICE", 1, 1 } },
 };
 static const struct form service_remove_forms[] = {
 	{ "", "52", NULL, PRIVILEGE_CHANGE, "stop a service and remove it from the configuration", cluster_service_remove, NULL, { "SERVICE", 1, 1 },

@@ -97,7 +97,8 @@ static const struct form create_forms[] = {
 #define SET_OPTIONS PROPERTY, { 'x', "extension-property", "NAME=VALUE", "an extension property", true }, \
 	{ 'y', "standard-property", "NAME=VALUE", "a standard property", true }
 static const struct option_info set_options[] = {
-	SET_OPTIONS, { '6', "running", NULL, "change commands, ports, user, directory or variables of a shipped type without disabling the resource" }, VERBOSE,
+	SET_OPTIONS, { '6', "running", NULL, "change commands, ports, user, directory or variables of a shipped type while it is enabled" },
+	VERBOSE,
 };
 static const struct form set_forms[] = {
 	{ "", "pxy6v", "pxy", PRIVILEGE_CHANGE, "change the properties of resources", clrs_set, SOME, .as_one = true },

@@ -107,7 +107,7 @@ static json_t *describe(const struct objects *objects, const struct resource_con
 
 	FOR_ALL(on, status->nodes) {
 		if (resource_runs_on(on))
-			ju_push(nodes, json_string(on->node));
+			ju_push(nodes, ju_string(on->node));
 		if (*on->message && !streq(on->state, "OFFLINE"))
 			ju_push(notes, ju_pack("{ss,ss}", "node", on->node, "text", on->message));
 	}

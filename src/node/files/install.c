@@ -11,6 +11,7 @@
 #include <sys/syscall.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/paths.h"
 #include "base/scan.h"
@@ -127,15 +128,14 @@ static int keep_versions(struct work *w, const char *group, char **ret_kept)
 {
 	_cleanup_free_ char *all = store_path(group, "replaced");
 	char stamp[32];
-	struct timespec now;
+	int64_t now = realtime_ms();
 	struct tm tm;
 
-	(void)clock_gettime(CLOCK_REALTIME, &now);
-	(void)strftime(stamp, sizeof stamp, "%FT%H%M%S", gmtime_r(&now.tv_sec, &tm));
+	(void)strftime(stamp, sizeof stamp, "%FT%H%M%S", gmtime_r(&(time_t){ now / 1000 }, &tm));
 	for (const struct step *s = w->v; s < w->v + w->n; s++) {
 		if (!s->is->json || is_directory(s->is))
 			continue;
-		*ret_kept = *ret_kept ?: xasprintf("%s/%s.%03lldZ", all, stamp, now.tv_nsec / NS_PER_MS);
+		*ret_kept = *ret_kept ?: xasprintf("%s/%s.%03lldZ", all, stamp, (long long)(now % 1000));
 		if (keep_version(w, s, *ret_kept) < 0)
 			return -EIO;
 	}

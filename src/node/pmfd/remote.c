@@ -133,7 +133,7 @@ static void read_bundle(uv_work_t *work)
 	int fd;
 
 	(void)snprintf(path, sizeof path, PATH_FILES "/%s", v->question.tag);
-	fd = strchr(v->question.tag, '.') ? -1 : open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	fd = text_has_word(v->question.tag, "/", "..") ? -1 : open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	if (read(fd, v->text, PMF_BUNDLE_MAX) <= 0)
 		memcpy(v->text, "{}", sizeof "{}");
 	closep(&fd);
