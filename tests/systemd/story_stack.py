@@ -26,7 +26,7 @@ SUBJECT = "curl -kvsm5 https://app1/ 2>&1 | grep subject:"
 
 
 def downloads() -> list[list[str]]:
-    return list(installs(PAGE))
+    return [*installs(PAGE), ["openssl"]]
 
 
 def prepare(node: Machine) -> None:
@@ -48,6 +48,7 @@ def all_answer(site: Site) -> None:
 
 def set_up(site: Site) -> str:
     """the stack runs, and the whole page has few commands"""
+    site["node1"].sh("apt install openssl")
     site["node1"].sh(f"{CERTIFICATE.format('first')}; mkdir /shared/first; mv /shared/*.pem /shared/first")
     each(site.nodes(), prepare)
     create, services = sections(PAGE)["Make the cluster and its services"]
