@@ -110,6 +110,7 @@ static void on_cut_off(struct rgm *rgm, const struct message *message, struct co
 	(void)u;
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
 		rgm->node[id].cut_off = nodeset_has(cut_off->nodes, id);
+	rgm->cut_off_told = cut_off->nodes;     /* it may be a late one of the last epoch, which the president must correct */
 	retry_nodes_changed(rgm, ~cut_off->nodes);
 	containers_follow_machines(rgm);
 	raise_all_versions(rgm);
