@@ -65,10 +65,19 @@ bool plug_in_cables(void)
 	return !w.failure[0];
 }
 
+/* That of an earlier partition would cut a silence short. */
+static bool awaits_heal(void)
+{
+	for (size_t i = 0; i < w.heap_len; i++)
+		if (w.heap[i].type == EV_HEAL)
+			return true;
+	return false;
+}
+
 /* With a quorum device, a node that is only cut off may win the race, and then the others are silent. */
 static void silence(uint32_t id, uint64_t ms)
 {
-	if (chance(50) || cmm_has_race(cmm_config_votes(cmm_of(id)))) {
+	if (chance(50) || cmm_has_race(cmm_config_votes(cmm_of(id))) || awaits_heal()) {
 		freeze_for(id, ms);
 	} else {
 		for (uint32_t k = 1; k <= w.nodes; k++)
