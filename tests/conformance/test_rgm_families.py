@@ -256,6 +256,7 @@ REQUESTS = [
     ("clrs set -p Resource_dependencies+=x{{LOCAL_NODE}} -y Resource_dependencies_weak=y nfs-res",
      [rs_change("nfs-res", any={"Resource_dependencies": "nfs-ip,nfs-stor@alpha,x{LOCAL_NODE}"},
                 props={"Resource_dependencies_weak": "y"})]),
+    ("clrs set --running -p Retry_count=5 nfs-res", [rs_change("nfs-res", any={"Retry_count": "5"}, running=True)]),
     ("clrs set -x hostnamelist-=nfs1 nfs-ip", [rs_change("nfs-ip", ext={"hostnamelist": "nfs2"})]),
     ("clrs set -x Workers{{beta}}=9 nfs-stor", [rs_change("nfs-stor", ext={"Workers{beta}": "9"})]),
     ("clresource enable web-res nfs-ip", [rs("enable", "web-res"), rs("enable", "nfs-ip")]),
