@@ -326,7 +326,7 @@ For another address, for *--data*, or for a property that is tunable only when d
 To take an address or the data away, or to change the type, remove the service and add it again. Needs level 4.
 @more service sync@
 Copies the compared files of its group with content, mode, owner and links, and removes those that this node lacks. Each node keeps what was replaced below
-/var/cluster/files. _SERVICE_ may be any resource. The limits are 4 MiB and 2000 files. Needs level 4.
+/var/cluster/files, also after *service remove*. _SERVICE_ may be any resource. The limits are 4 MiB and 2000 files. Needs level 4.
 @more show@
 Shows the cluster, its nodes, quorum devices, shared disks and resource types, and the resource groups with their resources.
 @more show-schema@

@@ -56,6 +56,7 @@ def test_set_restarts_only_if_it_must(cluster):
     before = process(cluster)
     sh(cluster, "cluster service set web --probe 'touch /run/probed' -p Thorough_probe_interval=1")
     until(cluster, "ls /run", "probed")
+    assert "45" in sh(cluster, "clrs show -p Outage_limit web")
     sh(cluster, "cluster service set web --port 8000,8001/udp --probe '' --reload HUP -n node1,node3")
     assert "already" in sh(cluster, f"cluster service set web --run '{WEB} 8000'")
     assert "restart web-rg" in sh(cluster, "cluster service set web --dir /etc --dry-run")
@@ -67,8 +68,25 @@ def test_set_restarts_only_if_it_must(cluster):
     assert "passwd" in sh(cluster, "curl -s http://app1:8002/")
     sh(cluster, "cluster service set web --address app2 -p Stop_signal=2")
     assert "passwd" in sh(cluster, "curl -s http://app2:8002/")
-    assert attempt(cluster, "cluster service set web --address no-such-host")[0]
+    before = process(cluster, 8002)
+    for mistake, told in (
+        ("--address no-such-host", "no-such-host"),
+        ("--address no-such-host --dry-run", "no-such-host"),
+        ("--port 8002,8443", "does not listen on port 8443"),
+        ("--probe http://localhost:8002/helth", "with an error"),
+    ):
+        assert told in refused(cluster, f"cluster service set web {mistake}", "node2")
+    assert process(cluster, 8002) == before
     assert "passwd" in sh(cluster, "curl -s http://app2:8002/")
+
+
+def test_set_mends_a_start_that_hangs_or_has_failed(cluster):
+    assert attempt(cluster, f"{ADD.replace('--port 8000', '--port 8009')} --deadline 5")[0]
+    assert attempt(cluster, "timeout 30 cluster service move web --deadline 2")[0] not in (0, 124)
+    sh(cluster, "cluster service set web --port 8000 --deadline 30; curl -sf http://app1:8000/")
+    assert attempt(cluster, "cluster service set web --run 'exit 1'")[0]
+    until(cluster, "clrg status web-rg | grep -ci online", "0")
+    sh(cluster, f"cluster service set web --run '{WEB} 8000'; curl -sf http://app1:8000/")
 
 
 def test_set_adds_an_address_a_health_port_and_data(cluster):
@@ -92,7 +110,11 @@ def test_a_service_joins_another(cluster):
     before = process(cluster)
     add = f"cluster service add more --with web --port 8001 --run '{WEB} 8001'"
     assert "leave out --address" in refused(cluster, f"{add} --address app2")
-    sh(cluster, f"{add}; cluster service restart more; curl -sf http://app1:8001/")
+    typo = "--port 8001 --run 'python3 /opt/tpyo.py' --probe http://localhost:8001/"
+    code, said = attempt(cluster, f"cluster service add more --with web {typo}")
+    assert code and "No such file" in said and "removed again" in said, said
+    assert "SOFT" in sh(cluster, f"{add} >/dev/null; clrs show -p Failover_mode more")
+    sh(cluster, "cluster service restart more; curl -sf http://app1:8001/")
     assert process(cluster) == before
     sh(cluster, "cluster service move more; curl -sf http://app1:8000/ http://app1:8001/")
     assert service(cluster)["nodes"] == service(cluster, "more")["nodes"] == ["node2"]

@@ -40,6 +40,15 @@ static bool is_unit(const struct service *s)
 	return type_name_after(type, VENDOR_SYSTEMD);
 }
 
+/* The first start of a service that joins must not take the group of the other one away. */
+static bool is_on_trial(const struct cmdline *line, const struct service *s)
+{
+	FOR_ALL(given, line->values['p'])
+		if (strncasecmp(given, "Failover_mode=", strlen("Failover_mode=")) == 0)
+			return false;
+	return s->host && (!cmdline_has(line, 't') || is_unit(s));
+}
+
 /* drains: the objects of the cluster, if the group has clients to wait for; else NULL. */
 static int make_a_group(const struct cmdline *line, const char *command, const char *group, const char *usual_nodes, const struct objects *drains,
 			bool has_files)
@@ -114,6 +123,8 @@ static int make_application(const struct cmdline *line, const struct objects *ob
 		step_property(&words, "Scalable", "TRUE");
 	if (mark)
 		step_property(&words, "R_description", mark);
+	if (is_on_trial(line, s))
+		step_property(&words, "Failover_mode", "LOG_ONLY");
 	if (*ip)
 		step_property(&words, s->scalable ? "Network_resources_used" : "Resource_dependencies", ip);
 	if (ports)
@@ -283,6 +294,19 @@ static void warn_of_same_port(const struct cmdline *line, const struct service *
 	objects_done(&now);
 }
 
+/* code: of its first start. */
+static int end_trial(const struct cmdline *line, const struct service *s, int code)
+{
+	if (!code)
+		return (code = step_on(line, "clresource set -p Failover_mode=SOFT", s->name)) ? EXIT_NUMBER + code : EXIT_OK;
+	if (!line->batch->changed)
+		return code;
+	(void)cluster_service_log(line);
+	if (step_on(line, "clresource delete -F", s->name) == 0)
+		(void)fprintf(stderr, "It did not start, so it was removed again; %s goes on.\n", s->host->name);
+	return code;
+}
+
 static int add(const struct cmdline *line, const struct objects *objects, struct service *s)
 {
 	_cleanup_free_ char *type = type_name_canonical(s->type);
@@ -298,6 +322,8 @@ static int add(const struct cmdline *line, const struct objects *objects, struct
 		return code ? EXIT_NUMBER + code : EXIT_OK;
 	}
 	code = steps_end(line, code);
+	if (is_on_trial(line, s))
+		return end_trial(line, s, code);
 	tell_outcome(line, s, code);
 	if ((!code || line->batch->changed) && cmdline_has(line, OPT_PORT))
 		warn_of_same_port(line, s);
@@ -306,7 +332,7 @@ static int add(const struct cmdline *line, const struct objects *objects, struct
 
 /* A service with a wrong port starts for minutes on each node.  Its removal would wait for that, and so would all later changes.  Both requests
  * go at once, because a kill alone is followed by the next start.  If they fail, the removal says why. */
-static int end_start(const struct cmdline *line, const struct objects *objects, const char *group)
+int service_end_start(const struct cmdline *line, const struct objects *objects, const char *group)
 {
 	_cleanup_(requests_done) struct requests both = { 0 };
 
@@ -322,7 +348,7 @@ static int remove_groups(const struct cmdline *line, const struct objects *objec
 	const struct group_config *health = group_config(objects, s->health_group);
 	bool is_ours = health->resources.n == 1 && type_fits(health->resources.v[0]->type, HEALTH_CHECK_TYPE);
 	const char *groups[] = { is_ours ? health->name : "", s->group, group_config(objects, s->address_group)->name, NULL };
-	int code = end_start(line, objects, s->group) ?: steps_delete_groups(line, objects, groups);
+	int code = service_end_start(line, objects, s->group) ?: steps_delete_groups(line, objects, groups);
 
 	if (!code && !cmdline_has(line, OPT_SHOW_ONLY))
 		service_data_tell_kept(line, objects, s->group);

@@ -26,6 +26,14 @@ int cluster_service_set(const struct cmdline *line);
 int cluster_service_status(const struct cmdline *line);
 int cluster_service_sync(const struct cmdline *line);
 
+/* service.c: takes the group offline if it is starting.  EXIT_OK, or the exit code after an error message. */
+int service_end_start(const struct cmdline *line, const struct objects *objects, const char *group);
+
+/* service_trial.c: refuses a new port or URL that the running service does not answer.  ports: its next
+ * Port_list. */
+int service_try_checks(const struct cmdline *line, const char *what, const struct objects *objects,
+		       const struct resource_config *service, const char *ports);
+
 /* ---- service_list.c: what a service is ---- */
 
 bool service_has_joined(const struct resource_config *resource);

@@ -42,18 +42,30 @@ static int move(const struct cmdline *line, const char *what, const struct objec
 							: "clresourcegroup switch -n");
 	strlist_add(&words, node);
 	strlist_add(&words, service->group);
-	code = step_run(line, &words);
+	code = step_in_time(line, &words);
 	return code ? EXIT_NUMBER + code : EXIT_OK;
 }
 
-/* Other services in its group go on. */
+static int wait_for(const struct cmdline *line, const char *command, const char *name)
+{
+	struct strlist words = { 0 };
+
+	step_words(&words, command);
+	strlist_add(&words, name);
+	return step_in_time(line, &words);
+}
+
+/* Other services in its group go on.  A failure must not leave it disabled. */
 int step_restart(const struct cmdline *line, const struct objects *objects,
 		 const struct resource_config *service)
 {
+	int stopped, started;
+
 	if (!service_companion(objects, service))
-		return step_on(line, "clresourcegroup restart", service->group);
-	return step_on(line, "clresource disable", service->name)
-		       ?: step_on(line, "clresource enable", service->name);
+		return wait_for(line, "clresourcegroup restart", service->group);
+	stopped = wait_for(line, "clresource disable", service->name);
+	started = wait_for(line, "clresource enable", service->name);
+	return stopped ?: started;
 }
 
 static int restart(const struct cmdline *line, const char *what, const struct objects *objects,

@@ -14,7 +14,7 @@ struct change {
 	const struct resource_config *service, *address;
 	struct strlist properties; /* "-p", "NAME=VALUE", ...: those that differ */
 	struct service_data data;
-	bool adds_address, moves_address, needs_running, needs_restart, needs_disabling;
+	bool adds_address, moves_address, needs_running, needs_restart, needs_disabling, mends_start;
 };
 
 static void change_done(struct change *c)
@@ -44,6 +44,8 @@ static void wanted_properties(const struct cmdline *line, const struct change *c
 		strlist_take(ret, xasprintf("Resource_dependencies+=%s-ip", c->service->name));
 	}
 	service_program_words(line, NULL, ret);
+	if (*(cmdline_get(line, OPT_PROBE) ?: "") && !*resource_prop(c->service, "Probe_command")->value)
+		service_outage_words(line, c->objects, c->service->type, ret);
 	FOR_ALL(given, line->values['p']) {
 		strlist_add(ret, "-p");
 		strlist_add(ret, given);
@@ -74,6 +76,7 @@ static void plan(const struct cmdline *line, struct change *c)
 			continue;
 		strlist_add(&c->properties, "-p");
 		strlist_add(&c->properties, word);
+		c->mends_start |= text_has_word(PROPS_OF_RUNNING_SERVICES, " ", now->name);
 		c->needs_restart |= text_has_word(READ_AT_START, " ", now->name);
 		if (text_has_word(PROPS_OF_RUNNING_SERVICES, " ", now->name) &&
 		    !streq(now->tunable, "ANYTIME"))
@@ -178,14 +181,21 @@ static int set_resource(const struct cmdline *line, const struct change *c)
 	return step_run(line, &words);
 }
 
-/* One change, which is made as a whole or not at all. */
+static int collect_steps(const struct cmdline *line, const struct change *c)
+{
+	int code = c->data.directory ? 0 : set_group(line, c);
+
+	return code ?: set_address(line, c) ?: set_resource(line, c) ?: set_health_checks(line, c);
+}
+
+/* One change, which is made as a whole or not at all.  A dry run has disabled nothing, so only try_disabled()
+ * can check what needs that. */
 static int set_all(const struct cmdline *line, const struct change *c)
 {
 	int code;
 
 	steps_begin(line);
-	code = (c->data.directory ? 0 : set_group(line, c)) ?: set_address(line, c) ?: set_resource(line, c) ?: set_health_checks(line, c);
-	/* A dry run has disabled nothing, so the cluster would refuse the change. */
+	code = collect_steps(line, c);
 	if (!line->batch->steps.n ||
 	    (cmdline_has(line, OPT_SHOW_ONLY) && (c->needs_disabling || c->moves_address))) {
 		batch_done(line->batch);
@@ -208,6 +218,23 @@ static int step_on_all(const struct cmdline *line, const char *command, const st
 		strlist_add(&words, name);
 	code = step_run(line, &words);
 	return code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+/* A dry run, so that a mistake stops nothing. */
+static int try_disabled(const struct cmdline *line, const struct change *c, const struct strlist *enabled)
+{
+	struct batch batch = { .is_trial = true, .may_stop = true };
+	struct cmdline trial = *line;
+	int code;
+
+	trial.batch = &batch;
+	trial.count[OPT_SHOW_ONLY] = 1;
+	steps_begin(&trial);
+	code = step_on_all(&trial, "clresource disable", enabled);
+	if (!code)
+		code = steps_end(&trial, collect_steps(&trial, c));
+	batch_done(&batch);
+	return code;
 }
 
 /* Step by step, because Validate of the service needs the storage online. */
@@ -238,6 +265,9 @@ static int set_while_disabled(const struct cmdline *line, struct change *c)
 	FOR_ALL(name, related)
 		if (resource_config(c->objects, name)->enabled)
 			strlist_add(&enabled, name);
+	r = try_disabled(line, c, &enabled);
+	if (r != EXIT_OK)
+		return r;
 	r = step_on_all(line, "clresource disable", &enabled) ?: add_data(line, c) ?: set_all(line, c);
 	again = step_on_all(line, "clresource enable", &enabled);
 	return r ?: again;
@@ -257,6 +287,26 @@ static int set_while_running(const struct cmdline *line, const struct change *c)
 			     "The change is made, but the restart has failed; see cluster service log %s",
 			     c->service->name);
 	return code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+/* The change may be the cure for a start that hangs, or that has failed everywhere. */
+static int set_and_start(const struct cmdline *line, const struct change *c)
+{
+	int r = service_end_start(line, c->objects, c->service->group) ?: set_all(line, c);
+	int code = step_on(line, "clresourcegroup online", c->service->group);
+
+	return r ?: code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+static bool fails_to_start(const struct change *c)
+{
+	const struct group_status *group = group_status(c->objects, c->service->group);
+	_cleanup_(strlist_done) struct strlist masters = { 0 };
+
+	group_masters(c->objects, group->name, &masters);
+	if (FIND(resource_status(c->objects, c->service->name)->nodes, state, "STARTING"))
+		return FIND(group->nodes, state, "PENDING_ONLINE");
+	return !masters.n && group->managed && !group->admin_offline && !group->suspended;
 }
 
 static bool has_part(const struct change *c, const char *suffix)
@@ -333,6 +383,16 @@ int cluster_service_set(const struct cmdline *line)
 		(void)puts("It has these settings already.");
 		return EXIT_OK;
 	}
-	return c.needs_disabling || c.moves_address ? set_while_disabled(line, &c)
-						    : set_while_running(line, &c);
+	if (c.needs_disabling || c.moves_address)
+		return set_while_disabled(line, &c);
+	if (c.mends_start && fails_to_start(&c))
+		return set_and_start(line, &c);
+	if (!c.needs_restart) {
+		_cleanup_free_ char *ports =
+			cmdline_has(line, OPT_PORT) ? service_port_list(line, true) : NULL;
+
+		r = service_try_checks(line, what, &objects, c.service,
+				       ports && c.address->json ? ports : "");
+	}
+	return r ?: set_while_running(line, &c);
 }

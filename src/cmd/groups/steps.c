@@ -32,6 +32,13 @@ int step_run(const struct cmdline *line, struct strlist *words)
 	return code;
 }
 
+int step_in_time(const struct cmdline *line, struct strlist *words)
+{
+	if (cmdline_has(line, OPT_DEADLINE))
+		strlist_take(words, xasprintf("--deadline=%d", client_time_left(line) / 1000 + 1));
+	return step_run(line, words);
+}
+
 void step_online(const struct cmdline *line, const char *group)
 {
 	_cleanup_(strlist_done) struct strlist words = { 0 };

@@ -13,6 +13,8 @@ int  steps_end(const struct cmdline *line, int code);
 int  steps_delete_groups(const struct cmdline *line, const struct objects *objects, const char *const *names);
 /* Prints the command, and runs it.  With --dry-run it runs only as a part of such a change.  Returns its exit code.  Empties words. */
 int  step_run(const struct cmdline *line, struct strlist *words);
+/* As step_run(), for a command that waits: it gets what is left of --deadline. */
+int  step_in_time(const struct cmdline *line, struct strlist *words);
 /* Runs "command name". */
 int  step_on(const struct cmdline *line, const char *command, const char *name);
 int  step_register(const struct cmdline *line, const struct objects *objects, const char *type);     /* unless the type is registered */
