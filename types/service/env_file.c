@@ -33,7 +33,6 @@ static int read_line(char *line, struct strlist *ret, struct err *err)
 
 	if (text_after(line, "export ") || text_after(line, "export\t"))
 		line += strlen("export") + strspn(line + strlen("export"), TEXT_BLANKS);
-	text_cut_comment(line);
 	value = text_cut_value(line);
 	if (!value || !is_name(line))
 		return err_set(err, -EINVAL, "write NAME=VALUE, with a name of letters, digits and \"_\"");
@@ -41,10 +40,12 @@ static int read_line(char *line, struct strlist *ret, struct err *err)
 	if (*value == '"' || *value == '\'') {
 		const char *rest = read_quoted(value, &variable);
 
+		rest = rest ? rest + strspn(rest, TEXT_BLANKS) : NULL;
 		if (!rest || (*rest && *rest != '#'))
 			return err_set(err, -EINVAL,
 				       "put the whole value in one pair of quotes, on one line");
-	} else {
+	} else if (*value != '#' || !isblank((unsigned char)value[-1])) { /* "A=  # none" is empty */
+		text_cut_comment(value);
 		buf_puts(&variable, value);
 	}
 	strlist_take(ret, buf_take(&variable));
