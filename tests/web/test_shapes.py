@@ -33,7 +33,7 @@ def test_wizard_with_a_command(cluster, page, inspect):
     page.click("node2", "form")
     inspect("wizard")
     page.click("Show the steps")
-    page.confirm(f"clresourcegroup create -n node3,node2 {LONG_NAME}-rg")
+    page.confirm(f"clresourcegroup create -p Drain_timeout=3 -n node3,node2 {LONG_NAME}-rg")
     page.see(f"{LONG_NAME}-rg runs on node3", "h1")
     inspect("long-group")
     page.go("whatif/node3")
