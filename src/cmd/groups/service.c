@@ -43,10 +43,7 @@ static bool is_unit(const struct service *s)
 /* The first start of a service that joins must not take the group of the other one away. */
 static bool is_on_trial(const struct cmdline *line, const struct service *s)
 {
-	FOR_ALL(given, line->values['p'])
-		if (strncasecmp(given, "Failover_mode=", strlen("Failover_mode=")) == 0)
-			return false;
-	return s->host && (!cmdline_has(line, 't') || is_unit(s));
+	return s->host && !service_sets_property(line, "Failover_mode") && (!cmdline_has(line, 't') || is_unit(s));
 }
 
 /* drains: the objects of the cluster, if the group has clients to wait for; else NULL. */
@@ -298,7 +295,7 @@ static void warn_of_same_port(const struct cmdline *line, const struct service *
 static int end_trial(const struct cmdline *line, const struct service *s, int code)
 {
 	if (!code)
-		return (code = step_on(line, "clresource set -p Failover_mode=SOFT", s->name)) ? EXIT_NUMBER + code : EXIT_OK;
+		return step_exit(step_on(line, "clresource set -p Failover_mode=SOFT", s->name));
 	if (!line->batch->changed)
 		return code;
 	(void)cluster_service_log(line);
@@ -319,7 +316,7 @@ static int add(const struct cmdline *line, const struct objects *objects, struct
 	code = collect_steps(line, objects, s);
 	if (s->data.disks && cmdline_has(line, OPT_SHOW_ONLY)) {        /* the cluster would miss the device group */
 		batch_done(line->batch);
-		return code ? EXIT_NUMBER + code : EXIT_OK;
+		return step_exit(code);
 	}
 	code = steps_end(line, code);
 	if (is_on_trial(line, s))
@@ -353,13 +350,6 @@ static int remove_groups(const struct cmdline *line, const struct objects *objec
 	if (!code && !cmdline_has(line, OPT_SHOW_ONLY))
 		service_data_tell_kept(line, objects, s->group);
 	return code;
-}
-
-static int leave_group(const struct cmdline *line, const struct service *s)
-{
-	int code = step_on(line, "clresource delete -F", s->name);
-
-	return code ? EXIT_NUMBER + code : EXIT_OK;
 }
 
 /* Sets host and group, for a service that joins another or has joined one. */
@@ -407,7 +397,7 @@ static int run_steps(const struct cmdline *line, bool adding)
 	if (r == EXIT_OK && adding)
 		r = add(line, &objects, &s);
 	else if (r == EXIT_OK)
-		r = s.host ? leave_group(line, &s) : remove_groups(line, &objects, &s);
+		r = s.host ? step_exit(step_on(line, "clresource delete -F", name)) : remove_groups(line, &objects, &s);
 	service_data_done(&s.data);
 	objects_done(&objects);
 	return r;

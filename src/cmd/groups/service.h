@@ -56,6 +56,7 @@ int step_restart(const struct cmdline *line, const struct objects *objects,
 
 /* EXIT_OK, or the exit code after an error message. */
 int service_container_check(const struct cmdline *line);
+bool service_is_container(const struct resource_config *service);
 void service_container_words(const struct cmdline *line, struct strlist *words);
 
 /* ---- service_sync.c: the options --files and --exclude ---- */
@@ -85,6 +86,8 @@ void service_program_words(const struct cmdline *line, const char *absent, struc
 /* The same for Outage_limit, if a probe asks the service for an answer.  given: its type. */
 void service_outage_words(const struct cmdline *line, const struct objects *objects, const char *given,
 			  struct strlist *words);
+/* Has the user given -p NAME=...? */
+bool service_sets_property(const struct cmdline *line, const char *name);
 /* Gives the type of a unit the properties that an earlier release has not declared. */
 int service_refresh_unit_type(const struct cmdline *line, const struct objects *objects, const char *type);
 

@@ -6,11 +6,17 @@
 
 /* Without cgroups of its own the container stays in that of the resource, so it parks and ends with it.
  * --replace takes over the name after a crash. */
-#define RUN  "podman run --rm --replace --name %s --pull=never --cgroups=disabled --network=host%s"
-#define STOP "podman rm --force --ignore --time 10 %s"
-#define VALIDATE                                                                                         \
-	"/usr/bin/env podman image exists %s || { echo this node has no image %s: run podman pull >&2; " \
-	"exit 1; }"
+#define RUN	   "podman run --rm --replace --name %s --pull=never --cgroups=disabled --network=host%s"
+#define STOP	   "podman rm --force --ignore --time 10 %s"
+#define IMAGE_TOOL "/usr/bin/env podman image "
+#define VALIDATE                                                                          \
+	IMAGE_TOOL "exists %s || { echo this node has no image %s: run podman pull >&2; " \
+		   "exit 1; }"
+
+bool service_is_container(const struct resource_config *service)
+{
+	return text_after(resource_prop(service, "Validate_command")->value, IMAGE_TOOL);
+}
 
 int service_container_check(const struct cmdline *line)
 {

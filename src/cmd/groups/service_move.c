@@ -43,7 +43,7 @@ static int move(const struct cmdline *line, const char *what, const struct objec
 	strlist_add(&words, node);
 	strlist_add(&words, service->group);
 	code = step_in_time(line, &words);
-	return code ? EXIT_NUMBER + code : EXIT_OK;
+	return step_exit(code);
 }
 
 static int wait_for(const struct cmdline *line, const char *command, const char *name)
@@ -80,7 +80,7 @@ static int restart(const struct cmdline *line, const char *what, const struct ob
 	if (!masters.n || !service->enabled)
 		return command_failed(line, EXIT_STATE, what, why);
 	code = step_restart(line, objects, service);
-	return code ? EXIT_NUMBER + code : EXIT_OK;
+	return step_exit(code);
 }
 
 static int on_service(const struct cmdline *line, const char *verb, typeof(move) *run)

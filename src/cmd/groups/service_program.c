@@ -9,12 +9,12 @@
 #include "cmd/groups/rtr_file.h"
 #include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
+#include "core/rgm/files.h"
 #include "storage/mount/table.h"
 
 #define PROBE_S		   "10" /* interval and timeout of --probe */
 #define OUTAGE_LIMIT_S	   "45"
 #define OUTAGE_LIMIT_LEVEL 4
-#define FILES_LEVEL	   4
 
 static bool is_url(const char *probe)
 {
@@ -121,13 +121,19 @@ static bool needs(const struct cmdline *line, const char *command, const char *a
 	       (is_in(cmdline_get(line, OPT_DIR), absent) && *program != '/' && strchr(program, '/'));
 }
 
-static void add_default(const struct cmdline *line, struct strlist *words, const char *name,
-			const char *value)
+bool service_sets_property(const struct cmdline *line, const char *name)
 {
 	FOR_ALL(given, line->values['p'])
 		if (strncasecmp(given, name, strlen(name)) == 0 && given[strlen(name)] == '=')
-			return;
-	step_property(words, name, value);
+			return true;
+	return false;
+}
+
+static void add_default(const struct cmdline *line, struct strlist *words, const char *name,
+			const char *value)
+{
+	if (!service_sets_property(line, name))
+		step_property(words, name, value);
 }
 
 void service_program_words(const struct cmdline *line, const char *absent, struct strlist *words)

@@ -34,8 +34,7 @@ static void wanted_properties(const struct cmdline *line, const struct change *c
 		if (is_generic)
 			step_property(ret, "Network_aware", *ports ? "TRUE" : "FALSE");
 	}
-	if (cmdline_has(line, OPT_RUN) &&
-	    text_after(resource_prop(c->service, "Validate_command")->value, "/usr/bin/env podman image ")) {
+	if (cmdline_has(line, OPT_RUN) && service_is_container(c->service)) {
 		step_property(ret, "Stop_command", "");
 		step_property(ret, "Validate_command", "");
 	}
@@ -63,7 +62,6 @@ static void plan(const struct cmdline *line, struct change *c)
 {
 	_cleanup_(strlist_done) struct strlist wanted = { 0 };
 
-	c->adds_address = cmdline_has(line, OPT_ADDRESS) && !c->address->json;
 	c->needs_disabling = cmdline_has(line, OPT_DATA);
 	wanted_properties(line, c, &wanted);
 	for (size_t i = 1; i < wanted.n; i += 2) {
@@ -200,7 +198,7 @@ static int set_all(const struct cmdline *line, const struct change *c)
 	    (cmdline_has(line, OPT_SHOW_ONLY) && (c->needs_disabling || c->moves_address))) {
 		batch_done(line->batch);
 		line->batch->is_open = false;
-		return code ? EXIT_NUMBER + code : EXIT_OK;
+		return step_exit(code);
 	}
 	return steps_end(line, code);
 }
@@ -217,7 +215,7 @@ static int step_on_all(const struct cmdline *line, const char *command, const st
 	FOR_ALL(name, *names)
 		strlist_add(&words, name);
 	code = step_run(line, &words);
-	return code ? EXIT_NUMBER + code : EXIT_OK;
+	return step_exit(code);
 }
 
 /* A dry run, so that a mistake stops nothing. */
@@ -250,7 +248,7 @@ static int add_data(const struct cmdline *line, struct change *c)
 	code = c->data.disks ? step_device_group(line, &c->data) : 0;
 	code = code ?: set_group(line, c) ?: step_storage(line, c->objects, &c->data, c->service->group, storage);
 	code = code ?: step_on(line, depend, c->service->name);
-	return code ? EXIT_NUMBER + code : EXIT_OK;
+	return step_exit(code);
 }
 
 /* The resources are enabled again, also if the change is refused. */
@@ -286,7 +284,7 @@ static int set_while_running(const struct cmdline *line, const struct change *c)
 		command_note(line,
 			     "The change is made, but the restart has failed; see cluster service log %s",
 			     c->service->name);
-	return code ? EXIT_NUMBER + code : EXIT_OK;
+	return step_exit(code);
 }
 
 /* The change may be the cure for a start that hangs, or that has failed everywhere. */
@@ -295,7 +293,7 @@ static int set_and_start(const struct cmdline *line, const struct change *c)
 	int r = service_end_start(line, c->objects, c->service->group) ?: set_all(line, c);
 	int code = step_on(line, "clresourcegroup online", c->service->group);
 
-	return r ?: code ? EXIT_NUMBER + code : EXIT_OK;
+	return r ?: step_exit(code);
 }
 
 static bool fails_to_start(const struct change *c)
@@ -321,17 +319,16 @@ static const char *obstacle(const struct cmdline *line, const struct change *c)
 {
 	const struct group_config *group = group_config(c->objects, c->service->group);
 	bool is_plain = !service_has_joined(c->service) && !streq(group_prop(group, "RG_mode"), "Scalable");
-	bool adds_address = cmdline_has(line, OPT_ADDRESS) && !c->address->json;
 	_cleanup_(strlist_done) struct strlist masters = { 0 };
 
 	group_masters(c->objects, group->name, &masters);
 	if (cmdline_has(line, OPT_ADDRESS) && !*cmdline_get(line, OPT_ADDRESS))
 		return "an address cannot be taken away; remove the service and add it again";
-	if ((adds_address || cmdline_has(line, OPT_DATA)) && !is_plain)
+	if ((c->adds_address || cmdline_has(line, OPT_DATA)) && !is_plain)
 		return "a scalable or joined service gets no new address or data; remove it and add it again";
-	if (adds_address && !cmdline_has(line, OPT_PORT))
+	if (c->adds_address && !cmdline_has(line, OPT_PORT))
 		return "a new address needs --port";
-	if (cmdline_has(line, OPT_ROUTED) && !adds_address)
+	if (cmdline_has(line, OPT_ROUTED) && !c->adds_address)
 		return "--routed is only for a new address; remove the service and add it again";
 	if (cmdline_has(line, OPT_HEALTH_PORT) && has_part(c, "health"))
 		return "it has a health port; first delete its group NAME-health-rg with clrg delete -F";
@@ -373,6 +370,7 @@ int cluster_service_set(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	c.address = service_address(&objects, c.service);
+	c.adds_address = cmdline_has(line, OPT_ADDRESS) && !c.address->json;
 	r = check(line, what, &c);
 	if (r != EXIT_OK)
 		return r;

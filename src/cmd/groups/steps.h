@@ -15,6 +15,8 @@ int  steps_delete_groups(const struct cmdline *line, const struct objects *objec
 int  step_run(const struct cmdline *line, struct strlist *words);
 /* As step_run(), for a command that waits: it gets what is left of --deadline. */
 int  step_in_time(const struct cmdline *line, struct strlist *words);
+/* What a handler returns for the exit code of a step. */
+static inline int step_exit(int code) { return code ? EXIT_NUMBER + code : EXIT_OK; }
 /* Runs "command name". */
 int  step_on(const struct cmdline *line, const char *command, const char *name);
 int  step_register(const struct cmdline *line, const struct objects *objects, const char *type);     /* unless the type is registered */

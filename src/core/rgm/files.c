@@ -8,8 +8,6 @@
 #include "core/rgm/data.h"
 #include "core/rgm/things.h"
 
-#define FILES_LEVEL 4
-
 static const char *const commands[] = { "Start_command", "Stop_command", "Probe_command", "Reload_command",
 					"Job_command" };
 

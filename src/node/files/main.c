@@ -5,12 +5,12 @@
 
 #include "api/lib/ask.h"
 #include "core/ops/service_state.h"
+#include "core/rgm/files.h"
 #include "node/files/bundle.h"
 #include "node/files/install.h"
 #include "node/files/look.h"
 
-#define LISTED_BYTES  40000 /* a tool may print 64 KiB */
-#define EXIT_FOR_GOOD 2
+#define LISTED_BYTES 40000 /* a tool may print 64 KiB */
 
 static void print(json_t *json /* taken */)
 {
@@ -181,5 +181,5 @@ int main(int argc, char **argv)
 		r = err_set(&err, -EINVAL, "usage: service_files GROUP ORDER");
 	if (r < 0)
 		(void)fprintf(stderr, "%s\n", err.text);
-	return r == -ECANCELED ? EXIT_FOR_GOOD : r < 0;
+	return r == -ECANCELED ? FILES_EXIT_FOR_GOOD : r < 0;
 }

@@ -9,11 +9,10 @@
 #include "node/clusterd/jobs/launch.h"
 #include "node/clusterd/node.h"
 
-#define LOOK_MS	      15000
-#define GROUP_MS      50    /* of the pause between two looks, for each group, if that is longer */
-#define HOLD_MS	      10000 /* then the group starts with the files that the node has */
-#define EXIT_FOR_GOOD 2	    /* of service_files: a repetition would change nothing */
-#define ALERTS_LINE   "alerts "
+#define LOOK_MS	    15000
+#define GROUP_MS    50	  /* of the pause between two looks, for each group, if that is longer */
+#define HOLD_MS	    10000 /* then the group starts with the files that the node has */
+#define ALERTS_LINE "alerts "
 
 struct errand {
 	struct errand *next;
@@ -54,7 +53,8 @@ static void take_install(struct errand *c)
 	if (*c->text && (!c->status || !streq(ju_str(f->failed, c->group, ""), c->bundle)))
 		log_tagged("Cluster.clusterd", c->status ? LOG_ERR : LOG_NOTICE, "files of %s: %s", c->group,
 			   c->text);
-	ju_set_str(c->status == 0 || c->status == EXIT_FOR_GOOD ? f->tried : f->failed, c->group, c->bundle);
+	ju_set_str(c->status == 0 || c->status == FILES_EXIT_FOR_GOOD ? f->tried : f->failed, c->group,
+		   c->bundle);
 	f->commit = streq(synced_bundle(ccr_table(engine_ccr(f->node->engine), SERVICE_TABLE), c->group),
 			  c->bundle)
 			    ? f->commit
