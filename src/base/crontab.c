@@ -7,16 +7,16 @@
 #include "base/text.h"
 
 #define MINUTE_S  ((time_t)60)
-#define QUARTER_S (15 * MINUTE_S) /* hours and changes of the offset begin at multiples of this */
+#define QUARTER_S (15 * MINUTE_S) /* each offset from UTC is a multiple of this */
 #define HOUR_S	  (60 * MINUTE_S)
 #define DAY_S	  (24 * HOUR_S)
 #define RAREST_S  (DAY_S * 366 * 41) /* between two February 29 with the same weekday */
-#define SHIFT_S	  (3 * HOUR_S)	     /* no change of the offset is larger */
+#define SHIFT_S	  (3 * HOUR_S)	     /* the largest step of daylight saving time */
 
 static const struct field {
 	const char *name;
 	int first, last;
-	const char *words; /* three letters for each value */
+	const char *words; /* the names of the values, three letters each */
 } fields[CRONTAB_FIELDS] = {
 	[MINUTE] = { "minute", 0, 59, "" },
 	[HOUR] = { "hour", 0, 23, "" },

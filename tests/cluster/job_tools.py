@@ -51,7 +51,7 @@ class Jobs:
         return str(done.stdout)
 
     def set_day(self, day: int) -> None:
-        """The clock of the schedulers goes to noon of that day."""
+        """Sets the clock of the schedulers to noon of the given day."""
         offset = self.first_noon + day * DAY_S - int(time.time())
         self.do(f"cd /shared; echo {day} >day; echo {offset} >new; mv new offset")
 

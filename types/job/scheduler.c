@@ -35,7 +35,7 @@ static scha_err_t ask_for(const struct method *m, const char *op, int64_t due_ms
 			   NULL);
 }
 
-/* NULL: the cluster does not answer.  It has no table before the first job. */
+/* NULL: the cluster does not answer.  Before the first job the table is missing, and the record is empty. */
 static const struct job_record *read_record(const struct method *m)
 {
 	_cleanup_shape_ const struct get_table_reply *table = NULL;

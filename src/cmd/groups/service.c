@@ -164,7 +164,7 @@ static int check_dry_run(const struct cmdline *line, const char *self, const cha
 	return err.code ? command_failed(line, EXIT_INVALID, what, err.text) : EXIT_OK;
 }
 
-/* Services that have joined it would end with it. */
+/* The removal of a group would also end the services that have joined it. */
 static int check_no_guest(const struct cmdline *line, const struct objects *objects, const struct service *s, const char *what)
 {
 	FOR_ALL(rs, group_config(objects, s->group)->resources)
@@ -291,7 +291,7 @@ static void warn_of_same_port(const struct cmdline *line, const struct service *
 	objects_done(&now);
 }
 
-/* code: of its first start. */
+/* code: of the first start of the service that joins. */
 static int end_trial(const struct cmdline *line, const struct service *s, int code)
 {
 	if (!code)
@@ -361,7 +361,7 @@ static int find_host(const struct cmdline *line, const struct objects *objects, 
 
 	for (size_t i = 0; i < ARRAY_SIZE(own) && cmdline_has(line, OPT_WITH); i++)
 		if (cmdline_has(line, own[i]))
-			return command_usage(line, "with --with it has the nodes, the address and the storage of the other service; leave out --%s",
+			return command_usage(line, "--with shares the nodes, the address and the storage of the other service; leave out --%s",
 					     option_find(line->command, own[i])->name);
 	if (cmdline_has(line, OPT_WITH))
 		r = service_find(line, what, objects, cmdline_get(line, OPT_WITH), &s->host);

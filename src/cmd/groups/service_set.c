@@ -129,7 +129,7 @@ static int widen_health_checks(const struct cmdline *line, const struct group_co
 	return step_run(line, &words);
 }
 
-/* They have a group of their own, on the nodes of the service. */
+/* The health checks have a group of their own, on the nodes of the service. */
 static int set_health_checks(const struct cmdline *line, const struct change *c)
 {
 	_cleanup_free_ char *group = xasprintf("%s-health-rg", c->service->name);
@@ -331,13 +331,14 @@ static const char *obstacle(const struct cmdline *line, const struct change *c)
 	if (cmdline_has(line, OPT_ROUTED) && !c->adds_address)
 		return "--routed is only for a new address; remove the service and add it again";
 	if (cmdline_has(line, OPT_HEALTH_PORT) && has_part(c, "health"))
-		return "it has a health port; first delete its group NAME-health-rg with clrg delete -F";
+		return "the service has a health port; first delete its group NAME-health-rg with clrg "
+		       "delete -F";
 	if (cmdline_has(line, OPT_DATA) && has_part(c, "fs"))
-		return "it has a data directory, and can have only one";
+		return "the service has a data directory, and can have only one";
 	if (cmdline_has(line, OPT_DISK) && !cmdline_has(line, OPT_DATA))
 		return "--disk needs --data";
 	if (cmdline_has(line, OPT_DISK) && masters.n && !strlist_has(&masters, c->objects->status->self))
-		return "its files are on the node where it runs; run the command there";
+		return "the files are on the node that runs the service; run the command there";
 	return NULL;
 }
 

@@ -137,8 +137,8 @@ static int find_nodes(struct sync *s, const struct objects *objects)
 	}
 	return s->self.n ? EXIT_OK
 			 : command_failed(s->line, EXIT_STATE, s->what,
-					  "this is not one of its nodes; run the command on the node that "
-					  "has the right files");
+					  "the service cannot run on this node; run the command on the node "
+					  "that has the right files");
 }
 
 static int show_difference(struct sync *s)

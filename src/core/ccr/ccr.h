@@ -16,7 +16,7 @@
 #define PLAN_DROPS_LEVEL 4u             /* from this level on, a dead node can leave the groups of an open plan */
 #define PLAN_TABLE "change_plan"        /* exists between the commits of one request (core/ops/plan.h); the history leaves it out */
 #define OPERATION_TABLE "operations"    /* core/ops/operation_table.h; the history leaves it out, too */
-#define SERVICE_TABLE "service_state"   /* core/ops/service_state.h; so it does this one */
+#define SERVICE_TABLE "service_state"   /* core/ops/service_state.h; the history leaves it out, too */
 #define ROLL_RECORD "cluster.roll"      /* a key of that table; no resource can have this name */
 
 /* The cluster keeps this table for itself, and it is no part of the configuration. */

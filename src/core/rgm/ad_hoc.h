@@ -3,7 +3,7 @@
 #pragma once
 #include "core/rgm/method_exec.h"
 
-/* Launches those whose turn has come. */
+/* Launches the waiting methods whose turn has come. */
 void ad_hoc_launch(struct rgm *rgm, struct core_update *u);
-/* False: it is another run. */
+/* Takes the result of a run.  False: the run was no ad hoc method. */
 bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u);

@@ -13,7 +13,7 @@ bool rg_has_drain_timeout(const struct rgm_rg *rg);
 /* For the decision that stops the group on this node, before it changes the state. */
 bool drain_is_wanted(const struct rgm_rg *rg);
 void drain_advance(struct rgm_rg *rg, struct core_update *u);
-/* False: it is another run. */
+/* Takes the result of a run.  False: the run was no drain of this group. */
 bool drain_ran(struct rgm_rg *rg, uint64_t run, const struct method_result *result, struct core_update *u);
 void drain_kill(struct rgm_rg *rg, struct core_update *u);
 

@@ -111,7 +111,8 @@ int compared_files_check(const char *paths, struct err *err)
 	FOR_ALL(path, list) {
 		if (*path != '/' || strstr(path, "//") || text_has_word(path, "/", "..") ||
 		    text_has_word(path, "/", "."))
-			return err_set(err, -EINVAL, "give a plain, full path instead of %s", path);
+			return err_set(err, -EINVAL,
+				       "%s must be a full path, without \".\", \"..\" or \"//\"", path);
 		for (size_t i = 0; i < ARRAY_SIZE(own) && !is_below(path, PATH_ALERTS); i++)
 			if (is_below(path, own[i]) || is_below(own[i], path))
 				return err_set(err, -EINVAL,

@@ -161,7 +161,7 @@ static bool give_to_idle(const struct spawn *spawn, struct run_reaper *ret)
 		idle.fewest = MIN(idle.fewest, idle.n);
 		if (sendmsg(ret->fd, &message, MSG_NOSIGNAL) > 0)
 			return true;
-		close(ret->fd); /* somebody has killed it */
+		close(ret->fd); /* this reaper was killed */
 	}
 	return false;
 }

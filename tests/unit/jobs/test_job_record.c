@@ -1,4 +1,4 @@
-/* Steps of the clock, for a job that is due each minute. */
+/* Which runs of a job may begin after the clock has jumped.  The job is due each minute. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -20,7 +20,7 @@ struct errand {
 	uv_process_t process;
 	uv_pipe_t output;
 	int handles;
-	char *group, *bundle; /* NULL: it looks */
+	char *group, *bundle; /* NULL: the errand looks for changed files */
 	uint64_t began_ms;
 	int64_t status;
 	size_t length;
@@ -33,7 +33,7 @@ struct files {
 	struct errand *errands;
 	json_t *tried;	 /* group -> the bundle that needs no further try */
 	json_t *failed;	 /* group -> the bundle whose failure was logged */
-	uint64_t commit; /* that was acted on; 0: none */
+	uint64_t commit; /* the last one that was acted on; 0: none */
 };
 
 static void take_look(const struct errand *c)
@@ -132,7 +132,7 @@ static struct errand *start(struct files *f, char **argv)
 	return c;
 }
 
-/* group "": the one that looks. */
+/* group "": the errand that looks for changed files. */
 static const struct errand *errand_of(const struct files *f, const char *group)
 {
 	const struct errand *c = f->errands;
