@@ -47,6 +47,7 @@ def test_list_status_move_restart(cluster):
     assert service(cluster)["nodes"] == ["node2"]
     sh(cluster, "clrg offline web-rg")
     assert "it runs on no node" in refused(cluster, "cluster service restart web")
+    assert "--address, --port, --run, -c" in refused(cluster, "cluster service set web")
     for verb in ("move", "restart", "status", "set --port 1"):
         assert "there is no service web-ip" in refused(cluster, f"cluster service {verb} web-ip")
 

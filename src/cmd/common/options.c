@@ -320,8 +320,11 @@ static int complain(struct cmdline *line)
 		struct buf names = { 0 };
 		int r;
 
-		for (const char *s = best->any; *s; s++)
-			buf_printf(&names, "%s-%c", s == best->any ? "" : s[1] ? ", " : " or ", *s);
+		for (const char *s = best->any; *s; s++) {
+			_cleanup_free_ char *name = option_name(option_find(command, *s));
+
+			buf_printf(&names, "%s%s", s == best->any ? "" : s[1] ? ", " : " or ", name);
+		}
 		r = command_usage(line, "%s must be given", names.s);
 		buf_done(&names);
 		return r;
