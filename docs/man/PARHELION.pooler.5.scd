@@ -57,10 +57,10 @@ clresource set -p Pool_size=50 shop-pooler
 	The log of PgBouncer.
 
 /run/cluster/replicas/_RESOURCE_/console
-	The directory of the socket of its console, for the user of the database.
+	The directory of the socket of its console, for the user of the database: *psql -h* _DIRECTORY_ *-p 6432 -U pgbouncer*.
 
 # SEE ALSO
 
 *PARHELION.postgresql\_replica*(5), *cluster*(1m), *pgbouncer*(1)
 
-Examples: /usr/share/doc/parhelion/databases-pooler.md
+Examples: /usr/share/doc/parhelion/databases-clients.md

@@ -258,14 +258,14 @@ Without *--address* it prints the connection strings for the clients, and so doe
 *--pooler* is as for *database set*.
 @more database set@
 *--pooler* creates _DATABASE_-pooler-rg with a *PARHELION.pooler*(5) on port 6432 of _HOST_. Its clients keep their connections when the primary moves. It needs PostgreSQL, the
-package pgbouncer on each node, and a committed upgrade from 0.3.0. See /usr/share/doc/parhelion/databases-pooler.md.
+package pgbouncer on each node, and a committed upgrade from 0.3.0. See /usr/share/doc/parhelion/databases-clients.md.
 
 *--access* replaces the pg\_hba.conf of all nodes by the rules in _FILE_. The server of each node checks settings and rules first, also with *--dry-run*.
 
 Every user can read the values of *-s*. *--secret-setting* keeps a value out of the configuration, and so out of exports. Only root may be able to read its _FILE_. A dry run stores no secret.
 @more database encrypt-replication@
 Lets all servers offer TLS, and then require it for replication. PostgreSQL only reloads; MariaDB restarts as with *database restart*. An upgrade from 0.3.0 must be committed.
-This is an operation; see *operation wait*. See /usr/share/doc/parhelion/databases-encryption.md.
+This is an operation; see *operation wait*. See /usr/share/doc/parhelion/databases-clients.md.
 @more database restart@
 Restarts the replicas one by one. Then one of them becomes the primary. The primary restarts on its own node instead if no replica is ready, or if that keeps
 what a switch would lose.
@@ -277,7 +277,7 @@ It goes on without them. They and this subcommand have no time limit unless *--d
 For *roll*, give *cluster.roll* in the place of the database.
 
 This prints the output of the last operation from its beginning, and exits with its code. The output needs root or the group cluster-admin.
-Until an upgrade from 0.3.0 is committed, each command carries out its steps itself; after an interruption, run it again. See /usr/share/doc/parhelion/databases-operations.md.
+Until an upgrade from 0.3.0 is committed, each command carries out its steps itself; after an interruption, run it again. See /usr/share/doc/parhelion/databases.md.
 @more operation cancel@
 Returns when the operation is undone. After *--force* the database may be down; *database status* says what is left to do.
 

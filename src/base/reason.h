@@ -1,6 +1,6 @@
 /* Why a group is where it is, or is not elsewhere: a code with fields (struct reason).  The core that decides
  * makes it, and the sentence comes from its row in reasons.inc.  Programs look at the code, never at the
- * sentence.  Pure.  docs/events.md lists the rows. */
+ * sentence.  Pure.  docs/api/README.md lists the rows. */
 #pragma once
 #include "base/shapes/cluster.h"
 

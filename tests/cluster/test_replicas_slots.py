@@ -105,7 +105,7 @@ def test_pg_receivewal_has_no_gap_after_failovers(db):
 
 
 def test_pg_receivewal_may_be_ahead_of_the_next_primary(db):
-    """The limit that docs/databases-streams.md states, and its cure."""
+    """The limit that docs/databases-clients.md states, and its cure."""
     receive(db, "/tmp/ahead")
     db.command("set", "-p", "Replica_timeout=60")
     primary = db.lose_log(f"set synchronous_commit = local; {BURN * 2}",

@@ -1,5 +1,5 @@
 /* What an instance tells the cluster about itself.  It travels as the values of the resource's status, which
- * docs/databases-health.md lists.  Only report.c knows their names and words.  A member that is 0 or empty is
+ * docs/api/README.md lists.  Only report.c knows their names and words.  A member that is 0 or empty is
  * left out, and a word of a newer release reads as 0. */
 #pragma once
 #include "base/json.h"

@@ -1,4 +1,4 @@
-/* Turns the differences between two states into events with a sentence each; docs/events.md lists their kinds.  Pure.
+/* Turns the differences between two states into events with a sentence each; docs/api/README.md lists their kinds.  Pure.
  * Each changes_of_...() returns a new array of events without "n" and "at".  Arguments may be kept by reference, and must not change afterwards. */
 #pragma once
 #include <jansson.h>

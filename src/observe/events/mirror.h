@@ -8,7 +8,7 @@ struct mirror;
 /* The callbacks run in the loop, and may be NULL.  Their arguments are borrowed and must not be changed.  They must not free the mirror. */
 struct mirror_config {
 	uv_loop_t *loop;
-	void (*on_event)(void *ctx, const struct event *event);         /* each event, in order (docs/events.md) */
+	void (*on_event)(void *ctx, const struct event *event);         /* each event, in order (docs/api/README.md) */
 	void (*on_state)(void *ctx, const struct mirror_state *state);  /* soon after the start, after changes, and every few seconds */
 	void (*on_reset)(void *ctx);                                    /* events were missed, or their numbers begin anew; on_state follows */
 	void (*on_receipt)(void *ctx, const struct receipt *receipt);   /* for alertd */

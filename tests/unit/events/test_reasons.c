@@ -1,4 +1,4 @@
-/* Reasons: their sentences, the manual, and what is read from release 0.1.0.  Argument: docs/events.md. */
+/* Reasons: their sentences, the manual, and what is read from release 0.1.0.  Argument: docs/api/README.md. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -97,6 +97,6 @@ int main(int argc, char **argv)
 					    cmocka_unit_test(test_the_words_of_an_application_are_no_reason),
 					    cmocka_unit_test(test_sentences_of_the_last_release) };
 
-	manual_path = argc > 1 ? argv[1] : "docs/events.md";
+	manual_path = argc > 1 ? argv[1] : "docs/api/README.md";
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
