@@ -25,7 +25,11 @@ The status is 200 if the node has a lease, and has the role that the path names.
 	As */replica* and */read-only*, but only a replica that commits may wait for, or only another one.
 
 */sync*, */read-only-sync*
-	The same, but only a replica that each commit waits for.
+	The same, but only a replica that each commit waits for. If commits wait for any one of two replicas, neither passes.
+	Such a replica has received each commit, but may not have replayed it yet.
+
+*/standby-leader*
+	The node of a standby cluster that streams from the peer. It also passes */leader* and */read-only*.
 
 */health*, */readiness*
 	The server runs, in any role.

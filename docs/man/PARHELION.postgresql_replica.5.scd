@@ -39,7 +39,7 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC: it does not wait.
 
 *Backup*
-	Where the backups and the archived log go: a directory that all nodes share, or s3://BUCKET/PATH. Default: empty; there are none.
+	Where the backups and the archived WAL go: a directory that all nodes share, or s3://BUCKET/PATH. Default: empty; there are none.
 
 *Backup_interval*, *Backup_keep*
 	The time from one backup to the next, and how far back a restore can go: a number with s, m, h or d. Defaults: 1d and 14d.
@@ -56,10 +56,10 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	the loss of a site, or of a minority of the copies, needs no person. OWN_SITE: one in the site of the primary, while there is one.
 
 *Max_loss*
-	With ASYNC, a replica that lacks more MiB of the log does not take over. Default: 16.
+	With ASYNC, a replica that lacks more MiB of WAL does not take over. Default: 16.
 
 *Max_reader_lag*
-	A replica that has more MiB of the log to apply gets no new readers. Default: 16.
+	A replica that has more MiB of WAL to apply gets no new readers. Default: 16.
 
 *Replica_timeout*
 	Seconds that commits wait for a silent replica. Default: 2.
