@@ -24,16 +24,15 @@ succeed. A running resource cannot be removed. Everything is checked before anyt
 If a table was changed after the export, *apply* does not overwrite it. It reports who changed the table, when and by which command. Export again,
 and repeat your change in the new file.
 
-A group that was removed after the export is created again: first the empty group, then its resources in the order of their
-dependencies, with their Validate methods. If a method refuses, the new groups are removed again. At the end the group is brought online, if
-it is managed in the file and Auto\_start\_on\_new\_cluster does not forbid it. In such a group, resources that depend on *SUNW.HAStoragePlus*(5) are added
-after the start, because their Validate methods may need the files. RG\_dependencies of other groups do not wait for these resources.
+A group that was removed after the export is created again. It is brought online if it is managed in the file and Auto\_start\_on\_new\_cluster does not forbid it.
+In such a group, resources that depend on *SUNW.HAStoragePlus*(5) are added after the storage has started, because their Validate methods may need the files.
+RG\_dependencies of other groups do not wait for these resources.
 
 If the storage is disabled, the group is not started, or a group that exists already depends on such a resource, its Validate method may refuse. Then use two
 steps. Apply a copy of the file without the lines that name the resource, and run *clresourcegroup online -eM*. Then export again, add those lines, and apply
 that file.
 
-The tables are committed one after the other. If one fails, the command reports which tables are changed and which are not. Votes, quorum devices,
+Types, groups and resources change together or not at all; below level 3, one table after the other. Votes, quorum devices,
 shared disks, global\_fencing, node names and takeover\_time cannot be changed this way. The message names the right command. The id of the cluster and the
 reservation keys of the nodes always stay; a note says if the file has another id.
 
@@ -117,7 +116,7 @@ Translates the file as described under IMPORT FROM PACEMAKER, and prints two lis
 another way or is not needed. "Left out" has what is lost. If anything is left out, the command changes nothing and exits with 37, unless you give *--partial*.
 
 The command only adds: it refuses a group or a resource that exists already. If a step is refused, it undoes the steps before. It starts nothing: the groups
-are unmanaged, and it prints the commands that bring them online. *--dry-run* does not run Validate methods, and also works without a cluster.
+are unmanaged, and it prints the commands that bring them online. *--dry-run* also works without a cluster; on a cluster it runs the Validate methods.
 @more job add@
 Creates the group _JOB_-rg with a *PARHELION.job*(5), and brings it online. An upgrade from 0.3.0 must be committed. *--dry-run* checks the steps as that of *service add* does.
 
@@ -237,9 +236,9 @@ _differences_ and _not\_compared_ have _why_, and _table_, _database_ and _node_
 from 0.2.0 must be committed.
 @more database follow@
 For the old side after a disaster. Refuses unless the peer is a primary of the same database on a later timeline. Commits that only this side has are taken back;
-their log is kept. Asks first. This is an operation; see *operation wait*.
+their WAL is kept. Asks first. This is an operation; see *operation wait*.
 @more database handover@
-Run it in the cluster of the primary. Refuses unless the other cluster follows, lacks at most 64 MiB of the log, could serve clients, and admits this one. This is an operation; see *operation wait*.
+Run it in the cluster of the primary. Refuses unless the other cluster follows, lacks at most 64 MiB of WAL, could serve clients, and admits this one. This is an operation; see *operation wait*.
 @more database promote@
 Says what is known about the peer and about the loss, and asks. It does not stop the peer. This is an operation; see *operation wait*.
 @more database slots@
@@ -270,7 +269,7 @@ This is an operation; see *operation wait*. See /usr/share/doc/parhelion/databas
 Restarts the replicas one by one. Then one of them becomes the primary. The primary restarts on its own node instead if no replica is ready, or if that keeps
 what a switch would lose.
 @more database switch@
-First warns of what the log does not carry, such as the rows of unlogged tables; *--dry-run* does so, too. Refuses a replica that is not ready, and says why.
+First warns of what is not replicated, such as the rows of unlogged tables; *--dry-run* does so, too. Refuses a replica that is not ready, and says why.
 @more operation wait@
 *database create*, *add-node*, *remove-node*, *recopy*, *restart*, *encrypt-replication*, *restore*, *upgrade*, *follow*, *promote* and *handover* begin an operation, which the cluster carries out, and watch it.
 It goes on without them. They and this subcommand have no time limit unless *--deadline* is given. A database has one operation at a time.
@@ -398,7 +397,7 @@ required, only when it was fenced, by its agents or, if it has none, from all it
 fencing\_startup\_delay is the time that a node gets to boot when a cluster forms without it, in seconds (default 300). For quarantine\_deaths and quarantine\_minutes see *clnode unquarantine*. heartbeat\_timeout is in ms; see
 *heartbeat_timeout_ms* below. udp\_session\_timeout, loghost\_timeout, transition\_timeout and min\_probe\_timeout are in seconds. private\_netaddr is the network of
 the private host names, such as 172.16.0.0. heartbeat\_quantum follows from takeover\_time, and cannot be set.
-max\_patience is the longest wait for a silent node whose takeover would be dear, in ms: 3000 in new clusters; 0 switches that off. machines\_pause is yes, no,
+max\_patience is the longest wait for a silent node whose takeover would be costly, in ms: 3000 in new clusters; 0 switches that off. machines\_pause is yes, no,
 or auto: yes for 30 days after a pause. *timers* shows the effect of both.
 With calm\_ring=enabled, the default, the token timeout of corosync is a second longer than *timers* shows, and missing beats end a ring. With disabled, the
 token does; an idle node then needs more processor time.
