@@ -112,7 +112,7 @@ check-import: stage
 	@tests/pacemaker/from-scratch $(BUILD)/from-scratch
 	@$(PYTHON) tests/pacemaker/compare.py $(STAGE) $(BUILD)/from-scratch $(CIBS)
 
-# Runs the test of each statement of the Sun Cluster documents.  The last line counts checked, missing, not run, impossible and failed ones.
+# Runs the test of each statement of the Sun Cluster documents.  The last line counts the rows by their verdict.
 conformance: stage
 	@packaging/install-deps long-packages
 	@$(PYTHON) -B tests/conformance/statements.py $(BUILD)

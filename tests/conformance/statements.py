@@ -4,7 +4,8 @@
     statements.py BUILD [DOCUMENT ...]
 
 statements/DOCUMENT.txt has the rows; tests/README.md has their form.  A row is checked only if all its tests
-have passed in this run.  The last line is "N checked, N missing, N not run, N impossible, N failed".
+have passed in this run, or for "suite:" in make check-release on this tree.
+The last line is "N checked, N differs, N missing, N not run, N impossible, N failed".
 The exit status is 1 if a test has failed, or was skipped.
 """
 import collections
@@ -19,9 +20,13 @@ import tempfile
 import xml.etree.ElementTree
 
 HERE = pathlib.Path(__file__).resolve().parent
-SOURCE = HERE.parents[1]
+sys.path.append(str(HERE.parent))
+
+from harness import ledger  # noqa: E402
+from harness.places import CACHE, SOURCE  # noqa: E402
+
 TEST = re.compile(r"[^\s\[]+(?:\[.*?\](?=\s|$))?")        # the id of a parameter may have blanks
-EXCUSES = ("missing", "not run", "impossible")
+EXCUSES = ("differs", "missing", "not run", "impossible")
 
 
 @dataclasses.dataclass
@@ -101,6 +106,24 @@ def run_meson(build: pathlib.Path, tests: set[str]) -> set[str]:
     return passed
 
 
+def take_from_suites(rows: list[Row], results: ledger.Ledger) -> set[str]:
+    """Those of "suite:SUITE:FILE" that are green.  A row whose file has no result becomes "not run"."""
+    passed = set()
+    for row in rows:
+        for test in filter(is_of_suite, row.tests):
+            _, suite, file = test.split(":")
+            state = results.state(f"{suite} {file}")
+            if state == ledger.GREEN:
+                passed.add(test)
+            elif state in (ledger.NOT_RUN, ledger.SKIPPED):
+                row.excuse, row.reason = "not run", f"first run make check-release SUITES={suite}"
+    return passed
+
+
+def is_of_suite(test: str) -> bool:
+    return test.startswith("suite:")
+
+
 def verdict(row: Row, passed: set[str]) -> str:
     return row.excuse or ("checked" if set(row.tests) <= passed else "FAILED")
 
@@ -123,9 +146,11 @@ def main() -> int:
     build = pathlib.Path(sys.argv[1]).resolve()
     files = [HERE / f"statements/{name}.txt" for name in sys.argv[2:]]
     rows = [row for file in files or sorted(HERE.glob("statements/*.txt")) for row in read_rows(file)]
-    tests = {test for row in rows for test in row.tests}
+    tests = {test for row in rows for test in row.tests if not is_of_suite(test)}
     of_pytest = {test for test in tests if "::" in test}
     passed = run_meson(build, tests - of_pytest) | run_pytest(build, of_pytest)
+    tree = ledger.tree_of(SOURCE) if (SOURCE / ".git").exists() else "none"
+    passed |= take_from_suites(rows, ledger.Ledger(CACHE / "results", tree))
     print(report(rows, passed))
     return int(any(verdict(row, passed) == "FAILED" for row in rows))
 

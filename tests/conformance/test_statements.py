@@ -1,6 +1,7 @@
 """The rows of make conformance name tests that exist, and a row holds only if these have passed."""
 import pytest
 import statements
+from harness.ledger import Attempt, Ledger
 
 FILES = sorted(statements.HERE.glob("statements/*.txt"))
 ROWS = """# Title
@@ -12,6 +13,7 @@ never ran | t/a.py::test_one unit:core:test_other
 no such hardware | impossible: why
 later | missing: what
 elsewhere | not run: why
+on purpose | differs: why
 """
 JUNIT = """<testsuite><testcase classname="t.a" name="test_one"/>
 <testcase classname="t.a" name="test_rows[z]"><failure/></testcase>
@@ -23,9 +25,18 @@ def test_only_a_test_that_has_passed_counts(tmp_path):
     (tmp_path / "rows.txt").write_text(ROWS)
     rows, passed = statements.read_rows(tmp_path / "rows.txt"), statements.passed_in_report(JUNIT)
     assert [statements.verdict(row, passed) for row in rows] == [
-        "checked", "FAILED", "FAILED", "FAILED", "impossible", "missing", "not run"]
+        "checked", "FAILED", "FAILED", "FAILED", "impossible", "missing", "not run", "differs"]
     last = statements.report(rows, passed).splitlines()[-1]
-    assert last == "1 checked, 1 missing, 1 not run, 1 impossible, 3 failed"
+    assert last == "1 checked, 1 differs, 1 missing, 1 not run, 1 impossible, 3 failed"
+
+
+def test_the_results_of_other_suites_count(tmp_path):
+    results = Ledger(tmp_path, "tree")
+    results.add(Attempt("vm green.py", 1, [], [], ""))
+    results.add(Attempt("vm red.py", 1, ["test_one"], [], ""))
+    rows = [statements.Row("", "", "", [f"suite:vm:{name}.py"]) for name in ("green", "red", "other")]
+    passed = statements.take_from_suites(rows, results)
+    assert [statements.verdict(row, passed) for row in rows] == ["checked", "FAILED", "not run"]
 
 
 @pytest.mark.parametrize("file", FILES, ids=[file.stem for file in FILES])
@@ -37,6 +48,8 @@ def test_the_named_tests_exist(file):
         if "::" in test:
             return statements.place_of(test)[1] >= 0
         name = test.rpartition(":")[2]
+        if statements.is_of_suite(test):
+            return (statements.SOURCE / name).is_file()
         return name in scenarios if test.startswith("scenario:") else f" {name}(void" in units
 
     assert [test for row in statements.read_rows(file) for test in row.tests if not exists(test)] == []
