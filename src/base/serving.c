@@ -1,6 +1,7 @@
 #include "base/serving.h"
 
 #include "base/macros.h"
+#include "base/shapes/cluster.h"
 
 const char *const serving_names[SERVING_COUNT] = {
 	[SERVING_NO] = "no",
@@ -19,4 +20,9 @@ enum serving serving_of(const char *state, const char *status)
 	if (!state_is_online(state) || streq(status, "FAULTED"))
 		return SERVING_NO;
 	return streq(state, "ONLINE") && !streq(status, "UNKNOWN") ? SERVING_YES : SERVING_UNKNOWN;
+}
+
+const char *group_state_keyword(const struct group_on_node *on)
+{
+	return on->faulted ? "ONLINE_FAULTED" : on->state;
 }

@@ -10,3 +10,7 @@ extern const char *const serving_names[SERVING_COUNT];
 bool state_is_online(const char *state);
 /* state, status: the keywords of the RMAPI. */
 enum serving serving_of(const char *state, const char *status);
+
+struct group_on_node;
+/* The state of a group as the RMAPI and Sun's commands show it. */
+const char *group_state_keyword(const struct group_on_node *on);

@@ -4,6 +4,7 @@
 #include <syslog.h>
 
 #include "base/dependency.h"
+#include "base/serving.h"
 
 static json_t *fail(struct optag_query *q, scha_err_t error)
 {
@@ -308,7 +309,7 @@ static json_t *group_property(struct optag_query *q)
 
 static json_t *rg_state_of(const struct get_group_reply *group, const struct group_on_node *on)
 {
-	return ju_string(group->has.managed && !group->managed ? "UNMANAGED" : on->has.state ? on->state : "OFFLINE");
+	return ju_string(group->has.managed && !group->managed ? "UNMANAGED" : on->has.state ? group_state_keyword(on) : "OFFLINE");
 }
 
 static json_t *rg_state(struct optag_query *q)

@@ -3,6 +3,7 @@
 #include "base/dependency.h"
 #include "base/json.h"
 #include "base/type_name.h"
+#include "base/serving.h"
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
 
@@ -246,7 +247,7 @@ bool filter_group(const struct filter *filter, const struct objects *objects, co
 		type |= type_fits_any(rs->type, &filter->types);
 	}
 	FOR_ALL(on, group_status(objects, group->name)->nodes)
-		state |= has_state(filter, on->node, on->state, "");
+		state |= has_state(filter, on->node, on->state, group_state_keyword(on));
 	return resource && type && state && may_be_there(filter, group);
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/infrastructure.h"
 #include "base/json.h"
+#include "base/serving.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/disks/disks.h"
@@ -228,7 +229,7 @@ void block_group_status(const struct group_status_list *groups)
 		const struct group_status *group = groups->v[i];
 
 		FOR_ALL(on, group->nodes) {
-			_cleanup_free_ char *state = state_words(on->state);
+			_cleanup_free_ char *state = state_words(group_state_keyword(on));
 
 			cl_cell(&table, on == group->nodes.v[0] ? group->name : "");
 			cl_cell(&table, on->node);

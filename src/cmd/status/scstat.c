@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/json.h"
+#include "base/serving.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/common/client.h"
 #include "cmd/cmd.h"
@@ -183,7 +184,7 @@ static void print_group_states(const struct showing *view)
 		     "            ----------          ---------           -----\n");
 	FOR_ALL(group, view->status->groups) {
 		FOR_ALL(node, group->nodes) {
-			_cleanup_free_ char *state = word_capitalised(node->state);
+			_cleanup_free_ char *state = word_capitalised(group_state_keyword(node));
 
 			if (!shown(view, node->node))
 				continue;

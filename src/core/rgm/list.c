@@ -95,6 +95,14 @@ static json_t *findings_json(const struct rgm *rgm, const struct rgm_rg *rg)
 
 bool rgm_has_findings(const struct rgm *rgm) { return rgm->with_findings; }
 
+static bool has_faulted_resource(const struct rgm_rg *rg, uint32_t id)
+{
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if (rg->rs[i]->all.on[id].state != RS_OFFLINE && shown_status(rg->rs[i], &rg->rs[i]->all.on[id]) == STATUS_FAULTED)
+			return true;
+	return false;
+}
+
 static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 {
 	json_t *nodes = json_array(), *resources = json_array();
@@ -104,6 +112,8 @@ static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 
 		ju_push(nodes, ju_pack("{ss,ss}", "node", rgm_node_name(rgm, id), "state",
 				       rg->managed ? rg_state_names[rg->all.on[id].state] : rg_state_names[RG_UNMANAGED]));
+		if (rg->all.on[id].state == RG_ONLINE && has_faulted_resource(rg, id))
+			ju_set_bool(json_array_get(nodes, i), "faulted", true);
 	}
 	for (size_t i = 0; i < rg->rs_count; i++)
 		ju_push(resources, rs_status_json(rgm, rg->rs[i]));
