@@ -275,8 +275,11 @@ void on_status(struct rgm *rgm, const struct message *m, struct core_update *u)
 		rs->all.on[m->from].status = (enum rs_status)status;
 		set_text(&rs->all.on[m->from].message, text);
 		keep_values(rs, m->from, said);
-		if (m->from == rgm->self)
+		if (m->from == rgm->self) {
 			rs->here.status_set = true;
+			rs->here.status_by_stop =
+				IN(rs->here.running) & (IN(METHOD_STOP) | IN(METHOD_POSTNET_STOP));
+		}
 	}
 	if (rgm_machine_of(rgm, m->from) == rgm->self)
 		core_push(&u->answer,

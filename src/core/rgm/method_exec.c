@@ -159,6 +159,12 @@ static enum rg_state group_state(const struct rgm_rg *rg)
 	return working || any_up ? RG_PENDING_OFFLINE : RG_OFFLINE;
 }
 
+/* A status that Stop or Postnet_stop has set outlasts the stop.  Shipped types set it only to show their progress. */
+static bool keeps_status_offline(const struct rgm_rs *rs)
+{
+	return rs->here.status_by_stop && rs->here.told_state == RS_STOPPING && !rs->here.left_by && !rt_is_shipped(rs->rt);
+}
+
 static json_t *report_resources(struct rgm_rg *rg)
 {
 	json_t *list = NULL;
@@ -179,10 +185,9 @@ static json_t *report_resources(struct rgm_rg *rg)
 			text = l->cause;
 		if (state == RS_OFFLINE && l->left_by)
 			text = l->left_by;
-		if (state == RS_OFFLINE || state == RS_STARTING || state == RS_STOPPING)
+		if ((state == RS_OFFLINE && !keeps_status_offline(rs)) || state == RS_STARTING || state == RS_STOPPING)
 			l->status_set = false;
-		/* A method that just ended may have set the status itself (rgm.status came first in the log): keep it,
-		 * except when the resource is down. */
+		/* A method that just ended may have set the status itself (rgm.status came first in the log): keep it. */
 		report = (struct rgm_resource_report) { .s = state, .st = l->status_set ? STATUS_OFFLINE : status, .m = l->status_set ? NULL : text };
 		of_rs = json_object();
 		record_write(rgm_resource_report_fields, &report, of_rs);

@@ -70,6 +70,7 @@ struct rs_local {
 	bool           ignore_start;            /* scha_control IGNORE_FAILED_START: no relocation if this start fails */
 	bool           proxy_online;            /* proxy: the service that it represents is up */
 	bool           status_set;              /* the resource has set its status itself since its last change of state */
+	bool           status_by_stop;          /* it did so while Stop or Postnet_stop ran */
 	bool           awaits_claim;            /* its next start method waits until the members know what it takes; holdings.c */
 	bool           lets_go;                 /* the program of let_go.h runs, in the place of Postnet_stop */
 	bool           both_steps;              /* its Start also does the work of Prenet_start, or its Stop that of Postnet_stop; plumbing.h */

@@ -1,6 +1,7 @@
 /* A resource type: freeing, lookups, and writing it as RTR text again. */
 #include <strings.h>
 
+#include "base/paths.h"
 #include "base/type_name.h"
 #include "core/rgm/rt_impl.h"
 
@@ -61,6 +62,8 @@ const struct rt_param *rt_param_find(const struct rt *rt, const char *name)
 	}
 	return NULL;
 }
+
+bool rt_is_shipped(const struct rt *rt) { return text_after(rt->basedir ?: "", PREFIX_LIB "/rgm/types/"); }
 
 char *rt_method_path(const struct rt *rt, enum rt_method method)
 {

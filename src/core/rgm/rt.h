@@ -102,6 +102,7 @@ bool rt_same_declaration(const struct rt *a, const struct rt *b);
 const struct rt_param *rt_param_find(const struct rt *rt, const char *name);
 /* Full path of a method: absolute as declared, or basedir/method.  NULL when not declared.  Caller frees. */
 char *rt_method_path(const struct rt *rt, enum rt_method method);
+bool rt_is_shipped(const struct rt *rt);        /* its methods come with Parhelion */
 /* Does `given` name the type `full`?  "SUNW.gds:6" can be given as "SUNW.gds:6", "SUNW.gds" or "gds". */
 bool rt_name_matches(const char *full, const char *given);
 
