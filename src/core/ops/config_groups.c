@@ -167,12 +167,8 @@ static void tell_resources(struct op *op, const struct rgm_rg *rg)
 	const char *name;
 	json_t *v;
 
-	json_object_foreach(op->args.props, name, v) {
-		const struct prop_info *info = group_prop_find(name);
-		_cleanup_free_ char *key = xasprintf("rg.prop.%s", info->name);
-
-		add_validate_arg(args, "-g", info->name, ju_str(op->data, key, ""));
-	}
+	json_object_foreach(op->args.props, name, v)
+		add_group_arg(op, group_prop_find(name), args);
 	for (size_t i = 0; json_array_size(args) && i < rg->rs_count; i++) {
 		const struct rgm_rs *rs = rg->rs[i];
 
@@ -282,6 +278,7 @@ int start_group_manage(struct rgm *rgm, struct op *op, struct core_update *u)
 		return -EINVAL;
 	if (rg->managed)
 		return 0;
+	warn_if_system(op, rg);
 	change_group(op, rg);
 	ju_set_str(op->data, "rg.managed", "TRUE");
 	return 0;

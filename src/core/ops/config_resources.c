@@ -1,5 +1,4 @@
 /* Requests that create, change and remove resources. */
-#include "base/paths.h"
 #include "base/type_name.h"
 #include "core/ops/op.h"
 #include "core/rgm/boot.h"
@@ -28,7 +27,7 @@ int check_graph(struct rgm *rgm, struct op *op, const char *rg, bool complete)
  * rules. */
 static bool may_change_while_running(const struct op *op, const struct rt_param *p, const struct rgm_rs *rs)
 {
-	return op->args.running && rs && text_after(rs->rt->basedir, PREFIX_LIB "/rgm/types/") &&
+	return op->args.running && rs && rt_is_shipped(rs->rt) &&
 	       text_has_word(PROPS_OF_RUNNING_SERVICES, " ", p->name) &&
 	       !(rg_is_scalable(rs->rg) && streq(p->name, "Port_list"));
 }
@@ -82,6 +81,22 @@ void add_validate_arg(json_t *args, const char *option, const char *name, const 
 
 	ju_push(args, ju_string(option));
 	ju_push(args, ju_string(pair));
+}
+
+void add_group_arg(const struct op *op, const struct prop_info *info, json_t *args)
+{
+	const char *value = ju_strf(op->data, info->dflt ?: "", "rg.prop.%s", info->name);
+	const struct rgm *rgm = op->ops->rgm;
+	_cleanup_(buf_done) struct buf all = { 0 };
+
+	if (!*value && streq(info->name, "RG_mode"))
+		value = strtoll(ju_str(op->data, "rg.prop.Maximum_primaries", "1"), NULL, 10) > 1
+				? "SCALABLE"
+				: "FAILOVER";
+	if (!*value && streq(info->name, "Nodelist"))
+		FOR_EACH_NODE(id, rgm->configured)
+			buf_printf(&all, "%s%s", all.len ? "," : "", rgm_node_name(rgm, id));
+	add_validate_arg(args, "-g", info->name, all.len ? all.s : value);
 }
 
 /* An export has every property, so it does not show which ones a person has set.  That of release 0.1.0 lacks
@@ -140,6 +155,27 @@ static int set_resource_props(struct rgm *rgm, struct op *op, const struct rt *r
 	return check_graph(rgm, op, rg->name, true);
 }
 
+static const char *value_if_not_given(const struct op *op, const struct rt_param *p)
+{
+	if (p->has_default && *p->dflt)
+		return p->dflt;
+	if (!p->extension && streq(p->name, "Resource_project_name"))
+		return ju_str(op->data, "rg.prop.RG_project_name", group_prop_find("RG_project_name")->dflt);
+	return "";
+}
+
+/* Sun Cluster demands these.  Earlier releases accepted a resource without them, so it is only a warning. */
+static void warn_if_required(struct op *op, const struct rt *rt, const struct rt_param *p, const char *rs)
+{
+	static const char *const required[] = { "Retry_count", "Retry_interval", "Cheap_probe_interval",
+						"Thorough_probe_interval", "Port_list" };
+
+	if (!op->text && !p->has_default && !rt_is_shipped(rt) && IS_ONE_OF(p->name, required))
+		op->text = xasprintf("Warning: property %s of resource %s has no default, so its methods get "
+				     "an empty value; set it with clresource set",
+				     p->name, rs);
+}
+
 /* At creation Validate gets all properties of the resource and the group.  op->data has those that were
  * given; this adds the others. */
 int add_other_properties(struct op *op, const struct rt *rt, const char *rs, json_t *args)
@@ -153,7 +189,8 @@ int add_other_properties(struct op *op, const struct rt *rt, const char *rs, jso
 			return op_fail(op, SCHA_ERR_PROP,
 				       "resource %s: extension property %s has no default and must be given",
 				       rs, p->name);
-		add_validate_arg(args, p->extension ? "-x" : "-r", p->name, p->has_default ? p->dflt : "");
+		warn_if_required(op, rt, p, rs);
+		add_validate_arg(args, p->extension ? "-x" : "-r", p->name, value_if_not_given(op, p));
 	}
 	for (size_t i = 0; i < group_prop_count(); i++) {
 		const struct prop_info *info = group_prop_at(i);
@@ -162,9 +199,7 @@ int add_other_properties(struct op *op, const struct rt *rt, const char *rs, jso
 		if (group_prop_is_new(info->name) && !ju_strf(op->data, NULL, "rg.prop.%s", info->name))
 			continue;
 		if (!info->query_only)
-			add_validate_arg(
-				args, "-g", info->name,
-				ju_strf(op->data, info->dflt ? info->dflt : "", "rg.prop.%s", info->name));
+			add_group_arg(op, info, args);
 	}
 	return 0;
 }
@@ -244,6 +279,7 @@ int start_resource_add(struct rgm *rgm, struct op *op, struct core_update *u)
 			"the members have not removed the record of the deleted resource %s yet; see whether "
 			"a disk is full, and try again",
 			name);
+	warn_if_system(op, rg);
 	change_group(op, rg);
 	ju_set_strf(op->data, rt->name, "rs.%s.type", name);
 	ju_set_strf(op->data, op->args.enabled ? "TRUE" : "FALSE", "rs.%s.enabled", name);

@@ -267,6 +267,8 @@ int op_check_version(struct op *op, const struct rt *rt);
 /* If the request sets Type_version, changes op->data to that version of the type.  Returns the type in the version that the resource will have. */
 const struct rt *op_upgrade(struct rgm *rgm, struct op *op, const struct rgm_rs *rs, json_t *args);
 void add_validate_arg(json_t *args, const char *option, const char *name, const char *value);
+/* Adds a property of the group in op->data to the arguments of Validate, with the value that is in effect. */
+void add_group_arg(const struct op *op, const struct prop_info *info, json_t *args);
 /* For Validate of a new resource: adds the properties that were not given, and those of the group. */
 int add_other_properties(struct op *op, const struct rt *rt, const char *rs, json_t *args);
 /* Check that the object is stopped and that no other object needs it.  For a resource also OP_LATER: a node may still run its methods. */
@@ -281,6 +283,7 @@ int check_new_resource(const struct rgm *rgm, struct op *op, const struct rt *rt
 
 void change_group(struct op *op, const struct rgm_rg *rg);      /* copies the table of the group to op->data */
 int need_not_system(struct op *op, const struct rgm_rg *rg);   /* policy.c */
+void warn_if_system(struct op *op, const struct rgm_rg *rg);
 
 /* The functions of the rows in table.c. */
 op_start_fn start_type_add, start_type_remove, start_type_change, start_group_add, start_group_change, start_group_remove, start_group_manage,

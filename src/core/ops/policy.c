@@ -13,6 +13,13 @@ int need_not_system(struct op *op, const struct rgm_rg *rg)
 		       rg->name);
 }
 
+/* For the requests that Sun Cluster refuses for such a group, but earlier releases accepted. */
+void warn_if_system(struct op *op, const struct rgm_rg *rg)
+{
+	if (!op->text && rg_prop_bool(rg, "RG_system"))
+		op->text = xasprintf("Warning: you have changed resource group %s, which is part of the system (RG_system is TRUE)", rg->name);
+}
+
 static int switch_recovery(struct rgm *rgm, struct op *op, const char *value)
 {
 	struct rgm_rg *rg = need_rg(rgm, op);

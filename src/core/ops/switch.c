@@ -194,6 +194,7 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (nodeset_count(nodes) > rg_prop_int(rg, "Maximum_primaries"))
 		return op_fail(op, SCHA_ERR_INVAL, "resource group %s may be online on %s at a time (Maximum_primaries is %lld)", rg->name,
 			       rg_is_scalable(rg) ? "no more nodes" : "one node", (long long)rg_prop_int(rg, "Maximum_primaries"));
+	warn_if_system(op, rg);
 	if (nodes && preferred && !json_array_size(op->args.nodes)) {
 		decide_best_nodes(op, rg, nodes, "switched", u);
 		return 0;

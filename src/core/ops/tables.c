@@ -276,7 +276,7 @@ static int change_group_props(struct change *c)
 		const char *value = ju_strf(c->op->data, info->dflt ?: "", "rg.prop.%s", info->name);
 
 		if (!info->query_only && !streq(value, ju_strf(c->before, info->dflt ?: "", "rg.prop.%s", info->name)))
-			add_validate_arg(c->group_args, "-g", info->name, value);
+			add_group_arg(c->op, info, c->group_args);
 	}
 	return 0;
 }
