@@ -146,7 +146,7 @@ def test_restarts_are_counted(cluster):
 @pytest.mark.parametrize("line, code", [
     ("scha_control -O RESTART -G t-rg -R nobody", 14), ("scha_control -O RESTART -G nobody -R t", 12),
     ("scha_resource_setstatus -R nobody -G t-rg -s OK", 14), ("scha_resource_setstatus -R t -G nobody -s OK", 12),
-    ("scha_control -O CHANGE_STATE_ONLINE -G t-rg -R t", 15), ("scha_control -O IGNORE_FAILED_START -G t-rg -R t", 9),
+    ("scha_control -O CHANGE_STATE_ONLINE -G t-rg -R t", 15), ("scha_control -O IGNORE_FAILED_START -G t-rg -R t", 3),
     ("scha_resource_get -O RETRY_COUNT -R nobody", 14), ("scha_resourcegroup_get -O RG_STATE -G nobody", 12),
     ("scha_resourcetype_get -O START -T nobody", 13), ("scha_resource_get -O CHEAP_PROBE_INTERVAL -R t", 15)])
 def test_refused(cluster, line, code):

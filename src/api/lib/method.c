@@ -192,7 +192,11 @@ static const struct resource_instance *on_this_node(const struct get_resource_re
 	return FIND(resource->nodes, node, resource->self) ?: &no_resource_instance;
 }
 
-int64_t method_restarts(const struct method *m)       { return on_this_node(m->resource)->num_resource_restarts; }
+int64_t method_restarts(const struct method *m)
+{
+	return on_this_node(m->resource)->num_resource_restarts + on_this_node(m->resource)->forgiven_restarts;
+}
+
 int64_t method_group_restarts(const struct method *m) { return on_this_node(m->resource)->num_rg_restarts; }
 
 bool method_is_online(const struct method *m) { return state_is_online(on_this_node(m->resource)->state); }

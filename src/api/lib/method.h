@@ -37,7 +37,7 @@ bool        method_is_check(const struct method *m);                    /* Valid
 /* In Validate: the value before the change; "" if the resource does not exist yet. */
 const char *method_old(const struct method *m, const char *name);
 /* These are about this node, as of the last (re)load: NUM_RESOURCE_RESTARTS, NUM_RG_RESTARTS, and whether the resource is online. */
-int64_t     method_restarts(const struct method *m);
+int64_t     method_restarts(const struct method *m);    /* includes those before a refused giveover, so pauses can grow */
 int64_t     method_group_restarts(const struct method *m);
 bool        method_is_online(const struct method *m);
 

@@ -254,7 +254,7 @@ static void tell_decision(struct story *s, int64_t from, const struct journal_me
 	_cleanup_free_ char *where = m->nodes.n ? node_names(s, &m->nodes) : m->node ? xstrdup(node_name(s, m->node)) : xstrdup("");
 
 	(void)from;
-	if (streq(what, "no_failback"))
+	if (streq(what, "no_failback") || streq(what, "forgive"))
 		return;
 	if (streq(what, "ask")) {
 		tell_election(s, group, where);

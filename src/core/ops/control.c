@@ -24,7 +24,7 @@ static int ignore_failed_start(struct rgm *rgm, struct op *op, struct rgm_rs *rs
 	struct rgm_decision d;
 
 	if (rs->all.on[op->from].state != RS_STARTING)
-		return op_fail(op, SCHA_ERR_STATE, "resource %s is not being started on %s", rs->name, rgm_node_name(rgm, op->from));
+		return op_fail(op, SCHA_ERR_INVAL, "resource %s is not being started on %s", rs->name, rgm_node_name(rgm, op->from));
 	d = about(op, rs, DECIDE_IGNORE_START);
 	op_decide(op, &d, u);
 	op->rg[0] = '\0';

@@ -310,6 +310,7 @@ change_scrub_fn scrub_cleared, scrub_followers, scrub_removed, scrub_set;
 int control_mode(struct rgm *rgm, struct op *op, const struct rgm_rs *rs, const char *tag);
 /* Handles the tags that affect only one resource (control.c).  False: it is not such a tag.  *ret: the result, as for op_start_fn. */
 bool control_resource(struct rgm *rgm, struct op *op, struct rgm_rs *rs, struct core_update *u, int *ret);
+void begin_giveover(struct op *op, const struct rgm_rs *rs, struct core_update *u);
 /* The next step of a giveover: Monitor_check on a candidate, or the decision. */
 void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u);
 /* Fails the request if the text is more than ASCII, and the cluster may have nodes that refuse that. */

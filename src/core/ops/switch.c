@@ -505,7 +505,7 @@ int start_control(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_CHECKS, "%s has no public network and is about to end, after its services have cleaned up",
 			       rgm_node_name(rgm, op->from));
 	if (control_tags[i].giveover) {
-		op->phase = OP_CHECKING;
+		begin_giveover(op, rs, u);
 		return 0;
 	}
 	return control_tags[i].check_only ? 0 : control_restart(rgm, op, rs, u);
@@ -516,91 +516,6 @@ bool control_is_settled(struct rgm *rgm, struct op *op)
 	const struct rgm_rs *rs = strieq(op->args.tag, "RESOURCE_RESTART") ? rs_find(rgm, op->args.rs) : NULL;
 
 	return !rs || (rs->all.on[op->from].state != RS_STARTING && rs->all.on[op->from].state != RS_STOPPING);
-}
-
-static struct rgm_rg *delegate_of(const struct rgm_rg *rg, uint32_t node)
-{
-	for (size_t i = 0; i < rg->link_count; i++)
-		if (rg->links[i].kind == LINK_DELEGATED && rg->links[i].target &&
-		    (RG_MASK_ONLINE & IN(rg->links[i].target->all.on[link_node(rg->links[i].target, node)].state)))
-			return rg->links[i].target;
-	return NULL;
-}
-
-/* Returns the group that must move when `rg` requests a giveover.  If `rg` has the affinity +++ to a group on the same node, that group moves, and
- * `rg` follows. */
-static struct rgm_rg *who_moves(struct rgm_rg *rg, uint32_t node)
-{
-	struct rgm_rg *next;
-
-	for (size_t i = 0; i < rg->rgm->rg_count && (next = delegate_of(rg, node)); i++)
-		rg = next;
-	return rg;
-}
-
-/* With the status message that the fault monitor has set before its request. */
-static struct reason why_given_over(const struct rgm *rgm, const struct op *op)
-{
-	const struct rgm_rs *rs = rs_find(rgm, op->args.rs);
-	const char *text = rs && rs->all.on[op->from].status == STATUS_FAULTED ? rs->all.on[op->from].message : NULL;
-
-	return (struct reason) { .resource = op->args.rs, .node = rgm_node_name(rgm, op->from), .detail = text && *text ? text : NULL };
-}
-
-/* The resources to check on a candidate; NULL after the last.  A device group moves only for the sake of the group that asks, so both count. */
-static struct rgm_rs *resource_to_check(const struct rgm_rg *moves, const struct rgm_rg *asks, uint32_t candidate, size_t i)
-{
-	if (i < moves->rs_count)
-		return moves->rs[i];
-	if (asks == moves || !rg_is_device_group(moves) || !nodeset_has(rg_nodelist(asks), candidate))
-		return NULL;
-	return i - moves->rs_count < asks->rs_count ? asks->rs[i - moves->rs_count] : NULL;
-}
-
-/* Monitor_check of every enabled resource on the candidate, one after the other; a refusal leads to the next candidate. */
-void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u)
-{
-	struct rgm_rg *asks = need_rg(rgm, op), *rg;
-	nodeset up = rgm_running_nodes(rgm);
-	uint32_t from;
-
-	if (!asks || op->waiting)
-		return;
-	rg = who_moves(asks, op->from);
-	from = link_node(rg, op->from);
-	if (op->target && !nodeset_has(up, op->target)) {
-		op->target = 0;
-		op->check_at = 0;
-	}
-	if (!op->target) {
-		op->target = rg_giveover_target(rgm, rg, from, op->refused);
-		if (!op->target) {
-			_cleanup_(buf_done) struct buf others = { 0 };
-
-			rg_tell_others(rgm, rg, node_bit(from), &op->refused, &others);
-			op_fail(op, SCHA_ERR_CHECKS, "no other node can take resource group %s%s%s", rg->name, others.len ? ": " : "",
-				others.len ? others.s : "");
-			return;
-		}
-	}
-	for (struct rgm_rs *rs; (rs = resource_to_check(rg, asks, op->target, op->check_at)); op->check_at++) {
-		if (!rs_enabled(rs, op->target) || !rs->rt->methods[METHOD_MONITOR_CHECK])
-			continue;
-		op_run(rgm, op, &(struct run) { .method = METHOD_MONITOR_CHECK, .rs = rs->name, .type = rs->rt->name, .rg = rs->rg->name,
-						.timeout = rs_method_timeout(rs, METHOD_MONITOR_CHECK), .nodes = node_bit(op->target) }, u);
-		op->check_at++;
-		return;
-	}
-	op->phase = OP_SETTLING;
-	if (strieq(op->args.tag, "CHECK_GIVEOVER"))
-		return;
-	const struct reason why = why_given_over(rgm, op);
-	struct rgm_decision d = decision(rg, DECIDE_GIVEOVER, REASON_GAVE_OVER, &why);
-
-	d.node = from;
-	d.rs = op->args.rs;
-	d.nodes = (rg_nodes_in(rg, RG_MASK_ONLINE) & ~node_bit(from)) | node_bit(op->target);
-	op_decide(op, &d, u);
 }
 
 /* ---- outcomes ---- */

@@ -8,19 +8,33 @@
 #include "core/rgm/method_exec.h"
 #include "core/rgm/placement.h"
 
-#define RESTARTS_KEPT	   32 /* restart times remembered per resource and node */
+#define RESTARTS_KEPT	   32 /* restart times remembered per resource and node, beyond Retry_count */
+#define RETRY_COUNT_MAX	   1000
+#define RETRY_COUNT_LEVEL  4u
 #define LOST_ROUTE_LEVEL   4u
 #define SWITCH_ENDS_LEVEL  4u
 #define QUIESCE_ENDS_LEVEL 4u
 
-static void add_restart(json_t **times, int64_t at)
+static size_t restarts_kept(const struct rgm_rs *rs)
 {
+	int64_t retries = rs->rg->rgm->level < RETRY_COUNT_LEVEL
+				  ? 0
+				  : strtoll(rs_prop(rs, "Retry_count") ?: "", NULL, 10);
+
+	return RESTARTS_KEPT + (retries < 0 ? 0 : MIN((size_t)retries, (size_t)RETRY_COUNT_MAX));
+}
+
+/* Returns how many of the oldest times were dropped. */
+static uint32_t add_restart(const struct rgm_rs *rs, json_t **times, int64_t at)
+{
+	size_t had = json_array_size(*times), kept = MIN(had, restarts_kept(rs) - 1);
 	json_t *newer = ju_pack("[I]", (json_int_t)at);
 
-	for (size_t i = 0; i < json_array_size(*times) && i + 1 < RESTARTS_KEPT; i++)
+	for (size_t i = 0; i < kept; i++)
 		json_array_append(newer, json_array_get(*times, i));
 	json_decref(*times);
 	*times = newer;
+	return (uint32_t)(had - kept);
 }
 
 static void do_online(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
@@ -144,7 +158,7 @@ static void do_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_deci
 	rg->all.restart |= d->nodes & rg_nodes_in(rg, RG_MASK_ONLINE);
 	if (rs) /* the monitor of the resource asked for it: count the restart */
 		FOR_EACH_NODE(id, d->nodes)
-			add_restart(&rs->all.on[id].rg_restarts, d->at);
+			(void)add_restart(rs, &rs->all.on[id].rg_restarts, d->at);
 }
 
 /* The Monitor_check of an address says when the network of a node is good again.  It cannot test a route, for
@@ -155,25 +169,44 @@ static bool knows_when_to_return(const struct rgm_rs *rs, uint32_t node)
 	       (rs->rg->rgm->level < LOST_ROUTE_LEVEL || rs->all.on[node].status != STATUS_DEGRADED);
 }
 
+/* With the affinity +++, the resource that has asked is in another group. */
 static void do_giveover(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
 			struct core_update *u)
 {
-	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
+	bool per_resource = rgm->level >= GIVEOVER_LEVEL;
+	struct rgm_rs *rs = !d->rs ? NULL : per_resource ? rs_find(rgm, d->rs) : rg_rs_find(rg, d->rs);
 
+	rg->all.fewer |= d->fewer;
 	do_switch(rgm, rg, d, u);
 	if (!rs || !knows_when_to_return(rs, d->node))
 		rg->all.on[d->node].gave_over = d->at;
+	if (!rs)
+		return;
+	if (per_resource)
+		rs->all.gave_over = d->at;
+	json_decref(TAKE_PTR(rs->all.on[d->node].restarts));
+	rs->all.on[d->node].forgiven = 0;
+}
+
+static void do_forgive(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
+		       struct core_update *u)
+{
+	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
+
 	if (rs)
-		json_decref(TAKE_PTR(rs->all.on[d->node].restarts));
+		rs->all.on[d->node].forgiven = (uint32_t)json_array_size(rs->all.on[d->node].restarts);
 }
 
 static void do_rs_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
 			  struct core_update *u)
 {
 	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
+	uint32_t dropped;
+
 	if (!rs)
 		return;
-	add_restart(&rs->all.on[d->node].restarts, d->at);
+	dropped = add_restart(rs, &rs->all.on[d->node].restarts, d->at);
+	rs->all.on[d->node].forgiven -= MIN(dropped, rs->all.on[d->node].forgiven);
 	if (d->done) {
 		exec_follow_restart(rgm, rs, d->node, u);
 		return;
@@ -300,6 +333,7 @@ static const struct {
 	[DECIDE_RESTART] = { do_restart, false, false },
 	[DECIDE_GIVEOVER] = { do_giveover, false, true },
 	[DECIDE_RS_RESTART] = { do_rs_restart, false, true },
+	[DECIDE_FORGIVE] = { do_forgive, false, true },
 	[DECIDE_CLEAR] = { do_clear, false, false },
 	[DECIDE_IGNORE_START] = { do_ignore_start, false, true },
 	[DECIDE_PROXY_STATE] = { do_proxy_state, false, true },

@@ -214,7 +214,7 @@ static bool is_stuck_here(const struct rgm *rgm, const struct rgm_rg *rg, const 
 /* Disks also go back to a node that they were given over from: their user is down, and its failed starts limit the number of moves. */
 static uint32_t next_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t here, nodeset refused)
 {
-	uint32_t id = rg_giveover_target(rgm, rg, here, refused);
+	uint32_t id = rg_giveover_target(rgm, rg, here, &(struct giveover) { .refused = refused });
 	char reason[WHY_NOT_SIZE];
 
 	for (size_t i = 0; i < rg->node_count && !id && rg_is_device_group(rg); i++)

@@ -9,8 +9,6 @@ struct rg_action { enum { ACTION_NONE, ACTION_WAIT, ACTION_ONLINE, ACTION_OFFLIN
 		   enum reason_kind kind; struct reason fields;    /* REASON_NONE: the group keeps its reason */
 		   enum reason_kind offline; char cause[301], hindrances[800]; };  /* the parts of `why`, for the reason */
 void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *ret);
-/* The first node of the Nodelist that could run the group after it leaves `from`, except the nodes in `refused`.  0: there is none. */
-uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, nodeset refused);
 int64_t next_hold_end(const struct rgm *rgm, int64_t after_ms);         /* end of the next hold; 0: there is none; apply.c */
 /* REASON_NONE: the group keeps its reason.  The caller calls decision_done(), or op_decide(). */
 struct rgm_decision decision(const struct rgm_rg *rg, enum decision_kind what, enum reason_kind kind, const struct reason *fields);

@@ -8,6 +8,7 @@
 #include "core/rgm/decide.h"
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/method_exec.h"
+#include "core/rgm/placement.h"
 #include "core/rgm/services.h"
 
 #include <stdio.h>
@@ -118,7 +119,8 @@ uint64_t wishes_left_ms(struct rgm *rgm, struct core_update *u)
 static bool another_can_serve(const struct rgm *rgm, uint32_t id, nodeset cut_off)
 {
 	for (size_t g = 0; g < rgm->rg_count; g++)
-		if (nodeset_has(rg_nodes_in(rgm->rgs[g], RG_MASK_ONLINE), id) && rg_giveover_target(rgm, rgm->rgs[g], id, cut_off))
+		if (nodeset_has(rg_nodes_in(rgm->rgs[g], RG_MASK_ONLINE), id) &&
+		    rg_giveover_target(rgm, rgm->rgs[g], id, &(struct giveover) { .refused = cut_off }))
 			return true;
 	return false;
 }

@@ -558,12 +558,15 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 	for (size_t i = 0; i < rs->rg->node_count; i++) {
 		uint32_t id = rs->rg->nodelist[i];
 		const struct rs_node *on = &rs->all.on[id];
+		size_t restarts = counted(rs, on->restarts, now_ms), since_giveover = json_array_size(on->restarts) - on->forgiven;
 
 		ju_push(nodes, ju_pack("{ss,ss,ss,ss,sb,sb,si,si,sO*}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
 				       "status", rs_status_names[shown_status(rs, on)], "message", shown_message(rs, on),
 				       "enabled", rs_enabled(rs, id), "monitored", rs_monitored(rs, id), "num_resource_restarts",
-				       (int)counted(rs, on->restarts, now_ms), "num_rg_restarts",
+				       (int)MIN(restarts, since_giveover), "num_rg_restarts",
 				       (int)counted(rs, on->rg_restarts, now_ms), "values", on->values));
+		if (restarts > since_giveover)
+			ju_set_int(json_array_get(nodes, i), "forgiven_restarts", (int64_t)(restarts - since_giveover));
 	}
 	ju_set_new(o, "nodes", nodes);
 	ju_set_new(o, "network_resources", rgm_network_resources(rgm, rs));

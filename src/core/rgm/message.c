@@ -5,7 +5,7 @@ static const char *const decision_names[DECISION_COUNT] = {
 	[DECIDE_REST] = "rest", [DECIDE_PREEMPT] = "preempt", [DECIDE_QUIESCE] = "quiesce", [DECIDE_SWITCH] = "switch", [DECIDE_AUTO] = "auto",
 	[DECIDE_OFF] = "off", [DECIDE_RESTART] = "restart", [DECIDE_GIVEOVER] = "giveover", [DECIDE_RS_RESTART] = "rs_restart",
 	[DECIDE_CLEAR] = "clear", [DECIDE_IGNORE_START] = "ignore_start", [DECIDE_PROXY_STATE] = "proxy_state", [DECIDE_RETRY] = "retry",
-	[DECIDE_ASK] = "ask", [DECIDE_ACCEPT_LOSS] = "accept_loss",
+	[DECIDE_ASK] = "ask", [DECIDE_ACCEPT_LOSS] = "accept_loss", [DECIDE_FORGIVE] = "forgive",
 };
 
 static const struct record_field decision[] = {
@@ -25,6 +25,7 @@ static const struct record_field decision[] = {
 	FIELD(struct rgm_decision, done, .optional = true),
 	FIELD(struct rgm_decision, kill, .optional = true),
 	FIELD(struct rgm_decision, online, .optional = true),
+	FIELD(struct rgm_decision, fewer, .optional = true),
 	{ 0 }
 };
 static const struct record_field drain[] = {

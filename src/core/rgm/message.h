@@ -16,7 +16,7 @@ extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 enum decision_kind {
 	DECIDE_ONLINE, DECIDE_OFFLINE, DECIDE_FAILBACK, DECIDE_NO_FAILBACK, DECIDE_REST, DECIDE_PREEMPT, DECIDE_QUIESCE, DECIDE_SWITCH,
 	DECIDE_AUTO, DECIDE_OFF, DECIDE_RESTART, DECIDE_GIVEOVER, DECIDE_RS_RESTART, DECIDE_CLEAR, DECIDE_IGNORE_START, DECIDE_PROXY_STATE,
-	DECIDE_RETRY, DECIDE_ASK, DECIDE_ACCEPT_LOSS, DECISION_COUNT
+	DECIDE_RETRY, DECIDE_ASK, DECIDE_ACCEPT_LOSS, DECIDE_FORGIVE, DECISION_COUNT
 };
 struct rgm_decision {
 	const char *rg;
@@ -35,6 +35,7 @@ struct rgm_decision {
 	bool     done;                  /* RS_RESTART: the agent has restarted the resource itself */
 	bool     kill;                  /* QUIESCE: kill the running methods */
 	bool     online;                /* PROXY_STATE */
+	bool     fewer;                 /* GIVEOVER: no other node takes the instance */
 };
 
 /* From the president: these nodes are about to leave, so no group starts there.  on false: the nodes do not leave any more. */

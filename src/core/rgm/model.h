@@ -51,6 +51,7 @@ struct rs_node {
 	json_t        *values;                  /* in a scalable group: as the instance has published them; NULL: none.  Not in the digest */
 	char          *unreached;               /* why clients do not reach this instance; NULL: not known.  See reach.h */
 	json_t        *restarts, *rg_restarts;  /* times in ms, newest first; never changed in place; NULL: none */
+	uint32_t       forgiven;                /* so many of `restarts` came before the last request for a giveover */
 	int64_t        since_ms;                /* when its state began; 0: not known.  Not in the snapshot */
 };
 
@@ -107,6 +108,7 @@ struct rgm_rs {
 		char    *found;                 /* what the agent has looked up at the last start; NULL: nothing */
 		uint32_t start_ms;              /* how long its last starts took; costs.h */
 		bool     was_reached;           /* by another node; reach.h.  Not in the snapshot */
+		int64_t  gave_over;             /* the last giveover that it has asked for; 0: none */
 		uint32_t found_on;              /* the node of that start */
 		json_t  *seen;                  /* the things that its last start was seen to take; NULL: no start with these properties was seen */
 		json_t  *values;                /* name -> text, as the agent has published them last; NULL: none.  Not in the digest */

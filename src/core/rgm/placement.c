@@ -630,24 +630,29 @@ nodeset rg_goal(const struct rgm *rgm, const struct rgm_rg *rg)
 	return goal_at(rgm, rg, LINK_DEPTH);
 }
 
-/* True: the group may not move to this node, and `why` says the reason.  refused: NULL, except for a giveover.  Then it has the nodes whose
- * Monitor_check has refused, and nodes that the group gave over from within Pingpong_interval are ruled out, too. */
-static bool why_not_go(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, const nodeset *refused, char *why)
+/* The first giveover of a resource within Pingpong_interval may go back to a node that another resource has left. */
+static bool may_go_back(const struct rgm_rs *by, long long interval_s)
+{
+	return by && by->rg->rgm->level >= GIVEOVER_LEVEL && (!by->all.gave_over || by->rg->rgm->now_ms - by->all.gave_over >= interval_s * 1000);
+}
+
+/* True: the group may not move to this node, and `why` says the reason.  giveover: NULL for other moves. */
+static bool why_not_go(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, const struct giveover *giveover, char *why)
 {
 	long long interval_s = rg_prop_int(rg, "Pingpong_interval"), ago_ms = rgm->now_ms - rg->all.on[id].gave_over;
 
 	if (rg_why_not(rgm, rg, id, why))
 		return true;
-	if (!refused)
+	if (!giveover)
 		return false;
-	if (nodeset_has(*refused, id))
+	if (nodeset_has(giveover->refused, id))
 		return why_not(why, REASON_CHECK_REFUSED, NULL);
-	if (!rg->all.on[id].gave_over || ago_ms >= interval_s * 1000)
+	if (!rg->all.on[id].gave_over || ago_ms >= interval_s * 1000 || may_go_back(giveover->by, interval_s))
 		return false;
 	return why_not(why, REASON_GAVE_OVER_LATELY, FIELDS(.count = ago_ms / 1000, .seconds = interval_s));
 }
 
-uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, nodeset refused)
+uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, const struct giveover *giveover)
 {
 	const struct choice c = { .home = node_bit(from) };
 	char why[WHY_NOT_SIZE];
@@ -656,24 +661,25 @@ uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint
 	for (size_t i = 0; i < rg->node_count; i++) {
 		uint32_t id = rg->nodelist[i];
 
-		if (id != from && rg->all.on[id].state == RG_OFFLINE && !why_not_go(rgm, rg, id, &refused, why) &&
-		    (!best || (by_checks(rgm, rg, id, best, &c) ?: by_responder(rgm, rg, id, best, &c) ?: by_home(rgm, rg, id, best, &c)) > 0))
+		if (id != from && rg->all.on[id].state == RG_OFFLINE && !why_not_go(rgm, rg, id, giveover, why) &&
+		    (!best || (by_checks(rgm, rg, id, best, &c) ?: ((int)gave_over_lately(rg, best) - (int)gave_over_lately(rg, id)) ?:
+			       by_responder(rgm, rg, id, best, &c) ?: by_home(rgm, rg, id, best, &c)) > 0))
 			best = id;
 	}
 	return best;
 }
 
-void rg_tell_others(const struct rgm *rgm, const struct rgm_rg *rg, nodeset chosen, const nodeset *refused, struct buf *text)
+void rg_tell_others(const struct rgm *rgm, const struct rgm_rg *rg, nodeset chosen, const struct giveover *giveover, struct buf *text)
 {
 	nodeset told = chosen;
 	char why[WHY_NOT_SIZE], other[WHY_NOT_SIZE];
 
 	for (size_t i = 0; i < rg->node_count; i++) {
-		if (nodeset_has(told, rg->nodelist[i]) || !why_not_go(rgm, rg, rg->nodelist[i], refused, why))
+		if (nodeset_has(told, rg->nodelist[i]) || !why_not_go(rgm, rg, rg->nodelist[i], giveover, why))
 			continue;
 		buf_printf(text, "%snot on %s", text->len ? "; " : "", rgm_node_name(rgm, rg->nodelist[i]));
 		for (size_t k = i + 1; k < rg->node_count; k++)
-			if (!nodeset_has(told, rg->nodelist[k]) && why_not_go(rgm, rg, rg->nodelist[k], refused, other) &&
+			if (!nodeset_has(told, rg->nodelist[k]) && why_not_go(rgm, rg, rg->nodelist[k], giveover, other) &&
 			    streq(why, other)) {
 				buf_printf(text, ", %s", rgm_node_name(rgm, rg->nodelist[k]));
 				told |= node_bit(rg->nodelist[k]);

@@ -20,9 +20,16 @@ nodeset rg_ideal(const struct rgm *rgm, const struct rgm_rg *rg);       /* the b
 uint32_t rg_best_node_without(const struct rgm_rg *rg, nodeset gone);   /* 0: none */
 nodeset rg_want(const struct rgm *rgm, const struct rgm_rg *rg);
 nodeset rg_goal(const struct rgm *rgm, const struct rgm_rg *rg);        /* rg_want() without nodes where it restarts */
+#define GIVEOVER_LEVEL 4u       /* from here on, a giveover is recorded for the resource that asks */
+struct giveover {
+	nodeset refused;                /* nodes whose Monitor_check has refused */
+	const struct rgm_rs *by;        /* NULL: no resource has asked */
+};
+/* The best node that could run the group after it leaves `from`.  0: there is none. */
+uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, const struct giveover *giveover);
 /* Appends why the group does not go to the nodes that were not chosen: "not on node1, node3: node is down; not on node4: ...".
- * refused: NULL, except for a giveover; then the nodes whose Monitor_check has refused. */
-void rg_tell_others(const struct rgm *rgm, const struct rgm_rg *rg, nodeset chosen, const nodeset *refused, struct buf *text);
+ * giveover: NULL for other moves. */
+void rg_tell_others(const struct rgm *rgm, const struct rgm_rg *rg, nodeset chosen, const struct giveover *giveover, struct buf *text);
 /* Is one of these nodes left for the group?  A node is not if starts have failed there, or if it is a container that does not run. */
 bool rg_has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes);
 /* The number of groups that use the device group, should be online, and have a chance on this node. */

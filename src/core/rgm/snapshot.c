@@ -14,12 +14,13 @@ static const struct record_field node_fields[] = {
 	FIELD(struct rgm_node, end_why, OPTIONAL), FIELD(struct rgm_node, cut_off, OPTIONAL), FIELD(struct rgm_node, stopped, OPTIONAL), { 0 }
 };
 static const struct record_field rs_fields[] = {
-	FIELD(struct rs_replicated, found, OPTIONAL), FIELD(struct rs_replicated, found_on, OPTIONAL), { 0 }
+	FIELD(struct rs_replicated, found, OPTIONAL), FIELD(struct rs_replicated, found_on, OPTIONAL),
+	FIELD(struct rs_replicated, gave_over, OPTIONAL), { 0 }
 };
 static const struct record_field rs_node_fields[] = {
 	FIELD(struct rs_node, state, OPTIONAL), FIELD(struct rs_node, status, OPTIONAL), FIELD(struct rs_node, message, OPTIONAL),
 	FIELD(struct rs_node, restarts, OPTIONAL), FIELD(struct rs_node, rg_restarts, OPTIONAL),
-	FIELD(struct rs_node, unreached, OPTIONAL), { 0 }
+	FIELD(struct rs_node, unreached, OPTIONAL), FIELD(struct rs_node, forgiven, OPTIONAL), { 0 }
 };
 static const struct record_field rg_fields[] = {
 	FIELD(struct rg_replicated, ver), FIELD(struct rg_replicated, moved, OPTIONAL),

@@ -222,7 +222,7 @@ static const struct { const char *mode, *tag; scha_err_t code; } modes[] = {
 	{ "LOG_ONLY",     "RESOURCE_DISABLE", SCHA_ERR_CHECKS }, { "RESTART_ONLY", "RESOURCE_DISABLE", 0 },
 	{ "SOFT",         "RESOURCE_DISABLE", 0 },
 	{ "NONE",         "CHANGE_STATE_ONLINE", SCHA_ERR_PROP }, { "NONE", "CHANGE_STATE_OFFLINE", SCHA_ERR_PROP },
-	{ "NONE",         "IGNORE_FAILED_START", SCHA_ERR_STATE },
+	{ "NONE",         "IGNORE_FAILED_START", SCHA_ERR_INVAL },
 };
 
 static void test_modes(void **state)
