@@ -98,6 +98,19 @@ def test_a_client_waits_for_the_server_of_any_group(cluster):
     do(cluster, "clrg delete -F slow-rg")
 
 
+def test_a_client_waits_for_the_server_behind_a_proxy(cluster):
+    front, back = nginx(cluster, "proxy", 83), nginx(cluster, "back", 84)
+    for node in cluster.nodes():
+        cluster.lab.sh(node, "sed -i 's,return 200 .here.,proxy_pass http://127.0.0.1:84,' /etc/proxy/*.conf")
+    do(cluster, f"cluster service add proxy --address app2 --port 83 --run '{front}' -n node1,node2")
+    do(cluster, f"cluster service add back --with proxy --port 84 --run 'sleep 1; exec {back}'")
+    with Visitors(cluster.lab, "http", "app2", 83, 0.05, "/") as visitors:
+        do(cluster, "cluster service move proxy")
+        visitors.await_answer()
+    do(cluster, "clrg delete -F proxy-rg")
+    assert visitors.failures == []
+
+
 @pytest.mark.parametrize("victim", ["node2", "node3", "drain"])
 def test_a_fault_during_a_drain_leaves_no_client_held(cluster, victim):
     with Visitors(cluster.lab, "http", "app1", 80, 0.3, "/file") as downloads:

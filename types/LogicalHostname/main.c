@@ -141,14 +141,14 @@ static int remove_all(struct net *net, const struct lh_record *record, struct er
 	return r;
 }
 
-static int add_all(struct net *net, const struct lh_addresses *wanted, const struct lh_record *record, struct err *err)
+static int add_all(struct net *net, const struct lh_addresses *wanted, const struct lh_record *record, enum syn_mode hold, struct err *err)
 {
 	for (size_t i = 0; i < wanted->n; i++) {
 		const struct announce_target *t = &wanted->v[i];
 		char text[NET_IP_TEXT];
 		int r;
 
-		syn_hold_until_served(&t->ip);
+		syn_hold_until_served(&t->ip, hold);
 		r = net_add(net, &t->ip, &t->on, wanted->prefix[i], record->metric, err);
 		if (r == 0 || r == -EEXIST)
 			r = route_up(record, &t->ip, err);
@@ -217,7 +217,7 @@ static int start(struct method *m, struct err *err)
 	if (r == 0)
 		r = net_guard(GATE_ON_ADAPTER, record.v, record.n, err);
 	if (r == 0)
-		r = add_all(net, &wanted, &record, err);
+		r = add_all(net, &wanted, &record, method_given(m, "Hold_all") ? SYN_STARTING : SYN_UNSERVED, err);
 	if (r < 0) {
 		(void)remove_all(net, &record, NULL);   /* if this fails, Stop tries again */
 		return r;

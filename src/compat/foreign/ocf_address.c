@@ -17,7 +17,7 @@ int ocf_address_guard(const struct ocf_resource *rs, struct err *err)
 
 	if (!find_address(rs, &ip))
 		return 0;
-	syn_hold_until_served(&ip);
+	syn_hold_until_served(&ip, SYN_UNSERVED);
 	return net_guard(GATE_ON_ADAPTER, &ip, 1, err);
 }
 

@@ -271,7 +271,19 @@ void drain_kill(struct rgm_rg *rg, struct core_update *u)
 		rg->here.drain = DRAIN_NONE;
 }
 
-/* ---- the end of the holds ---- */
+/* ---- holds during a start, and their end ---- */
+
+bool drain_holds_all(const struct rgm_rs *rs)
+{
+	const struct rgm_rg *rg = rs->rg;
+	unsigned servers = 0;
+
+	if (!rs->rt->is_logical_hostname || !rt_is_shipped(rs->rt) || !rg_has_drain_timeout(rg))
+		return false;
+	for (size_t i = 0; i < rg->rs_count; i++)
+		servers += rs_enabled(rg->rs[i], rg->rgm->self) && *(rs_prop(rg->rs[i], "Port_list") ?: "");
+	return servers > 1;
+}
 
 void drain_note_start(struct rgm_rs *rs)
 {

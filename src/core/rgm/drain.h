@@ -17,6 +17,10 @@ void drain_advance(struct rgm_rg *rg, struct core_update *u);
 bool drain_ran(struct rgm_rg *rg, uint64_t run, const struct method_result *result, struct core_update *u);
 void drain_kill(struct rgm_rg *rg, struct core_update *u);
 
+#define HOLD_ALL "Hold_all=TRUE" /* after -x: tells Start of an address so */
+/* Must the clients of this address wait for the whole group?  One of its servers may pass requests on to
+ * another. */
+bool drain_holds_all(const struct rgm_rs *rs);
 /* The Start of an address has held new clients back, until their server is there. */
 void drain_note_start(struct rgm_rs *rs);
 /* Ends the holds of the group: it has started, or its stop has ended. */

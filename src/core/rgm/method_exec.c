@@ -285,6 +285,10 @@ static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method met
 		ju_push(argv, ju_string("-x"));
 		ju_push(argv, ju_string(BOTH_STEPS));
 	}
+	if (method == METHOD_START && drain_holds_all(rs)) {
+		ju_push(argv, ju_string("-x"));
+		ju_push(argv, ju_string(HOLD_ALL));
+	}
 	set_text(&l->cause, NULL);
 	if (method == METHOD_PRENET_START || method == METHOD_START)
 		set_text(&l->left_by, NULL);

@@ -16,6 +16,7 @@ enum syn_mode {
 	SYN_NONE,     /* none, but waked still learns of them: the address has just left this node */
 	SYN_UNSERVED, /* those that no socket listens for: the group starts */
 	SYN_ALL,      /* the group drains */
+	SYN_STARTING, /* all: the group starts, and has several servers */
 };
 
 struct syn_hold {

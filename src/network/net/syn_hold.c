@@ -62,11 +62,11 @@ void syn_holds_end_all(int table)
 		;
 }
 
-void syn_hold_until_served(const struct net_ip *ip)
+void syn_hold_until_served(const struct net_ip *ip, enum syn_mode mode)
 {
 	_cleanup_close_ int table = syn_holds_open();
 
-	(void)syn_hold_set(table, syn_key_of_address(ip), SYN_UNSERVED, START_MS);
+	(void)syn_hold_set(table, syn_key_of_address(ip), mode, START_MS);
 }
 
 void syn_hold_watch_late_clients(const struct net_ip *ip)

@@ -17,5 +17,5 @@ void syn_holds_end_all(int table);
 
 /* Start of an address calls the first function before it adds the address, and Stop the second one after
  * it has removed the address.  Neither reports an error: without a hold, clients are refused for a moment. */
-void syn_hold_until_served(const struct net_ip *ip);
+void syn_hold_until_served(const struct net_ip *ip, enum syn_mode mode);
 void syn_hold_watch_late_clients(const struct net_ip *ip);
