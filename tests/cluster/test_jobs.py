@@ -270,6 +270,8 @@ def test_a_dry_run_changes_nothing_and_a_service_is_no_job(jobs):
     line = "cluster job add report --schedule @daily --run true --with app"
     assert json.loads(jobs.do(f"{line} --dry-run --json"))
     assert "RG_affinities=++app-rg" in jobs.do(f"{line} --dry-run")
+    assert "vacumdb cannot be executed" in refused(jobs, line.replace("true", "vacumdb"))
+    jobs.do(line.replace("true", "/its/storage/report") + " --dry-run")
     assert "no jobs" in jobs.do("cluster job list")
     assert "there is no job" in refused(jobs, "cluster job remove app")
     assert "there is already a resource app" in refused(jobs, line.replace("report", "app"))

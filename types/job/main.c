@@ -1,4 +1,5 @@
 /* The methods. */
+#include <rgm/libdsdev.h>
 #include <signal.h>
 #include <stdio.h>
 
@@ -37,16 +38,25 @@ static void print_zone(void)
 	(void)printf("same: the time zone is %s in January and %s in July\n", winter, summer);
 }
 
-/* The program of a job that runs with a service may be on the storage of that service. */
+static bool is_found_by_usual_path(const struct method *m)
+{
+	char program[SCDS_CMD_SIZE] = "";
+
+	(void)scds_check_command(method_str(m, "Job_command", ""), program,
+				 sizeof program); /* only for the name */
+	return !*method_str(m, "Environment_file", "") && !strchr(program, '/');
+}
+
+/* The program, directory and variables of a job that runs with a service may be on the storage of that
+ * service. */
 static int validate(struct method *m, struct err *err)
 {
 	int r = method_load(m, err);
+	bool is_alone = !*method_str(m, "Resource_dependencies_offline_restart", "");
 	const char *const check[] = { SERVICE_EXEC,
-				      *method_str(m, "Resource_dependencies_offline_restart", "")
-					      ? "check-user"
-					      : "check",
+				      is_alone || is_found_by_usual_path(m) ? "check" : "check-user",
 				      method_str(m, "User", ""),
-				      method_str(m, "Working_directory", ""),
+				      is_alone ? method_str(m, "Working_directory", "") : "",
 				      method_str(m, "Environment_file", ""),
 				      method_str(m, "Job_command", ""),
 				      NULL };
