@@ -1,5 +1,6 @@
 """The spare node has the same files: the comparison, and cluster service sync."""
 import pytest
+from drain_tools import nginx
 from service_tools import attempt, each, refused, sh, until
 
 pytestmark = pytest.mark.long
@@ -40,6 +41,20 @@ def everywhere(cluster, script):
 def leave(cluster, node):
     cluster.lab.crash(node)
     cluster.wait_members([n for n in cluster.nodes() if n != node])
+
+
+def test_files_that_the_server_refuses_are_not_spread(cluster):
+    nginx(cluster, "site", 80)
+    sh(cluster, "cluster service add web -t PARHELION.nginx -p Confdir_list=/etc/site "
+                "--address app1 --port 80")
+    sh(cluster, "echo 'typo;' >>/etc/site/nginx.conf")
+    assert "would not start with" in refused(cluster, "cluster service sync --reload web >/dev/null")
+    assert "typo" not in sh(cluster, "cat /etc/site/nginx.conf", "node2")
+    sh(cluster, "cluster service sync --force web")
+    assert "No other node can take web-rg" in attempt(cluster, "cluster status --short")[1]
+    sh(cluster, "sed -i 's/typo;//' /etc/site/nginx.conf; cluster service sync --reload web")
+    assert "No other node" not in attempt(cluster, "cluster status --short")[1]
+    sh(cluster, "cluster service remove web")
 
 
 @pytest.mark.parametrize(

@@ -166,7 +166,8 @@ static const struct form service_restart_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "stop and start a service where it runs", cluster_service_restart, NULL, { "SERVICE", 1, 1 } },
 };
 static const struct option_info service_sync_options[] = {
-	{ '5', "dry-run", NULL, "only show the difference" }, { 'F', "force", NULL, "also replace files that were edited on other nodes" },
+	{ '5', "dry-run", NULL, "only show the difference" },
+	{ 'F', "force", NULL, "also replace edits on other nodes, and copy files that the server refuses" },
 	{ 'r', "reload", NULL, "then reload the service, if it runs" },
 };
 static const struct form service_sync_forms[] = {

@@ -170,13 +170,43 @@ static int install(struct sync *s, const char *last)
 	return r;
 }
 
-/* Takes the difference out of the status at once. */
-static int check_again(const struct sync *s, const struct objects *objects)
+/* Brings the findings in the status up to date. */
+static int check_group(const struct sync *s)
 {
-	if (!group_status(objects, s->service->group)->findings.n)
-		return EXIT_OK;
 	return request_run(s->line, ju_pack("{ss,s[s]}", "op", "cluster_check", "names", s->service->group),
-			   "check %s again", s->service->group);
+			   "check %s", s->service->group);
+}
+
+/* A dry run of an empty change.  Unlike check_group(), it raises no alert for the files that still differ. */
+static bool fails_validate_somewhere(const struct sync *s, const struct objects *objects)
+{
+	_cleanup_(requests_done) struct requests trial = { 0 };
+	json_t *steps = json_array();
+
+	FOR_ALL(rs, group_config(objects, s->service->group)->resources)
+		ju_push(steps, ju_pack("{ss,ss}", "op", "resource_change", "rs", rs->name));
+	requests_add(&trial, ju_pack("{ss,so,sb}", "op", "config_change", "steps", steps, "check", true),
+		     "%s", s->what);
+	return requests_send(s->line, &trial) == EXIT_OK && trial.v[0].code == EXIT_METHOD;
+}
+
+/* Files that the server refuses would leave no node on which it can start. */
+static int need_valid_here(const struct sync *s)
+{
+	_cleanup_(objects_done) struct objects now = { 0 };
+	int r = check_group(s) ?: objects_read(s->line, &now);
+
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(finding, group_status(&now, s->service->group)->findings)
+		if (streq(finding->check, "validate") && strlist_has(&s->self, finding->node)) {
+			_cleanup_free_ char *why = xasprintf("%s would not start with the files of this node "
+							     "(%s); correct them, or add --force",
+							     finding->resource, finding->text);
+
+			return command_failed(s->line, EXIT_METHOD, s->what, why);
+		}
+	return EXIT_OK;
 }
 
 static bool runs(const struct resource_status *service)
@@ -192,6 +222,7 @@ int cluster_service_sync(const struct cmdline *line)
 	_cleanup_free_ char *what = xasprintf("sync service %s", line->operands.v[0]), *last = NULL;
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(sync_done) struct sync s = { .line = line, .what = what };
+	bool is_suspect;
 	int r = objects_read(line, &objects) ?: client_need_current(line, what, objects.status)
 		?: client_need_level(line, what, objects.status, SERVICE_STATE_LEVEL);
 
@@ -207,12 +238,18 @@ int cluster_service_sync(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	r = show_difference(&s);
+	is_suspect = r == EXIT_OK && s.changes && runs(resource_status(&objects, s.service->name)) &&
+		     fails_validate_somewhere(&s, &objects);
+	if (is_suspect && !cmdline_has(line, OPT_FORCE))
+		r = need_valid_here(&s);
 	if (r != EXIT_OK || cmdline_has(line, OPT_SHOW_ONLY)) {
 		int dropped = order(&s, &s.self, "drop", s.id, NULL);
 
 		return r ?: dropped;
 	}
-	r = install(&s, last) ?: check_again(&s, &objects);
+	r = install(&s, last);
+	if (r == EXIT_OK && (is_suspect || group_status(&objects, s.service->group)->findings.n))
+		r = check_group(&s);
 	return r == EXIT_OK && cmdline_has(line, OPT_RELOAD) &&
 			       runs(resource_status(&objects, s.service->name))
 		       ? cluster_service_reload(line)
