@@ -81,6 +81,15 @@ def test_set_restarts_only_if_it_must(cluster):
     assert "passwd" in sh(cluster, "curl -s http://app2:8002/")
 
 
+def test_a_new_port_that_needs_a_restart(cluster):
+    each(cluster, "echo PORT=8000 >/etc/web.env")
+    sh(cluster, ADD.replace(f"{WEB} 8000", f"{WEB} $PORT") + " --env-file /etc/web.env")
+    each(cluster, "echo PORT=8001 >/etc/web.env")
+    assert "add --restart" in refused(cluster, "cluster service set web --port 8001")
+    sh(cluster, "cluster service set web --port 8001 --restart; curl -sf http://app1:8001/")
+    assert service(cluster)["nodes"] == ["node1"]
+
+
 def test_set_mends_a_start_that_hangs_or_has_failed(cluster):
     assert attempt(cluster, f"{ADD.replace('--port 8000', '--port 8009')} --deadline 5")[0]
     assert attempt(cluster, "timeout 30 cluster service move web --deadline 2")[0] not in (0, 124)
@@ -117,6 +126,8 @@ def test_a_service_joins_another(cluster):
     assert "SOFT" in sh(cluster, f"{add} >/dev/null; clrs show -p Failover_mode more")
     sh(cluster, "cluster service restart more; curl -sf http://app1:8001/")
     assert process(cluster) == before
+    sh(cluster, "clrs set -p Resource_dependencies+=more web; cluster service restart more")
+    assert process(cluster) != before
     sh(cluster, "cluster service move more; curl -sf http://app1:8000/ http://app1:8001/")
     assert service(cluster)["nodes"] == service(cluster, "more")["nodes"] == ["node2"]
     assert "cluster service remove more" in refused(cluster, "cluster service remove web")

@@ -133,6 +133,7 @@ static const struct option_info service_options[] = {
 	{ OPT_FILES, "files", "PATH[,..]", "further files and directories that must be the same on all its nodes", true },
 	{ OPT_EXCLUDE, "exclude", "PATH[,..]", "those that are meant to differ; * is allowed", true },
 	{ OPT_WITH, "with", "SERVICE", "join the group and the address of this service" },
+	{ OPT_RESTART, "restart", NULL, "restart it, because the new port or probe works only then" },
 	{ 'S', "scalable", NULL, "run on all nodes at once; the cluster distributes the clients" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	{ 'p', "property", "NAME=VALUE", "another property of the type or of SUNW.gds(5), such as Probe_command", true },
@@ -147,7 +148,7 @@ static const struct form service_add_forms[] = {
 	  .plans = true },
 };
 static const struct form service_set_forms[] = {
-	{ "", "346cuderPDkfxRCHnp5", "346cuderPDfxHnp", PRIVILEGE_CHANGE,
+	{ "", "346cuderPDkfxRCHnpa5", "346cuderPDfxHnp", PRIVILEGE_CHANGE,
 	  "change a service; an empty argument removes a setting.  Restarts it only if it must", cluster_service_set, NULL, { "SERVICE", 1, 1 } },
 };
 static const struct form service_list_forms[] = { { "", "2", NULL, PRIVILEGE_NONE, "list the services, and where they run", cluster_service_list } };

@@ -16,6 +16,7 @@
 #define OPT_FILES     'f'
 #define OPT_EXCLUDE   'x'
 #define OPT_WITH      'w'
+#define OPT_RESTART   'a'
 
 #define JOINED_MARK "service-with:" /* begins the R_description of a service that has joined another */
 

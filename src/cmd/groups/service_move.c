@@ -1,4 +1,5 @@
 /* cluster service move, and cluster service restart. */
+#include "base/dependency.h"
 #include "cmd/common/client.h"
 #include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
@@ -46,25 +47,46 @@ static int move(const struct cmdline *line, const char *what, const struct objec
 	return step_exit(code);
 }
 
-static int wait_for(const struct cmdline *line, const char *command, const char *name)
+static int wait_for(const struct cmdline *line, const char *command, const struct strlist *names)
 {
 	struct strlist words = { 0 };
 
 	step_words(&words, command);
-	strlist_add(&words, name);
+	FOR_ALL(name, *names)
+		strlist_add(&words, name);
 	return step_in_time(line, &words);
 }
 
-/* Other services in its group go on.  A failure must not leave it disabled. */
+/* The resources that the cluster would not leave enabled without those in `names`. */
+static void add_dependents(const struct objects *objects, struct strlist *names)
+{
+	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
+
+	for (size_t i = 0; i < names->n; i++)
+		FOR_ALL(rs, all) {
+			_cleanup_(strlist_done) struct strlist needed = { 0 };
+
+			dependency_names(resource_prop(rs, "Resource_dependencies")->value, &needed);
+			dependency_names(resource_prop(rs, "Resource_dependencies_restart")->value, &needed);
+			if (rs->enabled && strlist_has(&needed, names->v[i]) && !strlist_has(names, rs->name))
+				strlist_add(names, rs->name);
+		}
+}
+
+/* Other services in its group go on, unless they depend on it.  A failure must not leave it disabled. */
 int step_restart(const struct cmdline *line, const struct objects *objects,
 		 const struct resource_config *service)
 {
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	bool is_alone = !service_companion(objects, service);
 	int stopped, started;
 
-	if (!service_companion(objects, service))
-		return wait_for(line, "clresourcegroup restart", service->group);
-	stopped = wait_for(line, "clresource disable", service->name);
-	started = wait_for(line, "clresource enable", service->name);
+	strlist_add(&names, is_alone ? service->group : service->name);
+	if (is_alone)
+		return wait_for(line, "clresourcegroup restart", &names);
+	add_dependents(objects, &names);
+	stopped = wait_for(line, "clresource disable", &names);
+	started = wait_for(line, "clresource enable", &names);
 	return stopped ?: started;
 }
 

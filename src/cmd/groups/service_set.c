@@ -63,6 +63,7 @@ static void plan(const struct cmdline *line, struct change *c)
 	_cleanup_(strlist_done) struct strlist wanted = { 0 };
 
 	c->needs_disabling = cmdline_has(line, OPT_DATA);
+	c->needs_restart = cmdline_has(line, OPT_RESTART);
 	wanted_properties(line, c, &wanted);
 	for (size_t i = 1; i < wanted.n; i += 2) {
 		const char *word = wanted.v[i];
@@ -376,7 +377,7 @@ int cluster_service_set(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	plan(line, &c);
-	if (!c.properties.n && !c.moves_address && !c.needs_disabling &&
+	if (!c.properties.n && !c.moves_address && !c.needs_disabling && !c.needs_restart &&
 	    !cmdline_has(line, OPT_HEALTH_PORT) && !cmdline_has(line, OPT_FILES) &&
 	    !cmdline_has(line, OPT_EXCLUDE) && !cmdline_has(line, 'n')) {
 		(void)puts("It has these settings already.");

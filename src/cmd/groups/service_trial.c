@@ -42,8 +42,8 @@ static char *closed_port(const char *host, const char *before, const char *ports
 
 		if (text_ends_with(port, "/tcp") && !text_has_word(before, ",", port) &&
 		    is_refused(host, number))
-			return xasprintf("it does not listen on port %s; first change its configuration, and "
-					 "reload it",
+			return xasprintf("it does not listen on port %s; first change its configuration, "
+					 "then reload it or add --restart",
 					 number);
 	}
 	return NULL;
@@ -77,7 +77,8 @@ int service_try_checks(const struct cmdline *line, const char *what, const struc
 	host = *names ? xstrndup(names, strcspn(names, ",/")) : xstrdup(node);
 	why = closed_port(host, resource_prop(service, "Port_list")->value, ports);
 	if (!why && gives_error(host, cmdline_get(line, OPT_PROBE) ?: ""))
-		why = xasprintf("it answers %s with an error; give a URL that works",
+		why = xasprintf("it answers %s with an error; give a URL that works, or add --restart if it "
+				"works only then",
 				cmdline_get(line, OPT_PROBE));
 	return why ? command_failed(line, EXIT_STATE, what, why) : EXIT_OK;
 }
