@@ -19,6 +19,7 @@
 
 #define TIMEOUT_DEFAULT_S 10
 #define PAUSE_MAX_MS      1000
+#define TLS_ALERT         "\x15\x03"    /* how a TLS server begins its answer to plain text */
 
 struct qs_client {
 	struct quorum_cluster  cluster;
@@ -167,6 +168,10 @@ static int receive_some(struct qs_client *c, struct err *err)
 
 	if (n > 0) {
 		buf_add(&c->input, part, (size_t)n);
+		if (!c->tls && c->input.len >= 2 && memcmp(c->input.s, TLS_ALERT, 2) == 0)
+			return err_set(err, -ENOKEY,
+				       "the server requires a secret; copy this cluster's line of its secret file "
+				       "(/etc/scqsd/secret) to each node, and give -p secret_file=FILE");
 		return c->input.len > QS_LINE_MAX ? err_set(err, -EMSGSIZE, "the answer is too long") : 0;
 	}
 	if (c->tls)

@@ -187,7 +187,11 @@ static void test_secrets(void **state)
 		quorum_server_ops.close(one);
 	}
 	void *plain = client(s, "demo", 1, 1, NULL);
-	assert_int_equal(ask(plain, QOP_REGISTER, 0).result, QUORUM_ERROR);
+	struct quorum_answer refusal = ask(plain, QOP_REGISTER, 0);
+
+	assert_int_equal(refusal.result, QUORUM_ERROR);
+	if (!strstr(refusal.err.text, "requires a secret") || !strstr(refusal.err.text, "-p secret_file="))
+		fail_msg("without a secret: %s", refusal.err.text);
 	quorum_server_ops.close(plain);
 }
 
