@@ -7,6 +7,7 @@ SEEDS   ?= 20000
 SUITE   ?= $(shell sed -n s/^VERSION_CODENAME=//p /etc/os-release)
 RELEASE ?= 3d5aebd4
 PARHELION_CACHE ?= /var/cache/parhelion-tests
+COMPILE  = ninja -C $(BUILD) --quiet
 JOBS     = $(shell nproc)
 PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider
 export BUILD SUITE PARHELION_CACHE
@@ -23,13 +24,14 @@ deps:
 
 build: deps
 	@test -f $(BUILD)/build.ninja || meson setup $(BUILD) $(MESON_ARGS) >$(BUILD).log 2>&1 || { cat $(BUILD).log; exit 1; }
-	@ninja -C $(BUILD) --quiet
+	@$(COMPILE)
 
 # A complete installation in $(STAGE).  The simulated machines of clusterlab use its /usr/cluster.
 stage: build
 	@DESTDIR=$(STAGE) meson install -C $(BUILD) --quiet --no-rebuild
 
 # Three simulated machines keep a web server available.  KEEP=1 leaves them running; LOG=1 shows how long each step took.
+demo: COMPILE = tools/build-with-progress $(BUILD)
 demo: stage
 	@$(PYTHON) $(BUILD)/tools/lab/demo.py $(STAGE) $(if $(KEEP),--keep) $(if $(LOG),--log)
 
