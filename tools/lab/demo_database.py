@@ -3,7 +3,13 @@ import time
 from typing import Any
 
 from clusterlab_lib import LabError
-from database_lab import NO_DEBIAN_SERVER, SCHEMA, Database, Writer
+from database_lab import NO_DEBIAN_SERVER, SCHEMA, Database, Writer, until
+
+
+def protected_status(db: Database) -> str | None:
+    """None until the replica that has just returned has passed its first probe."""
+    status = str(db.command("status").stdout)
+    return status if "nothing would be lost" in status else None
 
 
 def play_database(demo: Any) -> None:
@@ -29,7 +35,8 @@ def play_database(demo: Any) -> None:
         db.settle()
     finally:
         writer.stop()
-    demo.say("\n".join(f"   {line}" for line in db.command("status").stdout.strip().splitlines()[2:]))
+    status = until(lambda: protected_status(db), db.story)
+    demo.say("\n".join(f"   {line}" for line in status.strip().splitlines()[2:]))
     if lost := db.lost(writer):
         raise LabError(f"{len(lost)} acknowledged rows are missing")
     demo.say(f"\n   The database has each of the {len(writer.commits)} rows that it had acknowledged.")
