@@ -72,7 +72,7 @@ def test_an_unknown_version_is_not_called_damaged(db):
                        r"printf '#!/bin/sh\necho postgres 19.1\n' >postgres; chmod 755 postgres")
     db.lab.sh("node1", f"mkdir -p /srv; ln -s {HOST_BIN} /srv/bin")
     said = db.command(*ADOPT[:3], "-p", "Bin_dir=/srv/bin", check=False).stderr
-    assert "cannot read the log of PostgreSQL 19" in said
+    assert "cannot read the WAL of PostgreSQL 19" in said
 
 
 def old_server_is_back(db):

@@ -236,7 +236,7 @@ static const struct form database_switch_forms[] = {
 	{ "", "n85", NULL, PRIVILEGE_CHANGE, "make a replica the primary; no commit is lost", cluster_database_switch, NULL, DATABASE },
 };
 static const struct form database_restart_forms[] = {
-	{ "", "5", NULL, PRIVILEGE_CHANGE, "restart the replicas one by one, then switch", cluster_database_restart, NULL, DATABASE },
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "restart the replicas one by one, then switch over", cluster_database_restart, NULL, DATABASE },
 };
 static const struct form database_encrypt_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "turn TLS on between its instances, while it runs", cluster_database_encrypt_replication, NULL, DATABASE },
@@ -271,7 +271,7 @@ static const struct option_info database_restore_options[] = {
 static const struct form database_restore_forms[] = {
 	{ "", "8", NULL, PRIVILEGE_CHANGE, "go on from the newest copy, or from a backup", cluster_database_restore, NULL, DATABASE },
 	{ "E", "", NULL, PRIVILEGE_CHANGE, "begin anew, if no node has a copy", cluster_database_restore, NULL, DATABASE },
-	{ "T", "Bny5", NULL, PRIVILEGE_CHANGE, "go back in time, by the backups and the archived log", cluster_database_recover, NULL, DATABASE },
+	{ "T", "Bny5", NULL, PRIVILEGE_CHANGE, "point-in-time recovery from the backups and the archive", cluster_database_recover, NULL, DATABASE },
 	{ "TI", "BNn345", NULL, PRIVILEGE_CHANGE, "the same into a new database beside this one", cluster_database_recover, NULL, DATABASE },
 };
 static const struct option_info database_backup_options[] = {

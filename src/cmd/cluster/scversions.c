@@ -136,7 +136,7 @@ static const struct option_info options[] = {
 };
 static const struct form forms[] = {
 	{ "", "v2", NULL, PRIVILEGE_NONE, "say whether an upgrade has to be committed", show_versions },
-	{ "c", "", NULL, PRIVILEGE_CHANGE, "let the cluster use the level of its new release",
+	{ "c", "", NULL, PRIVILEGE_CHANGE, "enable the features of a new release after an upgrade",
 	  commit_versions },
 };
 const struct command_info scversions_command = {

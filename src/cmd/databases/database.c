@@ -108,7 +108,7 @@ static int refuse_removal(const struct cmdline *line, const char *kind, const ch
 {
 	_cleanup_free_ char *what = xasprintf("%s %s", kind, name);
 	_cleanup_free_ char *why =
-		xasprintf("database %s needs it; to remove all of that: cluster database remove %s",
+		xasprintf("database %s needs it; to remove the database: cluster database remove %s",
 			  db->config->name, db->config->name);
 
 	return command_failed(line, EXIT_STATE, what, why);

@@ -63,7 +63,7 @@ static int fail_on(const struct cmdline *line, const char *what, const char *nod
 	if (database_time_is_up(line))
 		return command_failed(
 			line, EXIT_TIMEOUT, what,
-			"it is not done yet; the cluster goes on, and --deadline gives more time");
+			"it is not done yet, and continues in the background; --deadline waits longer");
 	return command_failed(line, EXIT_STATE, what, why);
 }
 

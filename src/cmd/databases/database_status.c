@@ -64,9 +64,8 @@ static void print_exposure(const struct database_view *db, const char *exposure)
 		(void)printf("That is the price of Wait_for=OWN_SITE; ENOUGH_REPLICAS makes commits slower "
 			     "and safer.\n");
 	else if (strieq(waits, "ENOUGH_REPLICAS"))
-		(void)printf(
-			"%sCommits can wait for more only with working replicas, also in another site.\n",
-			database_engine(db)->lacks.several_acks ?: "");
+		(void)printf("%sMore synchronous standbys need more working replicas, one in another site.\n",
+			     database_engine(db)->lacks.several_acks ?: "");
 	else
 		(void)printf("To let commits wait for enough replicas: %scluster database set -p "
 			     "Wait_for=ENOUGH_REPLICAS %s\n",

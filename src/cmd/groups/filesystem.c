@@ -226,7 +226,7 @@ static void undo(const struct cmdline *line, const struct objects *before, const
 	if (made_disks)
 		code |= step_on(line, "cldevicegroup delete", fs->disks);
 	(void)puts(code ? "Not all steps could be undone.  Remove the cause, then repeat the delete commands that failed."
-			: "No new group is left to bring online.  Remove the cause, then repeat the command that you typed.");
+			: "The new groups were removed again.  Remove the cause, then repeat the command that you typed.");
 }
 
 /* When a step fails, the earlier ones are undone.  Types stay registered.  The group comes first: if two nodes mount the same path at a time, only

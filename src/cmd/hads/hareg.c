@@ -472,7 +472,7 @@ static int check_order(const struct cmdline *line, const struct hads *hads, cons
 
 			if (on ? !needed || needed->on || strlist_has(names, needed->name) : !strlist_has(names, depends.v[k]))
 				continue;
-			why = on ? xasprintf("it depends on service %s, which is off; name both", depends.v[k]) :
+			why = on ? xasprintf("it depends on service %s, which is off; name both services in one command", depends.v[k]) :
 				   xasprintf("service %s depends on it and is on; name both", user->name);
 			return command_failed(line, EXIT_STATE, what, why);
 		}

@@ -532,7 +532,7 @@ static const struct form check_stop_forms[] = {
 	  .operands = { "node", 0, OPERANDS_MANY } },
 };
 static const struct form confirm_forms[] = {
-	{ "", "v", NULL, PRIVILEGE_CHANGE, "say that absent nodes are off, so that others take over; if one still runs, data may be destroyed",
+	{ "", "v", NULL, PRIVILEGE_CHANGE, "confirm that absent nodes are off, so that others take over; if one still runs, data may be destroyed",
 	  confirm_nodes, .operands = { "node", 1, OPERANDS_MANY } },
 };
 static const struct form unstandby_forms[] = {
@@ -555,7 +555,7 @@ static const struct command_info subcommands[] = {
 	{ "clnode add-container", "let containers be nodes",                     ROWS(verbose_options, add_container_forms) },
 	{ "clnode check-stop",   "say whether nodes may be stopped now",          ROWS(check_stop_options, check_stop_forms) },
 	{ "clnode clear",        "remove all traces of a node that is gone",    ROWS(clear_options, clear_forms) },
-	{ "clnode confirm-off",  "say that absent nodes are off",                 ROWS(verbose_options, confirm_forms) },
+	{ "clnode confirm-off",  "confirm that absent nodes are off",             ROWS(verbose_options, confirm_forms) },
 	{ "clnode copy-key",     "give the key of the cluster to nodes",          ROWS(copy_key_options, copy_key_forms), .manager = MANAGER_NEVER },
 	{ "clnode create-loadlimit", "create a load limit of nodes",               ROWS(limit_options, create_limit_forms) },
 	{ "clnode delete-loadlimit", "delete a load limit of nodes",     ROWS(delete_limit_options, delete_limit_forms) },

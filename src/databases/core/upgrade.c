@@ -5,7 +5,7 @@
 const char *upgrade_doing(const struct keeper *k)
 {
 	static const char *const texts[UPGRADE_STEP_DONE + 1] = {
-		[UPGRADE_STEP_STOPPING] = "Applying the last log of the old version",
+		[UPGRADE_STEP_STOPPING] = "Replaying the last WAL of the old version",
 		[UPGRADE_STEP_STOPPED] = "Stopped for the upgrade",
 		[UPGRADE_STEP_CONVERTING] = "Converting the data",
 		[UPGRADE_STEP_CONVERTED] = "The data are converted, and wait for the switch",

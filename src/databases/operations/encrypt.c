@@ -23,7 +23,7 @@ static enum step_result await_state(struct runner *r, enum tls_state state)
 			late = on;
 	if (runner_lasts(r, "late", late, ABSENCE_MS) && late)
 		return runner_fail(r, SCHA_ERR_STATE,
-				   "the server on %s does not take up TLS (%s); see cluster database log",
+				   "the server on %s has not enabled TLS (%s); see cluster database log",
 				   late->node, late->message);
 	return result ?: runner_await(r, !late);
 }

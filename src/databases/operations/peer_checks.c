@@ -67,14 +67,14 @@ const struct peer_server *peer_to_hand_over(const struct peer_report *report, st
 			      leader->host);
 	else if (!report->is_followed)
 		(void)err_set(err, -EAGAIN,
-			      "%s does not get the log of this side; see cluster database status there",
+			      "%s receives no WAL from this cluster; see cluster database status there",
 			      leader->host);
 	else if (*leader->obstacle)
 		(void)err_set(err, -EAGAIN, "%s could not serve the clients: %s", leader->host,
 			      leader->obstacle);
 	else if (report->lsn - leader->lsn > HANDOVER_LAG)
 		(void)err_set(err, -EAGAIN,
-			      "%s lacks %s of the log, and clients would wait for that; try again later",
+			      "%s lacks %s of the WAL, and clients would wait for that; try again later",
 			      leader->host, lag);
 	else
 		return leader;

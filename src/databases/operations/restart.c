@@ -93,7 +93,7 @@ static const struct operation_step steps[] = {
 	{ "choose", "choosing the next primary", NULL, restart_choose_primary },
 	{ "primary", "restarting the primary", restart_has_new_primary, restart_primary },
 	{ "settle", "waiting for the replicas", NULL, restart_await_all, NULL, SHOWS_REPLICAS },
-	{ "again", "restarting the replicas that need it again", NULL, restart_where_needed, NULL,
+	{ "again", "restarting replicas with pending settings", NULL, restart_where_needed, NULL,
 	  SHOWS_NODE },
 	{ 0 },
 };

@@ -109,7 +109,7 @@ static int remove_domain(struct instance *in, struct err *err)
 	struct err why = { 0 };
 
 	if (maria_change(in, sql, &why) < 0)
-		return err_set(err, -EAGAIN, "the writes of this replica are still in its log: %s", why.text);
+		return err_set(err, -EAGAIN, "its binlog still has errant transactions: %s", why.text);
 	maria.own_writes.judged = 0;
 	return 0;
 }

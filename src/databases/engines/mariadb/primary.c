@@ -211,10 +211,10 @@ int maria_promote(struct instance *in, const struct log_position *from, uint64_t
 	if (r < 0)
 		return r;
 	if (own.major < from->major || own.minor < from->minor)
-		return err_set(err, -ENODATA, "the log ends at %s, before the position that was elected",
+		return err_set(err, -ENODATA, "the binlog ends at %s, before the position that was elected",
 			       own.text);
 	if (own.major >= major)
-		return err_set(err, -ERANGE, "the log ends at %s, in a later term than the election",
+		return err_set(err, -ERANGE, "the binlog ends at %s, in a later term than the election",
 			       own.text);
 	assert(!maria.receives && !maria.primary);
 	maria.primary = true;

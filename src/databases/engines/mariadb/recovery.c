@@ -222,7 +222,7 @@ static int replay_files(struct replay *p, struct err *err)
 	       (file = log_files_next(&p->files, &p->plan->lineage, gtid_state_position(&p->state).minor))) {
 		_cleanup_free_ char *at = time_text(p->last_time ?: p->plan->backup.ended);
 
-		task_progress("replaying the log: %s", at);
+		task_progress("replaying the binlog: %s", at);
 		r = (p->relay_bytes > BATCH_BYTES ? apply_batch(p, err) : 0) ?: take_file(p, file, err);
 	}
 	return r ?: check_end(p, err) ?: apply_batch(p, err);

@@ -70,7 +70,7 @@ static int plan(struct catch_up *c, struct err *err)
 		(own->minor ? 0 : backup->bytes);
 	if (r == 0 && statvfs(c->in->data_dir, &space) == 0 &&
 	    space.f_bavail * space.f_frsize < bytes + bytes / 2)
-		return err_set(err, -ENOSPC, "the disk has no room for its log");
+		return err_set(err, -ENOSPC, "the disk has no room for its WAL");
 	return r;
 }
 

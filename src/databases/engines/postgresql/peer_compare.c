@@ -111,7 +111,7 @@ static int fetch_log(struct instance *in, uint32_t timeline, const struct wal_ta
 		return 0;
 	if (streq(PQresultErrorField(result, PG_DIAG_SQLSTATE) ?: "", FILE_IS_GONE))
 		return -ENOENT;
-	return err_set(err, r ?: -EIO, "cannot read the log of %s: %s", in->names[pg.remote_node],
+	return err_set(err, r ?: -EIO, "cannot read the WAL of %s: %s", in->names[pg.remote_node],
 		       PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY) ?: "the connection has ended");
 }
 

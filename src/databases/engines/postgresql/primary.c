@@ -67,7 +67,7 @@ static int await(struct instance *in, bool (*is_done)(struct instance *in, const
 			return err_set(err, -ECHILD, "the server has ended: %s", why);
 		}
 		if (monotonic_ms() > end_ms)
-			return err_set(err, -ETIMEDOUT, "the server is still replaying its log");
+			return err_set(err, -ETIMEDOUT, "the server is still replaying its WAL");
 	}
 	return 0;
 }
@@ -86,7 +86,7 @@ static int check_promotion(const struct instance *in, const struct log_position 
 		return err_set(err, -EIO, "the server has not begun timeline %u", timeline);
 	if (end < from->minor)
 		return err_set(err, -ENODATA,
-			       "the server has replayed its log only to " LSN_FORMAT ", not to " LSN_FORMAT,
+			       "the server has replayed its WAL only to " LSN_FORMAT ", not to " LSN_FORMAT,
 			       LSN(end), LSN(from->minor));
 	return 0;
 }

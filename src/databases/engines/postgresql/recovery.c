@@ -200,7 +200,7 @@ static void tell_progress(const struct replay *p)
 	}
 	segment_name(&p->segments, p->segments.missing - 1, last);
 	if (*name)
-		task_progress("replaying the log: segment %s; the archive ends with %s", name, last);
+		task_progress("replaying the WAL: segment %s; the archive ends with %s", name, last);
 }
 
 static int refuse_gap(const struct replay *p, struct err *err)
@@ -278,7 +278,7 @@ static int check_result(struct replay *p, struct err *err)
 	lineage_parse(history, p->plan->major, &lineage);
 	p->end = lineage.n > 1 ? lineage.v[lineage.n - 2].end : 0;
 	if (p->plan->to_us == RESTORE_TO_END && p->end / p->segments.size + 1 < p->segments.missing)
-		return err_set(err, -ENODATA, "the log is damaged at " LSN_FORMAT "; name a time before that",
+		return err_set(err, -ENODATA, "the WAL is damaged at " LSN_FORMAT "; name a time before that",
 			       LSN(p->end));
 	marked = xasprintf("%s" LINEAGE_RESTORED "\n", history);
 	return put_history(&p->stage, p->plan->major, marked, err);

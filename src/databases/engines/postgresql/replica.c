@@ -33,7 +33,7 @@ int pg_disconnect(struct instance *in, struct err *err)
 		return r;
 	(void)pidfd_send_signal(fd, SIGTERM, NULL, 0);
 	if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, DISCONNECT_MS) <= 0)
-		return err_set(err, -ETIMEDOUT, "the process that receives the log does not end");
+		return err_set(err, -ETIMEDOUT, "the process that receives the WAL does not end");
 	return r;
 }
 

@@ -26,7 +26,7 @@ bool slot_check_room(const struct instance *in, const struct slots *own, const s
 
 	if (kept > own->keep_bytes && kept > free_bytes(in))
 		finding_add(ret->problem,
-			    "the replication slot %s keeps more log than the disk has room left; let its "
+			    "the replication slot %s keeps more WAL than the disk has room left; let its "
 			    "consumer "
 			    "catch up, drop it, or lower max_slot_wal_keep_size",
 			    slot->name);
@@ -103,7 +103,7 @@ static json_t *describe(const struct look *l, const struct slot *slot)
 		       logical ? "logical" : "physical", "database", logical ? slot->database : NULL, "plugin",
 		       logical ? slot->plugin : NULL, "active", slot->active, "kept_bytes",
 		       (json_int_t)slot_kept_bytes(l->own, slot), "state", state, "why",
-		       slot->lost ? "the server has removed log or rows that it needs" : stays ?: waits,
+		       slot->lost ? "the server has removed WAL or rows that it needs" : stays ?: waits,
 		       "missing_on", missing);
 }
 

@@ -42,7 +42,7 @@ static int check_version(const struct instance *in, long version, struct err *er
 	if (version > NEWEST_VERSION)
 		return err_set(
 			err, -ENOTSUP,
-			"this release cannot read the log of PostgreSQL %ld; install one of the versions "
+			"this release cannot read the WAL of PostgreSQL %ld; install one of the versions "
 			"%d to %d, or set Bin_dir to it",
 			version, OLDEST_VERSION, NEWEST_VERSION);
 	if (in->m->create && pg_adopts_here(in) && of_data && of_data != version)
@@ -52,7 +52,7 @@ static int check_version(const struct instance *in, long version, struct err *er
 	if (in->m->create && trial_setting(in, options, "wal_block_size", &page, NULL) == 0 &&
 	    !streq(page, "8192"))
 		return err_set(err, -ENOTSUP,
-			       "this PostgreSQL has log pages of %s bytes; install one with the usual 8192",
+			       "this PostgreSQL has WAL pages of %s bytes; install one with the usual 8192",
 			       page);
 	return 0;
 }

@@ -405,7 +405,7 @@ int wal_find_last_commit(const char *data_dir, uint32_t timeline, uint64_t segme
 	for (r.at = ALIGNED(r.at); found != TORN && r.at < limit;)
 		if ((found = read_record(&r, &begin)) == FOUND && r.is_commit && begin < limit)
 			*ret = begin;
-	return found == TORN ? err_set(err, -EIO, "cannot read the log at " LSN_FORMAT, LSN(r.at)) : 0;
+	return found == TORN ? err_set(err, -EIO, "cannot read the WAL at " LSN_FORMAT, LSN(r.at)) : 0;
 }
 
 int wal_read_tail(const char *data_dir, struct wal_end end, uint64_t limit, struct wal_tail *ret,
