@@ -31,7 +31,35 @@
 	X(SCHA_ERR_ZC_DOWN,  66, "the zone cluster is down")
 
 #define SCHA_ERR_ENUM(name, value, text) name = value,
-typedef enum { SCHA_ERR_LIST(SCHA_ERR_ENUM) } scha_err_t;
+enum { SCHA_ERR_LIST(SCHA_ERR_ENUM) };
 #undef SCHA_ERR_ENUM
+
+/* Agents in C++ assign numbers to this type, and agents test the codes with the preprocessor. */
+typedef int scha_err_t;
+
+#define SCHA_ERR_NOERR        0
+#define SCHA_ERR_NOMEM        1
+#define SCHA_ERR_HANDLE       2
+#define SCHA_ERR_INVAL        3
+#define SCHA_ERR_TAG          4
+#define SCHA_ERR_RECONF       5
+#define SCHA_ERR_ACCESS       6
+#define SCHA_ERR_SEQID        7
+#define SCHA_ERR_DEPEND       8
+#define SCHA_ERR_STATE        9
+#define SCHA_ERR_METHOD       10
+#define SCHA_ERR_NODE         11
+#define SCHA_ERR_RG           12
+#define SCHA_ERR_RT           13
+#define SCHA_ERR_RSRC         14
+#define SCHA_ERR_PROP         15
+#define SCHA_ERR_CHECKS       16
+#define SCHA_ERR_RSTATUS      17
+#define SCHA_ERR_INTERNAL     18
+#define SCHA_ERR_TIMEOUT      31
+#define SCHA_ERR_FAIL         32
+#define SCHA_ERR_CLUSTER      64
+#define SCHA_ERR_ZONE_CLUSTER 65
+#define SCHA_ERR_ZC_DOWN      66
 
 #endif

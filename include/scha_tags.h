@@ -169,4 +169,13 @@
 #define SCHA_CHANGE_STATE_ONLINE                      "CHANGE_STATE_ONLINE"
 #define SCHA_CHANGE_STATE_OFFLINE                     "CHANGE_STATE_OFFLINE"
 
+/* The name that Sun Cluster 3.1 has for SCHA_AUTO_START_ON_NEW_CLUSTER. */
+#define SCHA_RG_AUTO_START                            "Auto_start_on_new_cluster"
+
+/* Reserved: no function takes them. */
+#define SCHA_BOOT_FAILED                              "BOOT_FAILED"
+#define SCHA_FINI_FAILED                              "FINI_FAILED"
+#define SCHA_INIT_FAILED                              "INIT_FAILED"
+#define SCHA_UPDATE_FAILED                            "UPDATE_FAILED"
+
 #endif

@@ -34,42 +34,42 @@ typedef void *scha_resource_t;
 typedef void *scha_resourcegroup_t;
 typedef void *scha_resourcetype_t;
 
-typedef enum { SCHA_SWITCH_DISABLED = 0, SCHA_SWITCH_ENABLED } scha_switch_t;
+typedef enum scha_switch { SCHA_SWITCH_DISABLED = 0, SCHA_SWITCH_ENABLED } scha_switch_t;
 
-typedef enum {
+typedef enum scha_rsstatus {
 	SCHA_RSSTATUS_OK, SCHA_RSSTATUS_OFFLINE, SCHA_RSSTATUS_FAULTED, SCHA_RSSTATUS_DEGRADED, SCHA_RSSTATUS_UNKNOWN
 } scha_rsstatus_t;
 
-typedef enum {
+typedef enum scha_rsstate {
 	SCHA_RSSTATE_ONLINE, SCHA_RSSTATE_OFFLINE, SCHA_RSSTATE_START_FAILED, SCHA_RSSTATE_STOP_FAILED,
 	SCHA_RSSTATE_MONITOR_FAILED, SCHA_RSSTATE_ONLINE_NOT_MONITORED, SCHA_RSSTATE_STARTING, SCHA_RSSTATE_STOPPING,
 	SCHA_RSSTATE_DETACHED
 } scha_rsstate_t;
 
-typedef enum {
+typedef enum scha_rgstate {
 	SCHA_RGSTATE_UNMANAGED, SCHA_RGSTATE_ONLINE, SCHA_RGSTATE_OFFLINE, SCHA_RGSTATE_PENDING_ONLINE,
 	SCHA_RGSTATE_PENDING_OFFLINE, SCHA_RGSTATE_ERROR_STOP_FAILED, SCHA_RGSTATE_ONLINE_FAULTED,
 	SCHA_RGSTATE_PENDING_ONLINE_BLOCKED
 } scha_rgstate_t;
 
-typedef enum { RGMODE_NONE, RGMODE_FAILOVER, RGMODE_SCALABLE } scha_rgmode_t;
+typedef enum scha_rgmode { RGMODE_NONE, RGMODE_FAILOVER, RGMODE_SCALABLE } scha_rgmode_t;
 
-typedef enum {
+typedef enum scha_failover_mode {
 	SCHA_FOMODE_NONE, SCHA_FOMODE_HARD, SCHA_FOMODE_SOFT, SCHA_FOMODE_RESTART_ONLY, SCHA_FOMODE_LOG_ONLY
 } scha_failover_mode_t;
 
-typedef enum { SCHA_INFLAG_RG_PRIMARIES, SCHA_INFLAG_RT_INSTALLED_NODES } scha_initnodes_flag_t;
+typedef enum scha_initnodes_flag { SCHA_INFLAG_RG_PRIMARIES, SCHA_INFLAG_RT_INSTALLED_NODES } scha_initnodes_flag_t;
 
-typedef enum { SCHA_NODE_UP, SCHA_NODE_DOWN } scha_node_state_t;
+typedef enum scha_node_state { SCHA_NODE_UP, SCHA_NODE_DOWN } scha_node_state_t;
 
-typedef enum {
+typedef enum scha_prop_type {
 	SCHA_PTYPE_STRING, SCHA_PTYPE_INT, SCHA_PTYPE_BOOLEAN, SCHA_PTYPE_ENUM, SCHA_PTYPE_STRINGARRAY,
 	SCHA_PTYPE_UINTARRAY, SCHA_PTYPE_UINT
 } scha_prop_type_t;
 
 typedef struct scha_str_array {
 	uint_t    array_cnt;
-	boolean_t is_ALL_value;         /* true: the value is "*", and array_cnt is 0 */
+	boolean_t is_ALL_value;         /* true: the value is "*", array_cnt is 0, and str_array is NULL */
 	char    **str_array;
 } scha_str_array_t;
 

@@ -27,6 +27,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/types.h>
 #include <syslog.h>
@@ -91,7 +92,7 @@ typedef struct scds_netaddr_list {
 	scds_netaddr_t *netaddrs;
 } scds_netaddr_list_t;
 
-typedef enum {
+typedef enum scds_fmsock_status {
 	SCDS_FMSOCK_OK,         /* connected: fd is valid */
 	SCDS_FMSOCK_NA,         /* not applicable: the host has no such address, or the protocol excludes it */
 	SCDS_FMSOCK_ERR         /* failed, see err */
@@ -103,16 +104,16 @@ typedef struct scds_socket {
 	scha_err_t           err;
 } scds_socket_t;
 
-typedef enum {
+typedef enum scds_pmf_type {
 	SCDS_PMF_TYPE_SVC,      /* the application; tag GROUP,RESOURCE,INSTANCE.svc */
 	SCDS_PMF_TYPE_MON,      /* the fault monitor; .mon */
 	SCDS_PMF_TYPE_OTHER     /* anything else; .oth */
 } scds_pmf_type_t;
 
-typedef enum { SCDS_PMF_MONITORED, SCDS_PMF_NOT_MONITORED } scds_pmf_status_t;
+typedef enum scds_pmf_status { SCDS_PMF_MONITORED, SCDS_PMF_NOT_MONITORED } scds_pmf_status_t;
 
 /* State of the storage resources that a resource depends on.  If several apply, the first one is returned. */
-typedef enum {
+typedef enum scds_hasp_status {
 	SCDS_HASP_NO_RESOURCE,          /* the resource depends on no storage resource */
 	SCDS_HASP_ERR_CONFIG,           /* one of them is in another group */
 	SCDS_HASP_NOT_ONLINE,           /* one of them is not online on any node */
@@ -256,11 +257,12 @@ scha_err_t scds_simple_net_probe(scds_handle_t handle, scds_netaddr_t addr, time
 /* ---- processes ---- */
 
 /* Runs the command under the process monitor, with the environment of the process monitor and the caller's PATH.
- * SVC, OTHER: run by /bin/sh -c, and not restarted.  scds_svc_wait() and scds_fm_sleep() handle the death (decided here: no action
- * script).
+ * SVC, OTHER: run by /bin/sh -c, and not restarted.  scds_svc_wait() handles the death of both, scds_fm_sleep() that of SVC (decided
+ * here: no action script).
  * MON: split at white space.  A program without "/" is in RT_basedir.  -R -G -T are appended.  Restarted up to Monitor_retry_count
  * times in Monitor_retry_interval.
- * child_monitor_level: generations of children that are monitored; -1: all.  INTERNAL also: the tag exists already. */
+ * child_monitor_level: generations of children that are monitored, and that get the signals of the functions below; 0: only the
+ * program that the command names; -1: all.  INTERNAL also: the tag exists already. */
 scha_err_t scds_pmf_start(scds_handle_t handle, scds_pmf_type_t program_type, int instance, const char *command,
 			  int child_monitor_level);
 /* env: NULL-terminated list of NAME=value, added to the environment. */
@@ -305,16 +307,16 @@ scha_err_t scds_fm_sleep(scds_handle_t handle, time_t timeout);
 /* probe_status: from 0 (good) to 100 (dead), or SCDS_PROBE_IMMEDIATE_FAILOVER; other values count as 100.  elapsed_milliseconds is
  * ignored.
  *
- * Adds up the probe statuses of the last Retry_interval seconds.  Below 100 it does nothing; a probe_status of 0 also sets the status of the
+ * Adds up the probe statuses of the last Retry_interval seconds.  Below 100 it only sets the status of the
  * resource to OK.  At 100 it restarts the resource if there were fewer than Retry_count restarts in that time; else it fails over.
  * Failover_mode RESTART_ONLY forbids the failover, and so does the extension property Failover_enabled=FALSE.  LOG_ONLY forbids both.
  * The RGM does the restart (SCHA_RESOURCE_RESTART, as of 4.x), and also stops and starts the monitor.  So after a successful restart or
- * failover this function may never return.  When a failover is refused, all earlier results are cleared.  FAIL: a failover was refused.
- * INTERNAL: the restart was refused. */
+ * failover this function may never return.  When a failover is refused, all earlier results are cleared.  FAIL: the restart or the
+ * failover was refused. */
 scha_err_t scds_fm_action(scds_handle_t handle, int probe_status, long elapsed_milliseconds);
 void scds_fm_print_probes(scds_handle_t handle, int debug_level);
-/* For Start: waits for the timeout and monitors the process trees of the application.  If one dies, it is restarted, and the wait
- * starts again.  FAIL: Retry_count deaths within Retry_interval, counted over all calls. */
+/* For Start: waits for the timeout and monitors the process trees of the types SVC and OTHER.  If one dies, it is restarted, and the wait
+ * starts again.  FAIL: Retry_count deaths within Retry_interval, counted over all calls.  STATE: the process monitor has failed. */
 scha_err_t scds_svc_wait(scds_handle_t handle, time_t timeout);
 /* The next two are not in the DSDL of Sun Cluster.  Another program may use the port of the application and answer the probes.  So Start should
  * check this before and after it starts the application.  STATE: another program answers.
@@ -343,7 +345,8 @@ scha_err_t scds_print_position(longlong_t major_part, longlong_t minor_part, con
 
 /* ---- storage ---- */
 
-/* Checks the SUNW.HAStoragePlus resources among the dependencies of all four kinds.  *hasp_status is undefined after an error. */
+/* Checks the SUNW.HAStoragePlus resources among the dependencies of all four kinds, except those without file systems.
+ * *hasp_status is undefined after an error. */
 scha_err_t scds_hasp_check(scds_handle_t handle, scds_hasp_status_t *hasp_status);
 
 /* ---- log: "SC[type,group,resource,method]: text", with the syslog facility of the cluster ---- */

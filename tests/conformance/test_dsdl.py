@@ -180,7 +180,7 @@ def test_pkg_config(tmp_path):
 
 def constants():
     text = (PREFIX / "include" / HEADER).read_text()
-    literals = [n for block in re.findall(r"typedef enum \{(.*?)\}", text, re.S) for n in
+    literals = [n for block in re.findall(r"typedef enum \w* ?\{(.*?)\}", text, re.S) for n in
                 re.findall(r"\b(SCDS_[A-Z_]+)\b", re.sub(r"/\*.*?\*/", "", block, flags=re.S))]
     return literals + re.findall(r"^#define ((?:SCDS|DBG)_\w+) +\S", text, re.M)
 

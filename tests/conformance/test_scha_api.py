@@ -38,6 +38,25 @@ def test_a_header_stands_alone(header, compiler, tmp_path):
     assert (got.returncode, got.stderr) == (0, "")
 
 
+ENUMS = ("scha_failover_mode scha_initnodes_flag scha_node_state scha_prop_type scha_rgmode scha_rgstate scha_rsstate scha_rsstatus "
+         "scha_switch scds_fmsock_status scds_hasp_status scds_pmf_status scds_pmf_type")
+USES = {
+    "codes": "scha_err_t e = 0; int *p = &e;\n#if SCHA_ERR_FAIL != 32\n#error\n#endif\n"
+             '#define SAME(name, value, text) static_assert(name == value, "");\nSCHA_ERR_LIST(SAME)',
+    "macros": "const char *t[] = { SCHA_RG_AUTO_START, SCHA_BOOT_FAILED, SCHA_FINI_FAILED, SCHA_INIT_FAILED, SCHA_UPDATE_FAILED };",
+    "enums": "".join(f"enum {name} a_{name}; {name}_t *p_{name} = &a_{name};" for name in ENUMS.split()),
+    "socket": "int family = AF_INET;",
+}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("use", USES)
+def test_what_the_headers_of_sun_allow(use, tmp_path):
+    (tmp_path / "a.cc").write_text(f"#include <rgm/libdsdev.h>\n{USES[use]}\nint main() {{ return 0; }}\n")
+    got = compiled(["g++"], tmp_path / "a.cc", tmp_path / "a")
+    assert (got.returncode, got.stderr) == (0, "")
+
+
 # A typical agent.  It compiles as C and as C++.
 AGENT = r"""
 #include <scha.h>
@@ -246,7 +265,7 @@ STRUCTS = {"scha_str_array_t": ["array_cnt", "is_ALL_value", "str_array"], "scha
 def constants():
     """The names of all enum literals and tags in the headers."""
     types = (PREFIX / "include/scha_types.h").read_text()
-    literals = [n for block in re.findall(r"typedef enum \{(.*?)\}", types, re.S) for n in re.findall(r"\b[A-Z][A-Za-z_]+\b", block)]
+    literals = [n for block in re.findall(r"typedef enum \w* ?\{(.*?)\}", types, re.S) for n in re.findall(r"\b[A-Z][A-Za-z_]+\b", block)]
     errors = re.findall(r"X\((SCHA_ERR_\w+),", (PREFIX / "include/scha_err.h").read_text())
     tags = re.findall(r"^#define (SCHA_\w+) +\"", (PREFIX / "include/scha_tags.h").read_text(), re.M)
     return literals + errors, tags

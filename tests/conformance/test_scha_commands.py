@@ -178,7 +178,7 @@ def test_every_tag_is_tested():
     tags = set(re.findall(r'^#define SCHA_\w+ +"(\w+)"', header, re.M))
     tested = {re.search(r"-O (\w+)", o[0]).group(1).upper() for o in OUTPUT}
     assert tags - tested == set(UNANSWERED)
-    assert set(re.findall(r'^#define SCHA_\w+ +"(\w+)"', control, re.M)) == set(CONTROL)
+    assert set(re.findall(r'^#define SCHA_\w+ +"(\w+)"', control.partition("\n\n")[0], re.M)) == set(CONTROL)
 
 
 @pytest.mark.parametrize("tag", UNANSWERED)
