@@ -10,6 +10,9 @@ The RTR file of a resource type declares its properties. The administrator can c
 keywords can be in upper or lower case. Text that is not ASCII must be UTF-8, and stand in quotes or in a comment.
 A method is the path of a program: an absolute path, or a path below RT\_basedir.
 
+An empty value means the default. An extension property without TUNABLE can be changed at any time. A line break in quotes becomes a blank.
+In quotes, a backslash escapes a quote or a backslash, unless the file is valid only by the rules of Sun Cluster, which has no escapes.
+
 A type needs a start method (Start or Prenet\_start) and a stop method (Stop or Postnet\_stop). Its full name is vendor.name. If the RTR file has a
 line #$upgrade, the full name includes the version: vendor.name:version. A line #$upgrade\_from has a version and a condition (ANYTIME,
 WHEN\_UNMONITORED, WHEN\_OFFLINE, WHEN\_DISABLED, WHEN\_UNMANAGED, AT\_CREATION). It tells when resources of that version can move to

@@ -30,7 +30,8 @@ int start_type_add(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_INVAL, "%s declares resource type %s, not %s",
 			       *path ? path : "RTR file", rt->name, asked);
 	declared = rt_to_rtr(rt); /* without the comments */
-	if (op_check_ascii(op, rt->name, declared) < 0 || need_installed_nodes(rgm, op) < 0)
+	if (op_check_ascii(op, rt->name, declared) < 0 || op_check_rtr_syntax(op, rt) < 0 ||
+	    need_installed_nodes(rgm, op) < 0)
 		return -EINVAL;
 	if (rgm->ccr && (rt->methods[METHOD_POSITION] || rt_param_find(rt, "Election_needs")) &&
 	    ops_feature_needs_level(2, "a type with elections", ccr_table(rgm->ccr, "infrastructure"), &err) <

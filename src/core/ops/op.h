@@ -315,3 +315,5 @@ void begin_giveover(struct op *op, const struct rgm_rs *rs, struct core_update *
 void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u);
 /* Fails the request if the text is more than ASCII, and the cluster may have nodes that refuse that. */
 int op_check_ascii(struct op *op, const char *what, const char *text);
+/* The same if such nodes cannot parse the RTR text of the type. */
+int op_check_rtr_syntax(struct op *op, const struct rt *rt);

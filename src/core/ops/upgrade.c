@@ -39,6 +39,18 @@ int op_check_ascii(struct op *op, const char *what, const char *text)
 	return op_fail(op, SCHA_ERR_INVAL, "%s: %s", what, err.text);
 }
 
+int op_check_rtr_syntax(struct op *op, const struct rt *rt)
+{
+	const struct ccr *ccr = op->ops->rgm->ccr;
+	struct err err = { 0 };
+
+	if (!rt->needs_level_4 || !ccr ||
+	    ops_feature_needs_level(4, "the syntax of its RTR file", ccr_table(ccr, "infrastructure"),
+				    &err) == 0)
+		return 0;
+	return op_fail(op, SCHA_ERR_INVAL, "resource type %s: %s", rt->name, err.text);
+}
+
 void aim_level_commit(struct change *r, context *c, json_t *goal)
 {
 	uint32_t level = cmm_membership(c->cmm)->level;
@@ -86,7 +98,7 @@ int start_type_refresh(struct rgm *rgm, struct op *op, struct core_update *u)
 	old = type_find(rgm, rt->name);
 	if (!old || !streq(old->name, rt->name))
 		return op_fail(op, SCHA_ERR_RT, "resource type %s is not registered", rt->name);
-	if (check_fits(op, old, rt) < 0)
+	if (check_fits(op, old, rt) < 0 || op_check_rtr_syntax(op, rt) < 0)
 		return -EINVAL;
 	if (rt->rt_system != old->rt_system) { /* the choice of the administrator stays */
 		rt->rt_system = old->rt_system;

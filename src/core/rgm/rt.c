@@ -212,15 +212,25 @@ static void print_limits(struct buf *out, const struct rt_param *param, const st
 		    base->array_maxsize);
 }
 
+static void print_enum(struct buf *out, const struct strlist *literals)
+{
+	for (size_t i = 0; i < literals->n; i++) {
+		buf_puts(out, i ? ", " : "\tENUM { ");
+		if (object_name_valid(literals->v[i]))
+			buf_puts(out, literals->v[i]);
+		else
+			print_quoted(out, literals->v[i], strlen(literals->v[i]));
+	}
+	buf_puts(out, " };\n");
+}
+
 static void print_extension(struct buf *out, const struct rt_param *param)
 {
-	_cleanup_free_ char *literals = strlist_join(&param->enumlist, ", ");
-
 	buf_puts(out, "\tEXTENSION;\n");
 	if (param->per_node)
 		buf_puts(out, "\tPER_NODE;\n");
 	if (param->type == PROP_ENUM)
-		buf_printf(out, "\tENUM { %s };\n", literals);
+		print_enum(out, &param->enumlist);
 	else
 		buf_printf(out, "\t%s;\n", prop_type_names[param->type]);
 }

@@ -388,6 +388,10 @@ static int parse_statement(struct rtr_parser *p)
 	if (list.n)
 		pos = list.v[0].pos;
 	*statement_pos(p, s) = pos;
+	if (s->info->type != PROP_STRING && s->info->type != PROP_STRINGARRAY && (!list.n || (list.n == 1 && !*list.v[0].text))) {
+		p->rt->needs_level_4 = true;
+		return 0;               /* an empty value means the default */
+	}
 	return s->store(p, s, &list, pos);
 }
 
@@ -597,16 +601,31 @@ static struct rt *rt_new(void)
 	return rt;
 }
 
-int rtr_parse(const char *text, size_t len, const char *file, struct rt **ret, struct strlist *warnings, struct err *err)
+/* One attempt to parse a text. */
+struct reading {
+	bool sun_values;                /* as in struct rtr_lexer */
+	struct rt *rt;                  /* NULL: it has failed */
+	unsigned statements;            /* how far it has got */
+	struct strlist warnings;
+	struct err err;
+};
+
+static void reading_done(struct reading *reading)
+{
+	strlist_done(&reading->warnings);
+}
+
+static void parse_text(const char *text, size_t len, const char *file, struct reading *reading)
 {
 	_cleanup_(parser_done) struct rtr_parser p = {
-		.lexer = { .file = file, .s = text, .end = text + len, .pos = { 1, 1 }, .warnings = warnings },
-		.err = err,
+		.lexer = { .file = file, .s = text, .end = text + len, .pos = { 1, 1 }, .warnings = &reading->warnings,
+			   .sun_values = reading->sun_values },
+		.err = &reading->err,
 		.rt = rt_new(),
 		.statement_pos = xcalloc(type_prop_count(), sizeof(struct rtr_pos)),
 		.system = xcalloc(resource_prop_count(), sizeof(struct rt_param)),
 	};
-	int r = check_text(text, len, file, err);
+	int r = check_text(text, len, file, p.err);
 
 	statements_init(&p);
 	if (r >= 0)
@@ -617,11 +636,31 @@ int rtr_parse(const char *text, size_t len, const char *file, struct rt **ret, s
 		r = check_type(&p);
 	if (r >= 0)
 		r = rtr_parse_brackets(&p);
+	reading->statements = p.lexer.statements;
 	if (r < 0)
-		return r;
+		return;
 	add_implied(&p);
 	collect_params(&p);
 	rtr_read_holds(&p);
-	*ret = TAKE_PTR(p.rt);
+	p.rt->needs_level_4 |= reading->sun_values;
+	reading->rt = TAKE_PTR(p.rt);
+}
+
+/* Stored texts and rt_to_rtr() have escapes in strings, which Sun Cluster does not know.  So its rules for values apply only to a text that is
+ * wrong without them.  If both attempts fail, the one that has got further has found the real mistake. */
+int rtr_parse(const char *text, size_t len, const char *file, struct rt **ret, struct strlist *warnings, struct err *err)
+{
+	_cleanup_(reading_done) struct reading own = { 0 }, sun = { .sun_values = true };
+	const struct reading *best;
+
+	parse_text(text, len, file, &own);
+	if (!own.rt)
+		parse_text(text, len, file, &sun);
+	best = sun.rt || sun.statements > own.statements ? &sun : &own;
+	for (size_t i = 0; warnings && i < best->warnings.n; i++)
+		strlist_add(warnings, best->warnings.v[i]);
+	if (!best->rt)
+		return err_set(err, -EINVAL, "%s", best->err.text);
+	*ret = best->rt;
 	return 0;
 }

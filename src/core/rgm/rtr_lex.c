@@ -72,8 +72,9 @@ static bool is_word_char(char c)
 static size_t word_length(const struct rtr_lexer *lexer)
 {
 	const char *s = lexer->s;
+	bool is_wide = lexer->sun_values && lexer->in_value;
 
-	while (s < lexer->end && is_word_char(*s))
+	while (s < lexer->end && (is_word_char(*s) || (is_wide && strchr("=#{}", *s))))
 		s++;
 	return (size_t)(s - lexer->s);
 }
@@ -99,10 +100,17 @@ static int lex_string(struct rtr_lexer *lexer, char **ret, struct err *err)
 	struct rtr_pos start = lexer->pos;
 
 	advance(lexer);
-	while (!at_line_end(lexer->s, lexer->end) && *lexer->s != '"') {
+	while (lexer->s < lexer->end && *lexer->s != '"') {
 		char c = *lexer->s;
 
-		if (c == '\\' && lexer->s + 1 < lexer->end && (lexer->s[1] == '"' || lexer->s[1] == '\\')) {
+		if (at_line_end(lexer->s, lexer->end)) {
+			if (!lexer->sun_values)
+				break;
+			buf_puts(&text, c == '\n' ? " " : "");  /* tables and listings have one line for a value */
+			advance(lexer);
+			continue;
+		}
+		if (!lexer->sun_values && c == '\\' && lexer->s + 1 < lexer->end && (lexer->s[1] == '"' || lexer->s[1] == '\\')) {
 			advance(lexer);
 			c = *lexer->s;
 		}
@@ -187,7 +195,7 @@ static int directive_condition(struct rtr_lexer *lexer, enum upgrade_cond *ret, 
 			 "WHEN_UNMANAGED or AT_CREATION", value_shown(shown, lexer->s, n));
 }
 
-/* It makes no token, because it may stand anywhere: for older releases and for Sun Cluster it is a comment. */
+/* It makes no token, because it may stand anywhere: for older releases it is a comment. */
 static void directive_holds(struct rtr_lexer *lexer, struct rtr_pos pos)
 {
 	lexer->holds_pos = pos;
@@ -313,6 +321,9 @@ int rtr_lex(struct rtr_lexer *lexer, struct rtr_token *ret, struct err *err)
 		token.type = punctuation(*lexer->s);
 		if (token.type == RTR_TOKEN_COUNT)
 			return lex_word(lexer, ret, err);
+		if (token.type != RTR_COMMA)
+			lexer->in_value = token.type == RTR_EQUALS;
+		lexer->statements += token.type == RTR_SEMICOLON;
 		advance(lexer);
 		*ret = token;
 		return 0;

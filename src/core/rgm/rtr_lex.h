@@ -24,6 +24,9 @@ struct rtr_lexer {
 	unsigned warning_count;
 	struct strlist holds;           /* the words of all #$holds lines so far; the parser frees them */
 	struct rtr_pos holds_pos;
+	bool sun_values;                /* strings may span lines and have no escapes; bare values may contain = # { } */
+	bool in_value;                  /* between '=' and ';' */
+	unsigned statements;            /* number of ';' so far */
 };
 
 enum { RTR_WARNINGS_MAX = 100 };        /* further warnings are dropped, because they usually repeat the same mistake */

@@ -19,6 +19,7 @@ enum attr {
 struct bracket {
 	struct rtr_value name;
 	struct rtr_pos pos[ATTR_COUNT];         /* of the value, or of the keyword; line 0: not given */
+	bool is_void[ATTR_COUNT];               /* an empty limit, or a flag that is FALSE: as if it were not given */
 	enum attr type;                         /* the type keyword; ATTR_COUNT: none */
 	int64_t number[ATTR_COUNT];
 	enum tunable tunable;
@@ -37,7 +38,7 @@ static void bracket_done(struct bracket *b)
 
 static bool given(const struct bracket *b, enum attr attr)
 {
-	return b->pos[attr].line;
+	return b->pos[attr].line && !b->is_void[attr];
 }
 
 typedef int attr_parse_fn(struct rtr_parser *p, struct bracket *b, enum attr attr);
@@ -77,6 +78,17 @@ static int parse_attr_value(struct rtr_parser *p, struct bracket *b, enum attr a
 	return ret ? rtr_single_value(p, attrs[attr].name, list, ret) : 0;
 }
 
+/* "NAME;" and "NAME = ;" give the value "". */
+static int parse_optional_value(struct rtr_parser *p, struct bracket *b, enum attr attr, struct rtr_values *list, const char **ret)
+{
+	int r;
+
+	*ret = "";
+	r = rtr_at(p, RTR_SEMICOLON) ? rtr_next(p) : parse_attr_value(p, b, attr, list, ret);
+	p->rt->needs_level_4 |= !**ret;
+	return r;
+}
+
 static int parse_flag(struct rtr_parser *p, struct bracket *b, enum attr attr)
 {
 	_cleanup_(rtr_values_done) struct rtr_values list = { 0 };
@@ -89,7 +101,9 @@ static int parse_flag(struct rtr_parser *p, struct bracket *b, enum attr attr)
 	r = parse_attr_value(p, b, attr, &list, &value);
 	if (r < 0)
 		return r;
-	if (!strieq(value, "TRUE"))
+	b->is_void[attr] = strieq(value, "FALSE");
+	p->rt->needs_level_4 |= b->is_void[attr];
+	if (!b->is_void[attr] && !strieq(value, "TRUE"))
 		return rtr_fail(p, b->pos[attr], "%s is a flag; write it alone, or leave it out", attrs[attr].name);
 	b->pos[attr] = keyword;
 	return 0;
@@ -116,9 +130,10 @@ static int add_literal(struct rtr_parser *p, struct bracket *b)
 
 	if (!rtr_at_value(p))
 		return rtr_unexpected(p, "a literal of the ENUM");
-	if (!object_name_valid(p->token.text))
-		return rtr_fail(p, p->token.pos, "ENUM literal %s: use a letter, then letters, digits, '-' and '_', at most %d in all",
-				rtr_token_shown(shown, &p->token), OBJECT_NAME_MAX);
+	if (!*p->token.text || strlen(p->token.text) > OBJECT_NAME_MAX)
+		return rtr_fail(p, p->token.pos, "ENUM literal %s: use at least 1 and at most %d bytes", rtr_token_shown(shown, &p->token),
+				OBJECT_NAME_MAX);
+	p->rt->needs_level_4 |= !object_name_valid(p->token.text);
 	for (size_t i = 0; i < b->literals.n; i++)
 		if (strieq(b->literals.v[i], p->token.text))
 			return rtr_fail(p, p->token.pos, "ENUM literal %s is given a second time (case does not count); keep one",
@@ -158,11 +173,12 @@ static int parse_number(struct rtr_parser *p, struct bracket *b, enum attr attr)
 	_cleanup_(rtr_values_done) struct rtr_values list = { 0 };
 	char shown[SHOWN_SIZE];
 	const char *value;
-	int r = parse_attr_value(p, b, attr, &list, &value);
+	int r = parse_optional_value(p, b, attr, &list, &value);
 
 	if (r < 0)
 		return r;
-	if (!int_parse(value, &b->number[attr]))
+	b->is_void[attr] = !*value;
+	if (*value && !int_parse(value, &b->number[attr]))
 		return rtr_fail(p, b->pos[attr], "%s is %s; give an integer between -2147483648 and 2147483647", attrs[attr].name,
 				value_shown(shown, value, strlen(value)));
 	return 0;
@@ -173,11 +189,12 @@ static int parse_tunable(struct rtr_parser *p, struct bracket *b, enum attr attr
 	static const struct { const char *word; enum tunable tunable; } words[] = {
 		{ "NONE", TUNE_NONE },       { "FALSE", TUNE_NONE },   { "AT_CREATION", TUNE_AT_CREATION },
 		{ "ANYTIME", TUNE_ANYTIME }, { "TRUE", TUNE_ANYTIME }, { "WHEN_DISABLED", TUNE_WHEN_DISABLED },
+		{ "", TUNE_ANYTIME },
 	};
 	_cleanup_(rtr_values_done) struct rtr_values list = { 0 };
 	char shown[SHOWN_SIZE];
 	const char *value;
-	int r = parse_attr_value(p, b, attr, &list, &value);
+	int r = parse_optional_value(p, b, attr, &list, &value);
 
 	if (r < 0)
 		return r;
@@ -211,7 +228,7 @@ static int parse_attr(struct rtr_parser *p, struct bracket *b)
 	for (enum attr attr = 0; attr < ATTR_COUNT; attr++) {
 		if (!rtr_at_word(p, attrs[attr].name))
 			continue;
-		if (given(b, attr))
+		if (b->pos[attr].line)
 			return rtr_fail(p, p->token.pos, "%s is given a second time in this bracket; keep one", attrs[attr].name);
 		b->pos[attr] = p->token.pos;
 		r = rtr_next(p);
@@ -272,7 +289,7 @@ static int apply_limit(struct rtr_parser *p, const struct bracket *b, const stru
 	struct rtr_pos pos = b->pos[limit->attr];
 	const char *keyword = attrs[limit->attr].name;
 
-	if (!pos.line)
+	if (!given(b, limit->attr))
 		return 0;
 	if (param->type != limit->types[0] && param->type != limit->types[1])
 		return rtr_fail(p, pos, "%s does not fit %s, which is of type %s; leave it out", keyword, param->name,
@@ -380,9 +397,10 @@ static int check_system_bracket(struct rtr_parser *p, const struct bracket *b, c
 
 	if (!resource_prop_in_rtr(info))
 		return rtr_fail(p, b->name.pos, "%s is set by the cluster and cannot be declared; leave the bracket out", info->name);
-	if (method != METHOD_COUNT && !p->rt->methods[method])
-		return rtr_fail(p, b->name.pos, "%s without the method %s; declare the method or leave the bracket out", info->name,
-				rt_method_names[method]);
+	if (method != METHOD_COUNT && !p->rt->methods[method]) {
+		rtr_warn(&p->lexer, b->name.pos, "%s has no effect, because the type has no method %s", info->name, rt_method_names[method]);
+		p->rt->needs_level_4 = true;
+	}
 	if (p->system[info - resource_prop_at(0)].name)
 		return rtr_fail(p, b->name.pos, "property %s is declared a second time; keep one", info->name);
 	for (enum attr attr = 0; attr < ATTR_COUNT; attr++)
@@ -439,7 +457,7 @@ static int finish_extension(struct rtr_parser *p, struct bracket *b)
 		.type = attrs[b->type].type,
 		.extension = true,
 		.per_node = given(b, ATTR_PER_NODE),
-		.tunable = TUNE_WHEN_DISABLED,
+		.tunable = TUNE_ANYTIME,
 		.description = b->description ? TAKE_PTR(b->description) : xstrdup(""),
 		.enumlist = b->literals,
 	};

@@ -76,6 +76,34 @@ static void test_a_type_is_refreshed_only_at_level_2(void **state)
 		assert_true(engine_digest(w.engine[id]) == engine_digest(w.engine[1]));
 }
 
+/* Release 0.3.0 cannot load such types. */
+static void test_the_wider_rtr_syntax_needs_level_4(void **state)
+{
+	static const char *const rows[] = {
+		"API_VERSION = ;",
+		"RT_DESCRIPTION = a=b;",
+		"RT_DESCRIPTION = \"a\nb\";",
+		"{ PROPERTY = Boot_timeout; }",
+		"{ PROPERTY = P; EXTENSION; ENUM { 10g }; }",
+		PROPERTY("TUNABLE;"),
+		PROPERTY("MIN = ;"),
+		PROPERTY("PER_NODE = FALSE;"),
+	};
+
+	(void)state;
+	third_joins();
+	for (int committed = 0; committed <= 1; committed++) {
+		for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+			json_t *rtr =
+				json_sprintf("RESOURCE_TYPE = t%zu; START = /a; STOP = /b; %s", i, rows[i]);
+
+			expect_text(ask(ju_pack("{ss,so}", "op", "type_add", "rtr", rtr)),
+				    committed ? "" : "needs level 4");
+		}
+		expect_text(commit_level(), "");
+	}
+}
+
 /* Release 0.1.0 refuses such values, and cannot load such a type. */
 static void test_utf8_needs_level_2(void **state)
 {
@@ -240,6 +268,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_a_short_takeover_time_needs_level_2, world_of_three,
 						world_done),
 		cmocka_unit_test_setup_teardown(test_utf8_needs_level_2, world_of_three, world_done),
+		cmocka_unit_test_setup_teardown(test_the_wider_rtr_syntax_needs_level_4, world_of_three,
+						world_done),
 		cmocka_unit_test(test_takeover_time_neither_ends_nor_begins_the_parking),
 		cmocka_unit_test_setup_teardown(test_a_stop_waits_for_the_absent_node, world_of_three,
 						world_done),
