@@ -2,11 +2,14 @@
  * failures.
  *
  * The throttle: a command that ran for 5 s or more is restarted at once.  After a shorter run, the restart is delayed by 1, 2, 4 ... 60 s.
- * Only a run of 60 s resets the delay.  So a command that sometimes runs for 10 s and sometimes dies at once is slowed down, too. */
+ * Only a run of 60 s resets the delay.  So a command that sometimes runs for 10 s and sometimes dies at once is slowed down, too.
+ * The delays of all retries together take at most half of the period.  Else old failures would expire, and the action would never run. */
 #include "node/pmfd/retry.h"
 
 #include <assert.h>
 #include <string.h>
+
+#include "base/macros.h"
 
 #define QUICK_MS    5000
 #define SETTLED_MS 60000
@@ -46,7 +49,11 @@ static uint64_t throttle(struct retry *retry, uint64_t ran_ms)
 	retry->delay_s = retry->delay_s ? retry->delay_s * 2 : 1;
 	if (retry->delay_s > DELAY_MAX_S)
 		retry->delay_s = DELAY_MAX_S;
-	return retry->delay_s * 1000ull;
+	uint64_t delay_ms = retry->delay_s * 1000ull;
+
+	if (retry->retries == RETRY_UNLIMITED || retry->period_min == RETRY_FOREVER)
+		return delay_ms;
+	return MIN(delay_ms, (uint64_t)retry->period_min * 60000 / 2 / (uint64_t)retry->retries);
 }
 
 void retry_step(struct retry *retry, uint64_t now_ms, uint64_t ran_ms, struct retry_update *ret_update)

@@ -81,6 +81,22 @@ static void test_many(void **state)
 	}
 }
 
+static void test_delays_let_the_retries_run_out(void **state)
+{
+	for (int retries = 1; retries <= RETRY_MAX; retries++) {
+		struct retry_update update = { 0 };
+		struct retry retry;
+		uint64_t now_ms = 0;
+
+		retry_init(&retry, retries, 1);
+		for (int death = 0; death <= retries; death++) {
+			now_ms += update.delay_ms + 100;
+			retry_step(&retry, now_ms, 100, &update);
+			assert_int_equal(update.restart, death < retries);
+		}
+	}
+}
+
 static void test_count_forgets(void **state)
 {
 	struct retry_update update;
@@ -99,6 +115,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_scenarios), cmocka_unit_test(test_many), cmocka_unit_test(test_count_forgets),
+		cmocka_unit_test(test_delays_let_the_retries_run_out),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
