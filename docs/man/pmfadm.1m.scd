@@ -11,7 +11,7 @@ _command_ [_argument_ ...]
 
 *pmfadm* *-m* _tag_ [*-n* _retries_] [*-t* _period_] [*--owner* _user_]
 
-*pmfadm* *-s* _tag_ [*-w* _timeout_] [*--owner* _user_] [_signal_]
+*pmfadm* *-s* _tag_ [*-w* _timeout_] [*--owner* _user_] [*--all-levels*] [_signal_]
 
 *pmfadm* *-k* _tag_ [*-w* _timeout_] [*--owner* _user_] [_signal_]
 
@@ -34,7 +34,7 @@ Each user has separate tags, so two users can each have a tag of the same name. 
 the tag of root. For root it may also mean the tag of another user, if only one user has that name. This does not hold in methods and
 monitored processes, nor for names of the form _group_,_resource_,0.svc. So no user can block a name that an agent needs. *--owner* always selects the user.
 
-If a command ran for less than 5 seconds, pmfd waits before the restart: 1, 2, 4 ... 60 seconds. After a run of a minute the wait begins at 1 second again.
+If a command ran for less than 5 seconds, pmfd waits before the restart: 1, 2, 4 ... 60 seconds, but for all retries at most half of the period. After a run of a minute the wait begins at 1 second again.
 
 # OPTIONS
 
@@ -46,11 +46,11 @@ If a command ran for less than 5 seconds, pmfd waits before the restart: 1, 2, 4
 	Change *-n*, *-t* or both. This resets the failure count.
 
 *-s* _tag_
-	Do not restart the command any more. If a signal is given, send it to all processes of the tag, followed by CONT, so that stopped
-	processes receive it, too. When all processes have ended, the tag is removed.
+	Do not restart the command any more. If a signal is given, send it to the monitored processes, followed by CONT, so that stopped
+	processes receive it, too. When they have ended, the tag is removed.
 
 *-k* _tag_
-	Send the signal to all processes of the tag; default KILL. If the command dies, that counts as a failure.
+	Send the signal to the monitored processes; default KILL. If the command dies, that counts as a failure.
 
 *-l* _tag_
 	Show the tag: its options and command, counted failures, owner and processes.
@@ -79,6 +79,11 @@ If a command ran for less than 5 seconds, pmfd waits before the restart: 1, 2, 4
 
 *-C* _level_
 	Monitor only this number of generations of child processes; 0 is the command itself. Default: all descendants.
+	Deeper processes get no signals. Those of a resource end after its Stop method (Stop_leftovers in *r_properties*(5)).
+	If a process ends within a second, its orphans may count as level 1 or 2 although they are deeper.
+
+*--all-levels*
+	With *-s*: also signal the processes below the level of *-C*.
 
 *-w* _timeout_
 	Wait this number of seconds until the processes have ended; -1: without limit. Without *-w*, *-s* and *-k* do not wait.
@@ -97,8 +102,8 @@ A _signal_ is a number or a name such as TERM.
 
 # EXIT STATUS
 
-0: success. 1: refused, for example because the tag exists already or does not exist. 2: processes are left after the time of *-w*. 3: the command line is
-wrong. 4: pmfd cannot be reached. 5: permission denied.
+0: success. 1: the tag exists already or does not exist. 2: processes are left after the time of *-w*. 3: the command line is
+wrong. 4: pmfd cannot be reached. 5: permission denied. 255: the command cannot be started.
 
 # EXAMPLES
 

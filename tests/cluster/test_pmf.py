@@ -704,7 +704,7 @@ def test_output(node):
 
 def test_errors(node):
     r = node.adm("-c", "t", "/no/such/command")
-    assert r.returncode == 1 and "No such file" in r.stderr
+    assert r.returncode == 255 and "No such file" in r.stderr
     assert node.adm("-q", "t").returncode == 1
     assert node.adm("-x").returncode == 3
     (node.root / "etc/corosync").mkdir(parents=True, exist_ok=True)
@@ -807,8 +807,22 @@ def test_level_0(node, tmp_path):
     os.kill(watch.recv()["pid"], 9)
     assert watch.recv()["event"] == "died" and watch.recv()["event"] == "restarted"
     assert alive(child)
-    assert node.adm("-s", "t", "-w", "5", "KILL").returncode == 0
+    assert node.adm("-s", "t", "-w", "5", "--all-levels", "KILL").returncode == 0
     until(lambda: not alive(child))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("how", ["-s KILL", "-s TERM", "-k KILL"])
+@pytest.mark.parametrize("level", [0, 1, 2])
+def test_a_signal_reaches_only_the_monitored_levels(node, tmp_path, level, how):
+    (tmp_path / "chain").write_text(f"if [ $1 != 3 ]; then sh $0 $(($1 + 1)) & fi; echo $$ >{tmp_path}/$1; exec sleep 1000")
+    assert node.adm("-c", "t", "-C", str(level), "sh", tmp_path / "chain", "0").returncode == 0
+    chain = [pid_in(tmp_path / str(depth)) for depth in range(4)]
+    assert node.adm(how[:2], "t", "-w", "20", how[3:]).returncode == 0
+    spared = list(filter(alive, chain))
+    for pid in spared:
+        os.kill(pid, 9)
+    assert spared == chain[level + 1:]
 
 
 def test_level_1(node, tmp_path):

@@ -1,7 +1,7 @@
 /* pmfadm: a thin command over org.parhelion.Pmf.
  *
- * Exit codes: 0; 1 the tag exists already, does not exist, or the request was refused; 2 -w expired; 3 usage; 4 no daemon;
- * 5 no permission. */
+ * Exit codes: 0; 1 the tag exists already, or does not exist; 2 -w expired; 3 usage; 4 no daemon;
+ * 5 no permission; 255 the command cannot be started. */
 #include "cmd/agents/pmfadm.h"
 
 #include <errno.h>
@@ -20,7 +20,7 @@
 
 #define ANSWER_MS 60000                 /* for all calls except -w, which has its own time limit */
 
-enum { EXIT_OK, EXIT_REFUSED, EXIT_EXPIRED, EXIT_USAGE, EXIT_NO_DAEMON, EXIT_PERMISSION };
+enum { EXIT_OK, EXIT_REFUSED, EXIT_EXPIRED, EXIT_USAGE, EXIT_NO_DAEMON, EXIT_PERMISSION, EXIT_FAILED = 255 };
 
 static int usage(const char *why)
 {
@@ -28,7 +28,7 @@ static int usage(const char *why)
 		"pmfadm: %s\n"
 		"usage: pmfadm -c nametag [-n retries] [-t period] [-a action] [-e VAR=value ... | -E] [-C level] command [args]\n"
 		"       pmfadm -m nametag [-n retries] [-t period] [--owner user]\n"
-		"       pmfadm -s nametag [-w timeout] [--owner user] [signal]\n"
+		"       pmfadm -s nametag [-w timeout] [--owner user] [--all-levels] [signal]\n"
 		"       pmfadm -k nametag [-w timeout] [--owner user] [signal]\n"
 		"       pmfadm -l nametag [-h host] [--owner user] [--json]\n"
 		"       pmfadm -L [-h host] [--owner user] [--json]\n"
@@ -42,6 +42,7 @@ static int exit_code(int r, const char *error)
 		{ "org.parhelion.Pmf.NotPermitted", EXIT_PERMISSION },
 		{ "org.varlink.service.PermissionDenied", EXIT_PERMISSION },
 		{ "org.parhelion.Pmf.BadArgument", EXIT_USAGE },
+		{ "org.parhelion.Pmf.Failed", EXIT_FAILED },
 	};
 
 	if (r != -EREMOTEIO)
@@ -193,6 +194,8 @@ static int stop_or_kill(const struct pmfadm_options *o)
 
 	if (o->signal || kill_only)
 		ju_set_int(params, "signal", o->signal ? o->signal : SIGKILL);
+	if (o->all_levels)
+		ju_set_bool(params, "all_levels", true);
 	code = call(o, kill_only ? "org.parhelion.Pmf.Kill" : "org.parhelion.Pmf.Stop", params, o->wait_s ? -1 : ANSWER_MS, &json);
 	reply = pmf_stop_reply_read(json);
 	return reply->expired ? EXIT_EXPIRED : code;

@@ -11,7 +11,7 @@ enum pmfadm_action { PMFADM_NONE, PMFADM_CREATE, PMFADM_MODIFY, PMFADM_STOP, PMF
 struct pmfadm_options {
 	enum pmfadm_action action;
 	const char    *tag, *host, *program;    /* program: of -a */
-	bool           has_retries, has_period, has_wait, all_env, json;
+	bool           has_retries, has_period, has_wait, all_env, all_levels, json;
 	int            retries, period, level;  /* level -1: all */
 	int            wait_s;
 	int64_t        owner;                   /* user id; -1: not given */

@@ -9,7 +9,7 @@
 static const struct form { char letter; const char *options, *operands; } forms[PMFADM_ACTION_COUNT] = {
 	[PMFADM_CREATE] = { 'c', "ntaCeE", "0" },
 	[PMFADM_MODIFY] = { 'm', "ntO", "" },
-	[PMFADM_STOP]   = { 's', "wO", "1" },
+	[PMFADM_STOP]   = { 's', "wOA", "1" },
 	[PMFADM_KILL]   = { 'k', "wO", "1" },
 	[PMFADM_SHOW]   = { 'l', "hJO", "" },
 	[PMFADM_LIST]   = { 'L', "hJO", "" },
@@ -17,7 +17,7 @@ static const struct form { char letter; const char *options, *operands; } forms[
 };
 
 static const struct option long_options[] = {
-	{ "json", no_argument, NULL, 'J' }, { "owner", required_argument, NULL, 'O' }, { 0 },
+	{ "json", no_argument, NULL, 'J' }, { "owner", required_argument, NULL, 'O' }, { "all-levels", no_argument, NULL, 'A' }, { 0 },
 };
 
 /* A name, or a user id. */
@@ -84,6 +84,9 @@ static int set_option(struct pmfadm_options *o, int letter, const char *arg, str
 		break;
 	case 'O':
 		return set_owner(o, arg, err);
+	case 'A':
+		o->all_levels = true;
+		break;
 	case 'J':
 		o->json = true;
 		break;

@@ -133,14 +133,6 @@ static bool look_for_processes(struct stale_owner *r)
 	return none;
 }
 
-void stale_owner_changed(struct pmf *pmf)
-{
-	for (struct stale_owner *r = pmf->remains, *next; r; r = next) {
-		next = r->next;
-		(void)look_for_processes(r);
-	}
-}
-
 static void something_ended(uv_poll_t *handle, int status, int events)
 {
 	struct stale_owner *r = handle->data;
@@ -150,6 +142,34 @@ static void something_ended(uv_poll_t *handle, int status, int events)
 	(void)events;
 	(void)!pread(r->events_fd, text, sizeof text, 0);       /* must be read, or the next change causes no event */
 	(void)look_for_processes(r);
+}
+
+/* The cgroup of the owner may appear during the call: a tag that ends leaves the processes below its level there. */
+static void watch_left(struct stale_owner *r)
+{
+	int e;
+
+	if (r->tree.fd >= 0)
+		close(r->tree.fd);
+	tree_left_by(&r->tree, r->of);
+	if (r->events_fd >= 0)
+		return;
+	r->events_fd = r->tree.fd >= 0 ? openat(r->tree.fd, "cgroup.events", O_RDONLY | O_CLOEXEC) : -1;
+	if (r->events_fd < 0)
+		return;
+	e = uv_poll_init(r->pmf->loop, &r->events, r->events_fd);
+	assert(e == 0);
+	(void)uv_poll_start(&r->events, UV_PRIORITIZED, something_ended);
+	r->handles++;
+}
+
+void stale_owner_changed(struct pmf *pmf)
+{
+	for (struct stale_owner *r = pmf->remains, *next; r; r = next) {
+		next = r->next;
+		watch_left(r);
+		(void)look_for_processes(r);
+	}
 }
 
 static void time_is_up(uv_timer_t *timer)
@@ -188,13 +208,8 @@ static void watch(struct stale_owner *r, int64_t wait_ms)
 	e = uv_timer_init(r->pmf->loop, &r->limit.timer);
 	assert(e == 0);
 	pmf_limit_start(&r->limit, time_is_up, (uint64_t)MAX(wait_ms, (int64_t)0));
-	r->events_fd = r->tree.fd >= 0 ? openat(r->tree.fd, "cgroup.events", O_RDONLY | O_CLOEXEC) : -1;
-	if (r->events_fd < 0)
-		return;
-	e = uv_poll_init(r->pmf->loop, &r->events, r->events_fd);
-	assert(e == 0);
-	(void)uv_poll_start(&r->events, UV_PRIORITIZED, something_ended);
-	r->handles++;
+	r->tree.fd = r->events_fd = -1;
+	watch_left(r);
 }
 
 void pmf_call_remains(struct vl_call *call, json_t *json, void *ctx)
@@ -217,7 +232,6 @@ void pmf_call_remains(struct vl_call *call, json_t *json, void *ctx)
 	pmf_hold(r->pmf);
 	pmf_forget_dead_of(r->pmf, of);         /* the resource is stopped, so deaths before that do not matter any more */
 	pmf_retire_runs(r->pmf, of);
-	tree_left_by(&r->tree, of);
 	watch(r, params->wait_ms);
 	vl_call_on_close(call, caller_gone, r);
 	(void)look_for_processes(r);

@@ -3,10 +3,10 @@
  *
  * With a level N, the tag is alive while a process of fork depth <= N is alive (the command has depth 0).  The depth of a process is the depth
  * of its parent plus one.  The supervisor finds new processes by walking /proc: after a start, when a known process of depth <= N dies
- * (each is watched through a pidfd), at SIGCHLD, and a few times soon after a start, when commands fork most.
- * Limits: if a parent ends before a walk has seen it, its child gets the depth of the known process that died last, plus one.  That may be too
- * low, so the process is monitored although it need not be.  A process of depth 1 to N that is forked later is noticed at the next event.
- * Depth 0 has no such limits.
+ * (each is watched through a pidfd), at SIGCHLD, before a signal, a few times soon after a start, when commands fork most, and then each second
+ * while the command lives.  Signals go only to the monitored processes: a deeper one may be a server that a fault monitor has restarted.
+ * Limits: the depth of an orphan that no walk has seen with its parent is an estimate (orphan_depth()).  It may be too low, so the process is
+ * monitored although it need not be.  Depth 0 has no such limits.
  * (The process connector of the kernel reports every fork, but it works only in the initial pid namespace.) */
 #include "node/pmfd/super.h"
 
@@ -32,6 +32,7 @@
 #include "node/pmfd/output_log.h"
 
 #define KNOWN_MAX   1024                /* processes whose depth is remembered; further ones count as too deep */
+#define ROUNDS_MAX  8                   /* walks for one signal, if the processes keep forking */
 #define GROUPS_MAX  1024
 #define WATCHED_MAX 256                 /* pidfds */
 #define ALONE_MAX_MS (600 * 1000)       /* time that a supervisor without processes waits for a new pmfd */
@@ -47,6 +48,7 @@ struct known {
 	unsigned long long start;
 	int                depth;
 	int                pidfd;       /* -1: not watched */
+	bool               signalled;   /* it has got the signal that is being sent */
 };
 
 struct super {
@@ -57,6 +59,7 @@ struct super {
 	int               status, action_status;        /* of the command; of the last action */
 	bool              running;                      /* the command is monitored, and SUPER_DIED was not sent yet */
 	bool              killing;                      /* also kill processes that appear later */
+	bool              killing_monitored;            /* the same, but only down to the level */
 	bool              group_spoilt;                 /* see group_renew() */
 	unsigned          groups;                       /* number of cgroups that group_renew() has made */
 	size_t            looks;                        /* index into look_again_ms */
@@ -150,6 +153,13 @@ static void known_add(struct super *s, pid_t pid, unsigned long long start, int 
 		k->pidfd = (int)syscall(SYS_pidfd_open, pid, 0);        /* fails if the process is gone; the next walk notices that */
 }
 
+static bool known_is_alive(const struct known *k)
+{
+	struct process_stat st;
+
+	return scan_process(k->pid, &st) && st.start == k->start && st.state != 'Z';
+}
+
 /* Removes dead processes from the list.  Returns the lowest depth among them, or -1. */
 static int known_sweep(struct super *s)
 {
@@ -157,9 +167,8 @@ static int known_sweep(struct super *s)
 
 	for (size_t i = 0; i < s->known_n;) {
 		struct known *k = &s->known[i];
-		struct process_stat st;
 
-		if (scan_process(k->pid, &st) && st.start == k->start && st.state != 'Z') {
+		if (known_is_alive(k)) {
 			i++;
 			continue;
 		}
@@ -170,6 +179,16 @@ static int known_sweep(struct super *s)
 		*k = s->known[--s->known_n];
 	}
 	return least;
+}
+
+/* The parent is taken to be the highest known process that has just died: before this walk (gone, from known_sweep()), or during it.  If none
+ * has died, the parent was never seen.  So it was not the command, and had a depth of at least 1. */
+static int orphan_depth(const struct super *s, int gone)
+{
+	for (size_t i = 0; i < s->known_n; i++)
+		if (s->known[i].depth < (gone < 0 ? 1 : gone) && !known_is_alive(&s->known[i]))
+			gone = s->known[i].depth;
+	return gone < 0 ? 2 : gone + 1;
 }
 
 static void look_at_tree(struct super *s)
@@ -185,7 +204,47 @@ static void look_at_tree(struct super *s)
 		if (known_find(s, pids[i]) || !scan_process(pids[i], &st) || st.state == 'Z')
 			continue;
 		up = known_find(s, st.parent);
-		known_add(s, pids[i], st.start, up ? up->depth + 1 : MAX(gone, 0) + 1);
+		known_add(s, pids[i], st.start, up ? up->depth + 1 : orphan_depth(s, gone));
+	}
+}
+
+/* False: all monitored processes have got the signal before. */
+static bool signal_known(struct super *s, int sig)
+{
+	bool any = false;
+
+	for (size_t i = 0; i < s->known_n; i++) {
+		struct known *k = &s->known[i];
+
+		if (k->depth > s->spec.level || k->signalled)
+			continue;
+		(void)kill(k->pid, sig);        /* may have ended */
+		any = k->signalled = true;
+	}
+	return any;
+}
+
+/* For a tag with a level.  The level does not apply to its action. */
+static void signal_monitored(struct super *s, int sig)
+{
+	s->killing_monitored |= sig == SIGKILL;
+	if (s->action) {
+		static pid_t pids[KNOWN_MAX];
+		size_t n = descendants_list(s->action, pids, ARRAY_SIZE(pids));
+
+		(void)kill(s->action, sig);
+		for (size_t i = 0; i < n; i++)
+			(void)kill(pids[i], sig);       /* may have ended */
+	} else if (s->spec.level == 0 && s->command) {
+		(void)kill(s->command, sig);
+	} else if (s->spec.level > 0 && s->running) {
+		for (size_t i = 0; i < s->known_n; i++)
+			s->known[i].signalled = false;
+		for (int round = 0; round < ROUNDS_MAX; round++) {
+			look_at_tree(s);
+			if (!signal_known(s, sig))
+				break;
+		}
 	}
 }
 
@@ -194,6 +253,8 @@ static bool level_alive(struct super *s)
 	if (s->spec.level == 0)
 		return s->command != 0;
 	look_at_tree(s);
+	if (s->killing_monitored)
+		(void)signal_known(s, SIGKILL);
 	for (size_t i = 0; i < s->known_n; i++)
 		if (s->known[i].depth <= s->spec.level)
 			return true;
@@ -322,7 +383,7 @@ static void start_command(struct super *s)
 	struct process_stat st;
 	pid_t pid;
 
-	s->killing = false;
+	s->killing = s->killing_monitored = false;
 	s->said_n = 0;
 	pid = start_program(s, s->spec.argv, &failure);
 	if (pid < 0) {
@@ -379,6 +440,10 @@ static void obey(struct super *s)
 		start_action(s);
 		break;
 	case SUPER_SIGNAL:
+		if (s->spec.level != SUPER_ALL_LEVELS) {
+			signal_monitored(s, order.signal);
+			break;
+		}
 		s->killing = order.signal == SIGKILL;
 		s->group_spoilt |= s->killing && s->spec.tree.fd >= 0;
 		if (s->killing && s->spec.tree.fd < 0)
@@ -416,8 +481,10 @@ static int next_look_ms(struct super *s, bool children)
 {
 	if (s->mode == ALONE && !children)
 		return ALONE_MAX_MS;
-	if (s->spec.level < 1 || !s->running || s->looks == ARRAY_SIZE(look_again_ms))
+	if (s->spec.level < 1 || !s->running)
 		return -1;
+	if (s->looks == ARRAY_SIZE(look_again_ms))      /* an orphan that is first seen at the death of the command would count as its child */
+		return s->command ? look_again_ms[s->looks - 1] : -1;
 	return look_again_ms[s->looks++];
 }
 

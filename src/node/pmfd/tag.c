@@ -110,6 +110,17 @@ void tag_order(struct tag *tag, enum super_order_type type, int signal)
 		log_err("cannot send an order to supervisor %d of tag %s: %s", (int)tag->super_pid, tag->name, strerror(errno));
 }
 
+/* There is no order for this, because the supervisor may be one of an older release.  A command that is just being started gets the signal
+ * only from its supervisor. */
+void tag_signal_all(struct tag *tag, int signal)
+{
+	assert(tag->stopping);
+	if (tag->level != SUPER_ALL_LEVELS)
+		tree_signal(&tag->tree, tag->super_pid, signal);
+	if (tag->level == SUPER_ALL_LEVELS || tag->state == TAG_STARTING || signal == SIGKILL)
+		tag_order(tag, SUPER_SIGNAL, signal);
+}
+
 json_t *strings_json(const struct strlist *list)
 {
 	json_t *array = json_array();
@@ -411,9 +422,8 @@ void pmf_tags_of_kill(struct pmf *pmf, const char *of)
 		if (!tag_is_of(tag, of))
 			continue;
 		tag->stopping = true;
-		if (tag_has_processes(tag))
-			tag_order(tag, SUPER_SIGNAL, SIGKILL);
-		else
+		tag_signal_all(tag, SIGKILL);
+		if (!tag_has_processes(tag))
 			tag_gone(tag);
 	}
 }

@@ -304,6 +304,14 @@ static bool needs_wakening(int sig)
 	return true;
 }
 
+static void send_stop_signal(struct tag *tag, int sig, bool all_levels)
+{
+	if (all_levels)
+		tag_signal_all(tag, sig);
+	else
+		tag_order(tag, SUPER_SIGNAL, sig);
+}
+
 void pmf_call_stop(struct vl_call *call, json_t *json, void *ctx)
 {
 	_cleanup_shape_ const struct pmf_stop_params *params = pmf_stop_params_read(json);
@@ -319,9 +327,9 @@ void pmf_call_stop(struct vl_call *call, json_t *json, void *ctx)
 		return;
 	}
 	if (sig)
-		tag_order(tag, SUPER_SIGNAL, (int)sig);
+		send_stop_signal(tag, (int)sig, params->all_levels);
 	if (needs_wakening((int)sig))
-		tag_order(tag, SUPER_SIGNAL, SIGCONT);
+		send_stop_signal(tag, SIGCONT, params->all_levels);
 	tag_keep(tag);
 	if (wait_ms == 0)
 		reply_expired(call, false);
