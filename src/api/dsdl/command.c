@@ -61,7 +61,8 @@ int command_run(const struct command *command, int *ret_status)
 	if (pipe2(fds, O_CLOEXEC) < 0)
 		return -errno;
 	exec_fd = fds[0];
-	r = reaper_fork(&reaper, false);
+	/* Nobody would enforce the time limit after the death of the caller.  But a command may survive another signal than KILL. */
+	r = reaper_fork(&reaper, command->signal == SIGKILL);
 	if (r == 0)
 		child(command);
 	close(fds[1]);

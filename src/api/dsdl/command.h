@@ -14,4 +14,6 @@ struct command {
 /* Runs the command in its own process group, with /dev/null as stdin.  0: it has ended, *ret_status as of wait(2); -ETIMEDOUT: timeout, and the
  * signal was sent; other errors: it could not be run. */
 int command_run(const struct command *command, int *ret_status);
+/* Is the line only a program with its arguments and redirections, so that "exec" may stand before it? */
+bool command_is_one_program(const char *line);
 int64_t clock_ms(void);                 /* stands still while the node is parked: base/service_clock.h */

@@ -147,9 +147,9 @@ static scha_err_t act(struct scds *s, int status, struct tree *tree)
 	outage_note(&s->m, action != FM_NOTHING);
 	if (status == 0 && is_inspected(s))
 		inspect_and_report(s);
-	else if (status == 0)
+	else if (status == 0 || (action == FM_NOTHING && !scds_is_shipped(s)))
 		status_send(&s->status, &s->m, SCHA_RSSTATUS_OK, "Service is online.");
-	else
+	if (status != 0)
 		log_notice("Probe status %d; action: %s.", status, fm_action_names[action]);
 	if (status >= FM_COMPLETE / 2 && action == FM_NOTHING && is_inspected(s))       /* such as a probe that has timed out */
 		status_send(&s->status, &s->m, SCHA_RSSTATUS_DEGRADED, "Service is degraded.");
@@ -183,20 +183,25 @@ static scha_err_t act_on_probe(struct scds *s, int status)
 }
 
 /* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure does not count. */
-scha_err_t scds_fm_action(scds_handle_t handle, int probe_status, long elapsed_milliseconds)
+scha_err_t scds_act_on_result(struct scds *s, int probe_status)
 {
-	struct scds *s = scds_of(handle);
 	uint64_t parked_ns = service_clock_parked_ns();
-	bool was_parked;
+	bool was_parked = parked_ns != s->parked_ns;
 
-	if (!s)
-		return SCHA_ERR_INVAL;
-	was_parked = parked_ns != s->parked_ns;
 	s->parked_ns = parked_ns;
 	if (probe_status == 0 || !was_parked || s->has_ended)
 		return act_on_probe(s, probe_status);
 	log_notice("Probe status %d is ignored: this node was parked during the probe.", probe_status);
 	return SCHA_ERR_NOERR;
+}
+
+scha_err_t scds_fm_action(scds_handle_t handle, int probe_status, long elapsed_milliseconds)
+{
+	struct scds *s = scds_of(handle);
+
+	if (!s)
+		return SCHA_ERR_INVAL;
+	return scds_act_on_result(s, probe_status) == SCHA_ERR_NOERR ? SCHA_ERR_NOERR : SCHA_ERR_FAIL;
 }
 
 /* ---- waiting ---- */
@@ -250,17 +255,14 @@ static scha_err_t give_up_start(struct scds *s)
 	return SCHA_ERR_FAIL;
 }
 
-scha_err_t scds_svc_wait(scds_handle_t handle, time_t timeout)
+static scha_err_t wait_and_respawn(struct scds *s, time_t timeout)
 {
-	struct scds *s = scds_of(handle);
 	struct tree *tree;
 	struct err err = { 0 };
 	int r;
 
-	if (!s || timeout < 0)
-		return SCHA_ERR_INVAL;
 	for (int64_t respawn_ms = RESPAWN_MS;; respawn_ms = MIN(respawn_ms * 2, (int64_t)RESPAWN_MAX_MS)) {
-		r = trees_refresh(s, &err);
+		r = trees_refresh_with_others(s, &err);
 		if (r < 0)
 			break;
 		tree = trees_dead(s);
@@ -281,5 +283,17 @@ scha_err_t scds_svc_wait(scds_handle_t handle, time_t timeout)
 			break;
 	}
 	log_err("%s", err.text);
-	return scds_code(r);
+	return SCHA_ERR_STATE;
+}
+
+scha_err_t scds_svc_wait(scds_handle_t handle, time_t timeout)
+{
+	struct scds *s = scds_of(handle);
+	scha_err_t e;
+
+	if (!s || timeout < 0)
+		return SCHA_ERR_INVAL;
+	e = wait_and_respawn(s, timeout);
+	trees_forget_others(s);
+	return e;
 }

@@ -5,6 +5,7 @@
 #include <libintl.h>
 
 #include "base/log.h"
+#include "base/paths.h"
 #include "base/service_clock.h"
 #include "api/dsdl/message.h"
 #include "api/dsdl/trees.h"
@@ -19,6 +20,11 @@ struct scds *scds_of(scds_handle_t handle)
 	while (s && s != handle)
 		s = s->next;
 	return s;
+}
+
+bool scds_is_shipped(const struct scds *s)
+{
+	return text_after(s->values[PROP_rt_rt_basedir].p ?: "", PREFIX_LIB "/rgm/types/") != NULL;
 }
 
 scha_err_t scds_code(int r)

@@ -29,6 +29,14 @@ static scds_hasp_status_t status_of(const struct scds *s, const struct get_resou
 	return here ? SCDS_HASP_ONLINE_LOCAL : anywhere ? SCDS_HASP_ONLINE_NOT_LOCAL : SCDS_HASP_NOT_ONLINE;
 }
 
+/* Storage without file systems does not count.  The types of Parhelion still learn where it is online, because a Validate_command may need
+ * its devices. */
+static bool storage_counts(const struct scds *s, const struct get_resource_reply *resource)
+{
+	return *optag_property(resource, "FilesystemMountPoints")->value || *optag_property(resource, "Zpools")->value ||
+	       (scds_is_shipped(s) && status_of(s, resource) >= SCDS_HASP_ONLINE_NOT_LOCAL);
+}
+
 /* Combines the status of two resources.  The lower value wins, except that NO_RESOURCE always loses. */
 static void merge(scds_hasp_status_t *all, scds_hasp_status_t one)
 {
@@ -44,7 +52,7 @@ static scha_err_t look_at(const struct scds *s, const char *name, scds_hasp_stat
 	if (strchr(name, ':'))                  /* a resource of another cluster */
 		return SCHA_ERR_NOERR;
 	e = ASK_READ("GetResource", ju_pack("{ss}", "resource", name), get_resource_reply, &resource, NULL);
-	if (e == SCHA_ERR_NOERR && is_storage(resource->type))
+	if (e == SCHA_ERR_NOERR && is_storage(resource->type) && storage_counts(s, resource))
 		merge(all, status_of(s, resource));
 	return e;
 }

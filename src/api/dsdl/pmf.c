@@ -36,9 +36,16 @@ static scha_err_t told(int r, const char *tag, const struct err *err)
 
 /* ---- start ---- */
 
-static json_t *shell_argv(const char *command)
+/* Level 0 is the program, not the shell that starts it.  So a single program replaces the shell, and a shell that stays adds a level. */
+static void set_shell_command(json_t *spec, const char *command, int level)
 {
-	return ju_pack("[s, s, o]", "/bin/sh", "-c", ju_string(command));
+	bool shell_counts = level >= 0 && level < INT16_MAX && !text_has_word(command, " \t\n;&|", "exec");
+	bool is_single = command_is_one_program(command);
+	_cleanup_free_ char *line = xasprintf("%s%s", shell_counts && is_single ? "exec " : "", command);
+
+	ju_set_new(spec, "argv", ju_pack("[s, s, o]", "/bin/sh", "-c", ju_string(line)));
+	if (shell_counts && !is_single)
+		ju_set_int(spec, "level", level + 1);
 }
 
 /* Runs the monitor without a shell, so that pmfadm -l shows the monitor itself. */
@@ -80,7 +87,7 @@ static json_t *spec_new(const struct scds *s, scds_pmf_type_t type, const char *
 		ju_set_int(spec, "retries", s->values[PROP_ext_monitor_retry_count].n);
 		period = s->values[PROP_ext_monitor_retry_interval].n;
 	} else {
-		ju_set_new(spec, "argv", shell_argv(command));
+		set_shell_command(spec, command, level);
 		ju_set_int(spec, "retries", 0);
 		period = minutes_of(method_int(&s->m, "Retry_interval", 0));
 	}
@@ -128,14 +135,20 @@ static int part_ms(time_t timeout, int percent)
 	return (int)(MIN(seconds, (time_t)WAIT_MAX_S) * 10 * percent);
 }
 
-static int stop_tag(const struct method *m, const char *tag, int signal, time_t timeout, struct err *err)
+/* The types of Parhelion start nothing that should outlive its tag, and a leftover process would delay their stop. */
+static int stop_by_signal(const struct scds *s, const char *tag, int signal, int wait_ms, struct err *err)
+{
+	return scds_is_shipped(s) ? pmf_stop(tag, signal, wait_ms, err) : pmf_stop_monitored(tag, signal, wait_ms, err);
+}
+
+static int stop_tag(const struct scds *s, const char *tag, int signal, time_t timeout, struct err *err)
 {
 	int r;
 
 	if (timeout < 0)
-		return pmf_stop(tag, signal, -1, err);
-	r = pmf_stop(tag, signal, outage_grace_ms(m, part_ms(timeout, 80)), err);
-	return r == -ETIMEDOUT ? pmf_stop(tag, SIGKILL, part_ms(timeout, 15), err) : r;
+		return stop_by_signal(s, tag, signal, -1, err);
+	r = stop_by_signal(s, tag, signal, outage_grace_ms(&s->m, part_ms(timeout, 80)), err);
+	return r == -ETIMEDOUT ? stop_by_signal(s, tag, SIGKILL, part_ms(timeout, 15), err) : r;
 }
 
 scha_err_t scds_pmf_stop(scds_handle_t handle, scds_pmf_type_t program_type, int instance, int signal, time_t timeout)
@@ -145,7 +158,7 @@ scha_err_t scds_pmf_stop(scds_handle_t handle, scds_pmf_type_t program_type, int
 
 	if (!tag || !signal_ok(signal) || timeout < -1)
 		return SCHA_ERR_INVAL;
-	return told(stop_tag(&scds_of(handle)->m, tag, signal, timeout, &err), tag, &err);
+	return told(stop_tag(scds_of(handle), tag, signal, timeout, &err), tag, &err);
 }
 
 scha_err_t scds_pmf_stop_monitoring(scds_handle_t handle, scds_pmf_type_t program_type, int instance)
@@ -180,7 +193,7 @@ scha_err_t scds_pmf_get_status(scds_handle_t handle, scds_pmf_type_t program_typ
 	return told(r, tag, &err);
 }
 
-static int restart_tag(const char *tag, time_t timeout, struct err *err)
+static int restart_tag(const struct scds *s, const char *tag, time_t timeout, struct err *err)
 {
 	_cleanup_shape_ const struct pmf_status_reply *status = NULL;
 	const struct pmf_tag *spec;
@@ -192,7 +205,7 @@ static int restart_tag(const char *tag, time_t timeout, struct err *err)
 	spec = FIND(status->tags, tag, tag);
 	if (!spec)
 		return 0;                       /* not running: nothing to restart */
-	r = pmf_stop(tag, SIGKILL, timeout < 0 ? -1 : part_ms(timeout, 100), err);
+	r = stop_by_signal(s, tag, SIGKILL, timeout < 0 ? -1 : part_ms(timeout, 100), err);
 	return r < 0 ? r : pmf_start_tag(spec->json, err);
 }
 
@@ -204,7 +217,7 @@ scha_err_t scds_pmf_restart_fm(scds_handle_t handle, int instance)
 
 	if (!tag)
 		return SCHA_ERR_INVAL;
-	return told(restart_tag(tag, (time_t)method_int(&s->m, "Monitor_stop_timeout", -1), &err), tag, &err);
+	return told(restart_tag(s, tag, (time_t)method_int(&s->m, "Monitor_stop_timeout", -1), &err), tag, &err);
 }
 
 /* ---- under a time limit ---- */

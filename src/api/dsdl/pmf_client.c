@@ -51,7 +51,7 @@ static bool has_expired(const json_t *json)
 	return reply->expired;
 }
 
-int pmf_stop(const char *tag, int signal, int wait_ms, struct err *err)
+static int call_stop(const char *tag, int signal, bool all_levels, int wait_ms, struct err *err)
 {
 	json_t *params = ju_pack("{s:o, s:i}", "tag", ju_string(tag), "wait_ms", wait_ms);
 	_cleanup_json_ json_t *reply = NULL;
@@ -60,12 +60,24 @@ int pmf_stop(const char *tag, int signal, int wait_ms, struct err *err)
 
 	if (signal)
 		ju_set_int(params, "signal", signal);
+	if (signal && all_levels)
+		ju_set_bool(params, "all_levels", true);
 	r = call(PMF("Stop"), params, wait_ms < 0 ? -1 : wait_ms + PMF_MARGIN_MS, &reply, PMF("NoSuchTag"), &no_tag, err);
 	if (r < 0)
 		return no_tag ? 0 : r;
 	if (has_expired(reply))
 		return err_set(err, -ETIMEDOUT, "processes of %s still run after %d ms", tag, wait_ms);
 	return 0;
+}
+
+int pmf_stop(const char *tag, int signal, int wait_ms, struct err *err)
+{
+	return call_stop(tag, signal, true, wait_ms, err);
+}
+
+int pmf_stop_monitored(const char *tag, int signal, int wait_ms, struct err *err)
+{
+	return call_stop(tag, signal, false, wait_ms, err);
 }
 
 int pmf_kill(const char *tag, int signal, int wait_ms, struct err *err)

@@ -12,6 +12,8 @@ int pmf_start_program(const struct method *m, const char *tag, const char *name,
 /* Stops the restarts of a tag and sends a signal.  signal 0: none; wait_ms 0: return at once, -1: no limit.
  * Returns 0 also if there is no such tag; -ETIMEDOUT: processes still run. */
 int pmf_stop(const char *tag, int signal, int wait_ms, struct err *err);
+/* pmf_stop() signals all processes of the tag; this one spares those below its level, as pmfadm does. */
+int pmf_stop_monitored(const char *tag, int signal, int wait_ms, struct err *err);
 /* Only sends the signal.  -ENOENT: no such tag; -ETIMEDOUT as above. */
 int pmf_kill(const char *tag, int signal, int wait_ms, struct err *err);
 /* All tags of this process's user whose names begin with prefix; the caller calls shape_free().  Tags of other users are left out, because

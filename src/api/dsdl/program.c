@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <unistd.h>
 
+#include "api/dsdl/command.h"
 #include "api/dsdl/handle.h"
 #include "base/buf.h"
 
@@ -38,6 +39,18 @@ static const char *read_word(const char *s, struct buf *word, bool *ret_assigns)
 		}
 	}
 	return quote ? NULL : s;
+}
+
+bool command_is_one_program(const char *line)
+{
+	_cleanup_(buf_done) struct buf word = { 0 };
+	bool assigns;
+
+	for (const char *s = line; (s = strpbrk(s, ";&|\n")); s++)
+		if (*s != '&' || s == line || s[-1] != '>')     /* 2>&1 */
+			return false;
+	return read_word(line + strspn(line, " \t"), &word, &assigns) && word.len && !assigns && !IS_ONE_OF(word.s, builtins) &&
+	       !IS_ONE_OF(word.s, prefixes);
 }
 
 static bool is_in_path(const char *program)

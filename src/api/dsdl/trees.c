@@ -49,13 +49,13 @@ void trees_add(struct scds *s, const json_t *tag)
 	watch(tree);
 }
 
-/* "rg,rs,N.svc" of this resource. */
-static bool tag_is_ours(const struct scds *s, const char *tag)
+/* "rg,rs,N" of this resource, and this ending. */
+static bool tag_is_ours(const struct scds *s, const char *tag, const char *ending)
 {
 	_cleanup_free_ char *prefix = xasprintf("%s,%s,", s->m.rg, s->m.rs);
 	size_t n = strlen(prefix);
 
-	return strncmp(tag, prefix, n) == 0 && streq(tag + n + strspn(tag + n, "0123456789"), ".svc");
+	return strncmp(tag, prefix, n) == 0 && streq(tag + n + strspn(tag + n, "0123456789"), ending);
 }
 
 static void compare(struct tree *tree, const struct pmf_status_reply *status)
@@ -70,7 +70,7 @@ static void compare(struct tree *tree, const struct pmf_status_reply *status)
 		watch(tree);
 }
 
-int trees_refresh(struct scds *s, struct err *err)
+static int refresh_trees(struct scds *s, bool with_others, struct err *err)
 {
 	_cleanup_shape_ const struct pmf_status_reply *status = NULL;
 	_cleanup_free_ char *prefix = xasprintf("%s,%s,", s->m.rg, s->m.rs);
@@ -80,11 +80,25 @@ int trees_refresh(struct scds *s, struct err *err)
 	if (r < 0)
 		return r;
 	FOR_ALL(spec, status->tags)
-		if (tag_is_ours(s, spec->tag) && !find_tree(s, spec->tag))
+		if ((tag_is_ours(s, spec->tag, ".svc") || (with_others && tag_is_ours(s, spec->tag, ".oth"))) && !find_tree(s, spec->tag))
 			trees_add(s, spec->json);
 	for (size_t i = 0; i < s->tree_count; i++)
 		compare(&s->trees[i], status);
 	return 0;
+}
+
+int trees_refresh(struct scds *s, struct err *err)             { return refresh_trees(s, false, err); }
+int trees_refresh_with_others(struct scds *s, struct err *err) { return refresh_trees(s, true, err); }
+
+void trees_forget_others(struct scds *s)
+{
+	for (size_t i = s->tree_count; i--;) {
+		if (!tag_is_ours(s, s->trees[i].spec->tag, ".oth"))
+			continue;
+		unwatch(&s->trees[i], TREE_INVALID);
+		shape_free(s->trees[i].spec);
+		s->trees[i] = s->trees[--s->tree_count];
+	}
 }
 
 struct tree *trees_dead(struct scds *s)

@@ -19,6 +19,9 @@ struct tree {
 void trees_add(struct scds *s, const json_t *tag);
 /* Reads the tags of the process monitor: adds new trees, and updates the state of all. */
 int  trees_refresh(struct scds *s, struct err *err);
+/* The same, but the tags of type OTHER count as trees, too, until trees_forget_others(). */
+int  trees_refresh_with_others(struct scds *s, struct err *err);
+void trees_forget_others(struct scds *s);
 /* Waits for a dead tree that it has not returned before.  NULL: timeout. */
 struct tree *trees_wait(struct scds *s, int64_t timeout_ms);
 struct tree *trees_dead(struct scds *s);                /* any dead tree; NULL: none */

@@ -30,7 +30,7 @@ void verdict_report(struct verdict *verdict, struct scds *s, scha_rsstatus_t sta
 		method_status(&s->m, status, text);
 	text_printf(verdict->text, sizeof verdict->text, "%s", text);
 	if (failure)
-		e = scds_fm_action((scds_handle_t)s, failure, 0);
+		e = scds_act_on_result(s, failure);
 	if (e == SCHA_ERR_FAIL && verdict->retry_ms) {
 		log_notice("No other node can run the service: restarting it here.");
 		e = scds_restart_resource((scds_handle_t)s);

@@ -51,7 +51,8 @@ static const char resource_text[] =
 	"'nodes':[{'node':'n1','state':'ONLINE','num_resource_restarts':%d}]}";
 static const char *const ip_text = "{'name':'ip','type':'SUNW.LogicalHostname:3','group':'rg','self':'n1','properties':["
 	"{'name':'HostnameList','value':'app1,app2','extension':true,'type':'STRINGARRAY'}],'nodes':[]}";
-static const char stor_text[] = "{'name':'stor','type':'SUNW.HAStoragePlus:9','group':'%s','self':'n1','properties':[],"
+static const char stor_text[] = "{'name':'stor','type':'SUNW.HAStoragePlus:9','group':'%s','self':'n1',"
+	"'properties':[{'name':'FilesystemMountPoints','value':'/data','extension':true,'type':'STRINGARRAY'}],"
 	"'nodes':[{'node':'n1','state':'%s'},{'node':'n2','state':'%s'}]}";
 static const char *stor_group = "rg", *stor_here = "ONLINE", *stor_there = "OFFLINE";
 
@@ -738,11 +739,11 @@ static void test_fm_action(void **state)
 		{ "SOFT", NULL, 0, 50,  SCHA_ERR_NOERR, "" },
 		{ "SOFT", NULL, 0, 0,   SCHA_ERR_NOERR, "" },           /* does not reset the history */
 		{ "SOFT", NULL, 0, 50,  SCHA_ERR_NOERR, "status DEGRADED, control RESOURCE_RESTART" },
-		{ "SOFT", NULL, 1, 50,  SCHA_ERR_NOERR, "" },           /* the history is empty again */
-		{ "SOFT", NULL, 1, 100, SCHA_ERR_NOERR, "control RESOURCE_RESTART" },
+		{ "SOFT", NULL, 1, 50,  SCHA_ERR_NOERR, "status OK" },  /* the history is empty again */
+		{ "SOFT", NULL, 1, 100, SCHA_ERR_NOERR, "status DEGRADED, control RESOURCE_RESTART" },
 		{ "SOFT", SCHA_GIVEOVER, 2, 100, SCHA_ERR_FAIL, "status FAULTED, control GIVEOVER" },
 		{ "SOFT", NULL, 2, 100, SCHA_ERR_NOERR, "status DEGRADED, control RESOURCE_RESTART" },  /* the complete history has expired */
-		{ "SOFT", SCHA_RESOURCE_RESTART, 2, 100, SCHA_ERR_INTERNAL, "control RESOURCE_RESTART" },
+		{ "SOFT", SCHA_RESOURCE_RESTART, 2, 100, SCHA_ERR_FAIL, "control RESOURCE_RESTART" },
 		{ "SOFT", NULL, 0, SCDS_PROBE_IMMEDIATE_FAILOVER, SCHA_ERR_NOERR, "status FAULTED, control GIVEOVER" },
 		{ "LOG_ONLY", NULL, 0, SCDS_PROBE_IMMEDIATE_FAILOVER, SCHA_ERR_NOERR, "" },
 		{ "RESTART_ONLY", NULL, 0, SCDS_PROBE_IMMEDIATE_FAILOVER, SCHA_ERR_NOERR, "status DEGRADED, control RESOURCE_RESTART" },
