@@ -28,7 +28,8 @@ than that of this cluster, the command fails with error 64.
 
 Values that differ between nodes are those of this node. A tag that ends in \_NODE takes the name of another node. You can also use the tags of
 *scha_resourcetype_get*(1ha), to get information about the type of the resource. *r_properties*(5) describes the properties. NETWORK\_RESOURCES\_USED
-has the configured value and the address resources that the resource depends on.
+has the configured value and the address resources that the resource depends on. If the type has no monitor, MONITORED\_SWITCH is DISABLED, and a running
+resource is ONLINE\_NOT\_MONITORED.
 
 # EXAMPLES
 
@@ -42,7 +43,7 @@ scha_resource_get -O EXTENSION -R web -G web-rg Start_command
 # EXIT STATUS
 
 0, or the code of the error as in *scha_calls*(3ha): 4 for an unknown tag, 15 for a property that the type does not
-declare, 3 for a wrong command line. After an error the command prints nothing to standard output.
+declare, 13 for a count of restarts if the type lacks Retry\_interval, 3 for a wrong command line. After an error the command prints nothing to standard output.
 
 # SEE ALSO
 

@@ -243,7 +243,7 @@ def test_counters_need_an_interval(tmp_path, run):
     without = {**RESOURCE, "properties": [p for p in RESOURCE["properties"] if p["name"] != "Retry_interval"]}
     with ClusterdDouble(tmp_path, {**ANSWERS, "GetResource": without}):
         for tag in ("NUM_RG_RESTARTS", "NUM_RESOURCE_RESTARTS", "RETRY_INTERVAL"):
-            assert run("scha_resource_get", "-O", tag, *RS.split()).returncode == ERRORS["PROP"]
+            assert run("scha_resource_get", "-O", tag, *RS.split()).returncode == ERRORS["RT" if tag.startswith("NUM_") else "PROP"]
 
 
 @pytest.mark.parametrize("value", ["OFFLINE", "STARTING", "STOPPING", "STOP_FAILED", "MONITOR_FAILED", "ONLINE_NOT_MONITORED",

@@ -252,6 +252,8 @@ static json_t *extension_node(struct optag_query *q) { return on_node(q, q->name
 /* The switch of the node, if it has its own; else the switch of the resource. */
 static json_t *switch_of(struct optag_query *q, const struct resource_instance *on)
 {
+	if (q->of.resource->no_monitor && streq(q->key, "monitored"))
+		return json_false();
 	return json_incref(json_object_get(on->json, q->key)) ?: field(q);
 }
 
@@ -271,21 +273,40 @@ static json_t *network_resources(struct optag_query *q)
 	return q->of.resource->network_resources.n ? texts_of(&q->of.resource->network_resources) : property(q);
 }
 
-static json_t *local_state(struct optag_query *q)  { return ju_string(here(q)->has.state ? here(q)->state : "OFFLINE"); }
-static json_t *local_status(struct optag_query *q) { return json_incref(here(q)->json) ?: ju_pack("{ss}", "status", "OFFLINE"); }
-static json_t *status_node(struct optag_query *q)  { return json_incref(on_node(q, q->name)->json) ?: fail(q, SCHA_ERR_NODE); }
+/* The RGM calls a resource without a monitor ONLINE, because nothing is missing.  Agents expect ONLINE_NOT_MONITORED. */
+static json_t *state_on(const struct optag_query *q, const struct resource_instance *on)
+{
+	if (q->of.resource->no_monitor && streq(on->state, "ONLINE"))
+		return ju_string("ONLINE_NOT_MONITORED");
+	return ju_string(on->has.state ? on->state : "OFFLINE");
+}
+
+static json_t *status_on(const struct resource_instance *on) { return json_incref(on->json) ?: ju_pack("{ss}", "status", "OFFLINE"); }
+
+static bool names_node(const struct optag_query *q)
+{
+	const struct get_cluster_reply *cluster = q->of.cluster ?: &no_get_cluster_reply;
+
+	return on_node(q, q->name)->json || FIND(cluster->nodes, name, q->name) || FIND(cluster->containers, name, q->name);
+}
+
+static json_t *local_state(struct optag_query *q)  { return state_on(q, here(q)); }
+static json_t *local_status(struct optag_query *q) { return status_on(here(q)); }
+static json_t *status_node(struct optag_query *q)  { return names_node(q) ? status_on(on_node(q, q->name)) : fail(q, SCHA_ERR_NODE); }
 
 static json_t *state_node(struct optag_query *q)
 {
 	const struct resource_instance *on = on_node(q, q->name);
 
-	return on->has.state ? ju_string(on->state) : fail(q, on->json ? SCHA_ERR_TAG : SCHA_ERR_NODE);
+	if (on->json && !on->has.state)
+		return fail(q, SCHA_ERR_TAG);
+	return names_node(q) ? state_on(q, on) : fail(q, SCHA_ERR_NODE);
 }
 
 /* Restarts are counted over Retry_interval; a type without it does not count. */
 static json_t *restarts_of(struct optag_query *q, const struct resource_instance *on)
 {
-	return optag_property(q->of.resource, "Retry_interval")->json ? json_integer(ju_int(on->json, q->key, 0)) : fail(q, SCHA_ERR_PROP);
+	return optag_property(q->of.resource, "Retry_interval")->json ? json_integer(ju_int(on->json, q->key, 0)) : fail(q, SCHA_ERR_RT);
 }
 
 static json_t *restarts(struct optag_query *q) { return restarts_of(q, here(q)); }
@@ -379,9 +400,9 @@ static const struct optag table[] = {
 	{ "ON_OFF_SWITCH_NODE",    RESOURCE, NAMED, OPTAG_SWITCH, switch_node, "enabled" },
 	{ "MONITORED_SWITCH_NODE", RESOURCE, NAMED, OPTAG_SWITCH, switch_node, "monitored" },
 	{ "RESOURCE_STATE",        RESOURCE, .out = OPTAG_RSSTATE, .value = local_state, .dynamic = true },
-	{ "RESOURCE_STATE_NODE",   RESOURCE, NAMED, OPTAG_RSSTATE, state_node, .dynamic = true },
+	{ "RESOURCE_STATE_NODE",   RESOURCE, NAMED, OPTAG_RSSTATE, state_node, .dynamic = true, .any_node = true },
 	{ "STATUS",                RESOURCE, .out = OPTAG_STATUS, .value = local_status, .dynamic = true },
-	{ "STATUS_NODE",           RESOURCE, NAMED, OPTAG_STATUS, status_node, .dynamic = true },
+	{ "STATUS_NODE",           RESOURCE, NAMED, OPTAG_STATUS, status_node, .dynamic = true, .any_node = true },
 	PROP("FAILOVER_MODE", FOMODE, "Failover_mode"),
 	PROP("ELECTION_NEEDS", STRING, "Election_needs"),
 	PROP("RETRY_COUNT", INT, "Retry_count"),

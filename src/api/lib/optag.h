@@ -55,6 +55,7 @@ struct optag {
 	json_t         *(*value)(struct optag_query *q);       /* NULL: documented but not supported yet: SCHA_ERR_TAG */
 	const char       *key;
 	bool              dynamic;      /* changes without a change of the configuration, so every get reads it again */
+	bool              any_node;     /* also takes a node outside the Nodelist, if the query has the answer for the cluster */
 };
 
 /* Finds a tag without regard to case.  A resource also has the tags of its type; such a row has the object OPTAG_TYPE. */

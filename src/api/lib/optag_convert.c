@@ -152,11 +152,11 @@ static scha_str_array_t *keep_array(struct result **results, const struct strlis
 {
 	scha_str_array_t *array = result_alloc(results, sizeof *array);
 
-	array->str_array = result_alloc(results, (list->n + 1) * sizeof(char *));
 	if (list->n == 1 && streq(list->v[0], "*")) {
 		array->is_ALL_value = B_TRUE;
 		return array;
 	}
+	array->str_array = result_alloc(results, (list->n + 1) * sizeof(char *));
 	array->array_cnt = (uint_t)list->n;
 	for (size_t i = 0; i < list->n; i++)
 		array->str_array[i] = keep_string(results, list->v[i]);

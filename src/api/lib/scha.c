@@ -174,6 +174,7 @@ static bool is_unknown(const struct optag_replies *r, const char *node)
 
 static scha_err_t get_locked(struct handle *h, const struct optag *tag, struct optag_query *q, void *out)
 {
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
 	scha_err_t e = SCHA_ERR_NOERR;
 	json_t *value;
 
@@ -183,9 +184,13 @@ static scha_err_t get_locked(struct handle *h, const struct optag *tag, struct o
 		e = SCHA_ERR_RECONF;
 	if (e == SCHA_ERR_NOERR && h->object != tag->object)
 		e = handle_ask_type(h, tag->dynamic);
+	if (e == SCHA_ERR_NOERR && tag->any_node && !FIND(h->replies.resource->nodes, node, q->name))
+		e = ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, NULL);
 	if (e != SCHA_ERR_NOERR)
 		return e;
 	q->of = h->replies;
+	if (cluster)
+		q->of.cluster = cluster;
 	value = optag_value(tag, q);
 	e = value ? optag_convert(tag->out, value, &h->results, out) : q->error;
 	json_decref(value);

@@ -576,6 +576,8 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 		ju_set_new(o, "values", json_incref(rs->all.values));
 	if (rs->all.start_ms)
 		ju_set_int(o, "start_ms", rs->all.start_ms);
+	if (!rs->rt->methods[METHOD_MONITOR_START] && !rs->rt->proxy)
+		ju_set_bool(o, "no_monitor", true);
 	if (rs_is_elected(rs))
 		ju_set_new(o, "election", election_status(rs));
 	ju_set_str(o, "self", rgm_node_name(rgm, rgm->self));
