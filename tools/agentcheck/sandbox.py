@@ -60,6 +60,7 @@ class Sandbox:
         self.hidden = []
         self.cfsd = self.to_cfsd = None
         self.env = {"PATH": f"{prefix}/bin:{prefix}/lib/sc:/usr/sbin:/usr/bin:/sbin:/bin", "PARHELION_ROOT": self.root, "LC_ALL": "C",
+                    "LD_LIBRARY_PATH": f"{prefix}/lib",
                     "PARHELION_NO_FAILFAST": "1"}
 
     # ---- set up and clean up ----

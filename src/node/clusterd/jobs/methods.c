@@ -230,6 +230,7 @@ static json_t *run_parameters(const struct method *m)
 
 	strlist_add(&env, "LANG=C");
 	strlist_add(&env, "HOME=/");
+	strlist_add(&env, "LD_LIBRARY_PATH=" PREFIX_LIB);
 	/* Methods may call programs beside them without a path; samples of the 2.x API do. */
 	strlist_take(&env, xasprintf("PATH=%s:/usr/bin:/usr/sbin:/bin:/sbin:%.*s:/usr/local/bin:/usr/local/sbin", PREFIX_BIN,
 				     slash ? (int)(slash - path) : 0, path));
