@@ -26,6 +26,9 @@ static const struct option_info common_options[] = {
 	{ OPT_MESSAGE,  "message",  "TEXT",    "reason of the change, for the history" },
 };
 
+/* Every subcommand takes it.  It changes nothing, because there is only the global cluster; so the help leaves it out. */
+static const struct option_info zone_cluster_option = { 'Z', "zoneclustername", "CLUSTER", "global or all" };
+
 /* ---- exit codes ---- */
 
 /* ha: commands of the 2.x API: 1 wrong command line, 2 refused, 3 not permitted, 4 no member of a cluster, 7 not finished in time. */
@@ -397,7 +400,7 @@ static void add_row(struct getopt_tables *t, size_t *n, const struct option_info
 		t->longs[(*n)++] = (struct option) { o->name, o->arg ? required_argument : no_argument, NULL, o->letter };
 }
 
-static void fill_tables(const struct command_info *command, struct getopt_tables *t)
+static void fill_tables(const struct command_info *command, bool with_zone_cluster, struct getopt_tables *t)
 {
 	size_t n = 0;
 
@@ -409,6 +412,8 @@ static void fill_tables(const struct command_info *command, struct getopt_tables
 		add_row(t, &n, &command->options[i]);
 	for (size_t i = 0; i < ARRAY_SIZE(common_options); i++)
 		add_row(t, &n, &common_options[i]);
+	if (with_zone_cluster)
+		add_row(t, &n, &zone_cluster_option);
 }
 
 /* The command line with shell quoting, for the history. */
@@ -454,7 +459,7 @@ static int parse_line(struct cmdline *line, int argc, char **argv)
 	struct getopt_tables t;
 	int letter, r = 0;
 
-	fill_tables(line->command, &t);
+	fill_tables(line->command, line->family != NULL, &t);
 	for (int i = 0; i < argc && !line->command->api; i++)
 		if (!is_utf8(argv[i]))
 			return command_usage(line, "Argument %d is not UTF-8 text", i);
@@ -468,7 +473,10 @@ static int parse_line(struct cmdline *line, int argc, char **argv)
 		if (letter == '?')
 			return optopt ? command_usage(line, "There is no option -%c", optopt)
 				      : command_usage(line, "There is no option %s", argv[optind - 1]);
-		r = take_option(line, letter, optarg);
+		if (!line->family || letter != zone_cluster_option.letter)
+			r = take_option(line, letter, optarg);
+		else if (!streq(optarg, "global") && !streq(optarg, "all"))
+			r = command_usage(line, "-Z takes global or all, because zone clusters are not built yet");
 	}
 	for (; r == 0 && optind < argc; optind++)
 		strlist_add(&line->operands, argv[optind]);

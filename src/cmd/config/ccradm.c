@@ -127,7 +127,7 @@ static int table_open(struct table *t, const struct cmdline *line, const char *v
 
 	*t = (struct table) { .line = line, .name = table_name(line->operands.v[0]) };
 	t->what = xasprintf("%s table %s", verb, t->name);
-	if (cmdline_has(line, 'Z'))
+	if (!streq(cmdline_get(line, 'Z') ?: "global", "global"))
 		return fail(t, "zone clusters are not built yet");
 	if (!ccr_table_name_ok(t->name))
 		return fail(t, "this is not a valid table name");
@@ -376,7 +376,7 @@ static int recover(const struct cmdline *line)
 	_cleanup_free_ char *path = NULL;
 
 	t.what = xasprintf("recover table %s", t.name);
-	if (cmdline_has(line, 'Z'))
+	if (!streq(cmdline_get(line, 'Z') ?: "global", "global"))
 		return fail(&t, "zone clusters are not built yet");
 	if (!ccr_table_name_ok(t.name))
 		return fail(&t, "this is not a valid table name");
@@ -411,7 +411,7 @@ static int repair_file(const struct cmdline *line)
 
 /* ---- the table of commands ---- */
 
-#define ZONE { 'Z', NULL, "ZC", "zone cluster (not built yet)" }
+#define ZONE { 'Z', NULL, "ZC", "global; zone clusters are not built yet" }
 static const struct option_info file_options[] = {
 	{ 'i', NULL, "FILE", "correct the checksum of an edited table" },
 	{ 'o', NULL, NULL,   "override: this copy wins at the next formation" },
