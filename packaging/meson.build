@@ -1,5 +1,5 @@
 paths = configuration_data({'SC_DIR': sc_dir, 'BIN_DIR': prefix / 'bin', 'OLD_PREFIX': old_prefix, 'LIB_DIR': prefix / 'lib'})
-foreach script : ['command-links', 'node-boot', 'node-halt', 'node-leave', 'node-service', 'lab-setup', 'report']
+foreach script : ['command-links', 'node-boot', 'node-halt', 'node-leave', 'node-service', 'lab-setup', 'report', 'solaris-links', 'zonename']
   configure_file(input: script, output: script, configuration: paths, install: true, install_dir: sc_dir,
     install_mode: 'rwxr-xr-x')
 endforeach

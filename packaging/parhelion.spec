@@ -32,6 +32,13 @@ Recommends:     iputils
 %description agents
 SUNW.gds makes any program highly available that can be started by a command.  Further types run databases, file servers and web servers.
 
+%package solaris
+Summary:        Paths of Solaris for agents of Sun Cluster
+BuildArch:      noarch
+Requires:       %{name}-agents = %{version}-%{release}, gawk, /usr/bin/ksh
+%description solaris
+What agents for Sun Cluster expect of Solaris: ksh, /usr/xpg4/bin, /usr/sbin/clinfo, /opt/SUNWscgds and zonename.
+
 %package devel
 Summary:        Development of agents for Parhelion
 Requires:       %{name} = %{version}-%{release}, gcc, python3
@@ -119,6 +126,8 @@ fi
 %config(noreplace) /etc/pam.d/parhelion
 
 %files agents -f parhelion-agents.files
+
+%files solaris -f parhelion-solaris.files
 
 %files devel -f parhelion-dev.files
 

@@ -1,6 +1,6 @@
 scdoc = find_program('scdoc', required: false)
 pages = {
-  '1': ['clusterlab'],
+  '1': ['clusterlab', 'zonename'],
   '1ha': ['agentcheck'],
   '1m': ['alertd', 'clusterd', 'failfastd', 'halockrun', 'hatimerun', 'mount.cfs', 'pmfadm', 'pmfd', 'quorumd', 'scqsd', 'webd'],
   '3ha': ['hads', 'scds_calls', 'scds_get_ext_property', 'scds_property_functions', 'scha_election_get'],

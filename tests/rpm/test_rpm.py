@@ -54,7 +54,7 @@ def test_no_file_has_two_owners_and_no_directory_of_the_system_has_one():
     files = [path for mode, path in entries if mode[0] != "d"]
     assert len(files) == len(set(files))
     assert not [path for mode, path in entries if mode[0] == "d" and "parhelion" not in path
-                and not path.startswith(("/usr/cluster", "/usr/lib/.build-id"))]
+                and not path.startswith(("/usr/cluster", "/usr/lib/.build-id", "/usr/xpg4", "/opt/SUNW"))]
 
 
 @pytest.mark.parametrize("defines, stack", [((), "rhel"), (("--define", "suse_version 1500"), "suse")])
