@@ -1,4 +1,5 @@
-/* Reasons: their sentences, the manual, and what is read from release 0.1.0.  Argument: docs/api/README.md. */
+/* Reasons: their sentences, the manual, and what is read from release 0.1.0.
+ * Argument: docs/api/README.md. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
