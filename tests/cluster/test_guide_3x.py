@@ -272,5 +272,6 @@ def test_time_limits_stand_still_while_a_file_system_fails_over(cluster):
     held.unlink()
     assert [p.communicate(timeout=60)[1] for p in (move, frozen)] == ["", ""]
     assert "failed to start" in free.communicate(timeout=60)[1]
-    assert do(cluster, "scha_resource_get -O RESOURCE_STATE -R frozen-rs", node="node3") == "ONLINE\n"
+    assert do(cluster, "scha_resource_get -O RESOURCE_STATE -R frozen-rs", node="node3") == \
+        "ONLINE_NOT_MONITORED\n"
     assert do(cluster, "scha_resourcegroup_get -O RG_IS_FROZEN -G frozen") == "FALSE\n"
