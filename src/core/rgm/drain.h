@@ -17,9 +17,9 @@ void drain_advance(struct rgm_rg *rg, struct core_update *u);
 bool drain_ran(struct rgm_rg *rg, uint64_t run, const struct method_result *result, struct core_update *u);
 void drain_kill(struct rgm_rg *rg, struct core_update *u);
 
-#define HOLD_ALL "Hold_all=TRUE" /* after -x: tells Start of an address so */
-/* Must the clients of this address wait for the whole group?  One of its servers may pass requests on to
- * another. */
+#define HOLD_ALL "Hold_all=TRUE" /* after -x: Start of the address holds all new connections */
+/* True: new clients of this address wait until all servers of the group have started.  Otherwise a proxy
+ * could accept a request before its backend listens. */
 bool drain_holds_all(const struct rgm_rs *rs);
 /* The Start of an address has held new clients back, until their server is there. */
 void drain_note_start(struct rgm_rs *rs);
