@@ -49,6 +49,11 @@ class Writer:
         self.sessions.remove(session)
         session.connection.close()
 
+    def drop_attempts(self, host: str) -> None:
+        """The cluster wakes all of them at once, and each login would cost this process 20 ms for SCRAM."""
+        for other in [s for s in self.sessions if s.host == host and not s.reached]:
+            self.drop(other)
+
     def acknowledged(self, session: Session) -> None:
         now = time.monotonic()
         timeline, seen = session.cursor.fetchone()
@@ -62,6 +67,7 @@ class Writer:
         session.waits_for = session.connection.poll()
         if not session.reached:
             session.reached, self.retry_at[session.host] = True, time.monotonic() + PATIENCE_S
+            self.drop_attempts(session.host)
         if session.waits_for != pq.POLL_OK:
             return
         if session.cursor:
