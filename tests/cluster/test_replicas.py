@@ -69,6 +69,29 @@ def test_a_replica_takes_over_and_the_old_primary_returns(db):
     assert f"{winner} has won the election for term" in run(db, "clrg", "explain", "db-rg")
 
 
+def test_an_election_does_not_read_the_wal_that_was_replayed(db):
+    """Even if the keeper's session does not answer."""
+    def bytes_read():
+        return [int(db.lab.sh(node, "awk '/rchar/ {print $2}' /proc/$(pgrep -nf '[r]eplica_keeper')/io"))
+                for node in db.replicas]
+
+    session = "select pid from pg_stat_activity where application_name = 'parhelion' and query ~ 'replayed'"
+    end = db.sql(db.primary, "select pg_logical_emit_message(true, 'test', repeat('x', 30000000))")
+    for node in db.replicas:
+        since = until(lambda: db.sql(node, f"select now() where pg_last_wal_replay_lsn() >= '{end}'"), db.story)
+        until(lambda: db.sql(node, f"{session} and state = 'idle' and query_start > '{since}'"), db.story)
+    before, stopped = bytes_read(), {node: db.sql(node, session) for node in db.replicas}
+    db.lab.crash(db.primary)
+    for node, pid in stopped.items():
+        db.lab.sh(node, f"kill -STOP {pid}")
+    try:
+        until(lambda: db.status().get("primary") in db.replicas, db.story)
+    finally:
+        for node, pid in stopped.items():
+            db.lab.sh(node, f"kill -CONT {pid}")
+    assert max(now - then for now, then in zip(bytes_read(), before)) < 15_000_000
+
+
 def test_small_segments_do_not_make_checkpoints_more_frequent(db):
     assert db.sql(db.primary, "show max_wal_size; show min_wal_size").split() == ["1GB", "80MB"]
 

@@ -44,25 +44,25 @@ void pg_set_position(struct log_position *position, uint64_t timeline, uint64_t 
 		    timeline);
 }
 
-/* What a server has replayed need not be read. */
+/* What a server has replayed need not be read.  An election may interrupt a query, and so close the session;
+ * without the last answer, all WAL since the restartpoint would be read during the outage. */
 static int read_position(struct instance *in, struct log_position *ret, bool *ret_behind, struct err *err)
 {
 	_cleanup_rows_ PGresult *row = NULL;
-	uint64_t replayed = 0;
 	struct wal_end end;
 	int r;
 
 	if (pg.own && pg_query(in, &pg.own, "select pg_last_wal_replay_lsn()", 100, &row, NULL) == 0)
-		replayed = lsn_parse(PQgetvalue(row, 0, 0));
+		pg.replayed = lsn_parse(PQgetvalue(row, 0, 0));
 	AS_USER(in);
 
 	if (!in->server)
 		wal_drop_empty_timelines(in->data_dir);
-	r = wal_find_end(in->data_dir, replayed, &end, err);
+	r = wal_find_end(in->data_dir, pg.replayed, &end, err);
 	if (r < 0)
 		return r;
 	pg_set_position(ret, end.timeline, end.lsn);
-	*ret_behind = replayed && replayed < end.lsn;
+	*ret_behind = pg.replayed && pg.replayed < end.lsn;
 	pg.empty_timeline = in->server && wal_newest_timeline(in->data_dir) > end.timeline;
 	return 0;
 }
@@ -241,7 +241,7 @@ int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
 	 * history. */
 	ret->streaming =
 		*PQgetvalue(row, 0, 4) == 't' && !(in->peer.follows && *PQgetvalue(row, 0, 7) == 't');
-	ret->received = ret->applied = lsn_parse(PQgetvalue(row, 0, 3));
+	ret->received = ret->applied = pg.replayed = lsn_parse(PQgetvalue(row, 0, 3));
 	if (pg.hurries != (pg.upstream && !ret->streaming)) {
 		pg.hurries = !pg.hurries;
 		(void)pg_reload(in, NULL); /* the next chores try again */
