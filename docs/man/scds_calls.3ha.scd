@@ -63,6 +63,8 @@ at once. With _Failover_mode_ RESTART_ONLY the group does not move. With LOG_ONL
 the history is cleared, so that the next failure restarts the resource on this node. The death of the application counts as 100.
 If it keeps dying and no other node can take the group, the monitor waits before each restart: 1, 2, 4 ... 60 seconds.
 
+If Start fails in such a restart and another node can take the group, it moves, even with _Failover_mode_ NONE. The types that Parhelion ships need SOFT or HARD for that.
+
 # EXAMPLES
 
 A Start method that starts a server under the process monitor, and waits until it answers:

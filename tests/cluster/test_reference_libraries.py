@@ -159,6 +159,30 @@ def test_a_partial_failure_sets_the_status_to_ok(lab):
     until(lambda: agent.sh("get STATUS").startswith("OK"))
 
 
+def breakable(lab, nodes):
+    """Its Start fails on node1 once the file "broken" exists."""
+    agent = Agent(lab, RETRIES, START="[ ! -e broken ] && echo >>starts")
+    lab.sh("node2", f"mkdir /opt/{agent.name}; cd /opt/{agent.name}; cp /bin/true START; cp START STOP")
+    assert agent.sh(f"clrg set -n {nodes} $N-rg; get FAILOVER_MODE") == "NONE"
+    return agent
+
+
+def test_a_failed_restart_moves_the_group(lab):
+    agent = breakable(lab, "node1,node2")
+    agent.sh("touch broken; calls 'action 100'")
+    until(lambda: agent.sh("get RESOURCE_STATE_NODE node2") == "ONLINE_NOT_MONITORED")
+
+
+@pytest.mark.parametrize("nodes, restart", [
+    ("node1", "calls 'action 100'"), ("node1,node2", "clrg restart $N-rg"),
+    ("node1,node2", "scha_control -O RESOURCE_RESTART -R $N -G $N-rg")], ids=["alone", "clrg", "scha"])
+def test_other_failed_starts_leave_the_group(lab, nodes, restart):
+    agent = breakable(lab, nodes)
+    assert agent.sh("calls 'action 100'; wc -l <starts").split() == ["0", "2"]
+    agent.sh(f"touch broken; {restart} || :")
+    assert agent.sh("get RESOURCE_STATE").split() == ["START_FAILED"]
+
+
 def test_a_refused_action_gives_32(lab):
     assert Agent(lab, RETRIES).sh("clrg suspend $N-rg; calls 'action 100,action 201'").split() == ["32"] * 2
 

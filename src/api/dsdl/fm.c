@@ -34,7 +34,8 @@ scha_err_t scds_failover_rg(scds_handle_t handle)      { return control(handle, 
 static scha_err_t ask_rgm(struct scds *s, const char *tag, const char *what)
 {
 	struct err err = { 0 };
-	scha_err_t e = act_control(tag, s->m.rg, s->m.rs, NULL, &err);
+	scha_err_t e = streq(tag, SCHA_RESOURCE_RESTART) && !scds_is_shipped(s) ? act_restart_or_fail_over(s->m.rg, s->m.rs, &err)
+										: act_control(tag, s->m.rg, s->m.rs, NULL, &err);
 
 	if (e != SCHA_ERR_NOERR)
 		log_err("The %s was refused: %s.", what, err.code ? err.text : scha_strerror(e));

@@ -20,7 +20,7 @@ struct op_args {
 	const char *rg, *rs, *type, *node, *name, *tag, *table, *text, *limit, *soft, *hard, *rtr, *path, *installed_nodes,
 		*status, *msg, *found, *address, *other, *tool, *tool_input, *kind, *work;
 	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values, *steps, *tables, *bases, *start;
-	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again, stop, running;
+	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again, stop, running, fail_over;
 	int64_t  seconds, base, node_id, link, term, acks, due, at;
 };
 

@@ -462,6 +462,8 @@ static int control_restart(struct rgm *rgm, struct op *op, struct rgm_rs *rs, st
 	d.node = op->from;
 	d.nodes = node_bit(op->from);
 	d.done = strieq(op->args.tag, "RESOURCE_IS_RESTARTED");
+	d.fail_over = op->args.fail_over && rgm->level >= GIVEOVER_LEVEL &&
+		      rg_giveover_target(rgm, rs->rg, op->from, &(struct giveover) { .by = rs });
 	op_decide(op, &d, u);
 	return 0;
 }

@@ -36,6 +36,7 @@ static const struct argument {
 	ARGUMENT(strict,   "bool", "no group may start on the node, even if no other node is left"),
 	ARGUMENT(yields,   "bool", "a group stays on the node if no other node can run it"),
 	ARGUMENT(tag,      "string", "tag of scha_control(): RESTART, GIVEOVER, RESOURCE_RESTART ..."),
+	ARGUMENT(fail_over, "bool", "with RESOURCE_RESTART: a failed start moves the group even with Failover_mode NONE"),
 	ARGUMENT(status,   "string", "OK, DEGRADED, FAULTED, UNKNOWN, OFFLINE"),
 	ARGUMENT(msg,      "string", "text that the status commands show beside the status"),
 	ARGUMENT(found,    "string", "what the agent has looked up, as text; the status reports a difference from the last start"),
@@ -135,7 +136,7 @@ static const struct op_kind kinds[] = {
 	{ { "resource_clear", "rs nodes", "clears the state STOP_FAILED of a resource", OPERATES }, start_resource_clear, outcome_none },
 	{ { "resource_tool", "rs tool nodes tool_input? seconds?", "runs a tool of the resource's type on these nodes, and returns its output; "
 	    "seconds: its timeout; needs level 3", CONFIG }, start_resource_tool, outcome_none, .level = 3 },
-	{ { "control", "tag rg rs", "scha_control() of an agent on this node", OPERATES }, start_control, outcome_control,
+	{ { "control", "tag rg rs fail_over?", "scha_control() of an agent on this node", OPERATES }, start_control, outcome_control,
 	  .settled = control_is_settled },
 	{ { "status", "rg rs status msg found? values?", "scha_resource_setstatus() of an agent on this node", OPERATES }, .is_report = true },
 	{ { "record_write", "rs term base nodes acks", "the elected node changes the members of its record; base: its serial; needs level 2",

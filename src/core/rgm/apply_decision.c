@@ -214,7 +214,7 @@ static void do_rs_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_d
 	rs->all.on[d->node].state = RS_STOPPING; /* else the restart would look done before it has begun */
 	rs->all.on[d->node].since_ms = d->at;
 	if (d->node == rgm->self)
-		exec_restart(rgm, rs, u);
+		exec_restart(rgm, rs, d->fail_over, u);
 }
 
 static void do_clear(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)

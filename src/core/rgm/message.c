@@ -23,6 +23,7 @@ static const struct record_field decision[] = {
 	FIELD(struct rgm_decision, until, .optional = true),
 	FIELD(struct rgm_decision, by_hand, .optional = true),
 	FIELD(struct rgm_decision, done, .optional = true),
+	FIELD(struct rgm_decision, fail_over, .optional = true),
 	FIELD(struct rgm_decision, kill, .optional = true),
 	FIELD(struct rgm_decision, online, .optional = true),
 	FIELD(struct rgm_decision, fewer, .optional = true),

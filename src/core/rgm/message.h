@@ -33,6 +33,7 @@ struct rgm_decision {
 	int64_t  until;                 /* PREEMPT: until then the group does not come back by itself */
 	bool     by_hand;               /* an administrator requested it */
 	bool     done;                  /* RS_RESTART: the agent has restarted the resource itself */
+	bool     fail_over;             /* RS_RESTART: a failed start moves the group, even with Failover_mode NONE */
 	bool     kill;                  /* QUIESCE: kill the running methods */
 	bool     online;                /* PROXY_STATE */
 	bool     fewer;                 /* GIVEOVER: no other node takes the instance */

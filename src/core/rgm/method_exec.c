@@ -38,7 +38,9 @@ static bool relocates(const struct rgm_rs *rs)
 {
 	const char *mode = rs_prop(rs, "Failover_mode");
 
-	return !rs->here.ignore_start && mode && (strieq(mode, "SOFT") || strieq(mode, "HARD"));
+	if (rs->here.ignore_start)
+		return false;
+	return !mode || strieq(mode, "NONE") ? rs->here.fail_over : strieq(mode, "SOFT") || strieq(mode, "HARD");
 }
 
 /* ---- state that others see ---- */
@@ -392,6 +394,8 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 		l->monitor_failed = false;      /* so that it starts when it is switched on again */
 		return true;
 	}
+	if (!l->restart && (l->phase >= PHASE_UP || goal < PHASE_UP))
+		l->fail_over = false;   /* the restart has ended, or was cancelled */
 	l->promoted &= l->phase == PHASE_PRENET;
 	l->undone &= l->phase == PHASE_PRENET;
 	if (l->restart && l->phase <= goal) {
@@ -548,12 +552,13 @@ void exec_container_ended(struct rgm *guest, struct core_update *u)
 		}
 }
 
-void exec_restart(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
+void exec_restart(struct rgm *rgm, struct rgm_rs *rs, bool fail_over, struct core_update *u)
 {
 	if (!rs->here.under_way)       /* else an older report arrives after the decision, so report the state again */
 		rs->here.told_state = RS_STOPPING;
 	if (rs->rg->here.directive == DIRECTIVE_ONLINE && rs_enabled(rs, rgm->self) && rs->here.phase > PHASE_OFF)
 		rs->here.restart = true;
+	rs->here.fail_over = fail_over && rs->here.restart;
 	exec_run_next(rgm, rs->rg, u);
 	report_group(rgm, rs->rg, NULL, u);
 }
