@@ -1,10 +1,12 @@
 #!/usr/bin/python3
 """A replicated PostgreSQL under Parhelion and under Patroni, on the same simulated machines.
 
-    replicas.py STAGE [ROUNDS [PART ...]]       PART: failover, switch, reports, patroni, pgbench, protection
+    replicas.py STAGE [ROUNDS [PART ...]]
 
+PART: failover, switch, reports, patroni, pgbench, protection, release.
 switch is the planned switch of failover alone; with it, patroni measures only that, too.
 protection compares a database that has TLS and backups with one that has neither.
+release compares with release 0.3.0, which has no TLS and does not drain; so both are switched off.
 
 Prints medians, and their ratios.  Patroni has its shortest documented timers and synchronous_mode.
 It has no address, so its client tries all nodes.  In that mode its new primary at first commits without a
@@ -28,9 +30,11 @@ from clusterlab_lib import Lab  # noqa: E402
 from database_lab import SCHEMA, SMALL, Database, Writer, until  # noqa: E402
 from proving_lab import prove  # noqa: E402
 from replicas_peers import ByHand, Patroni  # noqa: E402
+from scale_lab import build_release  # noqa: E402
 
 Times = dict[str, list[float]]
-PARTS = ("failover", "switch", "reports", "patroni", "pgbench", "protection")
+PARTS = ("failover", "switch", "reports", "patroni", "pgbench", "protection", "release")
+RELEASE = "3d5aebd4"
 PATRONI_ROUNDS = 3
 PGBENCH = ("env", "PGPASSWORD=secret", "pgbench", "-U", "writer")
 LOAD_TPS = "200"        # during a switch; the lab has the processors of one machine
@@ -137,6 +141,25 @@ def measure_switch(db: Database, rounds: int) -> Times:
     if db.lost(writer):
         sys.exit("replicas: acknowledged rows are missing")
     return times
+
+
+def new_database(lab: Lab, stage: str, *options: str) -> Database:
+    lab.down()
+    db = Database(Cluster(lab, stage))
+    db.cluster.up(nodes=3)
+    db.create(*options)
+    lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", db.address, "postgres")
+    return db
+
+
+def compare_release(lab: Lab, stage: str, rounds: int) -> None:
+    old = measure_ours(new_database(lab, build_release(RELEASE)), rounds)
+    db = new_database(lab, stage, *PLAIN)
+    db.cluster.cmd("node1", "clrg", "set", "-p", "Drain_timeout=0", "db-rg", check=True)
+    for key, times in measure_ours(db, rounds).items():
+        now, then = statistics.median(times), statistics.median(old[key])
+        print(f"{key}, relative to {RELEASE}; goal 1: {now / then:.2f} "
+              f"({now * 1000:.0f} ms and {then * 1000:.0f} ms)", flush=True)
 
 
 def measure_patroni(lab: Lab, rounds: int, only_switch: bool) -> Times:
@@ -292,12 +315,8 @@ def main() -> None:
             theirs = measure_patroni(lab, min(rounds, PATRONI_ROUNDS),
                                      "switch" in parts and "failover" not in parts)
             print("Patroni:", {key: [round(s, 1) for s in v] for key, v in theirs.items()}, flush=True)
-            lab.down()
-        if set(parts) - {"patroni", "protection"}:
-            db = Database(Cluster(lab, stage))
-            db.cluster.up(nodes=3)
-            db.create()
-            lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", db.address, "postgres")
+        if set(parts) - {"patroni", "protection", "release"}:
+            db = new_database(lab, stage)
         if "failover" in parts:
             print_times(measure_ours(db, rounds), theirs, db.cluster.status()["takeover_time_ms"])
             print_memory(db)
@@ -309,6 +328,8 @@ def main() -> None:
             compare_pgbench(db, rounds)
         if "protection" in parts:
             compare_protection(lab, stage, rounds)
+        if "release" in parts:
+            compare_release(lab, stage, rounds)
     finally:
         lab.down()
 
