@@ -92,6 +92,7 @@ extern struct sim_database {
 	struct db_copy backup;
 	uint64_t restored_major;
 	bool takes_back; /* so some nodes have older data on purpose */
+	bool is_gone;	 /* the operation that was to make its data is undone */
 	bool goes_back;	 /* until the old version has won an election */
 } db;
 

@@ -74,7 +74,8 @@ static bool check_outcome(uint64_t losses)
 		fail("the creation is undone, but has left a group");
 	if (!is_done && kind == &operation_follow && database_follows(&seen.view))
 		fail("the operation follow is undone, but the database follows");
-	if (!is_done && t.command->set_scene && kind != &operation_promote)
+	db.is_gone = !is_done && t.command->set_scene && kind != &operation_promote;
+	if (db.is_gone)
 		return false;
 	db.peer.lags_until = 0;
 	db.peer.server.promoted &= database_follows(&seen.view); /* the old site follows when it returns */

@@ -322,9 +322,10 @@ static void set_scene(void)
 
 void try_roll(bool sweeps)
 {
-	/* After an operation the database may follow its peer; plug_in_cables() would wait for a primary. */
+	/* After an operation the database may be gone or follow its peer; plug_in_cables() needs a primary.
+	 */
 	if ((!sweeps && w.seed % 15 != 2) || w.mixed_levels || w.stepped ||
-	    (has_database() && db.peer.server.promoted) || !plug_in_cables())
+	    (has_database() && (db.peer.server.promoted || db.is_gone)) || !plug_in_cables())
 		return;
 	t = (struct trial){ .forks = sweeps,
 			    .mishap_at = sweeps || chance(25) ? UINT64_MAX
