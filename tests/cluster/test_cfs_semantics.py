@@ -169,6 +169,22 @@ def test_acls_are_enforced_on_all_nodes(fs):
     assert "denied" in sh(fs.path(2), "cat file", member).stderr          # the mask is not for the group
 
 
+def test_an_acl_takes_the_setgid_bit_unless_the_user_is_in_the_group(fs):
+    """Otherwise the owner could make the file executable, and run it with the rights of that group."""
+    program = f"import os; os.setxattr('file', 'system.posix_acl_access', {for_nobody(7, 0)!r})"
+    file = fs.path(1) / "file"
+    file.touch()
+    for ids, gid, mode in (("--reuid=7 --regid=7 --groups=9", 8, 0o770),
+                           ("--reuid=7 --regid=7 --clear-groups", 0, 0o770),
+                           ("--reuid=7 --regid=8 --clear-groups", 8, 0o2770),
+                           ("--reuid=7 --regid=7 --groups=6,8", 8, 0o2770), ("--clear-groups", 8, 0o2770)):
+        os.chown(file, 7, gid)
+        file.chmod(0o2600)
+        subprocess.run(["setpriv", *ids.split(), "/usr/bin/python3", "-c", program], cwd=fs.path(1),
+                       check=True)
+        assert (fs.path(2) / "file").stat().st_mode & 0o7777 == mode, ids
+
+
 def test_a_default_acl_overrules_the_umask(fs):
     os.mkdir(fs.path(1) / "team")
     os.setxattr(fs.path(1) / "team", "system.posix_acl_default", for_nobody(7, 0))

@@ -160,6 +160,17 @@ static int allocate(const struct disk *d, const struct file_request *r, const st
 	return e == 0 && mode & ~(unsigned)FALLOC_FL_KEEP_SIZE && fdatasync(fd) < 0 ? -errno : e;
 }
 
+static int set_xattr(const struct change *c, const char *path)
+{
+	const struct file_request *r = c->request;
+	int e;
+
+	rights_keep_bits(!(r->masked & S_ISGID));
+	e = setxattr(path, c->name, c->text, r->text_length, (int)r->flags) < 0 ? -errno : 0;
+	rights_keep_bits(true);
+	return e;
+}
+
 static int carry_out(struct disk *d, const struct change *c, const struct cfs_message *m,
 		     uint64_t *ret_orphan)
 {
@@ -185,7 +196,7 @@ static int carry_out(struct disk *d, const struct change *c, const struct cfs_me
 	case FILE_ALLOCATE:
 		return allocate(d, r, m);
 	case FILE_SETXATTR:
-		return setxattr(path, c->name, c->text, r->text_length, (int)r->flags) < 0 ? -errno : 0;
+		return set_xattr(c, path);
 	case FILE_REMOVEXATTR:
 		return removexattr(path, c->name) < 0 ? -errno : 0;
 	default:

@@ -1,6 +1,7 @@
 /* Mounts and unmounts the file system, and keeps the records of the server in it. */
 #include <dirent.h>
 #include <errno.h>
+#include <grp.h>
 #include <linux/magic.h>
 #include <linux/securebits.h>
 #include <stdio.h>
@@ -270,8 +271,8 @@ int disk_open(const struct disk_setting *setting, struct disk **ret, struct err 
 		return open_device(d, setting, ret, err);
 	(void)umask(0);
 	/* Files are created as their user, but with the rights of root: the kernel of the node has checked
-	 * everything. */
-	if (prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) < 0)
+	 * everything.  The groups of root would count as those of each user. */
+	if (prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) < 0 || setgroups(0, NULL) < 0)
 		r = err_set(err, -errno, "cannot keep the rights of root: %s", strerror(errno));
 	if (r == 0 && *setting->device) {
 		r = mount_device(setting, err);

@@ -340,6 +340,16 @@ static bool needs_owner(const struct file_request *r, const char *name)
 	       (r->flags & FILE_SET_MODIFIED && !r->modified.now);
 }
 
+static bool has_supplementary_group(fuse_req_t req, gid_t gid)
+{
+	_cleanup_free_ gid_t *groups = xcalloc(NGROUPS_MAX, sizeof *groups);
+
+	for (int n = fuse_req_getgroups(req, NGROUPS_MAX, groups); n > 0; n--)
+		if (groups[n - 1] == gid)
+			return true;
+	return false;
+}
+
 struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, struct file_request *r, const char *name, const void *text,
 	size_t length)
 {
@@ -360,6 +370,11 @@ struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_kind ki
 	}
 	if (i && context->uid && context->uid == i->attributes.uid && needs_owner(r, name))     /* another user had a capability */
 		r->owner = (uint64_t)context->uid + 1;
+	if (i && context->uid && r->action == FILE_SETXATTR && streq(name, ACCESS_ACL)) {
+		r->masked = S_ISGID;
+		if (r->gid != i->attributes.gid && has_supplementary_group(req, i->attributes.gid))
+			r->gid = i->attributes.gid;
+	}
 	if (context->uid == 0 && (cfs_is_write(kind) || r->action == FILE_ALLOCATE))    /* also for pages */
 		r->flags |= FILE_KEEP_BITS;
 	if (r->action == FILE_CREATE || r->action == FILE_CREATE_UNNAMED) {
