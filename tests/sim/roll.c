@@ -19,8 +19,9 @@ static struct trial {
 		unsigned moves;
 	} group[GROUPS];
 	bool reboots, forks, had_mishap, may_stop, fails_next;
-	uint32_t on_standby, first_node; /* on_standby: by an administrator */
-	int64_t id, checked_in;		 /* an epoch */
+	uint32_t on_standby;	/* by an administrator */
+	nodeset first_nodes;	/* one of each site */
+	int64_t id, checked_in; /* an epoch */
 	uint64_t effects, mishap_at;
 } t;
 
@@ -63,6 +64,16 @@ static bool is_plain(void)
 
 /* ---- the nodes ---- */
 
+static void note_first_node(uint32_t id)
+{
+	FOR_ALL(node, seen.scene.status->nodes)
+		FOR_ALL(other, seen.scene.status->nodes)
+			if (node->id == id && nodeset_has(t.first_nodes, (uint32_t)other->id) &&
+			    streq(node->site, other->site))
+				return;
+	t.first_nodes |= node_bit(id);
+}
+
 static const char *run_command(uint32_t id, int64_t roll, void (*meanwhile)(void))
 {
 	struct sim_node *n = &w.node[id];
@@ -76,7 +87,7 @@ static const char *run_command(uint32_t id, int64_t roll, void (*meanwhile)(void
 		fail("the command runs on node%u again, after a success", id);
 	if (json_object_size(n->truth))
 		fail("the command runs on node%u beside a service", id);
-	t.first_node = t.first_node ?: id;
+	note_first_node(id);
 	t.node[id].run_by = roll;
 	meanwhile();
 	run_until(w.now + rnd_range(50, 2000));
@@ -155,11 +166,12 @@ static void check_always(void)
 	}
 }
 
-/* The group g0 has Failback. */
+/* The group g0 has Failback.  A group stays in its site, even if only another one has a finished node. */
 static void check_moves(void)
 {
 	for (int g = 1; g < GROUPS && is_plain() && !t.had_mishap && !t.on_standby; g++)
-		if (w.shape[g].primaries == 1 && t.group[g].moves > 1u + (t.group[g].first == t.first_node))
+		if (w.shape[g].primaries == 1 &&
+		    t.group[g].moves > 1u + nodeset_has(t.first_nodes, t.group[g].first))
 			fail("the roll has moved g%d %u times", g, t.group[g].moves);
 }
 
