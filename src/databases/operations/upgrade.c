@@ -155,6 +155,19 @@ static enum step_result start_old_version(struct runner *r)
 	return result;
 }
 
+static bool is_off(const struct runner *r)
+{
+	return database_group(&r->db, r->db.role_config->group)->admin_offline;
+}
+
+static enum step_result prepare_turn(struct runner *r)
+{
+	r->facts->was_off = is_off(r);
+	return backup_flush(r);
+}
+
+/* The role goes offline first.  An election that began before the commit would have a later term than the
+ * property names, and would promote the old copy with a position of the new data. */
 static enum step_result turn_back(struct runner *r)
 {
 	const struct major_upgrade u = database_upgrade(&r->db);
@@ -167,12 +180,19 @@ static enum step_result turn_back(struct runner *r)
 		return runner_fail(r, SCHA_ERR_STATE,
 				   "the old copy on %s cannot be used now; see cluster database status",
 				   u.kept);
-	return enter(r, UPGRADE_BACK);
+	if (!is_switched(r))
+		return enter(r, UPGRADE_BACK);
+	return group_take_offline(r, r->db.role_config->group, false) ?: enter(r, UPGRADE_BACK);
+}
+
+static enum step_result undo_turn(struct runner *r)
+{
+	return r->facts->was_off || !is_off(r) ? STEP_DONE : elect_primary(r, NULL);
 }
 
 static const struct operation_step back_steps[] = {
-	{ "archive", "archiving the last commits", NULL, backup_flush },
-	{ "turn", "switching to the old version", NULL, turn_back, .stops_clients = true },
+	{ "archive", "archiving the last commits", NULL, prepare_turn },
+	{ "turn", "switching to the old version", NULL, turn_back, undo_turn, .stops_clients = true },
 	{ "start", "starting the old version", NULL, start_old_version, NULL, SHOWS_UPGRADE, .is_final = true,
 	  .insists = true, .stops_clients = true },
 	{ "clean", "copying the data to the replicas", NULL, end_upgrade, NULL, SHOWS_REPLICAS,
