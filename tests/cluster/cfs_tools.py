@@ -177,8 +177,8 @@ class FileSystem:
         self.serve()
 
     def node_dies(self, node):
-        subprocess.run(['umount', '-l', self.path(node)], check=False)
         self.node.pop(node).kill()
+        subprocess.run(['umount', '-l', self.path(node)], check=False)
         self.members.remove(node)
         if self.server:
             self.server.say(op='members', members=self.members)
@@ -191,9 +191,9 @@ class FileSystem:
 
     def stop(self):
         for node, daemon in self.node.items():
-            subprocess.run(['umount', '-l', self.path(node)], check=False, capture_output=True)
             if not self.daemons:
-                daemon.kill()
+                daemon.kill()                   # first, or it may mount again
+            subprocess.run(['umount', '-l', self.path(node)], check=False, capture_output=True)
         if self.server:
             self.server.kill()
         subprocess.run(['losetup', '--detach', self.device], check=False)
