@@ -109,7 +109,9 @@ def set_cart(db, kind):
 
 def test_a_slow_machine_does_not_end_an_adoption(db):
     """The keeper is silent while it runs initdb for a trial server, for more than half of Start_timeout."""
-    set_cart(db, "logged")      # else the first start would be part of the promotion
+    # With an unlogged table, or on a former primary, the first start would be part of the promotion.
+    set_cart(db, "logged")
+    db.lab.sh("node2", "rm -f /var/cluster/replicas/db")
     db.lab.sh("node2", f"cd {HOST_BIN}; mv initdb initdb.real; cat >initdb; chmod 755 initdb",
               input='#!/bin/sh\n! grep -q keeper /proc/$PPID/cmdline || sleep 31\nexec "$0.real" "$@"\n')
     done = db.command(*ADOPT, check=False)
