@@ -78,7 +78,8 @@ def test_an_election_does_not_read_the_wal_that_was_replayed(db):
     session = "select pid from pg_stat_activity where application_name = 'parhelion' and query ~ 'replayed'"
     end = db.sql(db.primary, "select pg_logical_emit_message(true, 'test', repeat('x', 30000000))")
     for node in db.replicas:
-        since = until(lambda: db.sql(node, f"select now() where pg_last_wal_replay_lsn() >= '{end}'"), db.story)
+        since = until(lambda: db.sql(node, f"select now() where pg_last_wal_replay_lsn() >= '{end}'"),
+                      db.story)
         until(lambda: db.sql(node, f"{session} and state = 'idle' and query_start > '{since}'"), db.story)
     before, stopped = bytes_read(), {node: db.sql(node, session) for node in db.replicas}
     db.lab.crash(db.primary)
