@@ -160,7 +160,7 @@ def test_a_partial_failure_sets_the_status_to_ok(lab):
 
 
 def breakable(lab, nodes):
-    """Its Start fails on node1 once the file "broken" exists."""
+    """An agent whose Start fails on node1 once the file "broken" exists."""
     agent = Agent(lab, RETRIES, START="[ ! -e broken ] && echo >>starts")
     lab.sh("node2", f"mkdir /opt/{agent.name}; cd /opt/{agent.name}; cp /bin/true START; cp START STOP")
     assert agent.sh(f"clrg set -n {nodes} $N-rg; get FAILOVER_MODE") == "NONE"

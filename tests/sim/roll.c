@@ -334,8 +334,7 @@ static void set_scene(void)
 
 void try_roll(bool sweeps)
 {
-	/* After an operation the database may be gone or follow its peer; plug_in_cables() needs a primary.
-	 */
+	/* plug_in_cables() waits for a primary.  A database that is gone or follows its peer has none. */
 	if ((!sweeps && w.seed % 15 != 2) || w.mixed_levels || w.stepped ||
 	    (has_database() && (db.peer.server.promoted || db.is_gone)) || !plug_in_cables())
 		return;

@@ -50,7 +50,7 @@ class Writer:
         session.connection.close()
 
     def drop_attempts(self, host: str) -> None:
-        """The cluster wakes all of them at once, and each login would cost this process 20 ms for SCRAM."""
+        """The cluster wakes all pending connections at once, and each SCRAM login takes 20 ms here."""
         for other in [s for s in self.sessions if s.host == host and not s.reached]:
             self.drop(other)
 

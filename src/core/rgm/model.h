@@ -69,7 +69,7 @@ struct rs_local {
 	bool           undone;                  /* Stop has undone its Prenet_start: the next start begins with that method */
 	bool           unstarted;               /* its last start method could not be executed, so Stop has nothing to do */
 	bool           ignore_start;            /* scha_control IGNORE_FAILED_START: no relocation if this start fails */
-	bool           fail_over;               /* of the restart under way; see struct rgm_decision */
+	bool           fail_over;               /* a failed start in this restart moves the group, even with Failover_mode NONE */
 	bool           proxy_online;            /* proxy: the service that it represents is up */
 	bool           status_set;              /* the resource has set its status itself since its last change of state */
 	bool           status_by_stop;          /* it did so while Stop or Postnet_stop ran */

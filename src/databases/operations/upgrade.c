@@ -166,8 +166,8 @@ static enum step_result prepare_turn(struct runner *r)
 	return backup_flush(r);
 }
 
-/* The role goes offline first.  An election that began before the commit would have a later term than the
- * property names, and would promote the old copy with a position of the new data. */
+/* The primary's group goes offline first, so that no election begins while the property Upgrade changes.
+ * Such an election would promote the old copy with a WAL position of the new data. */
 static enum step_result turn_back(struct runner *r)
 {
 	const struct major_upgrade u = database_upgrade(&r->db);

@@ -271,7 +271,7 @@ int disk_open(const struct disk_setting *setting, struct disk **ret, struct err 
 		return open_device(d, setting, ret, err);
 	(void)umask(0);
 	/* Files are created as their user, but with the rights of root: the kernel of the node has checked
-	 * everything.  The groups of root would count as those of each user. */
+	 * everything.  Root's supplementary groups are dropped, so that no user gets them. */
 	if (prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) < 0 || setgroups(0, NULL) < 0)
 		r = err_set(err, -errno, "cannot keep the rights of root: %s", strerror(errno));
 	if (r == 0 && *setting->device) {

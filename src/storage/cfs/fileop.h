@@ -59,7 +59,7 @@ struct file_request {
 	uint32_t action;
 	uint32_t flags;                 /* FILE_SET: enum file_set.  FILE_UNLINK: AT_REMOVEDIR.  Others: as in the system call */
 	uint32_t mode, uid, gid;        /* the ids of the program; FILE_SET: the new owner */
-	uint32_t masked;                /* FILE_CREATE: what the umask has taken from the mode; a default ACL overrules that.
+	uint32_t masked;                /* FILE_CREATE: the mode bits that the umask has cleared; a default ACL overrules the umask.
 					 * FILE_SETXATTR: S_ISGID clears that bit unless the file has `gid`; servers up to 0.3.0 ignore it */
 	uint64_t device;
 	union {

@@ -41,7 +41,7 @@ extern struct pg {
 	struct pg_slots slots;
 	/* After `acks` has risen: a sender that has sent beyond this position counts anew.  0: all do. */
 	uint64_t recounted;
-	uint64_t replayed;   /* by this server, when it was last asked; 0: unknown */
+	uint64_t replayed;   /* the replay LSN that this server has last reported; 0: unknown */
 	bool raised;	     /* some limits are above their settings, as a replica needs them */
 	bool archives;	     /* it may have archive_mode from the property Backup */
 	bool cold;	     /* it has started without hot_standby */

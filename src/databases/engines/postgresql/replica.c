@@ -44,8 +44,8 @@ void pg_set_position(struct log_position *position, uint64_t timeline, uint64_t 
 		    timeline);
 }
 
-/* What a server has replayed need not be read.  An election may interrupt a query, and so close the session;
- * without the last answer, all WAL since the restartpoint would be read during the outage. */
+/* Scans the WAL from the replay LSN.  If the session is closed or slow, the last known LSN is used, because
+ * a scan from the restartpoint would prolong the outage. */
 static int read_position(struct instance *in, struct log_position *ret, bool *ret_behind, struct err *err)
 {
 	_cleanup_rows_ PGresult *row = NULL;
