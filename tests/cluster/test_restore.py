@@ -142,6 +142,8 @@ MAINTENANCE = {"clnode standby node2": "clnode unstandby node2", "clrg suspend a
 @pytest.mark.long
 @pytest.mark.parametrize("form", ["text", "xml"])
 def test_exact_ends_no_maintenance(whole, form):
+    # XML does not say whether a default value was set, so earlier tests have left such values set.
+    changed(whole, "apply --exact", whole.exports["text"])
     run(whole, "clrg offline global-files-rg", *MAINTENANCE)
     during = run(whole, "cluster export --text")
     assert changed(whole, "apply --exact", whole.exports[form]) is False
