@@ -149,24 +149,25 @@ static enum step_result check_all(struct runner *r)
 	return result;
 }
 
-static void leave_out_absent(struct runner *r)
+static enum step_result leave_out_absent(struct runner *r)
 {
 	FOR_ALL(node, r->scene->status->nodes) {
 		if (!is_pending(r, node->name) || !roll_leaves_out(node))
 			continue;
+		if (nodes_may_boot(r))
+			return STEP_WAITS;
 		runner_note(r, "%s is left out, because it is down and on standby", node->name);
 		drop_pending(r, node->name);
 	}
 	if (!turn_of(r)->json || !is_pending(r, r->facts->node))
 		end_turn(r);
+	return STEP_DONE;
 }
 
 static enum step_result prepare(struct runner *r)
 {
-	enum step_result result;
+	enum step_result result = leave_out_absent(r) ?: roll_take_baseline(r) ?: roll_await_whole(r) ?: check_all(r);
 
-	leave_out_absent(r);
-	result = roll_take_baseline(r) ?: roll_await_whole(r) ?: check_all(r);
 	if (result != STEP_DONE)
 		return result;
 	if (r->facts->position == TURN_MAY_HAVE_RUN)
@@ -211,11 +212,10 @@ static size_t cost_of(const struct runner *r, const struct node_status *node)
 static enum step_result choose(struct runner *r)
 {
 	const struct node_status *best = NULL;
-	enum step_result result = roll_await_whole(r);
+	enum step_result result = roll_await_whole(r) ?: leave_out_absent(r);
 
 	if (result != STEP_DONE)
 		return result;
-	leave_out_absent(r);
 	FOR_ALL(node, r->scene->status->nodes)
 		if (is_pending(r, node->name) && (!best || cost_of(r, node) < cost_of(r, best)))
 			best = node;

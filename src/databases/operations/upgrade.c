@@ -4,8 +4,7 @@
 
 #include "databases/operations/runner.h"
 
-#define OLD_COPY_MS 5000  /* that clients wait for the old copy, after the conversion */
-#define REBOOT_MS   30000 /* for the other nodes, after a power cut */
+#define OLD_COPY_MS 5000 /* that clients wait for the old copy, after the conversion */
 
 static struct major_upgrade plan_of(const struct runner *r)
 {
@@ -94,8 +93,7 @@ static const char *absent_node(const struct runner *r)
 /* Waits for the replicas, and deletes the data that their nodes need no more. */
 static enum step_result clean_nodes(struct runner *r)
 {
-	bool may_boot = r->memory->is_resumed && r->scene->now_ms - r->memory->began_ms < REBOOT_MS;
-	enum step_result result = runner_await(r, !may_boot || !absent_node(r)) ?: await_replicas(r);
+	enum step_result result = runner_await(r, !nodes_may_boot(r) || !absent_node(r)) ?: await_replicas(r);
 
 	FOR_ALL(on, r->db.instances->nodes)
 		if (!result && instance_is_up(&r->db, on->node))
@@ -172,16 +170,16 @@ static enum step_result turn_back(struct runner *r)
 {
 	const struct major_upgrade u = database_upgrade(&r->db);
 
-	if (is_switched(r) && !r->facts->may_lose && r->db.role->election.record.term != r->facts->term)
+	if (!is_switched(r))
+		return enter(r, UPGRADE_BACK);
+	if (!r->facts->may_lose && r->db.role->election.record.term != r->facts->term)
 		return need_phase(r, false);
-	if (is_switched(r) && instance_is_up(&r->db, u.kept) && !instance_upgrade_step(&r->db, u.kept))
+	if (instance_is_up(&r->db, u.kept) && !instance_upgrade_step(&r->db, u.kept))
 		return STEP_WAITS;
-	if (is_switched(r) && !(instance_is_up(&r->db, u.kept) && database_report(&r->db, u.kept).old_copy))
+	if (!instance_is_up(&r->db, u.kept) || !database_report(&r->db, u.kept).old_copy)
 		return runner_fail(r, SCHA_ERR_STATE,
 				   "the old copy on %s cannot be used now; see cluster database status",
 				   u.kept);
-	if (!is_switched(r))
-		return enter(r, UPGRADE_BACK);
 	return group_take_offline(r, r->db.role_config->group, false) ?: enter(r, UPGRADE_BACK);
 }
 

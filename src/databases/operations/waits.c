@@ -2,8 +2,14 @@
 #include "databases/operations/runner.h"
 
 #define TROUBLE_MS 15000 /* an instance that is faulted so long will not mend by itself */
+#define REBOOT_MS  30000 /* for the other nodes, after a power cut */
 
 typedef bool ready_fn(const struct database_view *db, const char *node, const struct instance_report *report);
+
+bool nodes_may_boot(const struct runner *r)
+{
+	return r->memory->is_resumed && r->scene->now_ms - r->memory->began_ms < REBOOT_MS;
+}
 
 bool instance_is_in_service(const struct database_view *db, const char *node,
 			    const struct instance_report *report)
