@@ -89,6 +89,9 @@ void hints_look(uint32_t id)
 
 	if (n->hints.order.suspects && count == n->hints.order.count)
 		give_hint(id);
+	if (count != n->hints.seen_count)
+		n->hints.settled_at = w.now + timers_of(n)->consensus_ms + timers_of(n)->join_ms;
+	n->hints.seen_count = count;
 	hint_looked(&n->hints.rules, node_clock(n, w.now), timers_of(n), count);
 	hints_wake(id);
 }
@@ -101,6 +104,8 @@ static bool was_able(uint32_t id, uint64_t broke_at)
 	uint64_t broke_ms = node_clock(n, broke_at);
 
 	if (n->hints.blind_at + t->takeover_ms >= broke_at || n->frozen || n->hung || n->stalled)
+		return false;
+	if (w.now <= n->hints.settled_at) /* rule 3 of hint.h forbids a hint */
 		return false;
 	FOR_EACH_NODE(lost, n->shown & ~w.clique[id])
 		if (n->hints.heard_ms[lost] + t->token_ms > broke_ms &&

@@ -7,6 +7,7 @@ if has_sanitizers
   test('sim-short', sim, args: ['-n', '30', '-j', '2'], timeout: 600)
 endif
 foreach name, seed : {'one-member-remembers-a-pause': '13047', 'parked-during-a-race': '14048', 'two-witnesses-report': '14795',
-                      'late-take-removes-a-key': '17029', 'check-beside-fini': '18448'}
+                      'late-take-removes-a-key': '17029', 'check-beside-fini': '18448', 'loss-during-a-gather': '15298',
+                      'loss-after-shorter-timers': '15982', 'roll-awaits-a-boot': '17177'}
   test('sim-' + name, sim, args: ['-n', '1', '-s', seed], timeout: 120)
 endforeach
