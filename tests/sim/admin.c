@@ -242,8 +242,10 @@ void admin(bool again)
 					    chance(50) ? "one address" : "another one"), NULL);
 			break;
 		}
-		request(id, ju_pack("{ss,ss,ss,ss,sb}", "op", "control", "tag", chance(50) ? "RESOURCE_RESTART" : "GIVEOVER", "rg", rg,
-				    "rs", rs, "fail_over", id % 2), NULL);
+		bool restarts = chance(50);
+
+		request(id, ju_pack("{ss,ss,ss,ss,sb}", "op", "control", "tag", restarts ? "RESOURCE_RESTART" : "GIVEOVER", "rg", rg,
+				    "rs", rs, "fail_over", restarts && id % 2), NULL);
 		break;
 	case 7:
 		(void)snprintf(other, sizeof other, "node%u", (unsigned)rnd_range(1, w.nodes));

@@ -42,7 +42,7 @@ scha_err_t act_restart_or_fail_over(const char *rgname, const char *rname, struc
 	scha_err_t e = request(NULL, ju_pack("{s:s, s:s, s:o, s:o, s:b}", "op", "control", "tag", SCHA_RESOURCE_RESTART,
 					     "rg", ju_string(rgname), "rs", ju_string(rname), "fail_over", true), ASK_CONTROL_MS, err);
 
-	/* The clusterd of release 0.3.0 refuses fail_over, so ask for a plain restart. */
+	/* Below level 4, clusterd refuses fail_over, so ask for a plain restart. */
 	return e == SCHA_ERR_INVAL ? act_control(SCHA_RESOURCE_RESTART, rgname, rname, NULL, err) : e;
 }
 

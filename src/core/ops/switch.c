@@ -462,8 +462,7 @@ static int control_restart(struct rgm *rgm, struct op *op, struct rgm_rs *rs, st
 	d.node = op->from;
 	d.nodes = node_bit(op->from);
 	d.done = strieq(op->args.tag, "RESOURCE_IS_RESTARTED");
-	d.fail_over = op->args.fail_over && rgm->level >= GIVEOVER_LEVEL &&
-		      rg_giveover_target(rgm, rs->rg, op->from, &(struct giveover) { .by = rs });
+	d.fail_over = op->args.fail_over && rg_giveover_target(rgm, rs->rg, op->from, &(struct giveover) { .by = rs });
 	op_decide(op, &d, u);
 	return 0;
 }
@@ -489,6 +488,10 @@ int start_control(struct rgm *rgm, struct op *op, struct core_update *u)
 		return -EINVAL;
 	if (!rs)
 		return op_fail(op, SCHA_ERR_RSRC, "resource group %s has no resource %s", rg->name, op->args.rs);
+	if (op->args.fail_over && !strieq(tag, "RESOURCE_RESTART"))
+		return op_fail(op, SCHA_ERR_INVAL, "fail_over applies only to RESOURCE_RESTART; leave it out");
+	if (op->args.fail_over && rgm->level < GIVEOVER_LEVEL)
+		return op_fail(op, SCHA_ERR_INVAL, "fail_over needs a committed upgrade; run scversions -c, or leave it out");
 	if (control_resource(rgm, op, rs, u, &r))
 		return r;
 	for (i = 0; i < ARRAY_SIZE(control_tags); i++)

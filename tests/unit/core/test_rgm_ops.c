@@ -551,6 +551,20 @@ static void test_modes(void **state)
 	}
 }
 
+static void test_fail_over_is_not_ignored(void **state)
+{
+	struct answer a;
+
+	world_new(2, "g: a app");
+	world_settle();
+	a = world_ask_text(1, "{'op':'control','tag':'RESTART','rg':'g','rs':'a','fail_over':true}");
+	assert_int_equal(a.code, SCHA_ERR_INVAL);
+	assert_non_null(strstr(a.text, "only to RESOURCE_RESTART"));
+	a = world_ask_text(1, "{'op':'control','tag':'RESOURCE_RESTART','rg':'g','rs':'a','fail_over':true}");
+	assert_int_equal(a.code, SCHA_ERR_INVAL);
+	assert_non_null(strstr(a.text, "scversions -c"));
+}
+
 /* RESTART_ONLY allows Retry_count restarts within Retry_interval.  The next one is allowed when the first is older than the interval. */
 static void test_restart_only_counts(void **state)
 {
@@ -959,7 +973,7 @@ int main(void)
 		T(test_every_request), T(test_tables), T(test_remove_needs_an_offline_resource), T(test_system_type_stays),
 		T(test_enable_needs_its_dependency),
 		T(test_remove_waits_for_stop), T(test_switch_outside_the_nodelist), T(test_stop_failed_refuses),
-		T(test_modes), T(test_restart_only_counts),
+		T(test_modes), T(test_fail_over_is_not_ignored), T(test_restart_only_counts),
 		T(test_validate_and_update), T(test_validate_refuses), T(test_validate_compares_nodes), T(test_validate_arguments),
 		T(test_commit_fails),
 		T(test_cause_of_a_timeout), T(test_switched_on_nodes), T(test_enabled_switch_of_a_removed_node), T(test_update_where_enabled),
