@@ -16,12 +16,15 @@ def test_a_restart_before_and_after_the_commit(start):
     lab.sh("node2", "gcc -x c - -o /opt/calls -I/usr/cluster/include -L/usr/cluster/lib -ldsdev",
            input=(SOURCE / "tests/cluster/agent/calls.c").read_text())
     cluster.reboot_with("node2", "new")
-    lab.sh("node2", """set -e; cat >/opt/rtr; clrt register -f /opt/rtr app; clrg create -n node2,node1 app-rg
-        clrs create -g app-rg -t app app; clrg online -M app-rg""", input=TYPE)
+    lab.sh("node2", """set -e; cat >/opt/rtr; clrt register -f /opt/rtr app
+        clrg create -n node2,node1 app-rg; clrs create -g app-rg -t app app; clrg online -M app-rg""",
+           input=TYPE)
     assert lab.sh("node2", f"{ACTION}; wc -l </opt/starts").split() == ["0", "2"]
 
     for node in ("node1", "node3"):
         cluster.reboot_with(node, "new")
+    assert lab.sh("node2", f"{ACTION}; wc -l </opt/starts").split() == ["0", "3"]
+
     cluster.do("node1", "scversions -c")
     lab.sh("node2", f"touch /opt/broken; {ACTION}")
     cluster.wait_online("app-rg", on="node1")

@@ -36,7 +36,7 @@ static const struct argument {
 	ARGUMENT(strict,   "bool", "no group may start on the node, even if no other node is left"),
 	ARGUMENT(yields,   "bool", "a group stays on the node if no other node can run it"),
 	ARGUMENT(tag,      "string", "tag of scha_control(): RESTART, GIVEOVER, RESOURCE_RESTART ..."),
-	ARGUMENT(fail_over, "bool", "with RESOURCE_RESTART: a failed start moves the group even with Failover_mode NONE"),
+	ARGUMENT(fail_over, "bool", "with RESOURCE_RESTART: a failed start moves the group even with Failover_mode NONE; needs level 4"),
 	ARGUMENT(status,   "string", "OK, DEGRADED, FAULTED, UNKNOWN, OFFLINE"),
 	ARGUMENT(msg,      "string", "text that the status commands show beside the status"),
 	ARGUMENT(found,    "string", "what the agent has looked up, as text; the status reports a difference from the last start"),
