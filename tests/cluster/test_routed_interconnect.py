@@ -73,15 +73,18 @@ def test_a_tunnel_that_carries_nothing_is_shown(cluster):
     wait_fault(cluster, "node1", "")
 
 
-@pytest.mark.parametrize("kind, table", [(Database, "public.probe"), (MariaDatabase, "mysql.probe")])
-def test_replication_outlives_a_link(cluster, kind, table):
+@pytest.mark.parametrize("kind, table, replica", [(Database, "public.probe", "172.16.194.6"),
+                                                  (MariaDatabase, "mysql.probe", "172.16.193.3")])
+def test_replication_outlives_a_link(cluster, kind, table, replica):
+    """MariaDB uses the per-node addresses, because its certificates name them."""
     db = kind(cluster)
     db.create()
     assert db.settle() == "node1"
 
     def stream():
-        return set(cluster.lab.sh("node1", "ss -Htn state established dst 172.16.194.6").split()[3::4])
+        return set(cluster.lab.sh("node1", f"ss -Htn state established dst {replica}").split()[3::4])
     before = stream()
+    assert before
     cut_the_link_in_use(cluster, silent=True)
     db.sql("node1", f"create table {table} (n int primary key)")
     until(lambda: db.sql("node3", "select 1 from information_schema.tables where table_name = 'probe'"),
