@@ -172,7 +172,9 @@ def test_output_is_bounded_and_stays_text(cluster):
 
 
 def test_output_of_a_failed_start_and_of_a_node_that_is_down(cluster):
-    code, said = attempt(cluster, "cluster service add app --run 'echo no licence on $(hostname); exit 1'")
+    """Without a probe, the start would succeed whenever a loaded host lets the program live for 0.1 s."""
+    run = "echo no licence on $(hostname); exit 1"
+    code, said = attempt(cluster, f"cluster service add app --run '{run}' --probe /bin/false")
     assert code and "cluster service log app" in said
     cluster.lab.crash("node3")
     cluster.wait_for(lambda s: not s["nodes"][2]["member"], "node1")
