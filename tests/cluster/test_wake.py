@@ -99,6 +99,15 @@ def test_living_connections_get_no_segment(cluster):
         assert "counter packets 0 " in cluster.lab.sh("client1", "nft list table inet t")
 
 
+def test_new_clients_of_the_last_owner_get_no_segment(cluster):
+    """For some seconds node1 watches for SYNs that have missed the move.  Its instance gets SYNs, too."""
+    do(cluster, "clrg switch -n node2 g")
+    with rule_of_client(cluster, "tcp sport 7000 tcp sequence 0 counter"), \
+         WaitingClients(cluster.lab, SHARED, 7000, 2 * COUNT) as clients:
+        assert clients.opened["node1"] and clients.echo() == 4 * COUNT
+        assert "counter packets 0 " in cluster.lab.sh("client1", "nft list table inet t")
+
+
 def test_a_lost_machine(cluster):
     """The clients connect just before it is lost."""
     cluster.lab.router("ip", "route", "replace", ROUTED, "via", cluster.lab.address("node1"))

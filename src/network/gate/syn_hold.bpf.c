@@ -118,6 +118,7 @@ int syn_hold(struct __sk_buff *skb)
 		return find_hold(&(struct syn_key){ .port = syn.server_port }) ? TC_ACT_SHOT : TC_ACT_UNSPEC;
 	if (hold->mode == SYN_UNSERVED && is_served(skb, &syn))
 		return TC_ACT_UNSPEC;
+	syn.is_dropped = hold->mode != SYN_NONE;
 	(void)bpf_ringbuf_output(&held, &syn, sizeof syn, 0); /* if it is full, the client waits longer */
-	return hold->mode == SYN_NONE ? TC_ACT_UNSPEC : TC_ACT_SHOT;
+	return syn.is_dropped ? TC_ACT_SHOT : TC_ACT_UNSPEC;
 }

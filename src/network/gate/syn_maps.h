@@ -28,4 +28,5 @@ struct syn_hold {
 struct syn_event {
 	__u32 server[4], client[4];
 	__u16 server_port, client_port;
+	__u32 is_dropped;
 };

@@ -8,7 +8,7 @@
 #define HELD_MAX      4096 /* further clients wait until they repeat their SYN */
 #define FIRST_SYNS_MS 1000
 
-static_assert(sizeof(struct syn_event) == sizeof(struct connection), "they have the same members");
+static_assert(offsetof(struct syn_event, is_dropped) == sizeof(struct connection), "it begins with one");
 
 struct held {
 	int table;
@@ -26,7 +26,7 @@ static int on_event(void *ctx, void *data, size_t size)
 	struct hint hint = { .kind = HINT_HELD };
 
 	memcpy(&hint.connection, data, sizeof hint.connection);
-	((const struct held *)ctx)->fn(&hint);
+	((const struct held *)ctx)->fn(&hint, ((const struct syn_event *)data)->is_dropped);
 	return 0;
 }
 

@@ -9,9 +9,9 @@
 #include "network/wake/places.h"
 
 struct held;
-typedef void held_fn(const struct hint *hint);
+typedef void held_fn(const struct hint *hint, bool is_dropped);
 
-/* fn gets each client that this node holds.  The result is never freed. */
+/* fn gets each client that this node holds, or that has missed a move.  The result is never freed. */
 int held_new(const struct gate_page *page, held_fn *fn, struct held **ret, struct err *err);
 int held_fd(const struct held *held); /* readable: call held_read() */
 void held_read(struct held *held);

@@ -61,7 +61,8 @@ static uint32_t network_of(const struct connection *connection)
 	return places_network_of(w.places, connection);
 }
 
-static bool is_scalable(const struct connection *connection)
+/* NULL: the connection is not for a scalable service. */
+static const struct dispatch_group *scalable_group(const struct connection *connection)
 {
 	for (size_t i = 0; i < w.plan->row_count; i++) {
 		const struct dispatch_service *service = &w.plan->rows[i].service;
@@ -69,9 +70,14 @@ static bool is_scalable(const struct connection *connection)
 		if (memcmp(&service->ip, connection->server, sizeof service->ip) == 0 &&
 		    (!service->port ||
 		     (service->protocol == IPPROTO_TCP && service->port == connection->server_port)))
-			return true;
+			return &w.plan->groups[w.plan->rows[i].group].map;
 	}
-	return false;
+	return NULL;
+}
+
+static bool is_scalable(const struct connection *connection)
+{
+	return scalable_group(connection);
 }
 
 static void tell(const struct hint *hint)
@@ -96,8 +102,12 @@ static void note_held(const struct connection *connection)
 		held_add(w.held, connection, now_ms());
 }
 
-static void on_own_held(const struct hint *hint)
+static void on_own_held(const struct hint *hint, bool is_dropped)
 {
+	const struct dispatch_group *group = scalable_group(&hint->connection);
+
+	if (!is_dropped && group && (group->flags & DISPATCH_OPEN))
+		return; /* the instance on this node answers it */
 	note_held(&hint->connection);
 	tell(hint);
 }
