@@ -12,7 +12,8 @@ while True:
     print(host, file=open("/run/clients", "a"))
     connection.close()
 """
-RULE = "nft 'table inet t { chain c { type filter hook input priority 0; iif != lo tcp dport %d %s; }; }'"
+RULE = ("nft 'table inet t { chain c { type filter hook input priority 0; "
+        "iif {eth0, eth1} tcp dport %d %s; }; }'")
 NO_RULE = "nft delete table inet t"
 DOUBT = "It is not known whether app of app-rg serves"
 
