@@ -13,6 +13,7 @@ pytestmark = pytest.mark.long
 SEGMENT = 4 << 20
 BURN = "select pg_logical_emit_message(true, 'test', 'x'); select pg_switch_wal();"
 CAUGHT_UP = "select active and restart_lsn >= pg_current_wal_flush_lsn() from pg_replication_slots"
+REPLICAS_WITH_ALL_WAL = "select count(*) from pg_stat_replication where sent_lsn >= pg_current_wal_lsn()"
 DROP_ALL = "select pg_drop_replication_slot(slot_name) from pg_replication_slots"
 
 
@@ -191,7 +192,9 @@ def test_the_bound_is_announced_before_it_is_reached(db):
     db.await_slot("feed", "safe")
     values = db.values(db.primary)
     assert 32 << 20 <= int(values["slot_bytes"]) < int(values["slot_limit_bytes"]) == 64 << 20
-    db.sql(db.primary, BURN * 10 + "checkpoint")
+    db.sql(db.primary, BURN * 10)
+    until(lambda: db.sql(db.primary, REPLICAS_WITH_ALL_WAL) == "2", db.story)     # else they need a new copy
+    db.sql(db.primary, "checkpoint")
     db.await_slot("feed", "lost")
     await_story(db, "the replication slot feed is lost")
     until(lambda: not any(db.slot_names(node) for node in db.replicas), db.slot_story)
