@@ -36,6 +36,7 @@ def test_mariadb_keeps_its_filter_and_runs_no_events(start):
     cluster.do("node2", "clnode check-stop node1")
     upgrade(db, "node1")
     db.command("switch", "-n", "node1")
+    assert db.settle() == "node1"
     check_replicates(2)
     assert db.sql("node1", "select @@event_scheduler") == "OFF"
     assert [db.sql(node, "show databases like 'scratch'") for node in replicas] == ["", ""]
