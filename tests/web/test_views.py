@@ -241,8 +241,9 @@ def test_a_problem_and_its_cure(cluster, page, inspect):
     page.see("node3 has lost link 2")
     page.see("If node2 dies")
     inspect("overview")
-    harbour.server(cluster, "wiki", 82)
     page.click("Dry run")
+    page.see("wiki-rg goes online", "dialog")
+    harbour.server(cluster, "wiki", 82)     # not earlier: a retry by the cluster would take the button away
     page.confirm("wiki-rg goes online")
     page.find(".card.run[data-group=wiki-rg]")
     page.click("wiki-rg", ".recent")
