@@ -166,8 +166,9 @@ static enum step_result leave_out_absent(struct runner *r)
 
 static enum step_result prepare(struct runner *r)
 {
-	enum step_result result = leave_out_absent(r) ?: roll_take_baseline(r) ?: roll_await_whole(r) ?: check_all(r);
+	enum step_result result;
 
+	result = leave_out_absent(r) ?: roll_take_baseline(r) ?: roll_await_whole(r) ?: check_all(r);
 	if (result != STEP_DONE)
 		return result;
 	if (r->facts->position == TURN_MAY_HAVE_RUN)
