@@ -36,7 +36,7 @@ def test_a_failover_loses_no_row(db):
         return (db.sql(old, "select count(*) from pg_stat_activity where wait_event = 'SyncRep'") == "1" or
                 "t" in publish(db, f"select confirmed_flush_lsn >= '{end}' from pg_replication_slots"))
     old = db.settle()
-    # Until the keeper has seen a new subscription, the forecast is "safe", too (docs/databases.md).
+    # The forecast also says "safe" before the keeper has seen the subscription, so wait for the setting.
     until(lambda: db.sql(old, SETTING) == "on", db.story)
     until(lambda: db.forecast()["code"] == "safe", db.story)
     db.lab.sh(old, "pkill -STOP -f '[w]alsender'")

@@ -105,7 +105,7 @@ static bool was_able(uint32_t id, uint64_t broke_at)
 
 	if (n->hints.blind_at + t->takeover_ms >= broke_at || n->frozen || n->hung || n->stalled)
 		return false;
-	if (w.now <= n->hints.settled_at) /* rule 3 of hint.h forbids a hint */
+	if (w.now <= n->hints.settled_at) /* a gather may still run, so no hint is allowed (hint.h) */
 		return false;
 	FOR_EACH_NODE(lost, n->shown & ~w.clique[id])
 		if (n->hints.heard_ms[lost] + t->token_ms > broke_ms &&

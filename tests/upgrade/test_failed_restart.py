@@ -5,6 +5,7 @@ TYPE = """RESOURCE_TYPE = app; RT_BASEDIR = /opt; START = start; STOP = /usr/bin
 { PROPERTY = Retry_count; DEFAULT = 5; } { PROPERTY = Retry_interval; DEFAULT = 300; }
 """
 START = "#!/bin/sh\n[ ! -e /opt/broken ] && echo >>/opt/starts\n"
+# Calls scds_fm_action() with the probe status 100, a complete failure.
 ACTION = "CALLS='action 100' /opt/calls -R app -G app-rg -T app"
 
 

@@ -94,7 +94,7 @@ enum step_result elect_first_primary(struct runner *r);
 
 /* ---- waits.c; each fails if an instance stays faulted ---- */
 
-/* True for a while after the runner was started again: a power cut may be the cause. */
+/* True for REBOOT_MS after an operation is resumed: after a power cut, other nodes may still be booting. */
 bool nodes_may_boot(const struct runner *r);
 bool instance_is_in_service(const struct database_view *db, const char *node,
 			    const struct instance_report *report);

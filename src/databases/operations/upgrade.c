@@ -4,7 +4,7 @@
 
 #include "databases/operations/runner.h"
 
-#define OLD_COPY_MS 5000 /* that clients wait for the old copy, after the conversion */
+#define OLD_COPY_MS 5000 /* how long clients wait for the old copy after the conversion */
 
 static struct major_upgrade plan_of(const struct runner *r)
 {

@@ -2,7 +2,7 @@
 #include "databases/operations/runner.h"
 
 #define TROUBLE_MS 15000 /* an instance that is faulted so long will not mend by itself */
-#define REBOOT_MS  30000 /* for the other nodes, after a power cut */
+#define REBOOT_MS  30000 /* how long the other nodes may take to boot after a power cut */
 
 typedef bool ready_fn(const struct database_view *db, const char *node, const struct instance_report *report);
 

@@ -8,7 +8,8 @@
 #define HELD_MAX      4096 /* further clients wait until they repeat their SYN */
 #define FIRST_SYNS_MS 1000
 
-static_assert(offsetof(struct syn_event, is_dropped) == sizeof(struct connection), "it begins with one");
+static_assert(offsetof(struct syn_event, is_dropped) == sizeof(struct connection),
+	      "a syn_event begins with a connection");
 
 struct held {
 	int table;

@@ -107,7 +107,7 @@ static void on_own_held(const struct hint *hint, bool is_dropped)
 	const struct dispatch_group *group = scalable_group(&hint->connection);
 
 	if (!is_dropped && group && (group->flags & DISPATCH_OPEN))
-		return; /* the instance on this node answers it */
+		return; /* the instance on this node answers the SYN */
 	note_held(&hint->connection);
 	tell(hint);
 }
