@@ -89,9 +89,8 @@ void hints_look(uint32_t id)
 
 	if (n->hints.order.suspects && count == n->hints.order.count)
 		give_hint(id);
-	if (count != n->hints.seen_count)
+	if (count != n->hints.rules.count)
 		n->hints.settled_at = w.now + timers_of(n)->consensus_ms + timers_of(n)->join_ms;
-	n->hints.seen_count = count;
 	hint_looked(&n->hints.rules, node_clock(n, w.now), timers_of(n), count);
 	hints_wake(id);
 }

@@ -54,8 +54,7 @@ struct sim_hints {
 	uint32_t consensus_ms;          /* with which the last gather has begun */
 	uint64_t count, gather_at;      /* corosync: rings begun and completed; when it has begun the last one */
 	bool gathers;                   /* that one is not complete */
-	uint64_t seen_count;            /* `count`, as clusterd has last read it */
-	uint64_t settled_at;            /* the last change of seen_count, plus the longest time of a gather */
+	uint64_t settled_at;            /* the last change of rules.count, plus the longest time of a gather */
 };
 
 struct sim_node {
