@@ -154,6 +154,21 @@ def test_half_of_an_address_is_reported(cluster):
     problems(cluster, "Clients cannot reach", False)
 
 
+def test_a_cable_that_returns_after_a_burst_of_events_is_noticed(cluster):
+    def dropped():
+        """On the netlink socket that gets the events of links and addresses."""
+        return int(cluster.lab.sh("node2", """awk '$4 == "00000111" { print $9 }' /proc/net/netlink"""))
+
+    before = dropped()
+    cluster.lab.sh("node2", "pkill -STOP -ox clusterd; seq -f 'link set lo alias %g' 500 | ip -batch -")
+    cluster.lab.cut("node2", "priv0")
+    cluster.lab.sh("node2", "pkill -CONT -ox clusterd")
+    assert dropped() > before
+    until(cluster, "node2", "clintr status | grep faulted")
+    cluster.lab.heal("node2")
+    until(cluster, "node2", "[ $(clintr status | grep -c 'Path online') = 6 ]")
+
+
 def test_routes_follow_the_backup_adapter(cluster):
     do(cluster, "pnmset -c nafo0 -o create eth0 eth1", node="node3")
     cluster.lab.sh("node3", "ip route replace default via 10.88.0.101; ip route add 192.0.2.1 dev eth0; "

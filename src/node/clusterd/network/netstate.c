@@ -263,8 +263,9 @@ static void on_news(uv_poll_t *poll, int status, int events)
 	struct netstate *s = poll->data;
 	char ignored;
 
-	(void)status;
 	(void)events;
+	if (status < 0)                         /* messages were lost, and libuv has stopped the poll */
+		uv_poll_start(poll, UV_READABLE, on_news);
 	while (recv(nl_socket_get_fd(s->news), &ignored, 1, MSG_DONTWAIT | MSG_TRUNC) >= 0 || errno == ENOBUFS || errno == EINTR)
 		;
 	if (!uv_is_active((uv_handle_t *)&s->gather))
