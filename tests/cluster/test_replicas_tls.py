@@ -5,6 +5,8 @@ import subprocess
 import time
 
 import pytest
+from backup_lab import shared_directory
+from backup_suite import await_sound, backups
 from database_lab import Database, Writer, until
 from mariadb_lab import ADD_USER, SCHEMA, MariaDatabase, MariaWriter
 from ssh_lab import set_up_ssh
@@ -172,8 +174,17 @@ class TestMariaDB(Engine):
     """It has no rewind, and its copies are encrypted whatever the property says."""
     kind, writer, switchovers = MariaDatabase, MariaWriter, 1
     schema, series = f"{SCHEMA}; create table shop.cards (t text)", f"shop.seq_1_to_{ROWS}"
-    clear_ways = ("stream",)
+    clear_ways = ("stream_with_ssl_off",)
     premature = [("-p", "Replication_tls=REQUIRED"), ("-s", "require_secure_transport=ON")]
+
+    def seen_in_stream_with_ssl_off(self, db):
+        """From 11.4 on, MariaDB makes a certificate and encrypts the stream by itself."""
+        db.command("set", "-s", "ssl=off")
+        db.command("restart")
+        seen = self.seen_in_stream(db)
+        db.command("set", "-u", "ssl")
+        db.command("restart")
+        return seen
 
     def credential(self, db):
         return db.lab.sh("node1", f"cat {RUN_DIR}/authorities.pem")
@@ -205,3 +216,17 @@ class TestMariaDB(Engine):
                     f"--ssl-ca=/shared/{name}.crt", "--ssl-verify-server-cert")
         assert self.seen_in_stream(db) == 0 == self.seen_in_copy(db)
         assert self.checks_primary(db) == (name == "full") == ("cannot check" not in db.story())
+
+
+class TestMariaDBWithSslOff:
+    """From 11.4 on, MariaDB's programs refuse such a server by default, even on its socket."""
+    kind, schema = MariaDatabase, SCHEMA
+
+    def test_it_is_copied_and_backed_up(self, db):
+        db.command("set", "-s", "ssl=off")
+        db.command("restart")
+        assert db.sql(db.settle(), "select @@have_ssl") == "DISABLED"
+        db.command("recopy", "--deadline", "90", "-n", replicas(db)[0])
+        db.command("set", *shared_directory(db, "backups"))
+        await_sound(db)
+        assert len(backups(db)) == 1

@@ -42,7 +42,8 @@ class MariaDatabase(Database):
         return str(done.stdout)
 
     def sql(self, node: str, sql: str) -> str:
-        return str(self.lab.exec(node, "mariadb", "-Ne", sql, check=True).stdout).strip()
+        done = self.lab.exec(node, "mariadb", "--skip-ssl-verify-server-cert", "-Ne", sql, check=True)
+        return str(done.stdout).strip()
 
     def lost(self, *writers: Writer) -> set[int]:
         acknowledged = {commit.number for writer in writers for commit in list(writer.commits)}

@@ -96,14 +96,14 @@ int maria_set_transport(const struct instance *in, MYSQL *conn, enum transport t
 	return write_files(in, err);
 }
 
+/* From 11.4 on, clients check the certificate by default, and so refuse a server with ssl=off. */
 char *maria_transport_sql(const struct instance *in, enum transport transport)
 {
 	bool checks = transport == TRANSPORT_CHECKED;
+	bool had_tls = maria.transport != TRANSPORT_PLAIN; /* RESET SLAVE keeps master_ssl */
 
 	if (transport == TRANSPORT_PLAIN)
-		return xstrdup(maria.transport == TRANSPORT_PLAIN
-				       ? ""
-				       : ", master_ssl = 0"); /* RESET SLAVE keeps it */
+		return xasprintf(", master_ssl_verify_server_cert = 0%s", had_tls ? ", master_ssl = 0" : "");
 	return xasprintf(", master_ssl = 1, master_ssl_cert = '%s/" OWN "', master_ssl_key = '%s/" OWN "',"
 			 " master_ssl_ca = '%s%s', master_ssl_verify_server_cert = %d",
 			 in->run_dir, in->run_dir, checks ? in->run_dir : "", checks ? "/" AUTHORITIES : "",
@@ -114,10 +114,9 @@ char *maria_transport_lines(const struct instance *in, enum transport transport)
 {
 	struct buf text = { 0 };
 
+	buf_printf(&text, "ssl-verify-server-cert=%d\n", transport == TRANSPORT_CHECKED);
 	if (transport != TRANSPORT_PLAIN)
-		buf_printf(&text,
-			   "ssl-cert=%1$s/" OWN "\nssl-key=%1$s/" OWN "\nssl-verify-server-cert=%2$d\n",
-			   in->run_dir, transport == TRANSPORT_CHECKED);
+		buf_printf(&text, "ssl-cert=%1$s/" OWN "\nssl-key=%1$s/" OWN "\n", in->run_dir);
 	if (transport == TRANSPORT_CHECKED)
 		buf_printf(&text, "ssl-ca=%s/" AUTHORITIES "\n", in->run_dir);
 	return buf_take(&text);
