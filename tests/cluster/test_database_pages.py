@@ -2,7 +2,7 @@
 import pytest
 from backup_story import next_second
 from clusterlab_lib import Lab
-from conftest import BUILD, SOURCE
+from conftest import BUILD, SOURCE, needs_postgresql_15
 from database_lab import NO_DEBIAN_SERVER, SOCKETS, Database, until
 from mariadb_lab import ADD_USER
 from pages import Reader
@@ -122,6 +122,7 @@ def test_backup(reader):
     assert reader.db.sql(reader.db.settle(), "select n from orders") == "7"
 
 
+@needs_postgresql_15
 def test_migrate(reader):
     reader.run("each", "rm -rf /etc/postgresql/15/main /var/lib/postgresql/15/main")
     reader.cluster.lab.sh("node1", "pg_createcluster 15 main --start -- --no-sync")

@@ -4,6 +4,7 @@ import statistics
 import time
 
 import pytest
+from conftest import needs_postgresql_15
 from database_lab import Writer, until
 from database_upgrade_lab import NEW, UpgradeDatabase, longest_gap
 from pooler_lab import PORT, Pgbench, Session, await_serving, pooler
@@ -323,6 +324,7 @@ def test_it_can_be_taken_off_and_put_on(db):
     assert logs_in(db, "app2", PORT, "writer")
 
 
+@needs_postgresql_15
 def test_it_resumes_when_an_upgrade_is_cancelled(db):
     with Session(db) as session:
         assert session.primary() == "node1"
@@ -335,6 +337,7 @@ def test_it_resumes_when_an_upgrade_is_cancelled(db):
         assert command.wait() != 0
 
 
+@needs_postgresql_15
 def test_pgbench_has_no_error_over_ten_switches_and_a_major_upgrade(db):
     db.sql("node1", "truncate pgbench_history")
     lasting, fresh = Pgbench(db, "lasting", "-c8", "-R30"), Pgbench(db, "fresh", "-c1", "-R4", "-C")
@@ -358,6 +361,7 @@ def test_pgbench_has_no_error_over_ten_switches_and_a_major_upgrade(db):
     assert db.sql(primary, "select count(*) from pgbench_history") == str(total)
 
 
+@needs_postgresql_15
 def test_the_way_back_from_an_upgrade_keeps_the_sessions(db):
     if not db.phase():
         db.upgrade("--to", str(NEW))
