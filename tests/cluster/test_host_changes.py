@@ -156,7 +156,7 @@ def test_half_of_an_address_is_reported(cluster):
 
 def test_a_cable_that_returns_after_a_burst_of_events_is_noticed(cluster):
     def dropped():
-        """On the netlink socket that gets the events of links and addresses."""
+        """The number of link and address events that clusterd's netlink socket has lost."""
         return int(cluster.lab.sh("node2", """awk '$4 == "00000111" { print $9 }' /proc/net/netlink"""))
 
     before = dropped()

@@ -219,7 +219,7 @@ class TestMariaDB(Engine):
 
 
 class TestMariaDBWithSslOff:
-    """From 11.4 on, MariaDB's programs refuse such a server by default, even on its socket."""
+    """From 11.4 on, MariaDB's programs refuse a server with ssl=off, even on the Unix socket."""
     kind, schema = MariaDatabase, SCHEMA
 
     def test_it_is_copied_and_backed_up(self, db):
