@@ -37,7 +37,7 @@ static int check_programs(const struct instance *in, struct err *err)
 			       minor);
 	if (major * 100 + minor > NEWEST_VERSION)
 		(void)printf("caution: MariaDB %ld.%ld is newer than this release knows; it is tested with "
-			     "10.11\n",
+			     "10.11 and 11.8\n",
 			     major, minor);
 	(void)printf("same: MariaDB has the version %ld.%ld\ncompare: the server is %s\n", major, minor,
 		     output);
