@@ -201,8 +201,8 @@ def mean_ratio(ratios: list[float]) -> str:
 def compare_pgbench(db: Database, rounds: int) -> None:
     """Both databases are on the same nodes, so the idle cluster is a load for both.  The speed of the host
     drifts within seconds, so the runs are short.  Each round begins with new tables."""
-    db.command("set", *PLAIN)
     primary = db.settle()
+    prove(db.sql(primary, "select count(*) from pg_stat_ssl where ssl") == "0", "a replica uses TLS")
     sides = [(db.address, 5432), (primary, ByHand(db, primary).port)]
     pairs = []
     for _ in range(rounds):
@@ -315,7 +315,7 @@ def main() -> None:
             theirs = measure_patroni(lab, min(rounds, PATRONI_ROUNDS),
                                      "switch" in parts and "failover" not in parts)
             print("Patroni:", {key: [round(s, 1) for s in v] for key, v in theirs.items()}, flush=True)
-        if set(parts) - {"patroni", "protection", "release"}:
+        if set(parts) - {"patroni", "pgbench", "protection", "release"}:
             db = new_database(lab, stage)
         if "failover" in parts:
             print_times(measure_ours(db, rounds), theirs, db.cluster.status()["takeover_time_ms"])
@@ -325,7 +325,7 @@ def main() -> None:
         if "reports" in parts:
             print_times(measure_reports(db, rounds), {}, db.cluster.status()["takeover_time_ms"])
         if "pgbench" in parts:
-            compare_pgbench(db, rounds)
+            compare_pgbench(new_database(lab, stage, *PLAIN), rounds)
         if "protection" in parts:
             compare_protection(lab, stage, rounds)
         if "release" in parts:
