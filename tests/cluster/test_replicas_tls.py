@@ -6,7 +6,7 @@ import time
 
 import pytest
 from backup_lab import shared_directory
-from backup_suite import await_sound, backups
+from backup_suite import backups, switch_on
 from database_lab import Database, Writer, until
 from mariadb_lab import ADD_USER, SCHEMA, MariaDatabase, MariaWriter
 from ssh_lab import set_up_ssh
@@ -227,6 +227,5 @@ class TestMariaDBWithSslOff:
         db.command("restart")
         assert db.sql(db.settle(), "select @@have_ssl") == "DISABLED"
         db.command("recopy", "--deadline", "90", "-n", replicas(db)[0])
-        db.command("set", *shared_directory(db, "backups"))
-        await_sound(db)
+        switch_on(db, shared_directory(db, "backups"))
         assert len(backups(db)) == 1
