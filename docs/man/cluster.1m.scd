@@ -366,6 +366,8 @@ leaves the cluster, and, with *missed* true, when the reader was too slow and ha
 Shows lost and returned nodes, decisions with their reasons, states, and each method with its node, duration and result. Events that follow each
 other within two seconds form one incident. So does the loss of a node with the takeover of all its groups, up to five minutes. The time after the plus sign counts from the first line of the incident.
 
+Methods are timed by the cluster's clock, and other lines by this node's. The two can differ, so a method may appear just before the decision that started it.
+
 *--short* and *--at* also show the interruptions. An interruption begins with the last sign of life of the only node of a group, or with the decision to
 stop the group or to restart one of its resources. It ends with the last start method. Its phases are *detection*, *lease*, *stop*, *failed* (starts that
 failed), *wait* and *start*. With *--at* and *--json*, the output has the states before the incident, and the changes by each event.
