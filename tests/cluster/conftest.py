@@ -9,7 +9,7 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2]
 BUILD = SOURCE / os.environ.get("BUILD", "build")      # an absolute $BUILD is not changed
 LAB_DIR = BUILD / "tools/lab"
 needs_postgresql_15 = pytest.mark.skipif(not os.path.exists("/usr/lib/postgresql/15/bin/initdb"),
-                                         reason="needs PostgreSQL 15 to upgrade from")
+                                         reason="PostgreSQL 15 is not installed")
 
 
 def pytest_collection_modifyitems(items):

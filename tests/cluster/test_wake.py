@@ -100,7 +100,7 @@ def test_living_connections_get_no_segment(cluster):
 
 
 def test_new_clients_of_the_last_owner_get_no_segment(cluster):
-    """For 10 s after the move node1 reports late SYNs.  A SYN that node1 answers is not late."""
+    """node1 gives up the shared address, but its instance still serves.  New clients are not woken."""
     do(cluster, "clrg switch -n node2 g")
     with rule_of_client(cluster, "tcp sport 7000 tcp sequence 0 counter"), \
          WaitingClients(cluster.lab, SHARED, 7000, 2 * COUNT) as clients:
