@@ -36,11 +36,16 @@ def until(check, seconds=20):
     raise AssertionError(f"still not: {check}")
 
 
-def alive(pid):
+def read_proc(pid, name):
     try:
-        return pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()[0] not in "ZX"
+        return pathlib.Path(f"/proc/{pid}/{name}").read_text()
     except (FileNotFoundError, ProcessLookupError):         # the process ended before or while its file was read
-        return False
+        return ""
+
+
+def alive(pid):
+    stat = read_proc(pid, "stat")
+    return bool(stat) and stat.rsplit(")", 1)[1].split()[0] not in "ZX"
 
 
 def pid_in(path):

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from test_pmf import PARHELION, Client, Node, alive, pid_in, pytestmark, until  # noqa: F401
+from test_pmf import PARHELION, Client, Node, alive, pid_in, pytestmark, read_proc, until  # noqa: F401
 
 # An orphan in a session of its own, in the cgroup $1.  It writes its pid to $2 when it is there.
 STRAY = """(setsid sh -c 'echo 0 >"$0/cgroup.procs" && echo $$ >"$1" && exec sleep 600' "$1" "$2" &)"""
@@ -32,7 +32,7 @@ def stray(tmp_path):
 
     def pid():
         found = pid_in(tmp_path / "pid")
-        assert not alive(found) or session.name in pathlib.Path(f"/proc/{found}/cgroup").read_text()
+        assert session.name in read_proc(found, "cgroup") or not alive(found)
         return found
     yield lambda script: ["/bin/sh", "-c", script, "sh", str(session), str(tmp_path / "pid")], pid
     (session / "cgroup.kill").write_text("1")
