@@ -1,4 +1,5 @@
 """Applications that die or hang, and other software that changes a node."""
+import contextlib
 import functools
 import pathlib
 import signal
@@ -51,7 +52,8 @@ def signal_application(scene, rng, application, number):
     signal_process(scene, main, number)
     if number == signal.SIGSTOP:
         for child in pathlib.Path(f"/proc/{main}/task/{main}/children").read_text().split():
-            signal_process(scene, int(child), number)
+            with contextlib.suppress(ProcessLookupError):       # the child has just ended
+                signal_process(scene, int(child), number)
 
 
 def application_fault(application, number, scene, rng):
