@@ -60,7 +60,7 @@ struct rs_local {
 	enum phase     phase;
 	enum rt_method running;                 /* METHOD_COUNT: none */
 	uint64_t       run;
-	int64_t        run_started_ms;          /* wall; for the journal */
+	int64_t        run_started_ms;          /* by the cluster's clock; for the journal */
 	bool           start_failed, stop_failed, monitor_failed;
 	bool           restart;                 /* stopping, to start again */
 	bool           killed;                  /* a request killed the running method: no panic by Failover_mode HARD */
