@@ -86,6 +86,11 @@ bool cgroup_kill(int fd)
 	return write_digit(fd, "cgroup.kill", '1');
 }
 
+bool cgroup_freeze(int fd, bool frozen)
+{
+	return write_digit(fd, "cgroup.freeze", frozen ? '1' : '0');
+}
+
 bool cgroup_is_gone(int fd)
 {
 	return fd < 0 || (faccessat(fd, "cgroup.procs", F_OK, 0) < 0 && errno == ENOENT);
@@ -105,7 +110,7 @@ bool cgroup_remove(int fd)
 {
 	_cleanup_(fts_closep) FTS *walk = NULL;
 
-	if (cgroup_is_empty(fd) && write_digit(fd, "cgroup.freeze", '0'))
+	if (cgroup_is_empty(fd) && cgroup_freeze(fd, false))
 		walk = begin_walk(fd);
 	for (const char *path; (path = next_cgroup(walk));)
 		(void)rmdir(path); /* the result shows a failure */

@@ -13,6 +13,7 @@ int cgroup_open(const char *cgroup);
 /* These include the cgroups below. */
 bool cgroup_has_only(int fd, bool (*is_wanted)(pid_t pid, const void *ctx), const void *ctx);
 bool cgroup_kill(int fd);
+bool cgroup_freeze(int fd, bool frozen);
 bool cgroup_is_empty(int fd);
 /* False: some processes have not ended yet, so call it again. */
 bool cgroup_remove(int fd);

@@ -238,6 +238,8 @@ static void signal_monitored(struct super *s, int sig)
 	} else if (s->spec.level == 0 && s->command) {
 		(void)kill(s->command, sig);
 	} else if (s->spec.level > 0 && s->running) {
+		bool frozen = tree_freeze_for(&s->spec.tree, sig);
+
 		for (size_t i = 0; i < s->known_n; i++)
 			s->known[i].signalled = false;
 		for (int round = 0; round < ROUNDS_MAX; round++) {
@@ -245,6 +247,8 @@ static void signal_monitored(struct super *s, int sig)
 			if (!signal_known(s, sig))
 				break;
 		}
+		if (frozen)
+			tree_thaw(&s->spec.tree);
 	}
 }
 

@@ -207,6 +207,7 @@ static void remove_inner(int group_fd, int to_fd)
 		inner = openat(group_fd, e->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 		if (inner < 0)
 			continue;
+		(void)cgroup_freeze(inner, false);
 		move_out(inner, to_fd);
 		close(inner);
 		(void)unlinkat(group_fd, e->d_name, AT_REMOVEDIR);      /* if this fails, the caller retries in its next round */
@@ -246,6 +247,7 @@ void tree_leave(struct tree *tree, pid_t root, const char *owner)
 
 	if (tree->fd < 0)
 		return;
+	tree_thaw(tree);                /* its supervisor may have died while it sent a signal; see cgroup_remove() */
 	if (owner && root && descendants_list(root, &(pid_t) { 0 }, 1)) {
 		make_left(&left, tree, owner);
 		leave_root(&left, root);
@@ -362,11 +364,23 @@ static void signal_each(const struct tree *tree, pid_t root, int sig)
 	free(met);
 }
 
+/* There is no need to wait for the frozen state: a process checks for the freezer before it takes a signal. */
+bool tree_freeze_for(const struct tree *tree, int sig)
+{
+	return tree->fd >= 0 && sig != SIGKILL && sig != SIGSTOP && sig != SIGCONT && cgroup_freeze(tree->fd, true);
+}
+
+void tree_thaw(const struct tree *tree) { (void)cgroup_freeze(tree->fd, false); }       /* fails without a cgroup */
+
 void tree_signal(const struct tree *tree, pid_t root, int sig)
 {
+	bool frozen = tree_freeze_for(tree, sig);
+
 	if (sig == SIGKILL && tree->fd >= 0)
 		(void)cgroup_kill(tree->fd);    /* all at once, also processes that are just being forked */
 	signal_each(tree, root, sig);
+	if (frozen)
+		tree_thaw(tree);
 }
 
 /* cgroup.kill would also kill the roots, and processes outside the cgroup could not be found any more. */
