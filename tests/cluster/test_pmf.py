@@ -137,7 +137,10 @@ class Node:
         if self.pmfd:
             if self.pmfd.poll() is None:
                 for tag in Client(self.root).call("Status")["tags"]:
-                    Client(self.root).call("Stop", tag=tag["tag"], owner=tag["owner"], signal=9, wait_ms=5000)
+                    try:
+                        Client(self.root).call("Stop", tag=tag["tag"], owner=tag["owner"], signal=9, wait_ms=5000)
+                    except Call as error:
+                        assert error.args[0] == "org.parhelion.Pmf.NoSuchTag"       # it has just ended
             self.pmfd.terminate()
             self.pmfd.wait(5)
         self.failfastd.kill()
