@@ -156,7 +156,7 @@ static int inherited_listen_fd(enum vl_entrance entrance)
 	return fd > 2 && fd < INT32_MAX ? (int)fd : 0;
 }
 
-#define IDLE_MAX_MS 1000                /* time an accepted client has to send its call */
+#define IDLE_MAX_MS 1000                /* time an accepted client has to send its call, and a new tag has to start */
 
 /* New clients wait for the new pmfd from here on.  But an accepted client may be about to send a call, so this waits for the current ones.  The
  * timer of guard.c keeps the loop running. */
@@ -165,7 +165,7 @@ static int leave(struct pmf *pmf, struct vl_server *server, int ret_fds[VL_ENTRA
 	uint64_t end = clock_ms(CLOCK_MONOTONIC) + IDLE_MAX_MS;
 	int r = vl_server_leave(server, ret_fds);
 
-	while (pmf->run_count > 0 || (vl_server_idle(server) > 0 && clock_ms(CLOCK_MONOTONIC) < end))
+	while (pmf->run_count > 0 || ((vl_server_idle(server) > 0 || pmf_has_start_call(pmf)) && clock_ms(CLOCK_MONOTONIC) < end))
 		(void)uv_run(pmf->loop, UV_RUN_ONCE);
 	return r;
 }

@@ -62,6 +62,7 @@ void pmf_when_no_runs(struct pmf *pmf, void (*fn)(void *ctx), void *ctx);
 /* Takes over the tags of the previous pmfd.  Returns their number, or a negative errno if the state of a running tag cannot be read. */
 int pmf_adopt(struct pmf *pmf, struct err *err);
 void pmf_call_start(struct vl_call *call, json_t *params, void *ctx);
+bool pmf_has_start_call(const struct pmf *pmf); /* a caller of Start still waits for its answer */
 void pmf_call_modify(struct vl_call *call, json_t *params, void *ctx);
 void pmf_call_stop(struct vl_call *call, json_t *params, void *ctx);
 void pmf_call_kill(struct vl_call *call, json_t *params, void *ctx);

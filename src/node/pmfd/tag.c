@@ -210,9 +210,9 @@ static void tag_started(struct tag *tag, pid_t pid)
 	waiters_publish(tag, tag->was_running ? "restarted" : "started", 0);
 	tag->was_running = true;
 	parking_look_soon(tag->pmf);
+	tag_keep(tag);
 	if (call)
 		vl_reply(call, NULL);
-	tag_keep(tag);
 }
 
 static void tag_failed(struct tag *tag, const struct super_event *event)
@@ -250,7 +250,9 @@ static void tag_action_done(struct tag *tag, int status)
 static void tag_adopted(struct tag *tag, const struct super_event *event)
 {
 	tag->pid = event->pid;
-	if (event->running)
+	if (event->running && !tag->was_running)
+		tag_started(tag, event->pid);
+	else if (event->running)
 		tag->state = TAG_RUNNING;
 	else if (event->acting)
 		tag->state = TAG_ACTION;

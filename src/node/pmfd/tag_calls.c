@@ -251,7 +251,16 @@ void pmf_call_start(struct vl_call *call, json_t *json, void *ctx)
 		forget_dead(pmf, "tag", tag->name);
 	tag->start_call = call;
 	vl_call_on_close(call, start_caller_gone, tag);
+	tag_keep(tag);
 	tag_start(tag);
+}
+
+bool pmf_has_start_call(const struct pmf *pmf)
+{
+	for (const struct tag *tag = pmf->tags; tag; tag = tag->next)
+		if (tag->start_call)
+			return true;
+	return false;
 }
 
 void pmf_call_modify(struct vl_call *call, json_t *json, void *ctx)
