@@ -140,7 +140,7 @@ class Node:
                     try:
                         Client(self.root).call("Stop", tag=tag["tag"], owner=tag["owner"], signal=9, wait_ms=5000)
                     except Call as error:
-                        assert error.args[0] == "org.parhelion.Pmf.NoSuchTag"       # it has just ended
+                        assert error.args[0] == "org.parhelion.Pmf.NoSuchTag"       # the tag has ended since Status
             self.pmfd.terminate()
             self.pmfd.wait(5)
         self.failfastd.kill()

@@ -1,4 +1,4 @@
-"""A signal to a tag does not reach the processes that a handler of that signal starts."""
+"""Stopping a tag does not kill the clean-up commands of its TERM handler."""
 import json
 import pathlib
 

@@ -1,4 +1,4 @@
-"""A new pmfd knows the tags that the old one started just before its end."""
+"""A tag that starts just before a restart of pmfd stays monitored."""
 import os
 import signal
 
@@ -11,7 +11,7 @@ def server(node):
 
 
 def start_with_signal(node, sig):
-    """pmfd gets the call and the signal in one turn of its loop."""
+    """Deliver a Start call and sig to pmfd in the same iteration of its event loop."""
     client = Client(node.root)
     client.call("Status")
     node.pmfd.send_signal(signal.SIGSTOP)

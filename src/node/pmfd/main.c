@@ -156,7 +156,7 @@ static int inherited_listen_fd(enum vl_entrance entrance)
 	return fd > 2 && fd < INT32_MAX ? (int)fd : 0;
 }
 
-#define IDLE_MAX_MS 1000                /* time an accepted client has to send its call, and a new tag has to start */
+#define IDLE_MAX_MS 1000                /* how long a reload waits for calls of connected clients, and for new tags to start */
 
 /* New clients wait for the new pmfd from here on.  But an accepted client may be about to send a call, so this waits for the current ones.  The
  * timer of guard.c keeps the loop running. */

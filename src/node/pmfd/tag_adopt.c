@@ -65,7 +65,7 @@ static void tag_adopt(struct pmf *pmf, const char *id, json_t *json)
 	retry_read(&tag->retry, state);
 	(void)snprintf(tag->id, sizeof tag->id, "%s", id);
 	tree_adopt(&tag->tree, state->tree);
-	tree_thaw(&tag->tree); /* the previous pmfd may have died while it sent a signal */
+	tree_thaw(&tag->tree); /* the previous pmfd may have died between freeze and thaw */
 	tag->ctl_fd = keep_connect(id);
 	tag->super_fd = tag->ctl_fd >= 0 ? (int)syscall(SYS_pidfd_open, tag->super_pid, 0) : -1;
 	if (tag->super_fd >= 0) {

@@ -207,7 +207,7 @@ static void remove_inner(int group_fd, int to_fd)
 		inner = openat(group_fd, e->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 		if (inner < 0)
 			continue;
-		(void)cgroup_freeze(inner, false);
+		(void)cgroup_freeze(inner, false);      /* never remove a frozen cgroup: see cgroup_remove() */
 		move_out(inner, to_fd);
 		close(inner);
 		(void)unlinkat(group_fd, e->d_name, AT_REMOVEDIR);      /* if this fails, the caller retries in its next round */
@@ -247,7 +247,7 @@ void tree_leave(struct tree *tree, pid_t root, const char *owner)
 
 	if (tree->fd < 0)
 		return;
-	tree_thaw(tree);                /* its supervisor may have died while it sent a signal; see cgroup_remove() */
+	tree_thaw(tree);                /* the supervisor may have died between freeze and thaw */
 	if (owner && root && descendants_list(root, &(pid_t) { 0 }, 1)) {
 		make_left(&left, tree, owner);
 		leave_root(&left, root);
@@ -370,7 +370,7 @@ bool tree_freeze_for(const struct tree *tree, int sig)
 	return tree->fd >= 0 && sig != SIGKILL && sig != SIGSTOP && sig != SIGCONT && cgroup_freeze(tree->fd, true);
 }
 
-void tree_thaw(const struct tree *tree) { (void)cgroup_freeze(tree->fd, false); }       /* fails without a cgroup */
+void tree_thaw(const struct tree *tree) { (void)cgroup_freeze(tree->fd, false); }       /* does nothing if the tree has no cgroup */
 
 void tree_signal(const struct tree *tree, pid_t root, int sig)
 {
