@@ -1,11 +1,16 @@
 """Stopping a tag does not kill the clean-up commands of its TERM handler."""
 import json
+import os
 import pathlib
+import re
+import subprocess
 
 import pytest
 
-from test_pmf import Node, pids, pytestmark, read_proc, until  # noqa: F401
-from test_pmf_trees import renew
+from test_pmf import pids, pytestmark, read_proc, until
+from test_pmf_trees import free, renew  # noqa: F401
+
+pytestmark = [*pytestmark, pytest.mark.parametrize("free", ["cgroup"], indirect=True)]
 
 # The many children keep the sender busy, so that the handler has the time to start its clean-up.
 SERVER = """cd "$1"; trap 'sleep 0.2; echo $? >clean-up; exit' TERM
@@ -13,15 +18,11 @@ for i in $(seq 200); do sleep 600 & done; wait"""
 
 
 @pytest.fixture
-def node(tmp_path):
-    made = Node(tmp_path, PARHELION_NO_FAILFAST="1")
-    try:
-        until(lambda: made.adm("-L").returncode == 0)
-        if not (tmp_path / "run/cluster/pmf/place.json").exists():
-            pytest.skip("needs cgroup2")
-        yield made
-    finally:
-        made.stop()
+def node(free):  # noqa: F811
+    until(lambda: free.adm("-L").returncode == 0)
+    if not (free.root / "run/cluster/pmf/place.json").exists():
+        pytest.skip("needs cgroup2")
+    return free
 
 
 def start_server(node, *options):
@@ -35,6 +36,27 @@ def test_the_clean_up_of_a_server_runs_to_its_end(node, tmp_path, level, how):
     start_server(node, *level.split())
     assert node.adm(*how.split(), "-w", "20", "TERM").returncode == 0
     assert (tmp_path / "clean-up").read_text() == "0\n"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("level", ["", "-C 1"])
+def test_the_sender_has_real_time_priority_only_during_the_freeze(node, level):
+    assert node.adm("-c", "t", "-n", "1", *level.split(), "sleep", "600").returncode == 0
+    first, = pids(node, "t")
+    supervisor = re.search(r"PPid:\t(\d+)", read_proc(first, "status"))[1]
+    os.setpriority(os.PRIO_PROCESS, int(supervisor), 3)
+    with subprocess.Popen(["strace", "-ye", "sched_setscheduler,write,kill", "-p", supervisor],
+                          stderr=subprocess.PIPE, text=True) as strace:
+        try:
+            assert "attached" in strace.stderr.readline()
+            assert node.adm("-k", "t", "TERM").returncode == 0
+            second, = until(lambda: set(pids(node, "t")) - {first})
+        finally:
+            strace.terminate()
+        steps = re.findall(r'SCHED_\w+|freeze>, "."| SIGTERM', strace.stderr.read())
+    assert steps == ["SCHED_RR", 'freeze>, "1"', " SIGTERM", 'freeze>, "0"', "SCHED_OTHER"]
+    assert os.sched_getscheduler(second) == os.SCHED_OTHER
+    assert os.getpriority(os.PRIO_PROCESS, int(supervisor)) == 3
 
 
 def place(node):

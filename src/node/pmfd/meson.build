@@ -7,7 +7,7 @@ pmf_retry = static_library('pmf_retry', 'retry.c', 'psets.c', include_directorie
 pmf_retry_dep = declare_dependency(link_with: pmf_retry, include_directories: inc)
 
 executable('pmfd', 'main.c', 'caller.c', 'cgroup.c', 'covers.c', 'guard.c', 'keep.c', 'last_output.c', 'limit.c', 'parking.c', 'stale_owner.c',
-  'output_log.c', 'projects.c', 'reapers.c', 'remote.c', 'run.c', 'spawn.c', 'stuck.c', 'super.c', 'tag.c',
+  'freeze.c', 'output_log.c', 'projects.c', 'reapers.c', 'remote.c', 'run.c', 'spawn.c', 'stuck.c', 'super.c', 'tag.c',
   'tag_adopt.c', 'tag_calls.c', 'tag_status.c', 'tag_waiters.c', 'tree.c', pmf_varlink,
   include_directories: [inc, include_directories('..')],
   dependencies: [pmf_retry_dep, pmf_wire_dep, varlink_dep, failfast_client_dep, gate_page_dep, mount_dep, node_panic_dep, dependency('threads')],

@@ -29,6 +29,7 @@
 #include "base/macros.h"
 #include "base/paths.h"
 #include "base/scan.h"
+#include "node/pmfd/freeze.h"
 #include "node/pmfd/output_log.h"
 
 #define KNOWN_MAX   1024                /* processes whose depth is remembered; further ones count as too deep */
@@ -238,7 +239,7 @@ static void signal_monitored(struct super *s, int sig)
 	} else if (s->spec.level == 0 && s->command) {
 		(void)kill(s->command, sig);
 	} else if (s->spec.level > 0 && s->running) {
-		bool frozen = tree_freeze_for(&s->spec.tree, sig);
+		struct freeze freeze = freeze_begin(s->spec.tree.fd, sig);
 
 		for (size_t i = 0; i < s->known_n; i++)
 			s->known[i].signalled = false;
@@ -247,8 +248,7 @@ static void signal_monitored(struct super *s, int sig)
 			if (!signal_known(s, sig))
 				break;
 		}
-		if (frozen)
-			tree_thaw(&s->spec.tree);
+		freeze_end(&freeze);
 	}
 }
 

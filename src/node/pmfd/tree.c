@@ -12,6 +12,7 @@
 #include "base/scan.h"
 #include "network/gate/cgroup_owner.h"
 #include "node/pmfd/cgroup.h"
+#include "node/pmfd/freeze.h"
 #include "storage/mount/mountinfo.h"
 
 #define ROUNDS_MAX 64                   /* limits the work for a tree that forks faster than we read */
@@ -364,23 +365,16 @@ static void signal_each(const struct tree *tree, pid_t root, int sig)
 	free(met);
 }
 
-/* There is no need to wait for the frozen state: a process checks for the freezer before it takes a signal. */
-bool tree_freeze_for(const struct tree *tree, int sig)
-{
-	return tree->fd >= 0 && sig != SIGKILL && sig != SIGSTOP && sig != SIGCONT && cgroup_freeze(tree->fd, true);
-}
-
 void tree_thaw(const struct tree *tree) { (void)cgroup_freeze(tree->fd, false); }       /* does nothing if the tree has no cgroup */
 
 void tree_signal(const struct tree *tree, pid_t root, int sig)
 {
-	bool frozen = tree_freeze_for(tree, sig);
+	struct freeze freeze = freeze_begin(tree->fd, sig);
 
 	if (sig == SIGKILL && tree->fd >= 0)
 		(void)cgroup_kill(tree->fd);    /* all at once, also processes that are just being forked */
 	signal_each(tree, root, sig);
-	if (frozen)
-		tree_thaw(tree);
+	freeze_end(&freeze);
 }
 
 /* cgroup.kill would also kill the roots, and processes outside the cgroup could not be found any more. */
