@@ -127,6 +127,18 @@ def test_the_paths_that_other_software_looks_for(cluster):
 
 
 @pytest.mark.long
+def test_a_node_stops_although_a_listed_process_has_ended(cluster):
+    lab = cluster.lab
+    lab.sh("node3", "mkdir /run/stale; cat >/run/stale/pidof; chmod +x /run/stale/pidof",
+           input='#!/bin/sh\necho "$1" >>/run/stale/asked; echo $$ $(/bin/pidof "$1") $$\n')
+    assert lab.sh("node3", "PATH=/run/stale:$PATH /usr/cluster/lib/sc/node-service stop 2>&1") == ""
+    assert "failfastd" in lab.sh("node3", "cat /run/stale/asked")
+    assert lab.sh("node3", "pidof corosync failfastd || :") == ""
+    lab.sh("node3", "/usr/cluster/lib/sc/node-service start")
+    cluster.wait_members()
+
+
+@pytest.mark.long
 def test_a_node_gets_another_name(cluster):
     lab = cluster.lab
     do(cluster, "clrg set -n node3,node1 web-rg")
