@@ -202,11 +202,18 @@ static int open_as(struct remote *remote, const char *host, const struct passwd 
 		return fail_to_wait(r, err);
 	}
 	greeting = serve_greeting_read(json);
-	if (!streq(greeting->parhelion, PARHELION_VERSION))
+	text_printf(remote->release, sizeof remote->release, "%.31s",
+		    greeting->has.release ? greeting->release : greeting->parhelion);
+	return streq(greeting->parhelion, SERVE_PROTOCOL) ? 0 : remote_check_release(remote, err);
+}
+
+int remote_check_release(const struct remote *remote, struct err *err)
+{
+	if (!streq(remote->release, PARHELION_VERSION))
 		return err_set(err, -EPROTO,
 			       "it has release %s of Parhelion, and this machine has " PARHELION_VERSION
 			       ": install the same release on all machines",
-			       greeting->parhelion);
+			       remote->release);
 	return 0;
 }
 

@@ -7,11 +7,15 @@
 #include "base/err.h"
 #include "base/shapes/install.h"
 
+/* The release that last changed the requests for keys.  0.3.0 accepts no other value. */
+#define SERVE_PROTOCOL "0.3.0"
+
 struct remote {
 	pid_t pid;  /* 0: closed */
 	int socket; /* its standard input and output */
 	int errors; /* a file with its standard error */
 	struct buf input;
+	char release[32];
 };
 
 /* How long to wait.  The wait also ends when the descriptor `interrupt` is readable; -1: none. */
@@ -19,9 +23,11 @@ struct patience {
 	int ms, interrupt;
 };
 
-/* Connects, and checks the release there.  host NULL: this machine, without ssh.  Under sudo, the user who
+/* Connects, and checks the protocol there.  host NULL: this machine, without ssh.  Under sudo, the user who
  * ran sudo logs in; if that fails, root does.  Errors as below. */
 int remote_open(struct remote *remote, const char *host, struct patience patience, struct err *err);
+/* Fails unless the other machine has the release of this one. */
+int remote_check_release(const struct remote *remote, struct err *err);
 /* A failure shows when the reply is read. */
 void remote_send(struct remote *remote, const json_t *request);
 /* *ret: the caller calls shape_free().

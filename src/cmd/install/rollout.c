@@ -146,7 +146,8 @@ int rollout_open(struct rollout *rollout)
 		bool here = t->sponsor || streq(t->name, path_hostname());
 		struct err err = { 0 };
 
-		if (remote_open(&t->remote, here ? NULL : t->name, patience(rollout), &err) < 0)
+		if (remote_open(&t->remote, here ? NULL : t->name, patience(rollout), &err) < 0 ||
+		    (!rollout->allows_mixed_releases && remote_check_release(&t->remote, &err) < 0))
 			code = fail_on(rollout, t, &err);
 		if (err.code == -EINTR || err.code == -ETIMEDOUT)
 			break;
@@ -364,7 +365,8 @@ static int send_share(struct rollout *rollout, const char *op, const struct shar
 {
 	FOR_EACH_TARGET(t, rollout)
 		if (!t->sponsor)
-			t->request = ju_pack("{ss, so}", "op", op, "share", share_to_json(share, t->name));
+			t->request = ju_pack("{ss, ss, so}", "op", op, "release", PARHELION_VERSION, "share",
+					     share_to_json(share, t->name));
 	return rollout_exchange(rollout);
 }
 

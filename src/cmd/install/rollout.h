@@ -32,6 +32,7 @@ struct rollout {
 	size_t n;
 	int interrupt; /* readable after Ctrl-C */
 	bool started;
+	bool allows_mixed_releases;
 };
 
 #define FOR_EACH_TARGET(t, rollout) \

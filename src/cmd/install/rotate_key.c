@@ -130,6 +130,7 @@ static int begin(struct rotation *r, const struct cmdline *line, const char *wha
 	int code = view_read(line, true, &r->view);
 
 	rollout_init(&r->rollout, line, what);
+	r->rollout.allows_mixed_releases = true;
 	if (code == EXIT_OK)
 		rollout_add(&r->rollout, r->view.status->self, true);
 	return code;

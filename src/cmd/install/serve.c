@@ -17,6 +17,7 @@
 #include "cmd/install/creation.h"
 #include "cmd/install/machine.h"
 #include "cmd/install/probe.h"
+#include "cmd/install/remote.h"
 
 #define LOCK_FILE	  "/run/cluster-create.lock"
 #define STATUS_TIMEOUT_MS 2000
@@ -127,6 +128,10 @@ static int check(struct server *s, const struct serve_request *request, json_t *
 {
 	int r;
 
+	if (!streq(request->release, PARHELION_VERSION))
+		return err_set(err, -EPROTO,
+			       "it has release " PARHELION_VERSION " of Parhelion, and this machine has "
+			       "another: install the same release on all machines");
 	share_done(&s->creation.share);
 	r = share_from_join(&request->share, &s->creation.share, err);
 	return r < 0 ? r : creation_check(&s->creation, &s->notes, err);
@@ -358,7 +363,7 @@ int cluster_create_serve(const struct cmdline *line)
 	catch_signals();
 	s.heard = json_object();
 	(void)printf("\n"); /* a login script may have left a line open */
-	say(ju_pack("{ss}", "parhelion", PARHELION_VERSION));
+	say(ju_pack("{ss, ss}", "parhelion", SERVE_PROTOCOL, "release", PARHELION_VERSION));
 	while (read_request(&s, &request, &room))
 		answer(&s, request);
 	if (!s.kept)
