@@ -202,7 +202,7 @@ static int open_as(struct remote *remote, const char *host, const struct passwd 
 		return fail_to_wait(r, err);
 	}
 	greeting = serve_greeting_read(json);
-	text_printf(remote->release, sizeof remote->release, "%.31s",
+	text_printf(remote->release, sizeof remote->release, "%s",
 		    greeting->has.release ? greeting->release : greeting->parhelion);
 	return streq(greeting->parhelion, SERVE_PROTOCOL) ? 0 : remote_check_release(remote, err);
 }

@@ -7,7 +7,8 @@
 #include "base/err.h"
 #include "base/shapes/install.h"
 
-/* The release that last changed the requests for keys.  0.3.0 accepts no other value. */
+/* The protocol version in the greeting.  Release 0.3.0 compares it with its own number, so a new value
+ * makes rotate-key and copy-key fail during an upgrade. */
 #define SERVE_PROTOCOL "0.3.0"
 
 struct remote {
@@ -26,7 +27,7 @@ struct patience {
 /* Connects, and checks the protocol there.  host NULL: this machine, without ssh.  Under sudo, the user who
  * ran sudo logs in; if that fails, root does.  Errors as below. */
 int remote_open(struct remote *remote, const char *host, struct patience patience, struct err *err);
-/* Fails unless the other machine has the release of this one. */
+/* Fails unless both machines have the same release. */
 int remote_check_release(const struct remote *remote, struct err *err);
 /* A failure shows when the reply is read. */
 void remote_send(struct remote *remote, const json_t *request);

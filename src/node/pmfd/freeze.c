@@ -32,5 +32,5 @@ void freeze_end(const struct freeze *freeze)
 	if (freeze->cgroup_fd >= 0)
 		(void)cgroup_freeze(freeze->cgroup_fd, false); /* fails if the cgroup is gone */
 	if (freeze->has_raised_priority)
-		(void)set_policy(SCHED_OTHER, 0); /* lowering always works */
+		(void)set_policy(SCHED_OTHER, 0); /* lowering the priority cannot fail */
 }

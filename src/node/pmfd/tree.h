@@ -53,7 +53,7 @@ void tree_name_of(pid_t pid, char name[TREE_NAME_MAX]);
 
 /* All processes of the tree, without root; root 0: those that tree_leave() has left there.  Returns their number, at most max. */
 size_t tree_pids(const struct tree *tree, pid_t root, pid_t *pids, size_t max);
-/* For a tree that a dead process may have left frozen (freeze.h). */
+/* Thaws the cgroup, in case pmfd or a supervisor has died before freeze_end(). */
 void tree_thaw(const struct tree *tree);
 /* Sends sig to every process of the tree, as tree_pids() finds them.  Repeats until there is no new process. */
 void tree_signal(const struct tree *tree, pid_t root, int sig);
