@@ -16,6 +16,15 @@
 #define ARRAY_SIZE(a)    (sizeof(a) / sizeof((a)[0]))
 #define NS_PER_MS        1000000LL      /* signed, so that a negative time stays negative */
 
+/* For data that only say where the code comes from: the commit, line numbers.  The long suites ignore this section when they compare
+ * programs, so a new comment keeps their results. */
+#define _origin_ __attribute__((section(".origin")))
+
+/* As in <assert.h>, but the line number is not part of the code. */
+#undef assert
+#define assert(claim) \
+	((claim) ? (void)0 : ({ static const volatile unsigned _line _origin_ = __LINE__; __assert_fail(#claim, __FILE__, _line, __func__); }))
+
 #define TAKE_PTR(p) ({ __typeof__(p) *_pp = &(p); __typeof__(p) _v = *_pp; *_pp = NULL; _v; })
 #define TAKE_FD(f)  ({ int *_pp = &(f); int _v = *_pp; *_pp = -1; _v; })
 

@@ -1,6 +1,5 @@
 #include "cmd/install/firewall.h"
 
-#include <assert.h>
 #include <stdio.h>
 
 #include "base/paths.h"

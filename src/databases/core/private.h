@@ -1,7 +1,6 @@
 /* The inside of the keeper.  An event starts a routine: a list of duties (routines.c).  A duty orders at most
  * one action, and names the function that goes on with its result. */
 #pragma once
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 

@@ -6,7 +6,6 @@
  * The delays of all retries together take at most half of the period.  Else old failures would expire, and the action would never run. */
 #include "node/pmfd/retry.h"
 
-#include <assert.h>
 #include <string.h>
 
 #include "base/macros.h"

@@ -1,6 +1,5 @@
 /* A new copy, by mariadb-backup on the primary.  The replica asks for it by a sign, and listens on the port
  * of its stopped server.  The primary connects to that port.  transfer.c and mariadb_data do the rest. */
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>

@@ -1,5 +1,4 @@
 /* Looks at what the cluster owns in a running server, and repairs it.  No repair is in the log. */
-#include <assert.h>
 #include <errno.h>
 #include <signal.h>
 

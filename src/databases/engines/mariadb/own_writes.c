@@ -1,7 +1,6 @@
 /* Writes of a replica's own.  read_only does not stop an administrator, so the sessions of a replica write
  * into MARIA_OWN_DOMAIN, which no position counts.  That domain never reaches another node: it leaves the log
  * with the files that have it.  While the data may differ it stays, so that a restart does not forget it. */
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>

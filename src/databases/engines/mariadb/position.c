@@ -1,5 +1,4 @@
 /* Where the log of a server ends, and whether it is a part of the primary's. */
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <mysqld_error.h>

@@ -1,5 +1,4 @@
 /* The server as the primary. */
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>

@@ -1,5 +1,4 @@
 /* The server as a replica.  It acknowledges only through its own account, which the primary can drop. */
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <mysqld_error.h>

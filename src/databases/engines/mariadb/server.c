@@ -1,5 +1,4 @@
 /* The data directory, and the processes that use it: the server and mariadb_data. */
-#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>

@@ -1,5 +1,4 @@
 /* The sessions of users, where they are in the way of the cluster. */
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>

@@ -1,5 +1,4 @@
 /* The client library with time limits. */
-#include <assert.h>
 #include <errmsg.h>
 #include <errno.h>
 #include <mysqld_error.h>
