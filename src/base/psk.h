@@ -6,7 +6,6 @@
 #pragma once
 #include "base/cluster_keys.h"
 
-#define PSK_LEVEL	4
 #define PSK_BYTES	32
 #define PSK_START_BYTES 32
 

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
+#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/scan.h"
 
@@ -87,7 +88,7 @@ pid_t tunnel_connect(int *fd, const struct pmf_key *key)
 	ssize_t n;
 	pid_t pid;
 
-	if (stored_level() < PSK_LEVEL)
+	if (!level_has(stored_level(), FEATURE_NODE_TLS))
 		return 0;
 	if (send(*fd, psk_start_tls, PSK_START_BYTES, MSG_NOSIGNAL) != PSK_START_BYTES)
 		return -EPIPE;

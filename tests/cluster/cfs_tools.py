@@ -114,7 +114,7 @@ def make_root(root):
 
 class FileSystem:
     def __init__(self, build, nodes=(1, 2), fstype='ext4', megabytes=400, block=4096, folder='/dev/shm', name='fs', daemons=None, options='',
-                 mkfs=(), level=4):
+                 mkfs=(), level=5):
         """daemons: the cfsd of another FileSystem, which then have both."""
         self.name, self.daemons, self.build, self.fstype, self.members, self.epoch = name, daemons, Path(build), fstype, list(nodes), 0
         self.folder = Path(tempfile.mkdtemp(prefix='cfs.', dir=folder))

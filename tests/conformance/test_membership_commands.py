@@ -416,7 +416,7 @@ WRONG = [
     ("cluster operation wait cluster.roll", CL_ENOENT, "there has been no roll"),
     ("cluster roll --reboot -- apt-get -y upgrade", CL_ESTATE, "that needs level 4"),
     ("cluster force-quorum -y", CL_ESTATE, "the cluster has its quorum"),
-    ("cluster rotate-key -F", CL_ESTATE, "first run scversions -c"),
+    ("cluster rotate-key -F", CL_ESTATE, "then run scversions -c"),
     ("clnode copy-key -F nobody", CL_ENOENT, "a node is not in the configuration"),
     ("clnode set-address -e 10.0.0.9 alpha beta", CL_EINVAL, "is not expected here"),
     ("clnode", CL_EINVAL, "usage: clnode SUBCOMMAND"),

@@ -1,4 +1,5 @@
 /* Invariants checked after every event, and the final checks once the faults have stopped. */
+#include "base/feature.h"
 #include "core/ccr/bundle.h"
 #include "core/cmm/state.h"
 #include "core/dev/disktable.h"
@@ -573,7 +574,7 @@ static void check_converged(void)
 		check_net(id);
 		check_leftovers(id);
 		/* An old release that forms the cluster lowers the level.  Then nobody can undo a plan. */
-		if (ccr_table(engine_ccr(w.node[id].engine), PLAN_TABLE) && cmm_level(engine_cmm(w.node[id].engine)) >= BUNDLE_LEVEL)
+		if (ccr_table(engine_ccr(w.node[id].engine), PLAN_TABLE) && level_has(cmm_level(engine_cmm(w.node[id].engine)), FEATURE_BUNDLES))
 			missing("node%u still has a plan", id);
 		for (const char *name = json_object_iter_key(json_object_iter(w.node[id].disk)); name;
 		     name = json_object_iter_key(json_object_iter_next(w.node[id].disk, json_object_key_to_iter(name)))) {

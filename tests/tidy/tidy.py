@@ -35,6 +35,20 @@ allowed = {
     ('banned', 'tests/unit/lib/test_scha.c', 'strcat'): 'a test, short constants',
     ('banned', 'tests/unit/lib/test_scha.c', 'system'): 'a test, removes its own temporary directory',
     ('banned', 'tests/unit/pmf/test_varlink.c', 'strcpy'): 'a test, short constants',
+    ('level', 'src/core/cmm/config.c', 'level > CMM_LEVEL'): 'refuses the tables of a newer release',
+    ('level', 'src/core/ops/upgrade.c', 'level <= cmm_config_votes'): 'the upgrade commit',
+    ('level', 'src/core/ops/upgrade.c', 'level > cmm_config_votes'): 'the upgrade commit',
+    ('level', 'src/core/ops/fence_settings.c', 'level_of(before) == level_of'): 'the upgrade commit',
+    ('level', 'src/cmd/cluster/scversions.c', 'highest > upgrade.level'): 'is an upgrade commit needed?',
+    ('level', 'src/cmd/cluster/scversions.c', 'highest <= upgrade.level'): 'is an upgrade commit needed?',
+    ('level', 'src/cmd/common/view.c', 'highest > upgrade.level'): 'is an upgrade commit needed?',
+    ('level', 'src/observe/events/status.c', 'highest <= upgrade.level'): 'is an upgrade commit needed?',
+    ('level', 'src/observe/web/page/views/nodes.js', 'highest_level > level'): 'is an upgrade commit needed?',
+    ('level', 'src/core/rgm/events.c', 'level != rgm->level'): 'notices a change',
+    ('level', 'src/node/clusterd/network/waker.c', 'level == w->level'): 'notices a change',
+    ('level', 'src/core/ops/simulation.c', 'level != 0'): 'only a forecast gives a level',
+    ('level', 'src/core/ops/fence_settings.c', 'level != level_without_first_device'): 'of fence devices',
+    ('level', 'src/observe/events/problems.c', 'level == level'): 'of a problem',
 }
 
 # Calls that may wait for a disk, a directory service, another process or the network.  While the loop of a daemon waits for one of them, it
@@ -124,6 +138,18 @@ STRICT_TEXT = {name: 'fails for a text that is not UTF-8: use base/json.h' for n
 ONCE = {'clock_gettime': 'use base/clock.h'}
 WAITING = {name: 'a daemon waits for events, not for time' for name in ['sleep', 'usleep', 'nanosleep']}
 NO_SLEEP = ['src/' + layer + '/' for layer in LAYERS if layer != 'cmd']
+
+# Only these files may compare levels of the cluster.  All others ask for a feature (base/feature.h).
+NEGOTIATES = ['src/base/feature.c', 'src/observe/web/page/core/features.js', 'src/core/cmm/greeting.c', 'src/core/cmm/cmm.c']
+# Here a level is something else: of a log, of detail, of fence devices, of folders or of processes.
+OTHER_LEVELS = ['src/api/dsdl/', 'src/base/log.c', 'src/cmd/agents/pmfadm', 'src/cmd/groups/scrgadm_print.c', 'src/cmd/nodes/fence_test.c',
+                'src/cmd/agents/scds_syslog.c', 'src/node/clusterd/leftovers.c', 'src/node/fence/', 'src/node/footprint/witness.bpf.c',
+                'src/node/pmfd/']
+OTHER_VALUES = re.compile(r"FENCE_LEVELS_MAX|\bLEVEL_(OK|DEGRADED|FAULTED|UNKNOWN|COUNT)\b|\bNOTE_|SCHA_RSSTATUS_|(cmsg|fts)_level|=== '")
+LEVEL = r'(?:\b(?:\w+_)?level(?:_of|_min|_max)?\b(?:\((?:[^()]|\([^()]*\))*\))?|\bCLUSTER_LEVEL\)|\bCMM_LEVEL\b)'
+COMPARES = r'\s+(?:[<>]=?|[=!]==?|-(?:lt|le|gt|ge|eq|ne))\s+'
+OPERAND = r'(?:[\w.]|->)*'
+LEVEL_COMPARISON = re.compile(rf'{LEVEL}"?{COMPARES}{OPERAND}|\b\w*{COMPARES}(?:{OPERAND}|infra_cluster_number\([^;&|]*?){LEVEL}')
 
 MAX_LINES = 1200
 README_ABOVE = 4                        # files in a folder of src/
@@ -227,6 +253,18 @@ def check_lease_clock():
     for n, line in enumerate(code_only(texts.get(main, '')).split('\n'), 1):
         if '&d->lease' in line and re.search(r'\bnow(_ns)?\b', line):
             find('clock', main, n, 'the lease takes its time from lease_now_ns()')
+
+
+def check_levels():
+    for f, text in texts.items():
+        is_program = f in code or f.suffix == '.js' or text.startswith('#!')
+        if not is_program or not starts(f, ['src/', 'types/']) or starts(f, NEGOTIATES + OTHER_LEVELS) or 'level' not in text.lower():
+            continue
+        text = code.get(f, text)
+        for m in LEVEL_COMPARISON.finditer(text):
+            n, what = text.count('\n', 0, m.end()) + 1, ' '.join(m.group(0).split())
+            if not OTHER_VALUES.search(text.split('\n')[n - 1]) and not what.endswith(') < 0'):    # the result of a check
+                find('level', f, n, f'"{what}" compares a level: ask level_has() for a row of src/base/features.inc', what)
 
 
 def is_pure(f):
@@ -384,7 +422,7 @@ def check_build():
 
 
 checks = [check_banned, check_blocking, check_cores, check_dependencies, check_headers, check_text, check_lines, check_sizes, check_readmes,
-          check_lease_clock, check_references, check_executable, check_build]
+          check_lease_clock, check_levels, check_references, check_executable, check_build]
 for check in checks:
     check()
 for key in allowed:

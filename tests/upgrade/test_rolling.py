@@ -13,7 +13,7 @@ from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 SECOND, OLD = "c5efcefe", "4e63efa"
 RELEASES = {commit: (version, level) for commit, version, level in published.RELEASES if level >= 1}
 WITH_DATABASES = [commit for commit, _, level in published.RELEASES if level >= 2]
-NEW_LEVEL = 4
+NEW_LEVEL = 5
 # A gap is compared with the longest one of the same kind on the old release.  Single gaps scatter, and the
 # clients see them in steps of their timeout.
 SCATTER, CLIENT_STEP_S = 1.5, 0.3

@@ -45,7 +45,7 @@ def test_update_a_machine_and_commit(cluster, page, inspect):
     inspect("upgrade")
     page.click("Commit the upgrade")
     run_it(page)
-    assert cluster.status()["level"] == 4
+    assert cluster.status()["level"] == 5
     page.wait(lambda: "Commit the upgrade" not in page.text("main"), "the end of the upgrade")
     page.go("groups/web-rg")
     page.click("Remaster")

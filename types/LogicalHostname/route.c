@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "api/lib/ask.h"
+#include "base/feature.h"
 #include "base/log.h"
 #include "base/program.h"
 #include "base/scan.h"
@@ -13,7 +14,6 @@
 
 #define NO_DEFAULT_MS	 2000 /* a network service has this time to restart */
 #define WORKED_VALUE	 "route_has_worked"
-#define MOVE_LEVEL	 4
 #define METRIC_MAX	 0xffffff /* FRR reads the highest byte as a distance */
 #define METRIC_PER_EPOCH 16
 #define REPEAT_MARK	 "#$repeat" /* a line of a script */
@@ -136,7 +136,7 @@ bool route_may_move(void)
 	_cleanup_shape_ const struct status_reply *status = NULL;
 
 	return ASK_READ("Status", NULL, status_reply, &status, NULL) == SCHA_ERR_NOERR &&
-	       status->level >= MOVE_LEVEL;
+	       level_has(status->level, FEATURE_LOST_ROUTE);
 }
 
 void route_note_default(struct route_watch *watch, const struct lh_record *record)

@@ -6,6 +6,7 @@
 
 #include "api/lib/ask.h"
 #include "base/disk_names.h"
+#include "base/feature.h"
 #include "base/psk.h"
 #include "storage/cfs/ext4.h"
 #include "storage/cfs/options.h"
@@ -49,10 +50,10 @@ int check_level(const char *options, struct err *err)
 		return 0;
 	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
 		return -EIO;
-	if (given.encrypt && status->level < PSK_LEVEL)
-		return err_set(err, -EINVAL, "release 0.3.0 does not know the option encryptlinks; commit the upgrade first: scversions -c");
-	if (status->level < 2)
-		return err_set(err, -EINVAL, "release 0.1.0 does not know the option stripelinks; commit the upgrade first: scversions -c");
+	if (given.encrypt && level_require(status->level, FEATURE_NODE_TLS, "the mount option encryptlinks", err) < 0)
+		return -EINVAL;
+	if (level_require(status->level, FEATURE_STRIPED_LINKS, NULL, err) < 0)
+		return -EINVAL;
 	return 0;
 }
 

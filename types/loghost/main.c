@@ -13,6 +13,7 @@
 #include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/probe.h"
 #include "HAStoragePlus/tags.h"
+#include "base/feature.h"
 #include "base/file.h"
 #include "base/program.h"
 #include "api/hads/hads.h"
@@ -75,8 +76,8 @@ static int check_disk_set(const char *name, struct err *err)
 		return -EIO;
 	if (!FIND(status->device_groups, name, name))
 		return err_set(err, -ENOENT, "there is no device group %s", name);
-	if (status->level < 2)
-		return err_set(err, -ENOTSUP, "a logical host can have the device group %s only after the upgrade is committed: scversions -c", name);
+	if (level_require(status->level, FEATURE_LOGHOST_DEVICES, NULL, err) < 0)
+		return -ENOTSUP;
 	return 0;
 }
 

@@ -1,6 +1,7 @@
 /* scversions: whether an upgrade can be committed, and the commit. */
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "base/json.h"
 #include "cmd/cmd.h"
 #include "cmd/common/client.h"
@@ -83,7 +84,10 @@ static void print_verdict(const struct status_reply *status)
 
 static int warn_of_commit(const struct cmdline *line, const struct status_reply *status)
 {
-	return status->level == 2 ? databases_warn_of_commit(line) : EXIT_OK;
+	bool has_old_defaults = level_has(status->level, FEATURE_ELECTIONS) &&
+				!level_has(status->level, FEATURE_DATABASE_DEFAULTS);
+
+	return has_old_defaults ? databases_warn_of_commit(line) : EXIT_OK;
 }
 
 static int show_versions(const struct cmdline *line)

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/feature.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/varlink.h"
@@ -159,11 +160,11 @@ void client_tell_stale(const struct cmdline *line)
 	client_forget_stale();
 }
 
-int client_need_level(const struct cmdline *line, const char *what, const struct status_reply *status, int level)
+int client_require(const struct cmdline *line, const char *what, const struct status_reply *status, enum feature feature)
 {
-	_cleanup_free_ char *why = xasprintf("that needs level %d; upgrade all nodes, then run scversions -c", level);
+	struct err err = { 0 };
 
-	return status->level >= level ? EXIT_OK : command_failed(line, EXIT_STATE, what, why);
+	return level_require(status->level, feature, "that", &err) < 0 ? command_failed(line, EXIT_STATE, what, err.text) : EXIT_OK;
 }
 
 int client_need_current(const struct cmdline *line, const char *what, const struct status_reply *status)

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "cmd/common/client.h"
@@ -140,7 +141,7 @@ void view_notes(const struct cmdline *line, const struct view *view)
 
 json_t *as_emergency(const struct status_reply *status, json_t *request)
 {
-	if (status_machine(status, status->self)->highest_level >= 3)
+	if (level_has(status_machine(status, status->self)->highest_level, FEATURE_EMERGENCY_REQUESTS))
 		ju_set_bool(request, "force", true);
 	return request;
 }

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/secret.h"
 #include "cmd/common/print.h"
@@ -213,13 +214,13 @@ int change_submit(const struct cmdline *line, struct submission *s)
 	_cleanup_(requests_done) struct requests one = { 0 };
 	bool only_checks = ju_bool(s->request, "check", false);
 	const struct request *q;
-	int64_t level = BUNDLE_LEVEL;
+	int64_t level = feature_level(FEATURE_BUNDLES);
 	int r = cmdline_has(line, OPT_DRY_RUN) ? EXIT_OK : read_level(line, &level);
 
 	s->outcome = UNCHANGED;
 	if (r != EXIT_OK)
 		return r;
-	if (level < BUNDLE_LEVEL)
+	if (!level_has(level, FEATURE_BUNDLES))
 		return submit_piecemeal(line, s, true);
 	requests_add(&one, json_incref(s->request), "%s", describe_all(s));
 	r = requests_send(line, &one);

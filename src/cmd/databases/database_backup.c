@@ -15,8 +15,6 @@
 #include "cmd/databases/operation.h"
 #include "cmd/groups/steps.h"
 
-#define LEVEL 3
-
 enum { OPT_FULL = 'F' };
 
 char *backup_time_text(int64_t seconds)
@@ -41,7 +39,7 @@ int backup_need_place(const struct cmdline *line, const char *what, const struct
 		"it has no place for backups; name one with cluster database set -p Backup=PLACE %s",
 		db->config->name);
 
-	return client_need_level(line, what, objects->status, LEVEL)
+	return client_require(line, what, objects->status, FEATURE_BACKUPS)
 		       ?: *place_of(db) ? EXIT_OK
 					: command_failed(line, EXIT_STATE, what, why);
 }
@@ -208,7 +206,7 @@ int cluster_database_take_over(const struct cmdline *line)
 	struct database_view db;
 	int r = database_read(line, "back up", &objects, &db) ?: backup_need_place(line, what, &objects, &db);
 
-	r = r ?: client_need_level(line, what, objects.status, OPERATION_LEVEL);
+	r = r ?: client_require(line, what, objects.status, FEATURE_BACKUP_LEDGER);
 	r = r ?: database_need_primary(line, "back up", &db) ?: backup_need_writable(line, what, &db);
 	if (r != EXIT_OK)
 		return r;
@@ -237,7 +235,7 @@ int backup_prepare_set(const struct cmdline *line, const struct objects *objects
 		is_about_backups |= strncasecmp(property, "Backup", strlen("Backup")) == 0;
 	if (!is_about_backups)
 		return EXIT_OK;
-	return client_need_level(line, "set up backups", objects->status, LEVEL)
+	return client_require(line, "set up backups", objects->status, FEATURE_BACKUPS)
 		       ?: key
 			  ? database_store_secret(line, key, cmdline_has(line, OPT_ONLY_PRINT), ret_key_file)
 			  : EXIT_OK;
@@ -251,7 +249,7 @@ int backup_add_passphrase(const struct cmdline *line, const struct objects *obje
 
 	if (!file)
 		return EXIT_OK;
-	r = client_need_level(line, "encrypt the backups", objects->status, OPERATION_LEVEL);
+	r = client_require(line, "encrypt the backups", objects->status, FEATURE_BACKUP_ENCRYPTION);
 	r = r ?: database_store_secret(line, file, cmdline_has(line, OPT_ONLY_PRINT), &path);
 	if (r != EXIT_OK)
 		return r;

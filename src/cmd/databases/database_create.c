@@ -1,6 +1,7 @@
 /* cluster database create and remove: run the commands that an administrator would use, and print them. */
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "cmd/common/client.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/common/view.h"
@@ -142,7 +143,7 @@ static int check_plan(struct plan *p, const struct objects *objects)
 		    address_check(hosts[i], runs_here && (i > 0 || !cmdline_has(p->line, OPT_ROUTED)), &err) <
 			    0)
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
-	p->knows_sites = objects->status->level >= 3;
+	p->knows_sites = level_has(objects->status->level, FEATURE_SITES);
 	r = pooler_check(p->line, objects, p->engine) ?: choose_nodes(p, objects->status, what);
 	r = r ?: database_settings(p->line, objects, &no_resource_config, &p->settings, &p->setting_files);
 	r = r ?: database_access(p->line, p->engine, &p->access);
@@ -253,7 +254,8 @@ static int make_instances(struct plan *p)
 		strlist_add(&words, word);
 	if (p->knows_sites && !has_property(line, "Wait_for="))
 		step_property(&words, "Wait_for", "ENOUGH_REPLICAS");
-	if (p->objects->status->level >= OPERATION_LEVEL && !has_property(line, "Replication_tls="))
+	if (level_has(p->objects->status->level, FEATURE_REPLICATION_TLS) &&
+	    !has_property(line, "Replication_tls="))
 		database_add_default_tls(line, p->engine, p->settings, &words);
 	if (cmdline_has(line, OPT_EMPTY_UNLOGGED))
 		step_property(&words, "Empty_unlogged", "TRUE");
@@ -367,7 +369,8 @@ static int configure_and_start(struct plan *p, const struct cmdline *patient)
 		remove_again(p, groups);
 	r = r ?: database_read(patient, "create", &objects, &db) ?: operation_run(patient, &db, &order);
 	if (r != EXIT_OK && p->line->batch->changed &&
-	    (exit_is_hopeless(r) || (r == EXIT_TIMEOUT && p->objects->status->level < OPERATION_LEVEL)))
+	    (exit_is_hopeless(r) ||
+	     (r == EXIT_TIMEOUT && !level_has(p->objects->status->level, FEATURE_OPERATIONS))))
 		command_note(p->line,
 			     "The database is configured.  If cluster operation list does not show it, wait "
 			     "until %s has the data, "

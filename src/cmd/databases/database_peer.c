@@ -58,7 +58,7 @@ int database_need_peers(const struct cmdline *line, const struct objects *object
 {
 	if (engine->lacks.peer)
 		return command_failed(line, EXIT_INVALID, "use a peer", engine->lacks.peer);
-	return client_need_level(line, "use a peer", objects->status, 3);
+	return client_require(line, "use a peer", objects->status, FEATURE_DATABASE_PEERS);
 }
 
 int database_add_peer_login(const struct cmdline *line, const struct objects *objects,

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "base/clock.h"
+#include "base/feature.h"
 #include "base/json.h"
 #include "cmd/agents/template.h"
 #include "cmd/cluster/cluster.h"
@@ -304,7 +305,7 @@ static int print_plan(struct restore *p)
 static int begin(struct restore *p)
 {
 	_cleanup_free_ char *id = xasprintf("%s%" PRId64, p->order.goal, p->line->run);
-	bool has_own_id = !p->into && p->objects.status->level >= OPERATION_LEVEL;
+	bool has_own_id = !p->into && level_has(p->objects.status->level, FEATURE_OPERATIONS);
 	int r = (p->into ? plan_new_database(p) : EXIT_OK) ?: print_plan(p);
 	struct operation_order order = p->order;
 
@@ -411,7 +412,7 @@ int cluster_database_recover(const struct cmdline *given)
 			?: backup_need_place(line, p.what, &p.objects, &p.db);
 
 	if (r == EXIT_OK && cmdline_has(line, OPT_BACKUP))
-		r = client_need_level(line, p.what, p.objects.status, OPERATION_LEVEL);
+		r = client_require(line, p.what, p.objects.status, FEATURE_CHOSEN_BACKUP);
 	r = r ?: read_time(&p) ?: backup_need_writable(line, p.what, &p.db);
 	if (r != EXIT_OK)
 		return r;

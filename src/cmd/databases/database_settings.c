@@ -1,4 +1,5 @@
 /* The options -s, --secret-setting and -u.  A name is in Settings or in Setting_files, never in both. */
+#include "base/feature.h"
 #include "base/secret.h"
 #include "cmd/common/client.h"
 #include "cmd/databases/operation.h"
@@ -44,7 +45,7 @@ static int check_for_secrets(const struct cmdline *line, const struct objects *o
 	json_object_foreach(given, name, json) {
 		const char *value = json_string_value(json);
 
-		if (is_password(name, value) && objects->status->level >= OPERATION_LEVEL &&
+		if (is_password(name, value) && level_has(objects->status->level, FEATURE_SECRET_SETTINGS) &&
 		    !is_public_already(objects, name, value))
 			return err_set(
 				err, -1,
@@ -105,7 +106,8 @@ static int apply_given(const struct cmdline *line, const struct objects *objects
 	}
 	json_object_foreach(given->files, name, value) {
 		_cleanup_free_ char *path = NULL;
-		int r = client_need_level(line, "keep a setting secret", objects->status, OPERATION_LEVEL);
+		int r = client_require(line, "keep a setting secret", objects->status,
+				       FEATURE_SECRET_SETTINGS);
 
 		r = r
 			    ?: database_store_secret(line, json_string_value(value),

@@ -16,7 +16,7 @@ int cluster_database_verify(const struct cmdline *line)
 	struct database_view db;
 	int r = database_read(line, "verify", &objects, &db) ?: backup_need_place(line, what, &objects, &db);
 
-	r = r ?: client_need_level(line, what, objects.status, OPERATION_LEVEL) ?: backup_need_writable(line, what, &db);
+	r = r ?: client_require(line, what, objects.status, FEATURE_BACKUP_LEDGER) ?: backup_need_writable(line, what, &db);
 	if (r == EXIT_OK && cmdline_has(line, 'n'))
 		r = database_named_node(line, "verify", &objects, &db, &order.facts.node);
 	if (r != EXIT_OK)

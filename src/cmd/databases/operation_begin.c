@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/feature.h"
 #include "cmd/common/client.h"
 #include "cmd/databases/operation.h"
 
@@ -110,7 +111,7 @@ int operation_run(const struct cmdline *line, const struct database_view *db,
 	int r = EXIT_OK;
 
 	(void)fflush(stdout);
-	driver.is_private = driver.scene.only_prints || db->cluster->level < OPERATION_LEVEL;
+	driver.is_private = driver.scene.only_prints || !level_has(db->cluster->level, FEATURE_OPERATIONS);
 	if (driver.is_private)
 		driver.table = private_table(request);
 	else

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/disk_names.h"
+#include "base/feature.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "cmd/common/client.h"
@@ -140,7 +141,7 @@ static bool is_gone(const struct view *view, const struct disk_status *disk)
 	FOR_ALL(path, disk->paths)
 		if (path->has.size || !(FIND(view->status->nodes, name, path->node) ?: &no_node_status)->member)
 			return false;
-	return *disk->identity && view->status->level >= 2;
+	return *disk->identity && level_has(view->status->level, FEATURE_DISK_DISCOVERY);
 }
 
 int disks_check_clear(const struct cmdline *line, const struct view *view, const struct strlist *names)

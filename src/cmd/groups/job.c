@@ -193,7 +193,7 @@ int cluster_job_add(const struct cmdline *line)
 	int r = check_options(line, what) ?: objects_read(line, &objects);
 
 	r = r ?: client_need_current(line, what, objects.status);
-	r = r ?: client_need_level(line, what, objects.status, SERVICE_STATE_LEVEL);
+	r = r ?: client_require(line, what, objects.status, FEATURE_SERVICE_STATE);
 	r = r ?: check_names(line, &objects, group, what);
 	r = r ?: forget_runs(line, name);
 	return r ?: run_steps(line, &objects, group);

@@ -1,6 +1,7 @@
 /* Translates --run, --user, --dir, --env-file, --probe and --reload into properties. */
 #include <signal.h>
 
+#include "base/feature.h"
 #include "base/json.h"
 #include "base/type_name.h"
 #include "cmd/agents/signame.h"
@@ -12,9 +13,8 @@
 #include "core/rgm/files.h"
 #include "storage/mount/table.h"
 
-#define PROBE_S		   "10" /* interval and timeout of --probe */
-#define OUTAGE_LIMIT_S	   "45"
-#define OUTAGE_LIMIT_LEVEL 4
+#define PROBE_S	       "10" /* interval and timeout of --probe */
+#define OUTAGE_LIMIT_S "45"
 
 static bool is_url(const char *probe)
 {
@@ -37,8 +37,9 @@ int service_program_check(const struct cmdline *line, const struct objects *obje
 	bool is_change = line->form->run == cluster_service_set;
 
 	for (size_t i = 0; i < ARRAY_SIZE(newer); i++)
-		if (cmdline_has(line, newer[i]) && client_need_level(line, "compare the files of a service",
-								     objects->status, FILES_LEVEL) != EXIT_OK)
+		if (cmdline_has(line, newer[i]) &&
+		    client_require(line, "compare the files of a service", objects->status,
+				   FEATURE_COMPARED_FILES) != EXIT_OK)
 			return EXIT_STATE;
 	if (probe && (is_change ? !type_fits(type, "SUNW.gds") : cmdline_has(line, 't')) &&
 	    !type_name_after(type, VENDOR_SYSTEMD))
@@ -58,7 +59,7 @@ int service_program_check(const struct cmdline *line, const struct objects *obje
 
 		if (value && !value[strspn(value, " \t")] && !is_change)
 			return command_usage(line, "the argument of %s is empty", name);
-		if (value && client_need_level(line, what, objects->status, 3) != EXIT_OK)
+		if (value && client_require(line, what, objects->status, FEATURE_SERVICE_OPTIONS) != EXIT_OK)
 			return EXIT_STATE;
 	}
 	return EXIT_OK;
@@ -181,7 +182,7 @@ static bool can_limit_outage(const struct cmdline *line, const struct objects *o
 	const struct type_config *registered = registered_type(objects, type);
 	_cleanup_shape_ const struct get_type_reply *declared = NULL;
 
-	if (objects->status->level < OUTAGE_LIMIT_LEVEL)
+	if (!level_has(objects->status->level, FEATURE_OUTAGE_LIMIT))
 		return false;
 	return !registered ||
 	       (CLIENT_READ(line, "read the resource type", "GetType",
@@ -224,7 +225,7 @@ int service_refresh_unit_type(const struct cmdline *line, const struct objects *
 	_cleanup_json_ json_t *data = NULL;
 
 	if (!type_name_after(type, VENDOR_SYSTEMD) || !registered || *registered->path ||
-	    objects->status->level < 3 || cmdline_has(line, OPT_SHOW_ONLY) ||
+	    !level_has(objects->status->level, FEATURE_SERVICE_OPTIONS) || cmdline_has(line, OPT_SHOW_ONLY) ||
 	    rtr_table(type, &table, &data, &(struct err){ 0 }) < 0)
 		return EXIT_OK;
 	return request_run(line, ju_pack("{ss,ss}", "op", "type_refresh", "rtr", ju_str(data, "rtr", "")),

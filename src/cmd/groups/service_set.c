@@ -357,7 +357,7 @@ static int check(const struct cmdline *line, const char *what, const struct chan
 	why = obstacle(line, c);
 	if (why)
 		return command_failed(line, EXIT_STATE, what, why);
-	return client_options_check(line) ?: client_need_level(line, what, c->objects->status, 4)
+	return client_options_check(line) ?: client_require(line, what, c->objects->status, FEATURE_SERVICE_SET)
 	       ?: service_program_check(line, c->objects, c->service->type) ?: service_container_check(line);
 }
 

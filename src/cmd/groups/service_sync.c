@@ -1,6 +1,7 @@
 /* cluster service sync.  src/node/files/README.md has its steps. */
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "base/json.h"
 #include "base/plain.h"
 #include "cmd/cluster/cluster.h"
@@ -42,7 +43,7 @@ static char *last_bundle(const struct cmdline *line, const char *group)
 int service_forget_sync(const struct cmdline *line, const struct objects *objects, const char *group)
 {
 	_cleanup_free_ char *last =
-		objects->status->level >= SERVICE_STATE_LEVEL ? last_bundle(line, group) : NULL;
+		level_has(objects->status->level, FEATURE_SERVICE_STATE) ? last_bundle(line, group) : NULL;
 
 	if (!last || !*last || cmdline_has(line, OPT_SHOW_ONLY))
 		return EXIT_OK;
@@ -224,7 +225,7 @@ int cluster_service_sync(const struct cmdline *line)
 	_cleanup_(sync_done) struct sync s = { .line = line, .what = what };
 	bool is_suspect;
 	int r = objects_read(line, &objects) ?: client_need_current(line, what, objects.status)
-		?: client_need_level(line, what, objects.status, SERVICE_STATE_LEVEL);
+		?: client_require(line, what, objects.status, FEATURE_SERVICE_STATE);
 
 	if (r != EXIT_OK)
 		return r;

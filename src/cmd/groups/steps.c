@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "cmd/cmd.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/groups/removal.h"
@@ -104,6 +105,6 @@ int steps_delete_groups(const struct cmdline *line, const struct objects *object
 
 void step_drain(struct strlist *words, const struct objects *objects)
 {
-	if (objects->status->level >= 4)
+	if (level_has(objects->status->level, FEATURE_DRAIN))
 		step_property(words, "Drain_timeout", "3");
 }

@@ -12,7 +12,6 @@
 #include "cmd/install/rollout.h"
 
 #define ASK_AGAIN_MS 100
-#define KEY_LEVEL    3
 
 struct rotation {
 	struct rollout rollout; /* this node comes first */
@@ -151,11 +150,9 @@ static int choose_nodes(struct rotation *r)
 	const struct status_reply *status = r->view.status;
 	int code = client_need_current(line, r->rollout.what, status);
 
+	code = code ?: client_require(line, r->rollout.what, status, FEATURE_KEY_ROTATION);
 	if (code != EXIT_OK)
 		return code;
-	if (status->level < KEY_LEVEL)
-		return command_failed(line, EXIT_STATE, r->rollout.what,
-				      "the upgrade is not committed: first run scversions -c");
 	FOR_ALL(node, status->nodes) {
 		if (!node->member && !cmdline_has(line, 'F'))
 			return rollout_fail(

@@ -1,6 +1,7 @@
 /* clnode remove -F, clnode clear -F: declares a node off, takes it out of all that names it, and removes it.
  * It checks all nodes before the first change, and asks no agent.  Each step is a request of its own, so the
  * command can be repeated after a failure. */
+#include "base/feature.h"
 #include "base/json.h"
 #include "cmd/common/client.h"
 #include "cmd/config/tables.h"
@@ -60,7 +61,7 @@ static int set_nodelist(const struct removal *r, const char *group, const char *
 			  "and see cluster status",
 			  change->by, group);
 
-	if (r->view->status->level < PLAN_DROPS_LEVEL && strlist_has(&change->groups, group))
+	if (!level_has(r->view->status->level, FEATURE_PLAN_DROPS) && strlist_has(&change->groups, group))
 		return command_failed(r->line, EXIT_STATE, r->what, why);
 	return step(r, as_emergency(r->view->status, ju_pack("{ss, ss, s{ss}}", "op", "group_change", "rg",
 							     group, "props", "Nodelist", nodes)));

@@ -6,7 +6,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define BUNDLE_LEVEL	3
 #define BUNDLE		".bundle"  /* its place in a StoreRequest; no table can have this name */
 #define BUNDLE_SNAPSHOT UINT64_MAX /* the tables of the members, which replace newer ones, too */
 

@@ -17,6 +17,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/shapes/daemons.h"
 #include "core/ccr/bundle.h"
@@ -155,7 +156,7 @@ static void replace_tables(struct ccr *ccr, json_t *tables /* taken */, struct c
 	json_object_foreach(old, name, value)
 		if (!json_object_get(tables, name))
 			ju_set_str(files, name, "");
-	if (json_object_size(files) && infra_cluster_number(ccr_table(ccr, "infrastructure"), CLUSTER_LEVEL) >= BUNDLE_LEVEL) {
+	if (json_object_size(files) && level_has(infra_cluster_number(ccr_table(ccr, "infrastructure"), CLUSTER_LEVEL), FEATURE_BUNDLES)) {
 		_cleanup_free_ char *text = ccr_format(BUNDLE_SNAPSHOT, files);
 
 		ask_disk(&u->store, (struct store_request) { .op = "write", .table = BUNDLE, .text = text });

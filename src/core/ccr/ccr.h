@@ -13,7 +13,6 @@
 #define CCR_TX_MAX 127
 #define CCR_TABLE_BYTES_MAX (64u << 20)
 #define CCR_BYTES_MAX (48u << 20)       /* of all tables: a node joins by one message of at most 64 MiB, which also has the states */
-#define PLAN_DROPS_LEVEL 4u             /* from this level on, a dead node can leave the groups of an open plan */
 #define PLAN_TABLE "change_plan"        /* exists between the commits of one request (core/ops/plan.h); the history leaves it out */
 #define OPERATION_TABLE "operations"    /* core/ops/operation_table.h; the history leaves it out, too */
 #define SERVICE_TABLE "service_state"   /* core/ops/service_state.h; the history leaves it out, too */

@@ -15,7 +15,7 @@
 
 #define CMM_DEVICE_ID_MAX DEVICE_ID_MAX
 #define CMM_LEVEL_MIN 1                 /* the levels that this software can speak and write: docs/formats.md */
-#define CMM_LEVEL     4
+#define CMM_LEVEL     5
 
 struct cmm_device_config {
 	char     name[64];                              /* "": no device has this id */

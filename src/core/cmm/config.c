@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/buf.h"
+#include "base/feature.h"
 #include "base/fence_agent.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
@@ -43,7 +44,7 @@ void cmm_votes_read(const json_t *table, uint64_t generation, struct cmm_votes *
 				    .level = number_of(infra_cluster(table, CLUSTER_LEVEL), 1),
 				    .takeover_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_MS), TAKEOVER_TIME_WARY_MS),
 				    .takeover_highest_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_HIGHEST_MS), 0) };
-	if (ret->level >= 2) {
+	if (level_has(ret->level, FEATURE_PARKING)) {
 		ret->heartbeat_ms = number_of(infra_cluster(table, CLUSTER_HEARTBEAT_MS), 0);
 		ret->heartbeat_highest_ms = MAX(ret->heartbeat_ms, number_of(infra_cluster(table, CLUSTER_HEARTBEAT_HIGHEST_MS), 0));
 	}

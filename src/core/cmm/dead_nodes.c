@@ -1,5 +1,6 @@
 /* Lost nodes were ready members and are gone.  They may still run services until their lease is over, they have left in order, or they
  * are fenced. */
+#include "base/feature.h"
 #include "core/cmm/state.h"
 
 static void declare_dead(struct cmm *cmm, uint32_t id, const char *how, struct cmm_update *u)
@@ -25,7 +26,7 @@ static bool must_be_fenced(const struct cmm *cmm, uint32_t id)
 /* At level 1 no administrator could confirm that the node is off, so its groups might wait for ever. */
 bool cmm_needs_disk_fencing(const struct cmm *cmm, uint32_t id)
 {
-	return must_be_fenced(cmm, id) && cmm_level(cmm) >= 2;
+	return must_be_fenced(cmm, id) && level_has(cmm_level(cmm), FEATURE_FENCED_NODES);
 }
 
 /* When the last promises of all members to a lost node are over.  0: not known yet, or waiting is not enough (fencing is required). */

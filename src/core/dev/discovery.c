@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "base/feature.h"
 #include "base/json.h"
 #include "core/ccr/ccr.h"
 #include "core/cmm/cmm.h"
@@ -56,7 +57,7 @@ void discovery_preside(struct discovery *d, const struct inventory *inventory, c
 
 	if (!president)
 		d->tx[0] = '\0';
-	if (!president || !d->first_ms || d->tx[0] || cmm_level(c->cmm) < 2)
+	if (!president || !d->first_ms || d->tx[0] || !level_has(cmm_level(c->cmm), FEATURE_DISK_DISCOVERY))
 		return;
 	at_ms = due_ms(d, inventory, c);
 	if (c->now_ms < at_ms) {

@@ -23,6 +23,7 @@
 #include <stdio.h>
 
 #include "base/buf.h"
+#include "base/feature.h"
 #include "base/fence_agent.h"
 #include "base/json.h"
 #include "core/ccr/ccr.h"
@@ -370,7 +371,7 @@ static void look_for_key(struct disk *d, const struct core_context *c, nodeset k
 /* On a quorum device the cmm knows what a missing key means.  A member of level 1 does not say that it is idle. */
 static bool watches_conflicts(const struct disk *d, const struct core_context *c)
 {
-	return d->fenced && !d->quorum_device && cmm_level(c->cmm) >= 2;
+	return d->fenced && !d->quorum_device && level_has(cmm_level(c->cmm), FEATURE_DISK_CONFLICTS);
 }
 
 static void look_for_conflict(struct disk *d, const struct core_context *c, nodeset keys)

@@ -37,7 +37,7 @@ static void check_site(struct change *r, context *c, const char *site)
 	if (*site && !infra_name_ok(site))
 		change_refuse(r, SCHA_ERR_INVAL, "\"%s\" is not a valid name of a site: use letters, digits, -, _ and dots, at most %d", site,
 			      INFRA_NAME_MAX);
-	else if (*site && ops_feature_needs_level(3, "a site", c->table, &err) < 0)
+	else if (*site && ops_require(FEATURE_SITES, NULL, c->table, &err) < 0)
 		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	else if (*site && infra_site_in_other_case(c->table, site))
 		text_printf(r->note, sizeof r->note, SITES_DIFFER_IN_CASE, site, infra_site_in_other_case(c->table, site));
@@ -437,12 +437,11 @@ static void check_takeover(struct change *r, const char *value)
 
 static void check_takeover_level(struct change *r, const json_t *goal)
 {
-	_cleanup_free_ char *what = xasprintf("a takeover_time below %u ms", TAKEOVER_TIME_LEVEL1_MS);
 	struct cmm_votes votes;
 	struct err err = { 0 };
 
 	cmm_votes_read(goal, 0, &votes);
-	if (votes.takeover_ms < TAKEOVER_TIME_LEVEL1_MS && ops_feature_needs_level(2, what, goal, &err) < 0)
+	if (votes.takeover_ms < TAKEOVER_TIME_LEVEL1_MS && ops_require(FEATURE_SHORT_TAKEOVER, NULL, goal, &err) < 0)
 		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 }
 
@@ -581,14 +580,14 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		infra_set_cluster(goal, props[i].field, json_string_value(v));
 		if (streq(name, "takeover_time"))
 			put_highest_takeover(c, goal);
-		if ((streq(name, "max_patience") || streq(name, "machines_pause")) && ops_feature_needs_level(4, name, goal, &err) < 0)
+		if ((streq(name, "max_patience") || streq(name, "machines_pause")) && ops_require(FEATURE_PATIENCE, name, goal, &err) < 0)
 			change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	}
 	if (ju_str(r->op->args.props, "takeover_time", NULL) && !r->error[0])
 		check_takeover_level(r, goal);
-	if (streq(ju_str(r->op->args.props, "restrict_output", ""), "enabled") && ops_feature_needs_level(2, "restrict_output", goal, &err) < 0)
+	if (streq(ju_str(r->op->args.props, "restrict_output", ""), "enabled") && ops_require(FEATURE_RESTRICT_OUTPUT, NULL, goal, &err) < 0)
 		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);       /* a node of release 0.1.0 would show the output */
-	if (streq(ju_str(r->op->args.props, "calm_ring", ""), "enabled") && ops_feature_needs_level(3, "a calm ring", goal, &err) < 0)
+	if (streq(ju_str(r->op->args.props, "calm_ring", ""), "enabled") && ops_require(FEATURE_CALM_RING, NULL, goal, &err) < 0)
 		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	if (heartbeat && !r->error[0] && heartbeat_check(goal, heartbeat, &err) < 0)
 		change_refuse(r, err.code == -EPROTO ? SCHA_ERR_STATE : SCHA_ERR_INVAL, "%s", err.text);
@@ -660,7 +659,7 @@ void aim_node_set(struct change *r, context *c, json_t *goal)
 			check_site(r, c, value);
 		if ((streq(name, "globalzoneshares") || streq(name, "defaultpsetmin")) && *value) {
 			check_number(r, name, value, 1, PROJECT_SHARES_MAX);
-			if (ops_feature_needs_level(3, name, c->table, &err) < 0)
+			if (ops_require(FEATURE_CPU_SHARES, name, c->table, &err) < 0)
 				change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 		}
 		infra_set_node_at(goal, id, fence ? name : property, !*value && !fence && streq(property, PRIVATE_NAME) ? dflt : value);

@@ -1,4 +1,5 @@
 /* Requests that create, change, manage and remove resource groups. */
+#include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/op.h"
 #include "core/rgm/files.h"
@@ -57,6 +58,24 @@ int op_check_name(struct op *op, const char *kind, const char *name)
 		name_cure(name, RGM_NAME_MAX, "use letters, digits, - and _, beginning with a letter"));
 }
 
+/* The feature that a value other than the default needs. */
+static enum feature feature_of_property(const char *name)
+{
+	static const struct {
+		const char *name;
+		enum feature feature;
+	} rows[] = {
+		{ "Takeover_after", FEATURE_PARKING },	      { "Site", FEATURE_SITES },
+		{ "Max_patience", FEATURE_PATIENCE },	      { "Drain_timeout", FEATURE_DRAIN },
+		{ "Compared_files", FEATURE_COMPARED_FILES }, { "Excluded_files", FEATURE_COMPARED_FILES },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		if (streq(rows[i].name, name))
+			return rows[i].feature;
+	return FEATURE_NONE;
+}
+
 int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *name, const char *value)
 {
 	const struct prop_info *info = group_prop_find(name);
@@ -72,20 +91,13 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 	if (op_check_ascii(op, info->name, canonical) < 0)
 		return -EINVAL;
 	if (streq(info->name, "RG_slm_type") && strieq(canonical, "automated") && rgm->ccr &&
-	    ops_feature_needs_level(3, "RG_slm_type=automated", ccr_table(rgm->ccr, "infrastructure"), &err) <
-		    0)
-		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
-	if (streq(info->name, "Takeover_after") && !streq(canonical, info->dflt) && rgm->ccr &&
-	    ops_feature_needs_level(2, info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
-		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
-	if (streq(info->name, "Site") && *canonical && rgm->ccr &&
-	    ops_feature_needs_level(3, info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
+	    ops_require(FEATURE_CPU_SHARES, NULL, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (streq(info->name, "Compared_files") && compared_files_check(canonical, &err) < 0)
 		return op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
-	if (text_has_word("Max_patience Drain_timeout Compared_files Excluded_files", " ", info->name) &&
-	    !streq(canonical, info->dflt) && rgm->ccr &&
-	    ops_feature_needs_level(4, info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
+	if (!streq(canonical, info->dflt ?: "") && rgm->ccr &&
+	    ops_require(feature_of_property(info->name), info->name, ccr_table(rgm->ccr, "infrastructure"),
+			&err) < 0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (strieq(name, "Nodelist")) {
 		_cleanup_(strlist_done) struct strlist nodes = { 0 };

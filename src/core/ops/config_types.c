@@ -34,8 +34,7 @@ int start_type_add(struct rgm *rgm, struct op *op, struct core_update *u)
 	    need_installed_nodes(rgm, op) < 0)
 		return -EINVAL;
 	if (rgm->ccr && (rt->methods[METHOD_POSITION] || rt_param_find(rt, "Election_needs")) &&
-	    ops_feature_needs_level(2, "a type with elections", ccr_table(rgm->ccr, "infrastructure"), &err) <
-		    0)
+	    ops_require(FEATURE_ELECTIONS, NULL, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	for (size_t i = 0; i < rgm->type_count && !(op_may_stop(op) && op->args.table); i++)
 		if (streq(rgm->types[i].rt->name, rt->name))

@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "base/buf.h"
+#include "base/feature.h"
 #include "base/fence_agent.h"
 #include "base/infrastructure.h"
 #include "core/dev/disktable.h"
@@ -56,7 +57,7 @@ static bool differs(struct fence_tables before, const char *key, const json_t *v
 }
 
 /* Release 0.1.0 would fence by the first device alone, and pass "action" to the agent at each test. */
-static bool needs_level_2(const char *key)
+static bool is_further_setting(const char *key)
 {
 	const char *below = strstr(key, ".fence."), *name;
 	unsigned level, number;
@@ -78,9 +79,12 @@ static int check_level(struct fence_tables before, struct fence_tables after, st
 	const char *key;
 	json_t *v;
 
-	json_object_foreach(level_of(after) < 2 ? (json_t *)after.infrastructure : NULL, key, v)
-		if (differs(before, key, v) && needs_level_2(key))
-			return ops_feature_needs_level(2, strstr(key, "fenc"), after.infrastructure, err);
+	json_object_foreach(
+		!level_has(level_of(after), FEATURE_FENCE_SETTINGS) ? (json_t *)after.infrastructure : NULL,
+		key, v)
+		if (differs(before, key, v) && is_further_setting(key))
+			return ops_require(FEATURE_FENCE_SETTINGS, strstr(key, "fenc"), after.infrastructure,
+					   err);
 	return 0;
 }
 
@@ -148,8 +152,8 @@ static int check_scsi2(struct fence_tables before, struct fence_tables after, un
 	bool is_new = !disktable_is_scsi2(before.disks, id);
 	int nodes = node_count(after, id);
 
-	if (is_new && level_of(after) < 2)
-		return ops_feature_needs_level(2, "default_fencing=scsi2", after.infrastructure, err);
+	if (is_new && !level_has(level_of(after), FEATURE_SCSI2))
+		return ops_require(FEATURE_SCSI2, NULL, after.infrastructure, err);
 	if (streq(type, "multipath"))
 		return err_set(err, -EINVAL,
 			       "%s is a multipath disk, but a SCSI-2 reservation admits only one path; use "

@@ -2,6 +2,7 @@
  * a failed start is only a suspicion: the group is checked again, and the new findings decide. */
 #include <errno.h>
 
+#include "base/feature.h"
 #include "core/ops/op.h"
 #include "core/ops/survey.h"
 #include "core/rgm/files.h"
@@ -73,7 +74,7 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 	if (op->args.force || op->moves_disks)
 		return 0;
 	/* A simulated check would always pass. */
-	if (!op->survey && rg->rgm->level >= 2 && !rg->rgm->is_forecast) {
+	if (!op->survey && level_has(rg->rgm->level, FEATURE_GROUP_CHECKS) && !rg->rgm->is_forecast) {
 		FOR_ALL(group, groups)
 			if (is_suspect(group, new_nodes(group, rg, nodes)))
 				survey_add(op, group);

@@ -1,4 +1,5 @@
 /* GIVEOVER and CHECK_GIVEOVER of scha_control(): finds a node that can take the group. */
+#include "base/feature.h"
 #include "core/ops/op.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/links.h"
@@ -17,7 +18,7 @@ void begin_giveover(struct op *op, const struct rgm_rs *rs, struct core_update *
 	struct rgm_decision d;
 
 	op->phase = OP_CHECKING;
-	if (only_checks(op) || rs->rg->rgm->level < GIVEOVER_LEVEL ||
+	if (only_checks(op) || !level_has(rs->rg->rgm->level, FEATURE_RESOURCE_GIVEOVER) ||
 	    json_array_size(on->restarts) == on->forgiven)
 		return;
 	d = decision(rs->rg, DECIDE_FORGIVE, REASON_NONE, NULL);
@@ -77,8 +78,8 @@ static bool may_end_instance(const struct rgm_rg *rg, uint32_t from, const struc
 {
 	const struct rgm_rs *rs = giveover->by;
 
-	if (rg->rgm->level < GIVEOVER_LEVEL || giveover->refused || !rs || rs->rg != rg ||
-	    rt_is_shipped(rs->rt))
+	if (!level_has(rg->rgm->level, FEATURE_RESOURCE_GIVEOVER) || giveover->refused || !rs ||
+	    rs->rg != rg || rt_is_shipped(rs->rt))
 		return false;
 	FOR_EACH_NODE(id, rg_nodes_in(rg, RG_MASK_ONLINE) & rg_goal(rg->rgm, rg) & rgm_running_nodes(rg->rgm))
 		if (id != from && rs->all.on[id].status == STATUS_OK)

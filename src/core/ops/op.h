@@ -1,5 +1,6 @@
 /* Shared by all requests: the open request (struct op), the driver (ops.c) and the table (table.c).  Private to src/core/ops. */
 #pragma once
+#include "base/feature.h"
 #include "core/dev/disktable.h"
 #include "core/ops/message.h"
 #include "core/ops/ops.h"
@@ -140,7 +141,7 @@ struct op_kind {
 	op_settled_fn   *settled;
 	change_aim_fn   *aim;
 	change_scrub_fn *scrub;
-	uint32_t         level;         /* the lowest level of the cluster that has this request; 0: all */
+	enum feature     feature;       /* the level of the cluster must have it */
 	bool             is_step;       /* it may be a step of config_change */
 	bool             has_parts;     /* config_change_step() is its driver */
 	bool             is_report;     /* it goes to all members as RGM_STATUS, not to the president */

@@ -11,7 +11,6 @@
 #include "base/shapes/cluster.h"
 #include "core/ccr/ccr.h"
 
-#define OPERATION_LEVEL	       4
 #define OPERATION_OF_OPERATORS "restart" /* the one kind that the group cluster-operate may begin */
 #define OPERATION_VERIFY       "verify"	 /* routine work, and no problem of the status */
 #define OPERATION_ROLL	       "roll"

@@ -3,6 +3,7 @@
  * Every request has a row in table.c: name, arguments, who may ask, help, and the functions that carry it out. */
 #pragma once
 #include "base/core.h"
+#include "base/feature.h"
 
 struct ops;
 struct rgm;
@@ -24,8 +25,8 @@ enum op_right { OP_OPERATES, OP_CONFIGURES };
 int ops_check(const json_t *request, enum op_right *ret_right, struct err *err);
 /* -EPROTO: the request needs a higher level of the cluster; err has the cure. */
 int ops_need_level(const char *op, uint32_t level, struct err *err);
-/* Fails if the level in this table is below `needed`.  what: the feature, for the message. */
-int ops_feature_needs_level(uint32_t needed, const char *what, const json_t *infrastructure, struct err *err);
+/* level_require() for the level in this table. */
+int ops_require(enum feature feature, const char *what, const json_t *infrastructure, struct err *err);
 bool ops_is_step(const char *op);        /* may it be a step of config_change? */
 /* Does the request change the cluster itself, not the groups that run on it? */
 bool ops_changes_cluster(const char *op);

@@ -2,6 +2,7 @@
  * driver judges their results as those of a real change. */
 #include <errno.h>
 
+#include "base/feature.h"
 #include "core/ops/op.h"
 
 #define STEPS_MAX_BYTES 100000 /* they are one argument of a program, and Linux allows 128 KiB */
@@ -12,7 +13,8 @@ int start_rehearse(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	const json_t *last = json_array_get(op->args.steps, json_array_size(op->args.steps) - 1);
 	_cleanup_free_ char *steps = ju_dump(op->args.steps);
-	bool changes = rgm->level >= 3 && streq(ju_str(last, "op", ""), "resource_change");
+	bool changes = level_has(rgm->level, FEATURE_CHANGE_REHEARSAL) &&
+		       streq(ju_str(last, "op", ""), "resource_change");
 	const struct rgm_rs *rs = changes ? rs_find(rgm, ju_str(last, "rs", "")) : NULL;
 	struct run run = { .method = METHOD_COUNT,
 			   .program = REHEARSE,

@@ -8,9 +8,8 @@
 #include "base/shapes/daemons.h"
 #include "core/ccr/ccr.h"
 
-#define SERVICE_STATE_LEVEL 4
-#define FILES_KEY	    "files."
-#define JOB_KEY		    "job."
+#define FILES_KEY "files."
+#define JOB_KEY	  "job."
 
 /* "": the group has had no sync. */
 static inline const char *synced_bundle(const json_t *table, const char *group)

@@ -127,7 +127,7 @@ static int check_output_level(struct change *c)
 {
 	struct err err = { 0 };
 
-	if (streq(new_value(c, CLUSTER_RESTRICT_OUTPUT) ?: "", "enabled") && ops_feature_needs_level(2, "restrict_output", c->after, &err) < 0)
+	if (streq(new_value(c, CLUSTER_RESTRICT_OUTPUT) ?: "", "enabled") && ops_require(FEATURE_RESTRICT_OUTPUT, NULL, c->after, &err) < 0)
 		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);
 	return 0;
 }

@@ -1,4 +1,5 @@
 /* Requests of an upgrade: a higher level of the cluster, and the new declaration of a resource type. */
+#include "base/feature.h"
 #include "base/text.h"
 #include "core/ops/change.h"
 
@@ -6,26 +7,16 @@
 
 #include "core/ccr/ccr.h"
 
-static int need_level(const char *what, uint32_t needed, uint32_t level, struct err *err)
-{
-	if (needed <= level)
-		return 0;
-	return err_set(err, -EPROTO,
-		       "%s needs level %u, and the cluster is at level %u; upgrade all nodes, then run "
-		       "scversions -c",
-		       what, needed, level);
-}
-
 int ops_need_level(const char *op, uint32_t level, struct err *err)
 {
 	const struct op_kind *kind = op_kind_find(op);
 
-	return kind ? need_level("this", kind->level, level, err) : 0;
+	return kind ? level_require(level, kind->feature, "this", err) : 0;
 }
 
-int ops_feature_needs_level(uint32_t needed, const char *what, const json_t *infrastructure, struct err *err)
+int ops_require(enum feature feature, const char *what, const json_t *infrastructure, struct err *err)
 {
-	return need_level(what, needed, infra_cluster_number(infrastructure, CLUSTER_LEVEL), err);
+	return level_require(infra_cluster_number(infrastructure, CLUSTER_LEVEL), feature, what, err);
 }
 
 int op_check_ascii(struct op *op, const char *what, const char *text)
@@ -34,7 +25,7 @@ int op_check_ascii(struct op *op, const char *what, const char *text)
 	struct err err = { 0 };
 
 	if (text_is_ascii(text) || !ccr ||
-	    ops_feature_needs_level(2, "text that is not ASCII", ccr_table(ccr, "infrastructure"), &err) == 0)
+	    ops_require(FEATURE_UTF8, NULL, ccr_table(ccr, "infrastructure"), &err) == 0)
 		return 0;
 	return op_fail(op, SCHA_ERR_INVAL, "%s: %s", what, err.text);
 }
@@ -44,9 +35,9 @@ int op_check_rtr_syntax(struct op *op, const struct rt *rt)
 	const struct ccr *ccr = op->ops->rgm->ccr;
 	struct err err = { 0 };
 
-	if (!rt->needs_level_4 || !ccr ||
-	    ops_feature_needs_level(4, "the syntax of its RTR file", ccr_table(ccr, "infrastructure"),
-				    &err) == 0)
+	if (!rt->has_wide_syntax || !ccr ||
+	    ops_require(FEATURE_WIDE_RTR_SYNTAX, "the syntax of its RTR file",
+			ccr_table(ccr, "infrastructure"), &err) == 0)
 		return 0;
 	return op_fail(op, SCHA_ERR_INVAL, "resource type %s: %s", rt->name, err.text);
 }

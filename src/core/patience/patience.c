@@ -1,5 +1,6 @@
 #include "core/patience/patience.h"
 
+#include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/data.h"
@@ -85,7 +86,7 @@ void patiences_find(const struct core_context *c, const struct rgm *rgm, const s
 	const char *setting = infra_cluster(table, CLUSTER_MACHINES_PAUSE);
 
 	*ret = (struct patiences){ 0 };
-	if (cmm_level(c->cmm) < PATIENCE_LEVEL)
+	if (!level_has(cmm_level(c->cmm), FEATURE_PATIENCE))
 		return;
 	ret->max_ms = MIN(infra_cluster_number(table, CLUSTER_MAX_PATIENCE_MS), MAX_PATIENCE_MAX_MS);
 	ret->machines_pause =

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "base/feature.h"
 #include "core/cmm/cmm.h"
 
 #define MEMORY_MS (PAUSE_MEMORY_DAYS * INT64_C(86400000))
@@ -54,7 +55,7 @@ static void note_pause(struct pauses *p, const struct core_context *c, uint32_t 
 	if (pause->id == seen->id)
 		return;
 	seen->id = pause->id;
-	if (!cmm_is_ready(c->cmm) || cmm_level(c->cmm) < PATIENCE_LEVEL)
+	if (!cmm_is_ready(c->cmm) || !level_has(cmm_level(c->cmm), FEATURE_PATIENCE))
 		return;
 	p->last_ms = p->shared_ms = c->clock_ms; /* the next pause may come before the next epoch */
 	seen->turn = earlier_witnesses(c, id);
@@ -83,7 +84,7 @@ static bool is_our_turn(struct witnessed *seen, const struct core_context *c, st
 static void share_earlier_pause(struct pauses *p, const struct core_context *c, struct core_update *u)
 {
 	if (p->last_ms <= p->shared_ms || !pauses_are_recent(p, c->clock_ms) || !cmm_is_ready(c->cmm) ||
-	    cmm_level(c->cmm) < PATIENCE_LEVEL)
+	    !level_has(cmm_level(c->cmm), FEATURE_PATIENCE))
 		return;
 	p->shared_ms = p->last_ms;
 	core_send(u, &messages[EARLIER], &(struct earlier_pause){ p->last_ms });

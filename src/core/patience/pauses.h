@@ -3,7 +3,6 @@
 #pragma once
 #include "base/core.h"
 
-#define PATIENCE_LEVEL	  4u
 #define PAUSE_MEMORY_DAYS 30
 
 /* From a node that has heard the end of a pause. */

@@ -1,4 +1,5 @@
 /* What each decision of the president changes (apply.h). */
+#include "base/feature.h"
 #include "base/old_texts.h"
 #include "core/rgm/apply.h"
 #include "core/rgm/deps.h"
@@ -8,16 +9,12 @@
 #include "core/rgm/method_exec.h"
 #include "core/rgm/placement.h"
 
-#define RESTARTS_KEPT	   32 /* restart times remembered per resource and node, beyond Retry_count */
-#define RETRY_COUNT_MAX	   1000
-#define RETRY_COUNT_LEVEL  4u
-#define LOST_ROUTE_LEVEL   4u
-#define SWITCH_ENDS_LEVEL  4u
-#define QUIESCE_ENDS_LEVEL 4u
+#define RESTARTS_KEPT	32 /* restart times remembered per resource and node, beyond Retry_count */
+#define RETRY_COUNT_MAX 1000
 
 static size_t restarts_kept(const struct rgm_rs *rs)
 {
-	int64_t retries = rs->rg->rgm->level < RETRY_COUNT_LEVEL
+	int64_t retries = !level_has(rs->rg->rgm->level, FEATURE_MANY_RESTARTS)
 				  ? 0
 				  : strtoll(rs_prop(rs, "Retry_count") ?: "", NULL, 10);
 
@@ -111,7 +108,7 @@ static void do_switch(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decis
 void switch_without(struct rgm_rg *rg, nodeset nodes)
 {
 	rg->all.intent_nodes &= ~nodes;
-	if (rg->rgm->level >= SWITCH_ENDS_LEVEL && rg->all.intent_nodes &&
+	if (level_has(rg->rgm->level, FEATURE_SWITCH_ENDS) && rg->all.intent_nodes &&
 	    !rg_nodes_in(rg, RG_MASK_PENDING) && rg_nodes_in(rg, RG_MASK_ONLINE) == rg->all.intent_nodes) {
 		rg->all.intent_nodes = 0;
 		rg_raise_version(rg);
@@ -165,15 +162,15 @@ static void do_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_deci
  * whose loss the address is only DEGRADED. */
 static bool knows_when_to_return(const struct rgm_rs *rs, uint32_t node)
 {
-	return rs_is_address(rs) &&
-	       (rs->rg->rgm->level < LOST_ROUTE_LEVEL || rs->all.on[node].status != STATUS_DEGRADED);
+	return rs_is_address(rs) && (!level_has(rs->rg->rgm->level, FEATURE_LOST_ROUTE) ||
+				     rs->all.on[node].status != STATUS_DEGRADED);
 }
 
 /* With the affinity +++, the resource that has asked is in another group. */
 static void do_giveover(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
 			struct core_update *u)
 {
-	bool per_resource = rgm->level >= GIVEOVER_LEVEL;
+	bool per_resource = level_has(rgm->level, FEATURE_RESOURCE_GIVEOVER);
 	struct rgm_rs *rs = !d->rs ? NULL : per_resource ? rs_find(rgm, d->rs) : rg_rs_find(rg, d->rs);
 
 	rg->all.fewer |= d->fewer;
@@ -269,7 +266,7 @@ static bool is_steady_online(const struct rgm_rg *rg)
 
 void end_quiesce_if_online(struct rgm_rg *rg)
 {
-	if (!rg->all.quiesced || rg->rgm->level < QUIESCE_ENDS_LEVEL ||
+	if (!rg->all.quiesced || !level_has(rg->rgm->level, FEATURE_QUIESCE_ENDS) ||
 	    rg_prop_bool(rg, "Suspend_automatic_recovery") || !is_steady_online(rg))
 		return;
 	rg->all.quiesced = false;

@@ -1,12 +1,11 @@
 /* Nodes and containers join and leave (apply.h). */
+#include "base/feature.h"
 #include "core/rgm/apply.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/election.h"
 #include "core/rgm/holdings.h"
 #include "core/rgm/method_exec.h"
-
-#define PAUSE_LEVEL 4u /* from this level on, a new epoch with the same members is only a pause */
 
 static void clear_node(struct rgm *rgm, uint32_t id)
 {
@@ -74,7 +73,7 @@ static void maybe_formed(struct rgm *rgm, struct core_update *u)
 
 void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, struct core_update *u)
 {
-	bool has_same_members = rgm->level >= PAUSE_LEVEL;
+	bool has_same_members = level_has(rgm->level, FEATURE_QUIESCE_OUTLASTS_PAUSE);
 
 	rgm_know(rgm, m->members | m->ready | m->lost);
 	rgm->epoch = m->epoch;

@@ -1,4 +1,5 @@
 /* What nodes report: states of groups and resources, and the status that an agent sets (apply.h). */
+#include "base/feature.h"
 #include "base/old_texts.h"
 #include "base/plain.h"
 #include "core/rgm/apply.h"
@@ -48,7 +49,8 @@ static void intent_progress(struct rgm_rg *rg, uint32_t from, bool failed)
 		rg->all.restart &= ~node_bit(from);
 		/* A switch that is under way wins, if there is no room for both.  At level 1 the state must
 		 * be that of release 0.1.0. */
-		if (!failed && (rg->rgm->level < 2 || rg->all.intent != INTENT_SWITCH ||
+		if (!failed && (!level_has(rg->rgm->level, FEATURE_SWITCH_BEFORE_RESTART) ||
+				rg->all.intent != INTENT_SWITCH ||
 				nodeset_count(nodes) <= rg_prop_int(rg, "Maximum_primaries"))) {
 			rg->all.intent_nodes = nodes;
 			rg->all.intent = INTENT_SWITCH;
@@ -131,7 +133,8 @@ static void note_failed_start(struct rgm *rgm, struct rgm_rg *rg, uint32_t from,
 	const char *text = rs && rs->all.on[from].status == STATUS_FAULTED && rs->all.on[from].message
 				   ? rs->all.on[from].message
 				   : "";
-	bool no_cause = rgm->level >= 3 ? report->no_cause : old_start_has_no_cause(text);
+	bool no_cause =
+		level_has(rgm->level, FEATURE_NO_CAUSE) ? report->no_cause : old_start_has_no_cause(text);
 	const char *said = *text && !no_cause ? text : NULL;
 	int64_t *failures = rg->all.on[from].failures;
 

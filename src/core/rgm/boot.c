@@ -8,14 +8,13 @@
  * The node runs them, batch after batch, and reports how far it is: `prepared`.  While the two differ, the group does not start on the
  * node (placement.c), and the request that caused the methods is not answered.  A failure is only logged.  When Fini runs, the resource
  * has left the table already.  So a job has a copy of its arguments, and of the resource's properties, which Fini may ask for. */
+#include "base/feature.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/method_exec.h"
 
 #include <stdio.h>
-
-#define OCF_PROBE_LEVEL 4u
 
 struct rg_job {
 	enum rt_method method;
@@ -105,7 +104,8 @@ void boot_forget(struct rgm_rg *rg)
 /* The type of an OCF agent has a Boot that it does not declare, so that types which an older release has registered get it, too. */
 static bool is_ocf_probe(const struct rgm *rgm, const struct rt *rt, enum rt_method method)
 {
-	return method == METHOD_BOOT && !rt->methods[method] && rgm->level >= OCF_PROBE_LEVEL && streq(rt->methods[METHOD_START] ?: "", "ocf_start");
+	return method == METHOD_BOOT && !rt->methods[method] && level_has(rgm->level, FEATURE_OCF_PROBE) &&
+	       streq(rt->methods[METHOD_START] ?: "", "ocf_start");
 }
 
 static json_t *job_argv(const struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_method method)

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 
+#include "base/feature.h"
 #include "base/paths.h"
 #include "base/shapes/cluster.h"
 #include "base/type_name.h"
@@ -77,7 +78,8 @@ bool rg_has_files(const struct rgm_rg *rg)
 	_cleanup_(strlist_done) struct strlist known = { 0 };
 	_cleanup_json_ json_t *list = json_array();
 
-	if (rg->rgm->level < FILES_LEVEL || !rg->managed || !rg->rs_count || rg->node_count < 2)
+	if (!level_has(rg->rgm->level, FEATURE_COMPARED_FILES) || !rg->managed || !rg->rs_count ||
+	    rg->node_count < 2)
 		return false;
 	for (size_t i = 0; i < rg->rs_count; i++) {
 		add_known(rg->rs[i], &known);
@@ -129,7 +131,7 @@ json_t *rgm_group_files(const struct rgm *rgm, const char *group)
 	struct group_files files = { 0 };
 	json_t *json, *list;
 
-	if (!rg || rgm->level < FILES_LEVEL)
+	if (!rg || !level_has(rgm->level, FEATURE_COMPARED_FILES))
 		return NULL;
 	list = json_array();
 	strlist_split(&files.chosen, rg_prop(rg, "Compared_files"), ",");

@@ -3,8 +3,7 @@
 #include "core/rgm/model.h"
 
 #define FILES_CHECK	    "files" /* the name of the check, and of the tool that serves it */
-#define FILES_LEVEL	    4
-#define FILES_EXIT_FOR_GOOD 2 /* of service_files: a repetition would change nothing */
+#define FILES_EXIT_FOR_GOOD 2	    /* of service_files: a repetition would change nothing */
 
 bool rg_has_files(const struct rgm_rg *rg);
 /* The resource that stands for the group in findings: the service of that name, or else the last one. */

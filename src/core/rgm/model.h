@@ -11,7 +11,6 @@
 #define FAILURES_PER_NODE 2             /* start failures within Pingpong_interval that rule a node out */
 #define TABLE_RG "rgm_rg_"
 #define TABLE_RT "rgm_rt_"
-#define HOLDINGS_LEVEL 3u               /* from this level on, nodes say in the log what they hold */
 
 enum phase { PHASE_OFF, PHASE_PRENET, PHASE_UP, PHASE_MONITORED };
 enum intent { INTENT_NONE, INTENT_SWITCH, INTENT_COUNT };

@@ -20,7 +20,6 @@ nodeset rg_ideal(const struct rgm *rgm, const struct rgm_rg *rg);       /* the b
 uint32_t rg_best_node_without(const struct rgm_rg *rg, nodeset gone);   /* 0: none */
 nodeset rg_want(const struct rgm *rgm, const struct rgm_rg *rg);
 nodeset rg_goal(const struct rgm *rgm, const struct rgm_rg *rg);        /* rg_want() without nodes where it restarts */
-#define GIVEOVER_LEVEL 4u       /* from here on, a giveover is recorded for the resource that asks */
 struct giveover {
 	nodeset refused;                /* nodes whose Monitor_check has refused */
 	const struct rgm_rs *by;        /* NULL: no resource has asked */

@@ -389,7 +389,7 @@ static int parse_statement(struct rtr_parser *p)
 		pos = list.v[0].pos;
 	*statement_pos(p, s) = pos;
 	if (s->info->type != PROP_STRING && s->info->type != PROP_STRINGARRAY && (!list.n || (list.n == 1 && !*list.v[0].text))) {
-		p->rt->needs_level_4 = true;
+		p->rt->has_wide_syntax = true;
 		return 0;               /* an empty value means the default */
 	}
 	return s->store(p, s, &list, pos);
@@ -642,7 +642,7 @@ static void parse_text(const char *text, size_t len, const char *file, struct re
 	add_implied(&p);
 	collect_params(&p);
 	rtr_read_holds(&p);
-	p.rt->needs_level_4 |= reading->sun_values;
+	p.rt->has_wide_syntax |= reading->sun_values;
 	reading->rt = TAKE_PTR(p.rt);
 }
 

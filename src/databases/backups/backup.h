@@ -6,7 +6,6 @@
 #include "databases/instance/database.h"
 
 #define RESTORE_TO_END INT64_MAX
-#define LEDGER_LEVEL   4
 #define MARK_FILE      "parhelion-repository"
 #define NOT_OWNER      (-EREMCHG) /* this cluster may only read the repository */
 

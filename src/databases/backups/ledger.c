@@ -1,6 +1,7 @@
 /* The ledger: small files of JSON in PLACE/parhelion/DATABASE, which backup_ledger reads and writes. */
 #include <errno.h>
 
+#include "base/feature.h"
 #include "base/plain.h"
 #include "databases/backups/backup.h"
 
@@ -64,7 +65,9 @@ int ledger_write(struct repository *repo, const char *name, json_t *json, struct
 int ledger_read_trials(struct repository *repo, struct backups *backups, struct err *err)
 {
 	_cleanup_json_ json_t *json = NULL;
-	int r = repo->in->level >= LEDGER_LEVEL && backups->n ? ledger_read(repo, "trials", &json, err) : 0;
+	int r = level_has(repo->in->level, FEATURE_BACKUP_LEDGER) && backups->n
+			? ledger_read(repo, "trials", &json, err)
+			: 0;
 	const struct backup *full = NULL;
 
 	for (struct backup *b = backups->v; b < backups->v + backups->n; b++) {

@@ -4,6 +4,7 @@
 #include <sys/random.h>
 
 #include "api/lib/ask.h"
+#include "base/feature.h"
 #include "base/plain.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/operation_table.h"
@@ -29,7 +30,7 @@ int owner_load_identity(struct repository *repo, bool creates, struct err *err)
 	instance_load_level(repo->in);
 	if (!repo->in->level)
 		return err_set(err, -EIO, "the cluster does not tell its level");
-	if (repo->in->level < LEDGER_LEVEL || read_identity(repo) || !creates)
+	if (!level_has(repo->in->level, FEATURE_BACKUP_LEDGER) || read_identity(repo) || !creates)
 		return 0;
 	if (getrandom(bits, sizeof bits, 0) != sizeof bits)
 		abort();
@@ -46,7 +47,7 @@ int owner_read(struct repository *repo, struct owner *ret, struct err *err)
 	int r;
 
 	*ret = (struct owner){ .is_us = true };
-	if (repo->in->level < LEDGER_LEVEL)
+	if (!level_has(repo->in->level, FEATURE_BACKUP_LEDGER))
 		return 0;
 	r = ledger_read(repo, "owner", &json, err);
 	ret->is_us = streq(ju_str(json, "identity", "-"), repo->identity);

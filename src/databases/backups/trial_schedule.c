@@ -1,6 +1,7 @@
 /* The primary begins the operation "verify" after each full backup, and reports the verdicts. */
 #include "api/lib/ask.h"
 #include "base/clock.h"
+#include "base/feature.h"
 #include "databases/backups/backup.h"
 #include "databases/operations/driver.h"
 
@@ -64,7 +65,7 @@ void trials_begin_if_due(struct trials *t, const struct instance *in)
 	bool was_skipped = t->judged.trial.verdict == VERDICT_SKIPPED, is_same;
 	struct database_view db;
 
-	if (!is_due(t) || in->level < LEDGER_LEVEL || monotonic_ms() < t->look_ms)
+	if (!is_due(t) || !level_has(in->level, FEATURE_BACKUP_LEDGER) || monotonic_ms() < t->look_ms)
 		return;
 	t->look_ms = monotonic_ms() + LOOK_MS;
 	if (driver_look(&last, NULL) < 0 ||

@@ -166,7 +166,7 @@ int instance_derive(const struct instance *in, const char *what, char ret[static
 int instance_derive_secret(struct instance *in, struct err *err);
 void instance_load_level(struct instance *in);
 /* The upgrade from 0.2.0 is not committed, so stored input means what it meant to that release. */
-bool instance_is_at_level_2(const struct instance *in);
+bool instance_has_old_defaults(const struct instance *in);
 int instance_load_nodes(struct instance *in, struct err *err);
 uint32_t instance_node(const struct instance *in, const char *name);   /* 0: unknown */
 char *instance_host(const struct instance *in, uint32_t node);	       /* for replication; caller frees */

@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 
 #include "api/lib/ask.h"
+#include "base/feature.h"
 #include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/pmf_wire.h"
@@ -72,19 +73,19 @@ int instance_load_nodes(struct instance *in, struct err *err)
 	return 0;
 }
 
-/* A level never falls, and an instance treats all levels from 4 on alike. */
+/* A level never falls, so one that has all features is not read again. */
 void instance_load_level(struct instance *in)
 {
 	_cleanup_shape_ const struct get_table_reply *table = NULL;
 
-	if (in->level < 4 && ASK_READ("GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply,
-				      &table, NULL) == SCHA_ERR_NOERR)
+	if (!level_has_all(in->level) && ASK_READ("GetTable", ju_pack("{ss}", "table", "infrastructure"),
+						  get_table_reply, &table, NULL) == SCHA_ERR_NOERR)
 		in->level = infra_cluster_number(table->data, CLUSTER_LEVEL);
 }
 
-bool instance_is_at_level_2(const struct instance *in)
+bool instance_has_old_defaults(const struct instance *in)
 {
-	return in->level == 2;
+	return level_has(in->level, FEATURE_ELECTIONS) && !level_has(in->level, FEATURE_DATABASE_DEFAULTS);
 }
 
 int instance_init(struct instance *in, struct method *m, const struct database *db, struct err *err)

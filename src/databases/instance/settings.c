@@ -5,11 +5,10 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "base/secret.h"
 #include "base/secret_store.h"
 #include "databases/instance/database.h"
-
-#define SECRETS_LEVEL 4
 
 json_t *instance_setting_files(const struct instance *in)
 {
@@ -58,9 +57,8 @@ static int validate_file(const struct instance *in, const char *name, const json
 	_cleanup_free_ char *value = NULL;
 	struct err why = { 0 };
 
-	if (in->level && in->level < SECRETS_LEVEL)
-		return err_set(err, -ENOTSUP,
-			       "older nodes have no secret settings; finish the upgrade with scversions -c");
+	if (in->level && level_require(in->level, FEATURE_SECRET_SETTINGS, NULL, err) < 0)
+		return -ENOTSUP;
 	if (!secret_store_has_path(json_string_value(path)))
 		return err_set(err, -EINVAL,
 			       "Setting_files takes only files of " SECRET_STORE

@@ -1,9 +1,8 @@
 /* The property Replication_tls.  All servers must offer TLS before any replica insists on it. */
 #include <errno.h>
 
+#include "base/feature.h"
 #include "databases/instance/database.h"
-
-#define TLS_LEVEL 4
 
 enum tls_state instance_tls(const struct instance *in)
 {
@@ -30,9 +29,8 @@ int instance_validate_tls(const struct instance *in, const char *obstacle, struc
 {
 	if (instance_tls(in) == TLS_OFF)
 		return 0;
-	if (in->level && in->level < TLS_LEVEL)
-		return err_set(err, -ENOTSUP,
-			       "older nodes cannot replicate by TLS; finish the upgrade with scversions -c");
+	if (in->level && level_require(in->level, FEATURE_REPLICATION_TLS, NULL, err) < 0)
+		return -ENOTSUP;
 	if (obstacle)
 		return err_set(err, -EINVAL,
 			       "replication by TLS does not work with this value of %s; remove that setting, "

@@ -1,6 +1,7 @@
 /* The operations "restore" and "restore-into".  Pure.  One node recovers a backup while the database runs.
  * Only then are its data exchanged, or given to a new database.  src/databases/backups/restore.c does the
  * work on the nodes. */
+#include "base/feature.h"
 #include "databases/operations/runner.h"
 
 #define OVERTAKEN "the database has had too many elections meanwhile; run the command again"
@@ -166,7 +167,7 @@ static enum step_result stop(struct runner *r)
 
 	if (result)
 		return result;
-	if (!term || r->db.cluster->level < OPERATION_LEVEL)
+	if (!term || !level_has(r->db.cluster->level, FEATURE_OPERATIONS))
 		r->facts->term = term;
 	else if (term >= r->facts->term)
 		return runner_fail(r, SCHA_ERR_STATE, OVERTAKEN);

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "node/bus/packing.h"
@@ -51,7 +52,8 @@ void node_send(struct node *node, const json_t *message)
 	_cleanup_free_ char *text = ju_dump(message), *packed = NULL;
 	size_t len = strlen(text);
 
-	if (len > PACK_BYTES && len <= BUS_MESSAGE_MAX && cmm_level(engine_cmm(node->engine)) >= 3 &&
+	if (len > PACK_BYTES && len <= BUS_MESSAGE_MAX &&
+	    level_has(cmm_level(engine_cmm(node->engine)), FEATURE_PACKING) &&
 	    !streq(ju_str(message, "t", ""), cmm_messages[CMM_HELLO].name))
 		packed = packing_pack(text, &len);
 	if (bus_send(node->bus, packed ?: text, len) < 0)

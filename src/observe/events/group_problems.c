@@ -1,4 +1,5 @@
 /* The problems of a group and its resources.  Pure. */
+#include "base/feature.h"
 #include "base/type_name.h"
 #include "observe/events/checks.h"
 #include "observe/events/problem_search.h"
@@ -256,7 +257,8 @@ static void add_failed_start(struct search *s, const struct reason *reason, stru
 	p.detail = join(s, sentence(s, cause),
 			tried.n ? text(s, "The cluster has tried %s, and has given up.", listing(s, &tried))
 				: "The cluster has given up.");
-	if (s->status->level >= 2 && reason_kind(reason->code) == REASON_START_FAILED)
+	if (level_has(s->status->level, FEATURE_START_RETRY) &&
+	    reason_kind(reason->code) == REASON_START_FAILED)
 		p.detail = join(s, p.detail, "It tries again after a pause.");
 	add(s, DOWN, p);
 }

@@ -1,6 +1,7 @@
 #include "observe/events/takeover.h"
 
 #include "base/buf.h"
+#include "base/feature.h"
 #include "base/plain.h"
 #include "observe/events/patience_text.h"
 #include "observe/events/status.h"
@@ -25,7 +26,7 @@ static const struct {
 static char *parking_command(const struct status_reply *status)
 {
 	return xasprintf("%scluster set -p heartbeat_timeout=%lld",
-			 status->level < 2 ? "scversions -c, then " : "",
+			 !level_has(status->level, FEATURE_PARKING) ? "scversions -c, then " : "",
 			 (long long)MAX(2 * status->takeover_time_ms, (int64_t)HEARTBEAT_ADVISED_MS));
 }
 

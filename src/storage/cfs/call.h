@@ -2,8 +2,6 @@
 #pragma once
 #include "storage/cfs/operations.h"
 
-#define EARLY_LEVEL 3 /* of the cluster, for early attributes */
-
 struct opening { /* an open file of the kernel; its address is the `fh` */
 	struct opening *next;
 	bool has_written;

@@ -8,6 +8,7 @@
 
 #include "base/buf.h"
 #include "base/clock.h"
+#include "base/feature.h"
 #include "base/log.h"
 #include "base/psk.h"
 #include "storage/cfs/operations.h"
@@ -324,7 +325,7 @@ void mount_set_level(struct mount *m, uint32_t level) { m->level = level; }
 
 void mount_choose_tls(struct mount *m, bool is_local, bool is_in_other_site)
 {
-	bool has_tls = m->level >= PSK_LEVEL, encrypted = m->end.tls == LINK_TLS_ALL;
+	bool has_tls = level_has(m->level, FEATURE_NODE_TLS), encrypted = m->end.tls == LINK_TLS_ALL;
 	bool encrypts = !is_local && (m->options.encrypt || (has_tls && is_in_other_site));
 
 	m->end.tls = encrypts ? LINK_TLS_ALL : has_tls ? LINK_TLS_HELLO : LINK_TLS_NONE;

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "storage/cfs/call.h"
 #include "storage/cfs/data_calls.h"
 #include "storage/cfs/fileop.h"
@@ -194,8 +195,8 @@ void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode,
 		reply_error(call, &(struct cfs_message){ .error = -EOPNOTSUPP });
 		return;
 	}
-	call->create.delegate =
-		!is_unnamed && call->mount->level >= EARLY_LEVEL && !call->mount->options.write_through;
+	call->create.delegate = !is_unnamed && level_has(call->mount->level, FEATURE_EARLY_ATTRIBUTES) &&
+				!call->mount->options.write_through;
 	call->file = *fi;
 	call->file.flags |= is_unnamed ? O_TMPFILE : O_CREAT; /* not 0: reply_entry() replies to a create */
 	if (!(fi->flags & O_EXCL) && !is_unnamed)

@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/dev/disktable.h"
 #include "core/rgm/data.h"
@@ -235,7 +236,7 @@ static const struct {
 
 static void test_holders(void **state)
 {
-	rgm->level = HOLDINGS_LEVEL;
+	rgm->level = feature_level(FEATURE_HOLDINGS);
 	rgm_set_parked(rgm, node_bit(2), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(holder_rows); i++) {
 		load("rgm_rg_g", NULL);
@@ -251,7 +252,7 @@ static void test_holders(void **state)
 
 static void test_other_properties_may_take_other_things(void **state)
 {
-	rgm->level = HOLDINGS_LEVEL;
+	rgm->level = feature_level(FEATURE_HOLDINGS);
 	group("g", PLUS, "FilesystemMountPoints=/a", "Auto");
 	says(1, "{}", SEEN("\"disk d1\": \"fenced_disk\""));
 	group("g", PLUS, "FilesystemMountPoints=/a", "Auto");
@@ -264,7 +265,7 @@ static void test_other_properties_may_take_other_things(void **state)
 
 static void test_a_watched_start_may_take_anything(void **state)
 {
-	rgm->level = HOLDINGS_LEVEL;
+	rgm->level = feature_level(FEATURE_HOLDINGS);
 	group("g", "SUNW.gds", "", "Auto");
 	says(1, "{}", SEEN(""));
 	assert_int_equal(rgm_lease_load(rgm), LEASE_LOAD_NONE);

@@ -107,7 +107,7 @@ static int list_options(const struct instance *in, bool validates, struct strlis
 			return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", spelled);
 		if (validates && (loses_commits || maria_is_reserved(name)))
 			(void)printf("caution: the cluster sets %s itself; leave it out\n", spelled);
-		if (!loses_commits || instance_is_at_level_2(in))
+		if (!loses_commits || instance_has_old_defaults(in))
 			strlist_take(ret, xasprintf("%s=%s", spelled, json_string_value(value)));
 	}
 	return r;
@@ -122,7 +122,7 @@ void maria_note_lossy_setting(const struct instance *in)
 	*maria.lossy_setting = '\0';
 	(void)instance_settings(in, &settings, NULL); /* Validate has seen them */
 	json_object_foreach(settings, spelled, value)
-		if (instance_is_at_level_2(in) && settings_mariadb_loses_commits(spelled))
+		if (instance_has_old_defaults(in) && settings_mariadb_loses_commits(spelled))
 			text_printf(maria.lossy_setting, sizeof maria.lossy_setting, "%s", spelled);
 }
 
@@ -148,7 +148,7 @@ bool maria_runs_events(const struct instance *in)
 	const char *value;
 
 	(void)maria_settings(in, &settings, NULL);
-	value = ju_str(settings, "event_scheduler", instance_is_at_level_2(in) ? "OFF" : "ON");
+	value = ju_str(settings, "event_scheduler", instance_has_old_defaults(in) ? "OFF" : "ON");
 	return strieq(value, "ON") || streq(value, "1");
 }
 

@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 
+#include "base/feature.h"
 #include "base/log.h"
 #include "base/psk.h"
 #include "databases/engines/mariadb/store.h"
@@ -28,7 +29,7 @@ static pid_t spawn_transfer(struct instance *in, const char *host, const char *a
 	if (r < 0)
 		return r;
 	strlist_take(&argv, xasprintf("%s/mariadb_transfer", in->m->bin_dir));
-	if (*host && in->level >= PSK_LEVEL)
+	if (*host && level_has(in->level, FEATURE_NODE_TLS))
 		strlist_add(&argv, "--tls");
 	strlist_add(&argv, host);
 	strlist_take(&argv, xasprintf("%d", in->port));

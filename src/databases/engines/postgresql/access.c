@@ -68,7 +68,7 @@ static void inherit_empty_rules(const struct instance *in)
 {
 	_cleanup_free_ char *path = xasprintf("%s/pg_hba.conf", in->data_dir);
 
-	if (!known.good && instance_is_at_level_2(in) && !*method_str(in->m, "Access_rules", "") &&
+	if (!known.good && instance_has_old_defaults(in) && !*method_str(in->m, "Access_rules", "") &&
 	    pg_data_version(in) && access(path, F_OK) < 0 && errno == ENOENT)
 		save_good(in, "");
 }

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <sys/stat.h>
 
+#include "base/feature.h"
 #include "base/file.h"
 #include "databases/engines/postgresql/hba.h"
 #include "databases/engines/postgresql/wal.h"
@@ -189,7 +190,7 @@ int rules_read_wanted(const struct instance *in, struct rules *ret, struct err *
 			    *path = xasprintf("%s/pg_hba.conf", in->data_dir);
 	AS_USER(in);
 	/* Before level 4, the files that Access_rules names have no continuation lines. */
-	bool continues = in->level >= 4 && continues_lines(in);
+	bool continues = level_has(in->level, FEATURE_CONTINUED_RULES) && continues_lines(in);
 	const struct source property = { .path = path, .is_property = true, .continues = continues };
 
 	return *text ? add_text(&property, text, ret, err) : rules_read_file(in, path, ret, err);

@@ -1,6 +1,7 @@
 /* Tells cmm how long to wait for silent members, and when this node cannot wait. */
 #include "node/clusterd/engine/engine_state.h"
 
+#include "base/feature.h"
 #include "base/shapes/cluster.h"
 #include "core/ccr/message.h"
 #include "core/dev/unclaimed.h"
@@ -59,7 +60,7 @@ void engine_sessions_last(struct engine *e, struct engine_time now, struct engin
 	json_t *message;
 
 	engine_begin_event(e, now, u);
-	if (engine_is_ready(e) && cmm_level(e->cmm) >= PATIENCE_LEVEL &&
+	if (engine_is_ready(e) && level_has(cmm_level(e->cmm), FEATURE_PATIENCE) &&
 	    (message = rgm_sessions_message(e->rgm)))
 		engine_say_in_order(e, message);
 	engine_finish_event(e, now, u);
@@ -79,7 +80,7 @@ void engine_patience_status(const struct engine *e, json_t *status)
 {
 	struct patiences all;
 
-	if (!engine_is_ready(e) || cmm_level(e->cmm) < PATIENCE_LEVEL)
+	if (!engine_is_ready(e) || !level_has(cmm_level(e->cmm), FEATURE_PATIENCE))
 		return;
 	patiences_find(&e->context, e->rgm, &e->pauses, &all);
 	ju_set_new(

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "base/shapes/daemons.h"
 #include "core/ops/ops.h"
 #include "node/clusterd/engine/engine_state.h"
@@ -140,7 +141,7 @@ void engine_client_gone(struct engine *e, struct engine_time now, int64_t client
 	engine_begin_event(e, now, u);
 	while (*at && (*at)->client != client)
 		at = &(*at)->next;
-	if (*at && (*at)->presidents == 1 && cmm_level(e->cmm) >= 3)
+	if (*at && (*at)->presidents == 1 && level_has(cmm_level(e->cmm), FEATURE_WITHDRAWAL))
 		engine_say_in_order(e, ops_withdraw_message((*at)->id));
 	if (*at)
 		drop(at);

@@ -6,6 +6,7 @@
 #include <limits.h>
 
 #include "base/disk_names.h"
+#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/old_texts.h"
 #include "base/paths.h"
@@ -157,7 +158,7 @@ static json_t *devd_config(const struct devices *d, const json_t *table, const j
 				.scsi2 = disktable_is_scsi2(disks, id) }));
 	return ju_pack("{si,ss,so,sO,sO,sO*,si,so,sb}", "id", 0, "op", "configure", "disks", list, "remote", remote, "shared", d->shared,
 		       "volumes", d->volumes, "self", (int)d->self, "nodes", disks_by_node(table, disks),
-		       "drives", infra_cluster_number(table, CLUSTER_LEVEL) >= 2);
+		       "drives", level_has(infra_cluster_number(table, CLUSTER_LEVEL), FEATURE_DISK_DISCOVERY));
 }
 
 static void configure_names(struct devices *d, const struct ccr *ccr)
@@ -206,7 +207,7 @@ static json_t *cfsd_config(const struct devices *d, const json_t *table, const s
 		ju_push(members, json_integer(node));
 	return ju_pack("{sb,si,ss,sI,so,sO,sO,si,sb}", "parked", d->parked, "id", 0, "op", "configure", "self", (json_int_t)d->self,
 		       "members", members, "filesystems", list, "mount_points", points, "level", (int)level,
-		       "upgrading", infra_cluster_number(table, CLUSTER_LEVEL) < 2);
+		       "upgrading", !level_has(infra_cluster_number(table, CLUSTER_LEVEL), FEATURE_CFS_EXTENSIONS));
 }
 
 /* ---- containers ---- */

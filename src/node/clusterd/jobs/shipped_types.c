@@ -2,6 +2,7 @@
 
 #include <glob.h>
 
+#include "base/feature.h"
 #include "base/file.h"
 #include "base/json.h"
 #include "base/log.h"
@@ -56,8 +57,8 @@ json_t *shipped_types_request(struct shipped_types *types, const struct engine *
 	const struct ccr *ccr = engine_ccr(engine);
 	const struct cmm *cmm = engine_cmm(engine);
 
-	if (!engine_is_ready(engine) || !cmm_is_president(cmm) || cmm_level(cmm) != CMM_LEVEL ||
-	    types->done_commit == ccr_last_commit(ccr))
+	if (!engine_is_ready(engine) || !cmm_is_president(cmm) ||
+	    !level_has(cmm_level(cmm), FEATURE_SHIPPED_TYPES) || types->done_commit == ccr_last_commit(ccr))
 		return NULL;
 	for (size_t i = 0; i < types->count; i++) {
 		struct shipped_type *type = &types->type[i];

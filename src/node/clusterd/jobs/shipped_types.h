@@ -1,6 +1,6 @@
 /* Keeps the registered copies of the resource types that come with the software up to date.
  *
- * The president asks for it when the cluster is at the highest level of its software.  Until then a node
+ * The president asks for it when the level of the cluster has FEATURE_SHIPPED_TYPES.  Until then a node
  * may run an older release, which lacks the new methods. */
 #pragma once
 #include "node/clusterd/engine/engine.h"

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/log.h"
 #include "network/net/tunnel.h"
@@ -64,7 +65,7 @@ static void want_private(struct private_net *want, const json_t *table, const st
 	(void)snprintf(want->name, sizeof want->name, "%s", infra_node(table, self, NODE_PRIVATE_NAME));
 	read_links(table, self, want->on_link);
 	want->cluster_id = (uint32_t)strtoul(infra_cluster(table, CLUSTER_ID), NULL, 16);
-	want->has_old_nodes = infra_cluster_number(table, CLUSTER_LEVEL) < 3;
+	want->has_old_nodes = !level_has(infra_cluster_number(table, CLUSTER_LEVEL), FEATURE_TUNNELS);
 	for (uint32_t id = nodeset_next(links->peers, 0); id; id = nodeset_next(links->peers, id)) {
 		struct private_peer *peer = &want->peer[want->n++];
 		int link = choose_link(links, table, used, id);

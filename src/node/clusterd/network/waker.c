@@ -1,13 +1,12 @@
 #include "node/clusterd/network/waker.h"
 
+#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/paths.h"
 #include "network/gate/page.h"
 #include "network/net/private.h"
 #include "node/clusterd/jobs/child.h"
 #include "node/clusterd/node.h"
-
-#define LEVEL_WITH_WAKED 3
 
 struct waker {
 	struct child *child;
@@ -57,8 +56,8 @@ static json_t *configuration(const struct node *node, const struct waker *w)
 	FOR_EACH_NODE(id, w->alive & ~node_bit(node->self))
 		ju_push(peers, ju_pack("{si,so}", "id", (int)id, "addresses", addresses_of(table, id)));
 	return ju_pack("{si,sI,sb,so,sO,so,sb}", "self", (int)node->self, "incarnation",
-		       (json_int_t)node->incarnation, "all_speak", w->level >= LEVEL_WITH_WAKED, "peers",
-		       peers, "services", w->services, "addresses", addresses_of(table, node->self),
+		       (json_int_t)node->incarnation, "all_speak", level_has(w->level, FEATURE_WAKED),
+		       "peers", peers, "services", w->services, "addresses", addresses_of(table, node->self),
 		       "has_containers", has_containers(table, node->self));
 }
 
