@@ -267,7 +267,7 @@ static json_t *infrastructure(void)
 
 void boot(uint32_t id)
 {
-	const struct engine_config config = { .self = id, .incarnation = ++w.boots };
+	const struct engine_config config = { .self = id, .incarnation = ++w.boots, .level_min = CMM_LEVEL_MIN, .level_max = w.level_max };
 	bool newer = nodeset_has(w.newer, id);
 	struct err err = { 0 };
 

@@ -16,7 +16,8 @@ test('journal', executable('test_journal', 'test_journal.c', '../../../src/node/
   dependencies: [base_dep, uv, cmocka]), suite: ['unit', 'clusterd'])
 test('epoch-file', executable('test_epoch_file', 'test_epoch_file.c', '../../../src/node/clusterd/disk/epoch_file.c', include_directories: inc,
   dependencies: [base_dep, cmocka]), suite: ['unit', 'clusterd'])
-test('upgrade', executable('test_upgrade', ['test_upgrade.c', 'engine_world.c', '../core/unit_wire.c'], include_directories: [inc, include_directories('../core')], dependencies: [engine_dep, cmocka]),
+test('upgrade', executable('test_upgrade', ['test_upgrade.c', '../../../src/node/clusterd/jobs/shipped_types.c',
+  'engine_world.c', '../core/unit_wire.c'], include_directories: [inc, include_directories('../core')], dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])
 test('parking', executable('test_parking', ['test_parking.c', 'engine_world.c', '../core/unit_wire.c'], include_directories: [inc, include_directories('../core')], dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])

@@ -6,10 +6,12 @@
 
 #include <cmocka.h>
 
+#include "base/file.h"
 #include "core/dev/disktable.h"
 #include "core/ops/heartbeat.h"
 #include "core/rgm/model.h"
 #include "node/clusterd/disk/migration.h"
+#include "node/clusterd/jobs/shipped_types.h"
 
 #define TYPE		     "RESOURCE_TYPE = app; VENDOR_ID = T; RT_BASEDIR = /opt/t; FAILOVER = TRUE; API_VERSION = 2;"
 #define METHODS		     "START = start; STOP = stop;"
@@ -77,6 +79,34 @@ static void test_a_type_is_refreshed_only_at_level_2(void **state)
 }
 
 /* Release 0.3.0 cannot load such types. */
+#define SHIPPED "RESOURCE_TYPE = shipped; VENDOR_ID = T; RT_BASEDIR = /opt/t;" METHODS
+
+static void test_shipped_types_are_refreshed_from_level_4_on(void **state)
+{
+	static struct shipped_types *volatile types; /* lasts as long as the process, as in clusterd */
+	char directory[] = "/tmp/rtreg-XXXXXX";
+	_cleanup_free_ char *path = NULL;
+
+	assert_non_null(mkdtemp(directory));
+	path = xasprintf("%s/T.shipped", directory);
+	assert_int_equal(file_write(path, SHIPPED MONITOR, strlen(SHIPPED MONITOR), 0600, true, NULL), 0);
+	types = shipped_types_new(directory);
+	assert_true(unlink(path) == 0 && rmdir(directory) == 0);
+	for (uint32_t level = 3; level <= 4; level++) {
+		_cleanup_json_ json_t *asked = NULL;
+
+		world_done(state);
+		world_of_three(state);
+		w.level_max = level;
+		third_joins();
+		expect_text(commit_level(), "");
+		assert_int_equal(cmm_level(engine_cmm(w.engine[1])), level);
+		expect_text(ask(ju_pack("{ss,ss,ss}", "op", "type_add", "rtr", SHIPPED, "path", path)), "");
+		asked = shipped_types_request(types, w.engine[1]);
+		assert_string_equal(ju_str(asked, "op", ""), level == 4 ? "type_refresh" : "");
+	}
+}
+
 static void test_the_wider_rtr_syntax_needs_level_4(void **state)
 {
 	static const char *const rows[] = {
@@ -267,6 +297,8 @@ int main(void)
 						world_done),
 		cmocka_unit_test_setup_teardown(test_a_short_takeover_time_needs_level_2, world_of_three,
 						world_done),
+		cmocka_unit_test_setup_teardown(test_shipped_types_are_refreshed_from_level_4_on,
+						world_of_three, world_done),
 		cmocka_unit_test_setup_teardown(test_utf8_needs_level_2, world_of_three, world_done),
 		cmocka_unit_test_setup_teardown(test_the_wider_rtr_syntax_needs_level_4, world_of_three,
 						world_done),
