@@ -31,13 +31,16 @@ void buf_printf(struct buf *b, const char *fmt, ...)
 	va_list ap, ap2;
 	int n;
 
+	buf_need(b, 0);
 	va_start(ap, fmt);
 	va_copy(ap2, ap);
-	n = vsnprintf(NULL, 0, fmt, ap);
+	n = vsnprintf(b->s + b->len, b->cap - b->len, fmt, ap);
 	va_end(ap);
 	assert(n >= 0);
-	buf_need(b, (size_t)n);
-	(void)vsnprintf(b->s + b->len, (size_t)n + 1, fmt, ap2);
+	if ((size_t)n >= b->cap - b->len) {
+		buf_need(b, (size_t)n);
+		(void)vsnprintf(b->s + b->len, (size_t)n + 1, fmt, ap2);
+	}
 	va_end(ap2);
 	b->len += (size_t)n;
 }

@@ -1,6 +1,7 @@
 #include "base/json.h"
 
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -26,9 +27,15 @@ json_t *ju_get_nocase(const json_t *o, const char *name)
 
 const char *ju_strf(const json_t *o, const char *dflt, const char *key_fmt, ...)
 {
-	_cleanup_free_ char *key = XFORMAT(key_fmt);
+	_cleanup_free_ char *long_key = NULL;
+	char key[64];           /* most keys fit, and need no allocation */
+	va_list ap;
 
-	return ju_str(o, key, dflt);
+	va_start(ap, key_fmt);
+	if ((size_t)vsnprintf(key, sizeof key, key_fmt, ap) >= sizeof key)
+		long_key = XFORMAT(key_fmt);
+	va_end(ap);
+	return ju_str(o, long_key ?: key, dflt);
 }
 
 unsigned ju_next_id(const json_t *o, const char *before, const char *behind, unsigned after, unsigned max)
@@ -81,9 +88,23 @@ json_t *ju_obj(const json_t *o, const char *key)
 	return json_is_object(v) ? v : NULL;
 }
 
+/* Nearly all texts are ASCII.  They need no check for UTF-8, which is slow in jansson. */
+static bool is_ascii(const char *s, size_t n)
+{
+	uint64_t bits = 0, word;
+
+	for (; n >= sizeof word; s += sizeof word, n -= sizeof word) {
+		memcpy(&word, s, sizeof word);
+		bits |= word;
+	}
+	while (n)
+		bits |= (unsigned char)s[--n];
+	return !(bits & 0x8080808080808080ULL);
+}
+
 void ju_set_new(json_t *o, const char *key, json_t *value)
 {
-	int r = json_object_set_new(o, key, value);
+	int r = is_ascii(key, strlen(key)) ? json_object_set_new_nocheck(o, key, value) : json_object_set_new(o, key, value);
 
 	assert(r == 0);
 }
@@ -136,11 +157,21 @@ void ju_push(json_t *a, json_t *value)
 
 /* ---- ju_dump() writes the same text as json_dumps(), which needs several times as long ---- */
 
+static inline void dump_char(struct buf *out, char c)
+{
+	if (out->len + 1 < out->cap) {
+		out->s[out->len++] = c;
+		out->s[out->len] = '\0';
+	} else {
+		buf_add(out, &c, 1);
+	}
+}
+
 static void dump_text(struct buf *out, const char *s, size_t n)
 {
 	static const char special[] = "\"\\\b\f\n\r\t", letters[] = "\"\\bfnrt";
 
-	buf_add(out, "\"", 1);
+	dump_char(out, '"');
 	for (const char *end = s + n, *plain = s;; plain = ++s) {
 		while (s < end && (unsigned char)*s >= ' ' && *s != '"' && *s != '\\')
 			s++;
@@ -152,7 +183,7 @@ static void dump_text(struct buf *out, const char *s, size_t n)
 		else
 			buf_printf(out, "\\u%04X", *s);
 	}
-	buf_add(out, "\"", 1);
+	dump_char(out, '"');
 }
 
 static void dump_integer(struct buf *out, json_int_t value)
@@ -170,21 +201,22 @@ static void dump_integer(struct buf *out, json_int_t value)
 
 static void dump_object(struct buf *out, const json_t *o, bool sorted)
 {
-	_cleanup_free_ const char **keys = sorted ? ju_keys(o) : NULL;
+	_cleanup_free_ const char **keys = sorted && json_object_size(o) > 1 ? ju_keys(o) : NULL;
 	const char *key;
 	json_t *value;
 	size_t i = 0;
 
-	buf_add(out, "{", 1);
+	dump_char(out, '{');
 	json_object_foreach((json_t *)o, key, value) {
 		const char *name = keys ? keys[i] : key;
 
-		buf_add(out, ",", i++ > 0);
+		if (i++ > 0)
+			dump_char(out, ',');
 		dump_text(out, name, strlen(name));
-		buf_add(out, ":", 1);
-		ju_write(out, keys ? json_object_get(o, name) : value, sorted);
+		dump_char(out, ':');
+		ju_write(out, keys ? json_object_iter_value(json_object_key_to_iter(name)) : value, sorted);
 	}
-	buf_add(out, "}", 1);
+	dump_char(out, '}');
 }
 
 void ju_write(struct buf *out, const json_t *o, bool sorted)
@@ -194,12 +226,13 @@ void ju_write(struct buf *out, const json_t *o, bool sorted)
 	if (json_is_object(o)) {
 		dump_object(out, o, sorted);
 	} else if (json_is_array(o)) {
-		buf_add(out, "[", 1);
+		dump_char(out, '[');
 		for (size_t i = 0; i < json_array_size(o); i++) {
-			buf_add(out, ",", i > 0);
+			if (i > 0)
+				dump_char(out, ',');
 			ju_write(out, json_array_get(o, i), sorted);
 		}
-		buf_add(out, "]", 1);
+		dump_char(out, ']');
 	} else if (json_is_string(o)) {
 		dump_text(out, json_string_value(o), json_string_length(o));
 	} else if (json_is_integer(o)) {
@@ -244,7 +277,7 @@ json_t *ju_text(char *s, size_t n)
 
 static json_t *text_of(const char *s, size_t n)
 {
-	json_t *text = json_stringn(s, n);
+	json_t *text = is_ascii(s, n) ? json_stringn_nocheck(s, n) : json_stringn(s, n);
 
 	if (!text) {
 		_cleanup_free_ char *copy = xstrndup(s, n);

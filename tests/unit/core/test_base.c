@@ -476,6 +476,41 @@ static void test_lines(void **state)
 	}
 }
 
+static void test_buf_printf_at_each_length(void **state)
+{
+	for (int width = 1; width < 300; width++) {
+		_cleanup_free_ char *want = xasprintf("%*dend", width, 7);
+		_cleanup_(buf_done) struct buf got = { 0 };
+
+		buf_printf(&got, "%*d", width, 7);
+		buf_printf(&got, "end");
+		assert_string_equal(got.s, want);
+	}
+}
+
+static void test_json_key_of_each_length(void **state)
+{
+	for (int width = 1; width < 300; width++) {
+		_cleanup_json_ json_t *o = json_object();
+
+		ju_set_strf(o, "found", "%*d", width, 7);
+		assert_string_equal(ju_strf(o, "", "%*d", width, 7), "found");
+	}
+}
+
+static void test_json_bad_byte_at_each_place(void **state)
+{
+	for (size_t at = 0; at < 20; at++) {
+		char text[] = "01234567890123456789";
+		_cleanup_json_ json_t *got = NULL;
+
+		text[at] = '\x80';
+		got = ju_string(text);
+		text[at] = '?';
+		assert_string_equal(json_string_value(got), text);
+	}
+}
+
 /* Nodes compare hashes of this text, also with older releases. */
 static void test_json_is_written_as_by_jansson(void **state)
 {
@@ -500,13 +535,13 @@ int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_lines), cmocka_unit_test(test_buf),
-		cmocka_unit_test(test_buf_grows),
+		cmocka_unit_test(test_buf_grows), cmocka_unit_test(test_buf_printf_at_each_length),
 		cmocka_unit_test(test_strlist),
 		cmocka_unit_test(test_strlist_has),
 		cmocka_unit_test(test_err),
 		cmocka_unit_test(test_json_reads_defaults),
-		cmocka_unit_test(test_json_next_id),
-		cmocka_unit_test(test_json_writes),
+		cmocka_unit_test(test_json_next_id), cmocka_unit_test(test_json_key_of_each_length),
+		cmocka_unit_test(test_json_writes), cmocka_unit_test(test_json_bad_byte_at_each_place),
 		cmocka_unit_test(test_text_trim),
 		cmocka_unit_test(test_text_printf), cmocka_unit_test(test_json_foreign_text), cmocka_unit_test(test_json_random_bytes),
 		cmocka_unit_test(test_json_pack), cmocka_unit_test(test_json_is_written_as_by_jansson),
