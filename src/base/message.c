@@ -8,7 +8,7 @@ const struct message_kind *message_kind_of(const struct message_kind *kinds, con
 {
 	const char *name = message_name(json);
 
-	while (kinds->name && !streq(kinds->name, name))
+	while (kinds->name && (kinds->name[0] != name[0] || !streq(kinds->name, name)))
 		kinds++;
 	return kinds->name ? kinds : NULL;
 }

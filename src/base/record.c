@@ -165,9 +165,10 @@ static void clear(const struct record_field *f, char *record)
 
 int record_read(const struct record_field *fields, unsigned version, const json_t *json, void *ret, struct err *err)
 {
+	struct err inner = { 0 };
+
 	for (const struct record_field *f = fields; f->type; f++) {
 		const json_t *v = json_object_get(json, f->key);
-		struct err inner = { 0 };
 
 		if (!v && !f->optional && f->since <= version)
 			return err_set(err, -EBADMSG, "\"%s\" is missing", f->key);
