@@ -236,10 +236,7 @@ unsigned infra_find_node(const json_t *table, const char *name)
 
 unsigned infra_next_device(const json_t *table, unsigned after)
 {
-	while (++after <= DEVICE_ID_MAX)
-		if (*infra_device(table, after, DEVICE_NAME))
-			return after;
-	return 0;
+	return ju_next_id(table, "cluster.quorum_devices.", ".name", after, DEVICE_ID_MAX);
 }
 
 unsigned infra_find_device(const json_t *table, const char *name)

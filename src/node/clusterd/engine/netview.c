@@ -6,6 +6,7 @@
 
 struct netview {
 	const struct net_report *report[CMM_NODE_ID_MAX + 1];   /* NULL: none */
+	nodeset reported;                                       /* the nodes that have a report */
 	/* The state that the journal has last recorded for a node: {"2":[true,false],...,"eth0":true}.  Links by peer (null: not yet up), and
 	 * adapters by name.  An adapter name is never a number. */
 	json_t *told[CMM_NODE_ID_MAX + 1];
@@ -60,6 +61,7 @@ void netview_set(struct netview *view, uint32_t node, const json_t *report)
 
 	shape_free(view->report[node]);
 	view->report[node] = copy ? net_report_read(copy) : NULL;
+	view->reported = copy ? view->reported | node_bit(node) : view->reported & ~node_bit(node);
 	if (report)
 		return;
 	json_decref(view->told[node]);
@@ -86,7 +88,7 @@ static nodeset with_adapter(const struct netview *view, bool up)
 {
 	nodeset with = 0;
 
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+	FOR_EACH_NODE(id, view->reported)
 		FOR_ALL(adapter, netview_get(view, id)->adapters)
 			with |= adapter->up || !up ? node_bit(id) : 0;
 	return with;
@@ -227,9 +229,8 @@ static nodeset configured(const json_t *table)
 {
 	nodeset set = 0;
 
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
-		if (net_node_name(table, id))
-			set |= node_bit(id);
+	for (uint32_t id = infra_next_node(table, 0); id; id = infra_next_node(table, id))
+		set |= node_bit(id);
 	return set;
 }
 
