@@ -173,7 +173,7 @@ json_t *ccr_summary(const struct ccr *ccr)
 	const char *name;
 
 	json_object_foreach(ccr->tables, name, value)
-		ju_set_int(o, name, (int64_t)ccr_table_gen(ccr, name));
+		ju_set_int(o, name, ju_int(value, "gen", 0));
 	return o;
 }
 
@@ -787,7 +787,7 @@ static void check(const void *core, bool all)
 		assert(ccr->waiting[i].left && ccr->waiting[i].n <= ccr->last && (!i || ccr->waiting[i - 1].n < ccr->waiting[i].n));    /* 3 */
 	if (all)
 		json_object_foreach(ccr->tables, name, table)
-			assert(ccr_table_gen(ccr, name) <= ccr->last);                          /* 4 */
+			assert((uint64_t)ju_int(table, "gen", 0) <= ccr->last);                 /* 4 */
 }
 
 const struct core_ops ccr_core = {
