@@ -21,12 +21,21 @@ static uint32_t hash(uint32_t x)
 	return x ^ (x >> 16);
 }
 
+static uint32_t last_with_weight(const uint32_t weight[DISPATCH_NODES + 1])
+{
+	uint32_t id = DISPATCH_NODES;
+
+	while (id && !weight[id])
+		id--;
+	return id;
+}
+
 /* The node that is furthest behind its share, if it gets one more; 0: no node has a weight. */
-static uint32_t neediest(const uint32_t weight[DISPATCH_NODES + 1], const uint32_t has[DISPATCH_NODES + 1])
+static uint32_t neediest(const uint32_t weight[DISPATCH_NODES + 1], const uint32_t has[DISPATCH_NODES + 1], uint32_t last)
 {
 	uint32_t best = 0;
 
-	for (uint32_t id = 1; id <= DISPATCH_NODES; id++)
+	for (uint32_t id = 1; id <= last; id++)
 		if (weight[id] && (!best || (uint64_t)(has[id] + 1) * weight[best] < (uint64_t)(has[best] + 1) * weight[id]))
 			best = id;
 	return best;
@@ -34,13 +43,13 @@ static uint32_t neediest(const uint32_t weight[DISPATCH_NODES + 1], const uint32
 
 void dispatch_fill(const uint32_t weight[DISPATCH_NODES + 1], uint8_t ret_first[DISPATCH_BUCKETS])
 {
-	uint32_t at[DISPATCH_NODES + 1], has[DISPATCH_NODES + 1] = { 0 };
+	uint32_t at[DISPATCH_NODES + 1], has[DISPATCH_NODES + 1] = { 0 }, last = last_with_weight(weight);
 
 	memset(ret_first, 0, DISPATCH_BUCKETS);
 	for (uint32_t id = 1; id <= DISPATCH_NODES; id++)
 		at[id] = hash(2 * id) % DISPATCH_BUCKETS;
 	for (uint32_t taken = 0; taken < DISPATCH_BUCKETS; taken++) {
-		uint32_t id = neediest(weight, has);
+		uint32_t id = neediest(weight, has, last);
 
 		if (!id)
 			return;
@@ -53,10 +62,10 @@ void dispatch_fill(const uint32_t weight[DISPATCH_NODES + 1], uint8_t ret_first[
 
 void dispatch_take_turns(const uint32_t weight[DISPATCH_NODES + 1], uint8_t ret_turn[DISPATCH_TURNS])
 {
-	uint32_t had[DISPATCH_NODES + 1] = { 0 };
+	uint32_t had[DISPATCH_NODES + 1] = { 0 }, last = last_with_weight(weight);
 
 	for (size_t i = 0; i < DISPATCH_TURNS; i++) {
-		uint32_t id = neediest(weight, had);
+		uint32_t id = neediest(weight, had, last);
 
 		ret_turn[i] = (uint8_t)id;
 		had[id]++;
