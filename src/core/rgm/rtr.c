@@ -94,7 +94,8 @@ static int value_list_add(struct rtr_parser *p, struct rtr_values *list)
 {
 	if (list->n == RTR_LIST_MAX)
 		return rtr_fail(p, p->token.pos, "more than %d values in one list", RTR_LIST_MAX);
-	list->v = xrealloc(list->v, (list->n + 1) * sizeof *list->v);
+	if ((list->n & (list->n - 1)) == 0)     /* the array doubles, so it is full at 0 and at each power of two */
+		list->v = xrealloc(list->v, (list->n ? 2 * list->n : 1) * sizeof *list->v);
 	rtr_take_value(p, &list->v[list->n++]);
 	return rtr_next(p);
 }
