@@ -156,6 +156,25 @@ static void begin_op(struct world *w, uint32_t id)
 	follow(w, id, &u);
 }
 
+/* Most reads find the same bytes as the read before.  Their checksums would take most of the time of this test. */
+static int decode_pair(uint32_t node, const uint8_t *pair, uint64_t *ret_seq, struct pax_block *ret_body)
+{
+	static struct decoded { bool valid; uint64_t seq; struct pax_block body; uint8_t pair[2 * QD_BLOCK_BYTES]; } cache[NODES_MAX + 1];
+	struct decoded *last = &cache[node];
+
+	if (!last->valid || memcmp(last->pair, pair, sizeof last->pair) != 0) {
+		int r = qd_pair_decode(FORMAT, node, pair, &last->seq, &last->body, NULL);
+
+		last->valid = r >= 0;
+		if (r < 0)
+			return r;
+		memcpy(last->pair, pair, sizeof last->pair);
+	}
+	*ret_seq = last->seq;
+	*ret_body = last->body;
+	return 0;
+}
+
 static void end_read(struct world *w, uint32_t id)
 {
 	struct actor *a = &w->actors[id];
@@ -168,7 +187,7 @@ static void end_read(struct world *w, uint32_t id)
 
 		blocks.of[i] = (struct pax_block) { .instance = 1 };
 		if (i <= w->nodes)
-			r = qd_pair_decode(FORMAT, i, a->area + slot_at(i, 0), &seq, &blocks.of[i], NULL);
+			r = decode_pair(i, a->area + slot_at(i, 0), &seq, &blocks.of[i]);
 		if (r < 0) {
 			assert_int_equal(r, -EIO);
 			a->io = IDLE;           /* an I/O error ends the operation */
