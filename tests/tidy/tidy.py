@@ -3,6 +3,7 @@
 
 The list `checks` at the end contains the checks.  `allowed` contains the exceptions, each with its reason.
 """
+import json
 import os
 import re
 import shutil
@@ -305,6 +306,15 @@ def check_dependencies():
                 find('dependency', f, n, f'{LAYERS[own]} must not include {m.group(1)}, which is in a higher layer', m.group(1))
 
 
+def headers_built_alone():
+    """The headers that a source of the build includes before anything else.  The build fails if one of them does not compile alone."""
+    database = BUILD / 'compile_commands.json'
+    entries = json.loads(database.read_text()) if database.exists() else []
+    built = {os.path.normpath(os.path.join(entry['directory'], entry['file'])) for entry in entries}
+    firsts = {f: re.match(r'\s*#include "( +)"', code[f]) for f in sources if f.parts[0] == 'src' and str(ROOT / f) in built}
+    return {Path('src', texts[f][m.start(1):m.end(1)]) for f, m in firsts.items() if m} & set(sources)
+
+
 def check_headers():
     """Each header must compile alone; public headers also as C99 and C++."""
     cc = shutil.which('cc') or shutil.which('gcc') or shutil.which('clang')
@@ -313,9 +323,14 @@ def check_headers():
                            text=True).stdout.split()
     base = ['-I' + str(ROOT / 'src'), '-I' + str(ROOT / 'include'), '-I' + str(ROOT), '-I' + str(BUILD / 'src'), '-D_GNU_SOURCE',
             '-DPARHELION_PREFIX="/usr/cluster"', '-DPARHELION_VERSION="0"'] + flags
+    proven = headers_built_alone()
+    # A target may have more include paths than `base`.  One run of the preprocessor shows that no header needs them.
+    if subprocess.run([cc, '-M', '-xc', *base, '-'], input=''.join(f'#include "{ROOT / f}"\n' for f in sorted(proven)),
+                      capture_output=True, text=True).returncode:
+        proven = set()
     jobs = []
     for f in sources:
-        if f.suffix != '.h' or f.parts[0] not in ('src', 'include'):
+        if f.suffix != '.h' or f.parts[0] not in ('src', 'include') or f in proven:
             continue
         jobs.append((f, [cc, '-std=gnu17', '-fsyntax-only', '-xc'] + base))
         if f.parts[0] == 'include':
@@ -392,7 +407,7 @@ def check_references():
         if is_data[f] or f.parts[:2] == ('tests', 'tidy'):
             continue
         for n, line in enumerate(text.split('\n'), 1):
-            for m in name.finditer(line):
+            for m in name.finditer(line) if '.md' in line else ():
                 target = Path(m.group(1))
                 if not any((ROOT / at / target).exists() for at in [f.parent, *f.parent.parents]):
                     find('reference', f, n, f'{m.group(1)} does not exist', m.group(1))
