@@ -115,6 +115,7 @@
 #define SCHA_DRAIN_TIMEOUT                            "DRAIN_TIMEOUT"
 #define SCHA_COMPARED_FILES                           "COMPARED_FILES"
 #define SCHA_EXCLUDED_FILES                           "EXCLUDED_FILES"
+#define SCHA_COMPATIBILITY                            "COMPATIBILITY"
 #define SCHA_RG_SLM_CPU_SHARES                        "RG_SLM_CPU_SHARES"
 #define SCHA_RG_SLM_PSET_MIN                          "RG_SLM_PSET_MIN"
 #define SCHA_FAILBACK                                 "FAILBACK"

@@ -47,7 +47,7 @@ online. It names those that do not start. Groups that others have changed meanwh
 Passwords stay as they are. A file without the table infrastructure changes only types, groups and resources. XML must be an export of the whole
 cluster; that of *clresourcegroup export* or *cluster export -t* is refused.
 
-*--exact* ends no maintenance: a node stays on standby, a group suspended, and a device group or a quorum device disabled. A note names each one, and the
+Unless the cluster's compatibility is 0.3.0, *--exact* ends no maintenance: a node stays on standby, a group suspended, and a device group or a quorum device disabled. A note names each one, and the
 command that ends it. A file that was exported during maintenance begins it again.
 @more create@
 With *--nodes*, run the command once, on one of the machines or on another one with the same release. It logs in to each other machine by *ssh*(1), with

@@ -83,3 +83,6 @@ FEATURE(BACKUP_ENCRYPTION, 4, "an encrypted repository", "")
 FEATURE(CHOSEN_BACKUP, 4, "a restore from a chosen backup", "`--backup`")
 FEATURE(PEER_SOUNDING, 4, "the check of a peer by the keeper", "")
 FEATURE(CONTINUED_RULES, 4, "a continuation line in access rules", "in the files that `Access_rules` names")
+FEATURE(BEHAVIOUR_0_4, 4, "the behaviour of 0.4.0 for agents and scripts", "")
+
+FEATURE(COMPATIBILITY, 5, "the choice between the behaviour of 0.3.0 and 0.4.0", "`compatibility`, the group property `Compatibility`")

@@ -92,3 +92,23 @@ def test_the_commit_raises_the_level_and_restarts_nothing(cluster):
     run(cluster, "clnode set -p site=east node1")
     check_apply_and_undo(cluster, "; ".join(EDITS.values()))
     assert process() == before
+
+
+def compatibility(cluster, group):
+    return run(cluster, f"scha_resourcegroup_get -O COMPATIBILITY -G {group}").strip()
+
+
+@pytest.mark.parametrize("form", ["--text", ""], ids=["text", "xml"])
+def test_an_export_keeps_the_behaviour_of_each_group(cluster, form):
+    run(cluster, f"clrg create young; cluster export {form} >/tmp/export")
+    assert not json.loads(run(cluster, "cluster apply --exact --json /tmp/export"))["changed"]
+    run(cluster, "clrg delete g young; cluster set -p compatibility=0.4.0; cluster restore /tmp/export")
+    assert [compatibility(cluster, group) for group in ("g", "young")] == ["0.3.0", "0.4.0"]
+    run(cluster, "clrg delete young")
+
+
+def test_apply_exact_resumes_a_group_only_in_an_old_cluster(cluster):
+    run(cluster, "cluster export --text | grep -v properties.compatibility >/tmp/export")
+    apply = "clrg suspend job-rg; cluster apply --exact /tmp/export; cluster export --text"
+    assert "rg.prop.Suspend_automatic_recovery = TRUE" not in run(cluster, apply).split("# export version")[1]
+    assert "job-rg stays suspended" in run(cluster, f"cluster set -p compatibility=0.4.0; {apply}")

@@ -31,14 +31,14 @@ def lab(make_cluster):
 class Agent:
     """A resource $N that is online on node1.  Scripts with names in capitals are its methods."""
 
-    def __init__(self, lab, rtr="", options="", **scripts):
+    def __init__(self, lab, rtr="", options="", group="", **scripts):
         self.lab, self.name = lab, f"a{next(NUMBERS)}"
         scripts = {"START": "", "STOP": "", **scripts}
         lab.sh("node1", f"mkdir /opt/{self.name}")
         for name, text in scripts.items():
             self.sh(f"cat >{name}; chmod +x {name}", input=f"{HEAD.format(self.name)}{text}\n")
         methods = "".join(f"{name} = {name};\n" for name in scripts if name.isupper())
-        self.sh("cat >rtr; clrt register -f $PWD/rtr $N; clrg create -n node1 $N-rg;"
+        self.sh(f"cat >rtr; clrt register -f $PWD/rtr $N; clrg create -n node1 {group} $N-rg;"
                 f"clrs create -g $N-rg -t $N {options} $N; clrg online -M $N-rg",
                 input=f"RESOURCE_TYPE = {self.name}; RT_BASEDIR = /opt/{self.name};\n{methods}{rtr}\n")
 
@@ -267,6 +267,32 @@ def test_a_tag_that_ends_after_stop_leaves_nothing(lab):
 def test_exit_1_of_pmfadm_is_about_the_tag(lab):
     script = "for each in /none sleep sleep; do pmfadm -c $N $each 999; echo $?; done; pmfadm -k no; echo $?"
     assert start_says(lab, script) == ["255", "0", "1", "1"]
+
+
+# ---- a group that behaves as in release 0.3.0 ----
+
+OLD = "-p Compatibility=0.3.0"
+
+
+def test_an_old_group_gets_the_old_answers(lab):
+    script = ("get NUM_RG_RESTARTS; get RESOURCE_STATE_NODE node2; get MONITORED_SWITCH; calls all_is_null;"
+              "pmfadm -c $N /none; echo $?; calls 'lose_daemons,wait 1'")
+    assert start_says(lab, script, group=OLD) == ["error 15", "error 11", "ENABLED", "0", "1", "0", "18"]
+
+
+def test_an_old_group_gets_the_old_actions(lab):
+    agent = Agent(lab, RETRIES, group=OLD)
+    agent.sh("scha_resource_setstatus -R $N -G $N-rg -s DEGRADED; calls 'action 60'")
+    assert agent.sh("get STATUS").startswith("DEGRADED")
+    assert agent.sh("clrg suspend $N-rg; calls 'action 100'") == "18"
+
+
+@pytest.mark.parametrize("stop", ["calls 'stop 0'", "pmfadm -k $N-rg,$N,0.svc TERM"], ids=["stop", "kill"])
+def test_signals_reach_all_levels_of_an_old_group(lab, stop):
+    agent = Agent(lab, group=OLD, START='calls "svc 0 $PWD/parent"', server=SERVER, parent="./server & wait")
+    agent.wait_until("[ -e ready ]")
+    agent.sh(stop)
+    until(lambda: agent.holds("[ -e clean ]"))
 
 
 # ---- SUNW.gds, paths and options ----

@@ -15,7 +15,7 @@ echo "$(hostname) $rs.$method" >>/shared/calls
 METHODS = "Prenet_start Start Stop Postnet_stop Monitor_check Validate".split()
 RTR = ("RESOURCE_TYPE=ref; RT_BASEDIR=/shared;\n" + "".join(f"{m}={m};\n" for m in METHODS)
        + "{ PROPERTY=Retry_count; DEFAULT=2; } { PROPERTY=Retry_interval; DEFAULT=3600; }\n")
-INVAL, CHECKS = 3, 16
+INVAL, STATE, CHECKS = 3, 9, 16
 
 
 @pytest.fixture(scope="module")
@@ -170,6 +170,19 @@ def test_a_status_of_a_stop_method_stays(cluster, method):
     assert "dirty" not in do(cluster, "cluster status --short")
     do(cluster, "clrg switch -n node1 g")
     assert status("a") == status("b")
+
+
+def test_a_group_as_in_release_0_3(cluster):
+    start(cluster, "-S -n node1,node2 -p Compatibility=0.3.0 g", "a")
+    control(cluster, "RESOURCE_RESTART")
+    control(cluster, "GIVEOVER", CHECKS)
+    assert restarts(cluster) == 1
+    control(cluster, "IGNORE_FAILED_START", STATE)
+    do(cluster, "scha_resource_setstatus -R a -G g -s FAULTED")
+    assert state(cluster) == "ONLINE"
+    (cluster.shared / "a.Stop").write_text("scha_resource_setstatus -R $rs -G $rg -s FAULTED -m dirty")
+    do(cluster, "clrg offline g")
+    assert do(cluster, "scha_resource_get -O STATUS -R a").split() == ["OFFLINE"]
 
 
 def test_validate_gets_the_values_that_are_in_effect(cluster):

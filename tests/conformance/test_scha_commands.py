@@ -111,6 +111,7 @@ OUTPUT = [
     (f"scha_resourcegroup_get -O DRAIN_TIMEOUT {RG}", "", "7\n"),
     (f"scha_resourcegroup_get -O COMPARED_FILES {RG}", "", "/etc/web\n/etc/key\n"),
     (f"scha_resourcegroup_get -O EXCLUDED_FILES {RG}", "", "/etc/web/own\n"),
+    (f"scha_resourcegroup_get -O COMPATIBILITY {RG}", "", "0.4.0\n"),
     (f"scha_resourcegroup_get -O NODELIST {RG}", "", "alpha\nbeta\n"),
     (f"scha_resourcegroup_get -O RESOURCE_LIST {RG}", "", "web\nweb-ip\n"),
     (f"scha_resourcegroup_get -O RG_DEPENDENCIES {RG}", "", "db-rg\n"),

@@ -1,4 +1,4 @@
-"""A restart by scds_fm_action() works at each level.  Only at level 4 does a failed one move the group."""
+"""A restart by scds_fm_action() works at each level.  A failed one moves only a group of 0.4.0."""
 from harness.places import SOURCE
 
 TYPE = """RESOURCE_TYPE = app; RT_BASEDIR = /opt; START = start; STOP = /usr/bin/true;
@@ -27,5 +27,9 @@ def test_a_restart_before_and_after_the_commit(start):
     assert lab.sh("node2", f"{ACTION}; wc -l </opt/starts").split() == ["0", "3"]
 
     cluster.do("node1", "scversions -c")
+    lab.sh("node2", f"touch /opt/broken; {ACTION}")
+    assert cluster.do("node2", "scha_resource_get -O RESOURCE_STATE -R app") == "START_FAILED\n"
+
+    lab.sh("node2", "rm /opt/broken; clrg restart app-rg && clrg set -p Compatibility=0.4.0 app-rg")
     lab.sh("node2", f"touch /opt/broken; {ACTION}")
     cluster.wait_online("app-rg", on="node1")

@@ -37,9 +37,9 @@ static scha_err_t told(int r, const char *tag, const struct err *err)
 /* ---- start ---- */
 
 /* Level 0 is the program, not the shell that starts it.  So a single program replaces the shell, and a shell that stays adds a level. */
-static void set_shell_command(json_t *spec, const char *command, int level)
+static void set_shell_command(const struct scds *s, json_t *spec, const char *command, int level)
 {
-	bool shell_counts = level >= 0 && level < INT16_MAX && !text_has_word(command, " \t\n;&|", "exec");
+	bool shell_counts = level >= 0 && level < INT16_MAX && !text_has_word(command, " \t\n;&|", "exec") && !scds_is_as_0_3(s);
 	bool is_single = command_is_one_program(command);
 	_cleanup_free_ char *line = xasprintf("%s%s", shell_counts && is_single ? "exec " : "", command);
 
@@ -87,7 +87,7 @@ static json_t *spec_new(const struct scds *s, scds_pmf_type_t type, const char *
 		ju_set_int(spec, "retries", s->values[PROP_ext_monitor_retry_count].n);
 		period = s->values[PROP_ext_monitor_retry_interval].n;
 	} else {
-		set_shell_command(spec, command, level);
+		set_shell_command(s, spec, command, level);
 		ju_set_int(spec, "retries", 0);
 		period = minutes_of(method_int(&s->m, "Retry_interval", 0));
 	}

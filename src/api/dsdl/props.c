@@ -58,7 +58,7 @@ static void fill(struct scds *s, enum prop_id id)
 	}
 	s->values[id] = rows[id].none;
 	if (value)                              /* NULL: the type does not declare the property */
-		(void)optag_convert(out, value, &s->results, &s->values[id]);
+		(void)optag_convert(out, value, &s->replies, &s->results, &s->values[id]);
 }
 
 void props_fill(struct scds *s)
@@ -100,12 +100,12 @@ static bool type_is(const struct property *prop, scha_prop_type_t type)
 	return !prop->has.type;
 }
 
-static scha_err_t convert(const json_t *value, scha_prop_type_t type, struct extension *ret)
+static scha_err_t convert(const struct scds *s, const json_t *value, scha_prop_type_t type, struct extension *ret)
 {
 	ret->value.prop_type = type;
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
 		if (types[i].type == type)
-			return optag_convert(types[i].out, value, &ret->results, &ret->value.val);
+			return optag_convert(types[i].out, value, &s->replies, &ret->results, &ret->value.val);
 	return SCHA_ERR_INVAL;
 }
 
@@ -127,7 +127,7 @@ scha_err_t scds_get_ext_property(scds_handle_t handle, const char *property_name
 		return SCHA_ERR_INVAL;
 	extension = xcalloc(1, sizeof *extension);
 	value = extension_value(s, prop);
-	e = convert(value, property_type, extension);
+	e = convert(s, value, property_type, extension);
 	if (e != SCHA_ERR_NOERR)
 		scds_free_ext_property(&extension->value);
 	else

@@ -11,6 +11,7 @@
 #include "cmd/common/props.h"
 #include "cmd/config/change.h"
 #include "cmd/databases/database.h"
+#include "core/rgm/compatibility.h"
 
 /* What groups stand on comes before them, and goes after them. */
 static void (*const stages[])(struct converge *c) = {
@@ -45,6 +46,8 @@ void converge_refuse(struct converge *c, int code, const char *what, const char 
 /* Programs apply the same file again and again, and do not know who works on a machine at that moment. */
 bool converge_keeps(const struct converge *c, const char *name, const char *state, const char *cure)
 {
+	if (cluster_is_as_0_3(present_cluster(c)))
+		return false;
 	if (c->keeps_maintenance && c->planning)
 		command_note(c->line, "%s stays %s; to end that, run %s %s", name, state, cure, name);
 	return c->keeps_maintenance;

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/paths.h"
@@ -16,6 +17,7 @@
 #include "cmd/config/xml.h"
 #include "cmd/groups/rtr_file.h"
 #include "core/ccr/schema.h"
+#include "core/rgm/compatibility.h"
 #include "core/rgm/record.h"
 
 #define HEAD	     "# The configuration of a cluster: \"cluster apply FILE\" makes it so again."
@@ -282,6 +284,45 @@ static void take_from_release(const char *table, json_t *data, const json_t *pre
 		keys_replace(data, present, "cluster.properties.level");
 }
 
+/* A file that was written by hand counts as new. */
+static const char *release_of(const struct export_file *file)
+{
+	const json_t *cluster = ju_obj(file->tables, INFRASTRUCTURE);
+
+	if (file->version == 1)
+		return file->is_old_text || (file->is_xml && !file->is_part) ? COMPATIBILITY_0_3
+									     : COMPATIBILITY_0_4;
+	return cluster && !file->is_part ? cluster_compatibility(cluster) : COMPATIBILITY_0_4;
+}
+
+/* A file changes the compatibility of the cluster or of a group only if it names one.  A group that it
+ * creates behaves as in the cluster that was exported. */
+static void keep_compatibility(struct export_file *file, const char *release, const json_t *present)
+{
+	const json_t *now = ju_obj(present, INFRASTRUCTURE);
+	json_t *cluster = ju_obj(file->tables, INFRASTRUCTURE), *data;
+	const char *table;
+
+	if (cluster && (!*infra_cluster(cluster, CLUSTER_COMPATIBILITY) ||
+			!level_has(infra_cluster_number(now, CLUSTER_LEVEL), FEATURE_COMPATIBILITY)))
+		keys_replace(cluster, now, "cluster.properties.compatibility");
+	json_object_foreach(file->tables, table, data) {
+		const char *said = ju_str_nocase(data, COMPATIBILITY_KEY);
+		const json_t *group = ju_obj(present, table);
+		/* XML has the value that is in effect, also if it comes from the cluster. */
+		bool is_inherited = file->is_xml && said &&
+				    streq(said, cluster_compatibility(cluster ?: now)) &&
+				    streq(group_setting(group, COMPATIBILITY), "Auto");
+
+		if (!text_after(table, GROUP_TABLE))
+			continue;
+		if (!group)
+			group_mark_release(data, release, cluster ?: now);
+		else if (!said || is_inherited)
+			keys_replace(data, group, COMPATIBILITY_KEY);
+	}
+}
+
 /* Quorum devices and fenced disks know the cluster by its id, and the nodes by their keys. */
 static void keep_identity(const struct cmdline *line, json_t *data, const json_t *present)
 {
@@ -298,7 +339,7 @@ static void keep_identity(const struct cmdline *line, json_t *data, const json_t
 int export_file_read(const struct cmdline *line, struct export_file *ret)
 {
 	_cleanup_json_ json_t *present = NULL, *generations = NULL, *warnings = json_array();
-	const char *path = line->operands.v[0], *table;
+	const char *path = line->operands.v[0], *table, *release;
 	_cleanup_free_ char *bytes = NULL, *text = NULL;
 	struct err err = { 0 };
 	size_t len = 0;
@@ -325,6 +366,7 @@ int export_file_read(const struct cmdline *line, struct export_file *ret)
 		add_implied_types(ret, present, generations);
 	if (r == 0 && !json_object_size(ret->tables))
 		r = err_set(&err, -EINVAL, "the file has no table");
+	release = release_of(ret); /* before take_from_release() replaces the level */
 	json_object_foreach(ret->tables, table, data) {
 		if (r == 0 && text_after(table, RECORD_TABLE))
 			r = err_set(&err, -EINVAL,
@@ -342,6 +384,7 @@ int export_file_read(const struct cmdline *line, struct export_file *ret)
 	}
 	if (ju_obj(ret->tables, INFRASTRUCTURE))
 		keep_identity(line, ju_obj(ret->tables, INFRASTRUCTURE), ju_obj(present, INFRASTRUCTURE));
+	keep_compatibility(ret, release, present);
 	ret->present = TAKE_PTR(present);
 	ret->present_generations = TAKE_PTR(generations);
 	return EXIT_OK;

@@ -16,6 +16,7 @@
 #include "core/ops/nodetable.h"
 #include "core/ops/ops.h"
 #include "core/ops/votesteps.h"
+#include "core/rgm/compatibility.h"
 #include "core/rgm/sites.h"
 
 /* ---- the table ---- */
@@ -492,6 +493,12 @@ static void check_machines_pause(struct change *r, const char *value)
 		change_refuse(r, SCHA_ERR_INVAL, "machines_pause is auto, yes or no, not \"%s\"", value);
 }
 
+static void check_compatibility(struct change *r, const char *value)
+{
+	if (!streq(value, COMPATIBILITY_0_3) && !streq(value, COMPATIBILITY_0_4))
+		change_refuse(r, SCHA_ERR_INVAL, "compatibility is 0.3.0 or 0.4.0, not \"%s\"", value);
+}
+
 static void check_global_fencing(struct change *r, const char *value)
 {
 	static const char *const values[] = { "pathcount", "prefer3", "nofencing", "nofencing-noscrub" };
@@ -561,6 +568,7 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		{ "calm_ring",          CLUSTER_CALM_RING,          check_calm_ring },
 		{ "max_patience",       CLUSTER_MAX_PATIENCE_MS,    check_max_patience },
 		{ "machines_pause",     CLUSTER_MACHINES_PAUSE,     check_machines_pause },
+		{ "compatibility",      CLUSTER_COMPATIBILITY,      check_compatibility },
 	};
 	const char *name, *heartbeat = ju_str(r->op->args.props, "heartbeat_timeout", NULL);
 	struct err err = { 0 };
@@ -580,6 +588,8 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		infra_set_cluster(goal, props[i].field, json_string_value(v));
 		if (streq(name, "takeover_time"))
 			put_highest_takeover(c, goal);
+		if (streq(name, "compatibility") && ops_require(FEATURE_COMPATIBILITY, name, goal, &err) < 0)
+			change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 		if ((streq(name, "max_patience") || streq(name, "machines_pause")) && ops_require(FEATURE_PATIENCE, name, goal, &err) < 0)
 			change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	}

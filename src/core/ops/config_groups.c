@@ -2,6 +2,7 @@
 #include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/op.h"
+#include "core/rgm/compatibility.h"
 #include "core/rgm/files.h"
 #include "core/rgm/links.h"
 #include "core/rgm/rt_impl.h"
@@ -68,6 +69,7 @@ static enum feature feature_of_property(const char *name)
 		{ "Takeover_after", FEATURE_PARKING },	      { "Site", FEATURE_SITES },
 		{ "Max_patience", FEATURE_PATIENCE },	      { "Drain_timeout", FEATURE_DRAIN },
 		{ "Compared_files", FEATURE_COMPARED_FILES }, { "Excluded_files", FEATURE_COMPARED_FILES },
+		{ COMPATIBILITY, FEATURE_COMPATIBILITY },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
@@ -146,6 +148,8 @@ int start_group_add(struct rgm *rgm, struct op *op, struct core_update *u)
 	op->data = ju_pack("{ss}", "rg.managed", "FALSE");
 	if (set_group_props(rgm, op, op->data) < 0)
 		return -EINVAL;
+	if (rgm->ccr)
+		group_mark_release(op->data, COMPATIBILITY_0_4, ccr_table(rgm->ccr, "infrastructure"));
 	/* Store the mode that follows from Maximum_primaries, so that a later change of the number does not
 	 * change it. */
 	if (strtoll(ju_str(op->data, "rg.prop.Maximum_primaries", "1"), NULL, 10) > 1 &&

@@ -6,6 +6,7 @@
 #include <errno.h>
 
 #include "core/ccr/ccr.h"
+#include "core/rgm/compatibility.h"
 
 int ops_need_level(const char *op, uint32_t level, struct err *err)
 {
@@ -50,6 +51,8 @@ void aim_level_commit(struct change *r, context *c, json_t *goal)
 	if (level <= cmm_config_votes(c->cmm)->level && r->progress != CHANGE_NEW)
 		return;
 	change_need_all_nodes(r, c, "an upgrade can be committed only");
+	if (level_has(level, FEATURE_COMPATIBILITY))
+		cluster_keep_compatibility(goal, ccr_history(c->ccr));
 	if (level > cmm_config_votes(c->cmm)->level)
 		infra_set_cluster(goal, CLUSTER_LEVEL, text);
 }

@@ -6,6 +6,7 @@
 #include "base/paths.h"
 #include "base/shapes/cluster.h"
 #include "base/type_name.h"
+#include "core/rgm/compatibility.h"
 #include "core/rgm/data.h"
 #include "core/rgm/things.h"
 
@@ -42,6 +43,17 @@ static void add_commands(const struct rgm_rs *rs, json_t *list)
 			ju_push(list, group_command_json(&(struct group_command){
 					      .text = prop(rs, commands[i]),
 					      .directory = prop(rs, "Working_directory") }));
+}
+
+/* Release 0.3.0 compared no files, so those of its groups may differ on purpose. */
+static void add_implied(const struct rgm_rg *rg, struct strlist *known, json_t *list)
+{
+	if (rg_is_as_0_3(rg))
+		return;
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		add_known(rg->rs[i], known);
+		add_commands(rg->rs[i], list);
+	}
 }
 
 /* Only one node has the files of storage that moves. */
@@ -81,10 +93,7 @@ bool rg_has_files(const struct rgm_rg *rg)
 	if (!level_has(rg->rgm->level, FEATURE_COMPARED_FILES) || !rg->managed || !rg->rs_count ||
 	    rg->node_count < 2)
 		return false;
-	for (size_t i = 0; i < rg->rs_count; i++) {
-		add_known(rg->rs[i], &known);
-		add_commands(rg->rs[i], list);
-	}
+	add_implied(rg, &known, list);
 	return known.n || json_array_size(list) || *rg_prop(rg, "Compared_files");
 }
 
@@ -135,10 +144,7 @@ json_t *rgm_group_files(const struct rgm *rgm, const char *group)
 		return NULL;
 	list = json_array();
 	strlist_split(&files.chosen, rg_prop(rg, "Compared_files"), ",");
-	for (size_t i = 0; i < rg->rs_count; i++) {
-		add_known(rg->rs[i], &files.known);
-		add_commands(rg->rs[i], list);
-	}
+	add_implied(rg, &files.known, list);
 	add_excluded(rg, &files.excluded);
 	FOR_EACH_READ(group_finding, finding, rg->all.findings)
 		files.differ |= streq(finding->check, FILES_CHECK);

@@ -3,6 +3,7 @@
 #include "base/shapes/cluster.h"
 #include "core/ccr/ccr.h"
 #include "core/rgm/boot.h"
+#include "core/rgm/compatibility.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
 #include "core/rgm/holdings.h"
@@ -58,6 +59,7 @@ static void load_infrastructure(struct rgm *rgm, const json_t *data)
 			    infra_node(data, id, NODE_SITE));
 	}
 	rgm->configured = configured;
+	rgm->compatibility = cluster_compatibility(data);
 	load_containers(rgm, data);
 	limits_read(rgm, data);
 }

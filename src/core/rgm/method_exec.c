@@ -16,6 +16,7 @@
 #include "base/plain.h"
 #include "core/rgm/ad_hoc.h"
 #include "core/rgm/boot.h"
+#include "core/rgm/compatibility.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/drain.h"
@@ -164,7 +165,8 @@ static enum rg_state group_state(const struct rgm_rg *rg)
 /* A status that Stop or Postnet_stop has set outlasts the stop.  Shipped types set it only to show their progress. */
 static bool keeps_status_offline(const struct rgm_rs *rs)
 {
-	return rs->here.status_by_stop && rs->here.told_state == RS_STOPPING && !rs->here.left_by && !rt_is_shipped(rs->rt);
+	return rs->here.status_by_stop && rs->here.told_state == RS_STOPPING && !rs->here.left_by && !rt_is_shipped(rs->rt) &&
+	       !rg_is_as_0_3(rs->rg);
 }
 
 static json_t *report_resources(struct rgm_rg *rg)

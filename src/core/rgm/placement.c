@@ -10,6 +10,7 @@
  * `depth` ends the search if a table has one anyway. */
 #include "base/feature.h"
 #include "core/rgm/boot.h"
+#include "core/rgm/compatibility.h"
 #include "core/rgm/copies.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/election.h"
@@ -649,7 +650,7 @@ static bool why_not_go(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t 
 		return false;
 	if (nodeset_has(giveover->refused, id))
 		return why_not(why, REASON_CHECK_REFUSED, NULL);
-	if (!rg->all.on[id].gave_over || ago_ms >= interval_s * 1000 || may_go_back(giveover->by, interval_s))
+	if (!rg->all.on[id].gave_over || ago_ms >= interval_s * 1000 || (may_go_back(giveover->by, interval_s) && !rg_is_as_0_3(rg)))
 		return false;
 	return why_not(why, REASON_GAVE_OVER_LATELY, FIELDS(.count = ago_ms / 1000, .seconds = interval_s));
 }

@@ -444,7 +444,7 @@ static void obey(struct super *s)
 		start_action(s);
 		break;
 	case SUPER_SIGNAL:
-		if (s->spec.level != SUPER_ALL_LEVELS) {
+		if (s->spec.level != SUPER_ALL_LEVELS && !s->spec.signals_all) {
 			signal_monitored(s, order.signal);
 			break;
 		}

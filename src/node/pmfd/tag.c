@@ -136,14 +136,14 @@ void tag_keep(const struct tag *tag)
 
 	for (uint32_t i = 0; i < tag->retry.noted; i++)
 		ju_push(notes, json_integer((json_int_t)tag->retry.notes_ms[i]));
-	keep_write(tag->id, ju_pack("{s:s, s:s?, s:o, s:o, s:s?, s:i, s:I, s:I, s:s, s:i, s:s, s:b, s:b, s:I, s:i, s:i, s:o, s:i, s:i}",
+	keep_write(tag->id, ju_pack("{s:s, s:s?, s:o, s:o, s:s?, s:i, s:I, s:I, s:s, s:i, s:s, s:b, s:b, s:I, s:i, s:i, s:o, s:i, s:i, s:b}",
 				    "tag", tag->name, "of", tag->of, "argv", strings_json(&tag->argv), "env", strings_json(&tag->shown_env),
 				    "action", tag->action, "level", tag->level, "owner", (json_int_t)tag->owner, "gid", (json_int_t)tag->gid,
 				    "tree", tag->tree.name, "super", (int)tag->super_pid, "state", tag_state_names[tag->state],
 				    "stopping", tag->stopping, "was_running", tag->was_running,
 				    "started_ms", (json_int_t)tag->started_ms, "retries", tag->retry.retries,
 				    "period", tag->retry.period_min, "notes", notes, "beyond", (int)tag->retry.beyond,
-				    "delay_s", (int)tag->retry.delay_s));
+				    "delay_s", (int)tag->retry.delay_s, "as_0_3", tag->as_0_3));
 }
 
 void tag_start(struct tag *tag)
@@ -218,10 +218,10 @@ static void tag_started(struct tag *tag, pid_t pid)
 static void tag_failed(struct tag *tag, const struct super_event *event)
 {
 	struct vl_call *call = TAKE_PTR(tag->start_call);
+	_cleanup_free_ char *why = xasprintf("%s %.900s: %s", spawn_step_text(event->step), tag->argv.v[0], strerror(event->error));
 
 	if (call)
-		vl_error_text(call, PMF_ERROR("Failed"), "%s %s: %s", spawn_step_text(event->step), tag->argv.v[0],
-			      strerror(event->error));
+		vl_error(call, PMF_ERROR("Failed"), ju_pack("{so,so*}", "message", ju_string(why), "as_0_3", tag->as_0_3 ? json_true() : NULL));
 	else
 		log_err("tag %s: %s %s: %s", tag->name, spawn_step_text(event->step), tag->argv.v[0],
 			strerror(event->error));
@@ -358,7 +358,7 @@ int tag_fork(struct tag *tag, const char *project)
 	struct super_spec spec = {
 		.tag = tag->name, .argv = tag->argv.v, .envp = tag->env.v, .action = tag->action, .cwd = tag->cwd,
 		.umask = tag->umask, .set_ids = tag->pmf->set_ids, .uid = tag->owner, .gid = tag->gid,
-		.caller = &tag->caller, .level = tag->level, .out_fd = tag->pmf->out_fd,
+		.caller = &tag->caller, .level = tag->level, .signals_all = tag->as_0_3, .out_fd = tag->pmf->out_fd,
 		.journal = tag->pmf->journal, .output_of = text_ends_with(tag->name, ".mon") ? NULL : tag->of,
 	};
 	int r;

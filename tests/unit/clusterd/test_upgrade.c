@@ -1,4 +1,5 @@
 /* The level of the cluster, refreshed types, the stop that would cost the quorum, and tables of version 1. */
+#include "core/rgm/compatibility.h"
 #include "engine_world.h"
 
 #include <setjmp.h>
@@ -56,6 +57,67 @@ static void test_the_commit_needs_all_nodes(void **state)
 	last = ccr_last_commit(engine_ccr(w.engine[1]));
 	expect_text(commit_level(), "");
 	assert_int_equal(ccr_last_commit(engine_ccr(w.engine[1])), last);
+}
+
+static const char *set_compatibility(const char *release)
+{
+	return ask(ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", "compatibility", release));
+}
+
+static const char *set_group_compatibility(const char *group, const char *release)
+{
+	return ask(
+		ju_pack("{ss,ss,s{ss}}", "op", "group_change", "rg", group, "props", COMPATIBILITY, release));
+}
+
+static void expect_as_0_3(bool old, bool young)
+{
+	FOR_EACH_UP(id) {
+		assert_int_equal(rgm_is_as_0_3(engine_rgm(w.engine[id]), "old"), old);
+		assert_int_equal(rgm_is_as_0_3(engine_rgm(w.engine[id]), "young"), young);
+	}
+}
+
+static void test_a_group_keeps_the_behaviour_of_its_release(void **state)
+{
+	third_joins();
+	expect_text(ask(ju_pack("{ss,ss}", "op", "group_add", "rg", "old")), "");
+	expect_text(set_compatibility("0.4.0"), "needs level 5");
+	expect_text(set_group_compatibility("old", "0.4.0"), "needs level 5");
+	expect_as_0_3(true, false);
+	expect_text(commit_level(), "");
+	expect_text(ask(ju_pack("{ss,ss}", "op", "group_add", "rg", "young")), "");
+	expect_as_0_3(true, false);
+	expect_text(set_group_compatibility("young", "0.3.0"), "");
+	expect_text(set_compatibility("0.2.0"), "is 0.3.0 or 0.4.0");
+	expect_text(set_compatibility("0.4.0"), "");
+	expect_as_0_3(false, true);
+}
+
+static void test_the_commit_finds_the_release_of_the_groups(void **state)
+{
+	static const struct {
+		const char *level, *history, *before, *after;
+	} rows[] = {
+		{ "3", "[{\"n\":900}]", "0.3.0", "0.3.0" },
+		{ "4", "[]", "0.4.0", "0.4.0" },
+		{ "4", "[{\"n\":2}]", "0.4.0", "0.4.0" },
+		{ "4", "[{\"n\":900}]", "0.4.0", "unknown" },
+		{ "4", "[{\"n\":2,\"set\":{\"cluster.properties.level\":[\"3\",\"4\"]}}]", "0.4.0",
+		  "unknown" },
+		{ "5", "[{\"n\":900}]", "0.4.0", "0.4.0" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		_cleanup_json_ json_t *table = ju_pack("{ss}", "cluster.properties.level", rows[i].level);
+		_cleanup_json_ json_t *history = json_loads(rows[i].history, 0, NULL);
+		const char *before = cluster_compatibility(table);
+
+		cluster_keep_compatibility(table, history);
+		ju_set_str(table, "cluster.properties.level", "5");
+		if (!streq(before, rows[i].before) || !streq(cluster_compatibility(table), rows[i].after))
+			fail_msg("row %zu: %s, then %s", i, before, cluster_compatibility(table));
+	}
 }
 
 static void test_a_type_is_refreshed_only_at_level_2(void **state)
@@ -293,6 +355,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_the_commit_needs_all_nodes, world_of_three, world_done),
+		cmocka_unit_test_setup_teardown(test_a_group_keeps_the_behaviour_of_its_release,
+						world_of_three, world_done),
+		cmocka_unit_test(test_the_commit_finds_the_release_of_the_groups),
 		cmocka_unit_test_setup_teardown(test_a_type_is_refreshed_only_at_level_2, world_of_three,
 						world_done),
 		cmocka_unit_test_setup_teardown(test_a_short_takeover_time_needs_level_2, world_of_three,

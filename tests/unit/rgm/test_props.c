@@ -176,6 +176,7 @@ static void test_group_facts(void **state)
 		{ "Drain_timeout",                 PROP_INT,         "0",         TUNE_ANYTIME     },
 		{ "Compared_files",                PROP_STRINGARRAY, "",          TUNE_ANYTIME     },
 		{ "Excluded_files",                PROP_STRINGARRAY, "",          TUNE_ANYTIME     },
+		{ "Compatibility",                 PROP_ENUM,        "Auto",      TUNE_ANYTIME     },
 	};
 
 	assert_int_equal(group_prop_count(), ARRAY_SIZE(rows));

@@ -7,6 +7,7 @@
  *  1. Each method ends with exactly one engine_ran(), also if it could not be run or was killed before it started.
  *  2. methods_run() and methods_kill() only change the queue and start a timer.  They are called while an update is carried out, and the end of
  *     a method makes a new update. */
+#include "core/rgm/compatibility.h"
 #include "node/clusterd/node.h"
 
 #include <inttypes.h>
@@ -240,7 +241,8 @@ static json_t *run_parameters(const struct method *m)
 	if (root)
 		strlist_take(&env, xasprintf("PARHELION_ROOT=%s", root));
 	return pmf_run_params_json(&(struct pmf_run_params) { .argv = m->run->argv, .env = env, .timeout_ms = m->run->timeout * 1000, .name = name,
-							      .id = id, .of = m->run->has.of ? m->run->of : NULL, .project = project });
+							      .id = id, .of = m->run->has.of ? m->run->of : NULL, .project = project,
+							      .as_0_3 = rgm_is_as_0_3(engine_rgm(m->methods->node->engine), m->run->rg) });
 }
 
 /* The pmfd of a container is reached through its sc_zonesd. */
