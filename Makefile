@@ -5,7 +5,7 @@ STAGE    = $(abspath $(BUILD))/stage
 PYTHON   = /usr/bin/python3
 SEEDS   ?= 20000
 SUITE   ?= $(shell sed -n s/^VERSION_CODENAME=//p /etc/os-release)
-RELEASE ?= 3d5aebd4
+RELEASE ?= 1a9f64a3
 PARHELION_CACHE ?= /var/cache/parhelion-tests
 COMPILE  = ninja -C $(BUILD) --quiet
 JOBS     = $(shell nproc)

@@ -1,4 +1,4 @@
-"""This build uses the backups, major upgrades, followers and keys that a release has stored."""
+"""This build goes on from each state that a release has stored (tests/releases/states.py)."""
 import json
 import sys
 
@@ -10,9 +10,11 @@ from test_releases import NEWEST, PREPARE, content
 
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
-from database_lab import NO_DEBIAN_SERVER, Database, until
+from database_lab import NO_DEBIAN_SERVER, Database, client_sql, until
 from database_upgrade_lab import NEW, OLD, UpgradeDatabase
+from operation_lab import await_end, operation
 from peer_lab import PeerDatabase, Side
+from pooler_lab import PORT, await_serving
 
 sys.path.insert(0, str(SOURCE / "tests/releases"))
 import databases  # noqa: E402
@@ -69,10 +71,12 @@ def test_the_newest_release_has_all_states():
 
 
 @recorded("backup-*")
-def test_the_repository_takes_a_backup_and_restores_an_old_moment(stopped, folder, said):
+def test_the_repository_takes_a_backup_restores_an_old_moment_and_has_an_owner(stopped, folder, said):
     db = databases.ENGINES[said["engine"]](stopped)
     databases.put_backups(stopped.lab, folder)
     boot(stopped)
+    if "operation" in said:
+        assert (await_end(db), operation(db)["id"]) == ("done", said["operation"]["id"]), operation(db)
     check_rows(db, [1, 2, 3])
     states.await_archive(db)
     db.command("backup")
@@ -83,17 +87,10 @@ def test_the_repository_takes_a_backup_and_restores_an_old_moment(stopped, folde
     db.command("restore", "-y", "--to", said["before_row_3"])
     check_rows(db, [1, 2])
 
-
-@recorded("backup-*")
-def test_the_commit_gives_the_repository_its_owner(stopped, folder, said):
-    db = databases.ENGINES[said["engine"]](stopped)
-    databases.put_backups(stopped.lab, folder)
-    boot(stopped)
-    states.await_archive(db)
-    owner = "cat /shared/backups/parhelion/db/owner 2>/dev/null; true"
-    assert not stopped.lab.sh("node1", owner)
+    # A repository of level 3 gets its owner by the upgrade commit.
+    assert states.repository_owner(db) == said.get("owner", "")
     stopped.cmd("node1", "scversions", "-c", check=True)
-    until(lambda: "identity" in stopped.lab.sh("node1", owner), db.story)
+    until(lambda: "identity" in states.repository_owner(db), db.story)
     db.settle()
     states.await_archive(db)
     assert "passed the checks" in db.command("verify", "--backup", said["backups"][0]["label"]).stdout
@@ -109,8 +106,10 @@ def test_a_new_cluster_needs_only_the_repository_and_the_export(cluster, folder,
     done = cluster.lab.exec("node1", "cluster", "restore", "-", check=False,
                             input=(folder / "export-text.txt").read_text())
     assert "no node has a copy" in done.stderr, done
+    if "passphrase" in said:
+        db.command("set", *states.passphrase_options(db, said["passphrase"]))
     db.command("restore", "-y", "--to", "latest")
-    check_rows(db, [1, 2, 3])
+    check_rows(db, said.get("archived_rows", [1, 2, 3]))
     until(lambda: db.status()["backup"]["archive"] == "foreign", db.story)     # it may be a drill
 
 
@@ -162,3 +161,29 @@ def test_the_rotated_key_works_and_the_next_rotation_is_finished(stopped, said):
     db.command("switch")
     databases.insert(db, db.engine, 3)
     check_rows(db, [1, 2, 3])
+
+
+@recorded("services")
+def test_the_roll_the_pooler_the_job_and_the_synced_files_go_on(stopped, said):
+    db, lab = Database(stopped), stopped.lab
+    boot(stopped)
+    stopped.cmd("node1", "cluster", "operation", "wait", "cluster.roll", check=True, timeout=300)
+    assert sorted([said["rolled"], *lab.sh("node1", "cat /shared/rolled").split()]) == stopped.nodes()
+
+    await_serving(db)
+    client_sql(lab, "app2", "insert into rows values (2)", PORT)
+    check_rows(db, [1, 2])
+
+    assert states.last_run(stopped) == said["last_run"]
+    lab.sh("node1", "clrs enable report")
+    until(lambda: (run := states.last_run(stopped)) != said["last_run"] and run["outcome"] == "ok", db.story)
+    assert lab.sh("node1", "cat /shared/runs")
+
+    # Only the recorded sync tells that the file was edited on node2, and not on node3.
+    lab.sh("node2", "echo edit >/etc/app/cert; touch -d 2020-01-01 /etc/app/cert")
+    lab.sh("node1", "echo three >/etc/app/cert")
+    done = stopped.cmd("node1", "cluster", "service", "sync", "app")
+    edited = [line.split(":")[0] for line in done.stdout.splitlines() if "it was edited there" in line]
+    assert done.returncode and edited == ["node2"], done
+    lab.sh("node1", "cluster service sync --force app")
+    assert {lab.sh(node, "cat /etc/app/cert") for node in stopped.nodes()} == {"three\n"}

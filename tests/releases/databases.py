@@ -11,7 +11,8 @@ from mariadb_lab import SCHEMA, MariaDatabase
 ENGINES = {"postgresql": Database, "mariadb": MariaDatabase}
 TABLES = {"postgresql": "rows", "mariadb": "shop.numbers"}
 # The password for replication is derived from the key of the cluster.
-STORED = ["/etc/cluster", "/etc/corosync/authkey", "/etc/corosync/authkey.next", "/var/cluster"]
+STORED = ["/etc/cluster", "/etc/corosync/authkey", "/etc/corosync/authkey.next", "/var/cluster",
+          "/etc/app"]
 NOT_STATE = ["var/cluster/logs/*", "description.json", "*.sock"]
 
 
@@ -64,7 +65,7 @@ def record_disks(lab, data_dir, folder):
     for node in nodes:
         lab.crash(node)
     stored = [lab.disk_path(node, path) for node in nodes
-              for path in [*STORED, data_dir, f"{data_dir}.upgrade"]]
+              for path in [*STORED, data_dir, f"{data_dir}.upgrade", f"{data_dir}.restore"]]
     paths = [str(path.relative_to(lab.disks)) for path in [*stored, lab.disks / "shared/backups"]
              if path.exists()]
     tar = subprocess.run(["tar", "-c", "--sort=name", "-C", lab.disks, r"--transform=s,/\(root/\)\?upper/,/,",

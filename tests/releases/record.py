@@ -119,7 +119,7 @@ def main():
         for engine in databases.ENGINES if (prefix / "lib/rgm/rtreg/PARHELION.primary").exists() else ():
             cluster.lab.down()
             databases.record(cluster, engine, folder / "databases" / engine, write)
-        for name in states.STATES if "cluster rotate-key" in (folder / "commands.list").read_text() else ():
+        for name in states.STATES if "cluster roll" in (folder / "commands.list").read_text() else ():
             cluster.lab.down()
             states.record(cluster.stage, folder / "states" / name, write)
     except BaseException:

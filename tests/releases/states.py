@@ -1,11 +1,13 @@
-"""Databases with backups, in a major upgrade, with a follower, and after a rotation of the key.
+"""Databases with backups, in a major upgrade, with a follower, after a rotation of the key, and in a roll.
 
 Each function brings a new cluster into one state.  It returns the database, and facts for the tests."""
 import datetime
 import json
 import time
+from typing import Any
 
 import databases
+import rich
 from ssh_lab import set_up_ssh
 
 from backup_lab import shared_directory
@@ -14,9 +16,13 @@ from clusterlab_lib import Lab
 from database_lab import Database, until
 from database_upgrade_lab import NEW, UpgradeDatabase
 from mariadb_lab import SCHEMA, MariaDatabase
+from operation_lab import Terminal, await_step, operation, signal_runner
 from peer_lab import PeerDatabase, start_sides
+from pooler_lab import await_serving
 
 SIDES = [["node1", "node2"], ["node3", "node4"]]
+PASSPHRASE = "passphrase-of-the-backups"
+ROLL_COMMAND = "hostname >>/shared/rolled; while [ -e /shared/hold ]; do sleep 0.1; done"
 
 
 def create(cluster, kind, nodes=2):
@@ -48,10 +54,20 @@ def pass_a_second():
     return datetime.datetime.fromtimestamp(second, datetime.timezone.utc).isoformat()
 
 
+def passphrase_options(db: Database, passphrase: str) -> list[str]:
+    rich.put(db.lab, db.member(), "/root/passphrase", passphrase + "\n", "600")
+    return ["--backup-passphrase", "/root/passphrase"]
+
+
+def repository_owner(db: Database) -> str:
+    return str(db.lab.sh("node1", "cat /shared/backups/parhelion/db/owner 2>/dev/null; true"))
+
+
 def with_backups(cluster, kind):
-    """Two backups, and between them a moment that only the archived log can reach."""
+    """Two encrypted backups, and between them a moment that only the archived log can reach."""
     db = create(cluster, kind)
-    db.command("set", *shared_directory(db, "backups"), "-p", "Backup_keep=3650d")
+    db.command("set", *shared_directory(db, "backups"), "-p", "Backup_keep=3650d",
+               *passphrase_options(db, PASSPHRASE))
     if db.engine == "postgresql":
         until(lambda: "archive_mode needs cluster database restart" in db.story(), db.story)
         db.command("restart")
@@ -61,8 +77,25 @@ def with_backups(cluster, kind):
     moment = pass_a_second()
     databases.insert(db, db.engine, 3)
     db.command("backup")
+    db.command("verify")
     await_archive(db)
-    return db, {"before_row_3": moment, "backups": list_backups(db)}
+    return db, {"before_row_3": moment, "backups": list_backups(db), "passphrase": PASSPHRASE,
+                "owner": repository_owner(db)}
+
+
+def in_restore(cluster: Cluster) -> tuple[Database, dict[str, Any]]:
+    """A restore that takes back the row 4 has recovered its backup, but has not exchanged the data."""
+    db, facts = with_backups(cluster, Database)
+    moment = pass_a_second()
+    databases.insert(db, db.engine, 4)
+    Terminal(db, "node1", "restore", "-y", "--to", moment, "-n", "node1")
+    await_step(db, "recover")
+    until(lambda: db.status()["backup"]["tasks"], db.story)
+    signal_runner(db, "STOP")
+    await_archive(db)
+    db.lab.sh("node1", "test -s /var/cluster/replicas/db:restore")
+    assert operation(db)["step"] == "recover"
+    return db, {**facts, "operation": operation(db), "archived_rows": [1, 2, 3, 4]}
 
 
 def in_major_upgrade(cluster):
@@ -105,12 +138,37 @@ def with_rotated_key(cluster):
     return db, {"key": keys()[0]}
 
 
+def last_run(cluster: Cluster) -> dict[str, Any]:
+    return dict(json.loads(cluster.lab.sh("node1", "cluster job list --json"))[0]["last"] or {})
+
+
+def with_services(cluster: Cluster) -> tuple[Database, dict[str, Any]]:
+    """A pooler, synced files, a disabled job that has run, and a roll that has run its command on a node."""
+    db, lab = create(cluster, Database, nodes=3), cluster.lab
+    db.command("set", "--pooler", "app2")
+    for node in cluster.nodes():
+        rich.put(lab, node, "/etc/app/cert", "one\n")
+    lab.sh("node1", """set -e
+        cluster job add report --schedule '* * * * *' --run 'hostname >>/shared/runs'
+        cluster service add app --run 'sleep 9999' --files /etc/app
+        echo two >/etc/app/cert; cluster service sync --force app""", timeout=120)
+    await_serving(db)
+    until(lambda: last_run(cluster).get("outcome") == "ok", db.story, 90)
+    lab.sh("node1", "clrs disable report; touch /shared/hold /shared/rolled")
+    lab.spawn("node1", "cluster", "roll", "--", "sh", "-c", ROLL_COMMAND)
+    first = until(lambda: lab.sh("node1", "cat /shared/rolled").strip(), db.story, 120)
+    signal_runner(Database(cluster, "cluster.roll"), "STOP")
+    lab.sh(first, "rm /shared/hold; while pgrep -x roll_task; do sleep 0.1; done")
+    return db, {"last_run": last_run(cluster), "rolled": first}
+
+
 STATES = {
-    "backup-postgresql": lambda cluster: with_backups(cluster, Database),
+    "backup-postgresql": in_restore,
     "backup-mariadb": lambda cluster: with_backups(cluster, MariaDatabase),
     "major-upgrade": in_major_upgrade,
     "follower": with_follower,
     "rotated-key": with_rotated_key,
+    "services": with_services,
 }
 
 

@@ -91,8 +91,9 @@ def test_there_and_back_and_there_again(start, capsys, old):
     verdict = "needed." if old_level < NEW_LEVEL else "NOT needed. All versions match."
     assert cluster.do("node2", "scversions") == f"Upgrade commit is {verdict}\n"
     assert level(cluster) == old_level
-    refusal = cluster.cmd("node1", "cluster", "set", "-p", "max_patience=3000")
-    assert refusal.returncode and "scversions -c" in refusal.stderr
+    if old_level < 4:
+        refusal = cluster.cmd("node1", "cluster", "set", "-p", "max_patience=3000")
+        assert refusal.returncode and "scversions -c" in refusal.stderr
     if old_level < 3:
         refusal = cluster.cmd("node1", "cluster", "set", "-p", "calm_ring=enabled")
         assert refusal.returncode and "scversions -c" in refusal.stderr
@@ -109,7 +110,7 @@ def test_there_and_back_and_there_again(start, capsys, old):
         step("upgrade", node, replace, "new")
     gaps["upgrade"].append(load.gaps_of(lambda: cluster.do("node3", "scversions -c")))
     assert level(cluster) == NEW_LEVEL
-    assert "cluster set -p max_patience=3000" in cluster.do("node1", "cluster timers")
+    assert ("cluster set -p max_patience=3000" in cluster.do("node1", "cluster timers")) == (old_level < 4)
     assert ("restrict_output" in cluster.do("node1", "cluster show -t global")) == (old_level > 1)
     cluster.do("node1", "cluster set -p restrict_output=enabled")
     step("mixed crash", "node3", crash)
