@@ -12,6 +12,8 @@ JOBS     = $(shell nproc)
 PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider
 export BUILD SUITE PARHELION_CACHE
 
+.NOTPARALLEL:
+.PHONY: configure product check-source check-programs servers costs releases axe-core deb-of-release sim-release
 .PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-operations sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
@@ -22,17 +24,23 @@ deps:
 %-packages:
 	@packaging/install-deps $@
 
-build: deps
+configure: deps
 	@test -f $(BUILD)/build.ninja || meson setup $(BUILD) $(MESON_ARGS) >$(BUILD).log 2>&1 || { cat $(BUILD).log; exit 1; }
+	@ninja -C $(BUILD) build.ninja >$(BUILD).log 2>&1 || { cat $(BUILD).log; exit 1; }
+
+build: configure
 	@$(COMPILE)
 
 # A complete installation in $(STAGE).  The simulated machines of clusterlab use its /usr/cluster.
-stage: build
+# "product" builds only that; "stage" also builds the tests.
+stage: build product
+product: configure
+	@$(COMPILE) $$(tools/installed-targets $(BUILD))
 	@DESTDIR=$(STAGE) meson install -C $(BUILD) --quiet --no-rebuild
 
 # Three simulated machines keep a web server available.  KEEP=1 leaves them running; LOG=1 shows how long each step took.
 demo: COMPILE = tools/build-with-progress $(BUILD)
-demo: stage
+demo: product
 	@$(PYTHON) $(BUILD)/tools/lab/demo.py $(STAGE) $(if $(KEEP),--keep) $(if $(LOG),--log)
 
 # Formatters and linters, for the files that are newer than release 0.1.0.  Clean results are cached in $(PARHELION_CACHE)/lint.
@@ -52,11 +60,17 @@ check-loaded: stage check-packages
 check-unit: build
 	@$(PYTHON) -B tests/run.py $(BUILD) --no-cluster
 
+check-source check-programs: build
+	@$(PYTHON) -B tests/run.py $(BUILD) --$(@:check-%=%)
+
+# The other versions of servers that the long tests use.  Fetching them can take longer than the time limit of a test.
+servers: long-packages
+	@packaging/fresh-debian trixie postgresql pgbackrest >/dev/null
+	@for package in $(if $(shell command -v micromamba),seaweedfs postgresql=15 postgresql=17 postgresql=18); do tools/lab/conda-tree $$package >/dev/null || exit; done
+
 # Also runs the tests that take long (two minutes of chaos, thousands of tags, all kinds of quorum devices), and 20,000 seeds of the simulator.
 # TESTS=FILES runs only these files; so it does for check-agents, check-upgrade, check-web and vm.
-# The tests of backups need a tree of Debian 13.  It is made first, because that can take longer than their time limit.
-check-long: stage check-packages long-packages
-	@$(if $(filter %database_backup.py %database_years.py,$(or $(TESTS),$(jobs.long))),packaging/fresh-debian trixie postgresql pgbackrest >/dev/null)
+check-long: stage check-packages long-packages servers
 ifdef TESTS
 	@LONG=1 PYTEST_DEBUG_TEMPROOT=/dev/shm $(PYTEST) --timeout=900 $(TESTS)
 else
@@ -64,14 +78,18 @@ else
 	@LONG=1 $(PYTHON) -B tests/run.py $(BUILD)
 endif
 
-# All long suites, file by file.  It keeps the results of this tree, and goes on where it stopped: check-release [MINUTES=60] [SUITES="deb live"].
+# All long suites, file by file.  It keeps the results, and goes on where it stopped: check-release [MINUTES=60] [SUITES="deb live"] [WITHOUT=vm].
 check-release:
-	@$(PYTHON) -B tests/long_suites.py $(if $(MINUTES),--minutes $(MINUTES)) $(SUITES)
+	@$(PYTHON) -B tests/long_suites.py $(if $(MINUTES),--minutes $(MINUTES)) $(WITHOUT:%=--without '%') $(SUITES:%='%')
 
 # The same for the parts that have changed since a commit; the default is the upstream branch, else HEAD: check-changed [SINCE=COMMIT].
 check-changed: SINCE ?= $(shell git rev-parse -q --verify @{upstream} 2>/dev/null || echo HEAD)
 check-changed:
-	@$(PYTHON) -B tests/long_suites.py --since "$(SINCE)" $(if $(MINUTES),--minutes $(MINUTES)) $(SUITES)
+	@$(PYTHON) -B tests/long_suites.py --since "$(SINCE)" $(if $(MINUTES),--minutes $(MINUTES)) $(WITHOUT:%=--without '%') $(SUITES:%='%')
+
+# Writes the times of the last runs to tests/costs.txt.
+costs:
+	@$(PYTHON) -B tests/long_suites.py --write-costs
 
 # The jobs of each long suite.  Debian 13 has no PostgreSQL 15 to upgrade from.
 jobs.long    = $(wildcard tests/harness/test_*.py tests/conformance/test_*.py tests/cluster/test_*.py)
@@ -82,24 +100,28 @@ jobs-of-%:
 	@echo $(or $(jobs.$*),$(wildcard tests/$*/test_*.py))
 
 stage-trixie: deb-packages
-	@packaging/in-debian trixie agents-packages make -o deps stage BUILD=build-trixie
+	@packaging/in-debian trixie agents-packages make -o deps product BUILD=build-trixie
 
 # Builds the tree on Debian 13, and runs the long tests of agents and databases with its servers and OCF agents.
 check-agents: TESTS ?= $(jobs.agents)
-check-agents: stage-trixie
-	@$(if $(filter %backup.py,$(TESTS)),tools/lab/conda-tree seaweedfs >/dev/null && tools/lab/conda-tree postgresql=15 >/dev/null)
+check-agents: stage-trixie servers
 	@LONG=1 BUILD=build-trixie packaging/in-debian trixie agents-packages $(PYTEST) $(if $(word 2,$(filter %.py,$(TESTS))),-n 4 --dist loadfile) \
 		--timeout=600 $(TESTS)
+
+releases: deps
+	@for said in tests/releases/*/said.json.gz; do \
+		tests/upgrade/build-release $$(basename $${said%/*}) $${RELEASES:-$(PARHELION_CACHE)/releases} || exit; \
+	done
 
 # Builds the releases from the git history, and upgrades clusters of them node by node and back, first from the last one.
 check-upgrade: stage check-packages long-packages
 	@LONG=1 $(PYTEST) --timeout=1200 $(or $(TESTS),tests/upgrade)
 
 # Chromium uses the page of the manager on simulated machines.  The screenshots are in $(BUILD)/screenshots.
-check-web: stage $(BUILD)/axe-core/axe.min.js
-	@packaging/install-deps web-packages
+check-web: stage web-packages axe-core
 	@LONG=1 $(PYTEST) --timeout=300 $(or $(TESTS),tests/web)
 
+axe-core: $(BUILD)/axe-core/axe.min.js
 $(BUILD)/axe-core/axe.min.js: packaging/npm-files
 	@packaging/npm-files axe-core $(@D)
 
@@ -246,14 +268,14 @@ chaos-replicas: stage
 	done
 
 # Installs the packages on fresh systems that boot with systemd, types the manual, and upgrades the last release: live [SUITE=trixie] [STORIES=upgrade] [RELEASE=4e63efa].
-live: deb
-	@packaging/install-deps live-packages
-	@packaging/make-deb $(PARHELION_CACHE)/deb-$(SUITE)-$(RELEASE) $(RELEASE) >/dev/null
+live: deb deb-of-release live-packages
 	@$(PYTHON) -B tests/systemd/live.py $(BUILD) $(PARHELION_CACHE)/deb-$(SUITE)-$(RELEASE) $(STORIES)
 
+deb-of-release: deps deb-packages
+	@packaging/make-deb $(PARHELION_CACHE)/deb-$(SUITE)-$(RELEASE) $(RELEASE) >/dev/null
+
 # Virtual machines with Debian's kernel: disks, SCSI reservations, a watchdog, LVM, DRBD, the cluster file system.
-vm: stage
-	@packaging/install-deps vm-packages
+vm: stage vm-packages
 	@lacking=$$($(PYTHON) -B tests/vm/vm.py); if [ "$$lacking" ]; then echo "skipped: $$lacking"; else \
 		$(PYTEST) $(or $(TESTS),tests/vm); fi
 
@@ -271,6 +293,10 @@ fuzz: deps
 # Simulates whole clusters with random faults.  Prints the number of seeds per second, and a command to repeat each failure.
 sim: build
 	@$(BUILD)/tests/sim/sim -n $(SEEDS) -j $(JOBS)
+
+# What a release needs.  A change to a core needs "make sim".
+sim-release: build
+	@$(BUILD)/tests/sim/sim -n 2000 -j $(JOBS)
 
 sim-long: build
 	@$(BUILD)/tests/sim/sim -n 1000000 -j $(JOBS)

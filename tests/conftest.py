@@ -30,7 +30,8 @@ def pytest_configure(config):
 
 def pytest_collectstart():
     """Keeps the compiled tests, in the build.  Compiling them takes each worker ten seconds."""
-    sys.pycache_prefix, sys.dont_write_bytecode = str(BUILD / "pycache"), False
+    if "PYTEST_XDIST_WORKER" in os.environ:
+        sys.pycache_prefix, sys.dont_write_bytecode = str(BUILD / "pycache"), False
 
 
 @pytest.hookimpl(tryfirst=True)

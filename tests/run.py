@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 """Runs all tests of a build.  The last line is "N passed, N failed".  The lines before it name each test that has failed or was skipped.
 
-    run.py BUILD [--no-cluster] [--loaded]
+    run.py BUILD [--no-cluster | --source | --programs] [--loaded]
 
+--source: only the checks of the source tree.  --programs: only the tests in C.  --no-cluster: both.
 --loaded: runs stress-ng on all processors at the same time.
 """
 import concurrent.futures
@@ -19,14 +20,16 @@ from harness import outcomes, stories
 from harness.outcomes import Outcomes
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+MESON_PARTS = {"--no-cluster": [], "--source": ["--suite", "source"], "--programs": ["--no-suite", "source"]}
+PART = next((word for word in sys.argv if word in MESON_PARTS), "")
 
 
 def meson_tests(build):
     """Unit tests, simulator, tidy, fuzz corpus.  They use the processor time that the cluster tests leave."""
-    log = pathlib.Path(build, "meson-logs", "testlog.json")
+    log = pathlib.Path(build, "meson-logs", f"testlog{PART[1:]}.json")
     log.unlink(missing_ok=True)
     done = subprocess.run(["nice", "meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", "--quiet", "--timeout-multiplier", "10",
-                           *([] if os.environ.get("LONG") else ["--no-suite", "long"])],
+                           "--logbase", log.stem, *MESON_PARTS.get(PART, []), *([] if os.environ.get("LONG") else ["--no-suite", "long"])],
                           cwd=ROOT, check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
     found = outcomes.of_meson(log) if log.exists() else Outcomes()
     if done.returncode:
@@ -72,7 +75,7 @@ def main():
     build = os.path.abspath(sys.argv[1])
     began = time.monotonic()
     load = start_load() if "--loaded" in sys.argv else None
-    parts = [meson_tests] if "--no-cluster" in sys.argv else [meson_tests, python_tests]
+    parts = [meson_tests] if PART else [meson_tests, python_tests]
     with concurrent.futures.ThreadPoolExecutor() as pool:
         found = sum(pool.map(lambda part: part(build), parts), Outcomes())
     if load:

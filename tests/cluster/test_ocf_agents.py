@@ -13,7 +13,7 @@ from pages import Reader
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
 
-pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.timeout(900),
+pytestmark = [pytest.mark.long, pytest.mark.timeout(900),
               pytest.mark.skipif(not os.path.exists("/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs"), reason="needs packaging/long-packages")]
 TABLE = SOURCE / "docs/ocf-agents.md"
 HEAD = "| agent | tried | refused; use instead |\n|---|---|---|\n"
@@ -103,7 +103,8 @@ def test_start_stop_kill_switch_crash(cluster, agent):
     assert not serves("node1") and not serves("node2")
 
 
-@pytest.mark.parametrize("agent", SERVERS)
+# Beside other labs, Tomcat needs longer to start than agentcheck allows.
+@pytest.mark.parametrize("agent", [pytest.param(name, marks=[pytest.mark.alone] * (name == "tomcat")) for name in SERVERS])
 def test_agentcheck(lab, agent):
     lab.up(nodes=1, clients=0, stage=str(BUILD / "stage"))
     more = {

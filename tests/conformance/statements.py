@@ -22,7 +22,7 @@ import xml.etree.ElementTree
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent))
 
-from harness import ledger  # noqa: E402
+from harness import jobs, ledger  # noqa: E402
 from harness.places import CACHE, SOURCE  # noqa: E402
 
 TEST = re.compile(r"[^\s\[]+(?:\[.*?\](?=\s|$))?")        # the id of a parameter may have blanks
@@ -112,7 +112,7 @@ def take_from_suites(rows: list[Row], results: ledger.Ledger) -> set[str]:
     for row in rows:
         for test in filter(is_of_suite, row.tests):
             _, suite, file = test.split(":")
-            state = results.state(f"{suite} {file}")
+            state = results.state(jobs.Job(suite, file))
             if state == ledger.GREEN:
                 passed.add(test)
             elif state in (ledger.NOT_RUN, ledger.SKIPPED):

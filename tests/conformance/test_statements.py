@@ -1,6 +1,7 @@
 """The rows of make conformance name tests that exist, and a row holds only if these have passed."""
 import pytest
 import statements
+from harness.jobs import Job
 from harness.ledger import Attempt, Ledger
 
 FILES = sorted(statements.HERE.glob("statements/*.txt"))
@@ -32,8 +33,9 @@ def test_only_a_test_that_has_passed_counts(tmp_path):
 
 def test_the_results_of_other_suites_count(tmp_path):
     results = Ledger(tmp_path, "tree")
-    results.add(Attempt("vm green.py", 1, [], [], ""))
-    results.add(Attempt("vm red.py", 1, ["test_one"], [], ""))
+    results.built = dict.fromkeys(Job("vm").needs, "tree")
+    for job, failed in (Job("vm", "green.py"), []), (Job("vm", "red.py"), ["test_one"]):
+        results.add(job, Attempt(1, failed, [], str(results.new_log(job))))
     rows = [statements.Row("", "", "", [f"suite:vm:{name}.py"]) for name in ("green", "red", "other")]
     passed = statements.take_from_suites(rows, results)
     assert [statements.verdict(row, passed) for row in rows] == ["checked", "FAILED", "not run"]

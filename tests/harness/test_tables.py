@@ -38,7 +38,7 @@ def test_each_pattern_of_the_parts_finds_something(all_jobs):
 
 @pytest.mark.parametrize("file, chosen, left", [
     ("src/databases/shell/loop.c", "agents tests/cluster/test_replicas.py", "long tests/cluster/test_cfs.py"),
-    ("src/core/cmm/timers.c", "sim", "deb"),
+    ("src/core/cmm/timers.c", "sim-core", "deb"),
     ("tests/cluster/test_cfs.py", "long tests/cluster/test_cfs.py", "long tests/cluster/test_net.py"),
     ("tools/lab/peer_lab.py", "long tests/cluster/test_replicas_peer.py", "long tests/cluster/test_cfs.py"),
     ("tools/lab/cluster_lab.py", "long tests/cluster/test_projects.py", "deb"),
