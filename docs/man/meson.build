@@ -28,11 +28,13 @@ foreach name, row : command_rows
     filled += {section: filled[section] + [name]}
   endif
 endforeach
+# The options feed and capture would start Python for each page.
+filter = ['sh', '-c', '"$2" <"$0" >"$1"', '@INPUT@', '@OUTPUT@']
 if scdoc.found()
   foreach section, names : pages
     foreach name : names
       page = name + '.' + section
-      custom_target(page, input: page + '.scd', output: page, command: scdoc, feed: true, capture: true,
+      custom_target(page, input: page + '.scd', output: page, command: [filter, scdoc],
         install: true, install_dir: get_option('mandir') / 'man' + section)
     endforeach
   endforeach
@@ -56,8 +58,8 @@ if scdoc.found()
   foreach section, names : filled
     foreach name : names
       page = name + '.' + section
-      scd = custom_target(page + '.scd', input: page + '.scd', output: page + '.scd', command: manual, feed: true, capture: true)
-      custom_target(page, input: scd, output: page, command: scdoc, feed: true, capture: true,
+      scd = custom_target(page + '.scd', input: page + '.scd', output: page + '.scd', command: [filter, manual])
+      custom_target(page, input: scd, output: page, command: [filter, scdoc],
         install: true, install_dir: get_option('mandir') / 'man' + section)
     endforeach
   endforeach
