@@ -45,6 +45,7 @@ struct boot {
 	const char *cgroup; /* the cgroup directory of the node; "-" if the host has no cgroup2 */
 	const char *keeper_cgroup;
 	const char *switch_pid;
+	const char *sync;     /* "no": the overlays ignore syncs */
 	struct list overlays; /* LOWER:BASE, the root file system first; BASE contains upper and work */
 	struct list binds;    /* SOURCE:DIRECTORY */
 	struct list readonly_binds;
@@ -86,6 +87,7 @@ static void parse(struct boot *boot, int argc, char **argv)
 		{"cgroup", &boot->cgroup, NULL},
 		{"keeper-cgroup", &boot->keeper_cgroup, NULL},
 		{"switch", &boot->switch_pid, NULL},
+		{"sync", &boot->sync, NULL},
 		{"port", NULL, &boot->port_indices},
 		{"overlay", NULL, &boot->overlays},
 		{"bind", NULL, &boot->binds},
@@ -140,11 +142,12 @@ static char *after_colon(char *text)
 	return colon + 1;
 }
 
-static void mount_overlay(const char *lower, const char *base, const char *target)
+static void mount_overlay(const struct boot *boot, const char *lower, const char *base, const char *target)
 {
 	_cleanup_free_ char *options = NULL;
 
-	if (asprintf(&options, "lowerdir=%s,upperdir=%s/upper,workdir=%s/work", lower, base, base) < 0)
+	if (asprintf(&options, "lowerdir=%s,upperdir=%s/upper,workdir=%s/work%s", lower, base, base,
+		     streq(boot->sync, "no") ? ",volatile" : "") < 0)
 		die_errno("overlay options");
 	if (mount("overlay", target, "overlay", 0, options) < 0)
 		die_errno("cannot create a private disk over %s: the file system of %s must support the upper layer of an overlay "
@@ -160,10 +163,10 @@ static void mount_overlays(struct boot *boot)
 		if (i == 0) {
 			boot->root = concat(base, "/root");
 			make_dirs(boot->root);
-			mount_overlay(lower, base, boot->root);
+			mount_overlay(boot, lower, base, boot->root);
 		} else {
 			_cleanup_free_ char *target = concat(boot->root, lower);
-			mount_overlay(lower, base, target);
+			mount_overlay(boot, lower, base, target);
 		}
 	}
 }

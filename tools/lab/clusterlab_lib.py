@@ -203,6 +203,7 @@ class Lab:
     """One lab.  Methods that change something wait for the lock of the lab.  All methods raise LabError."""
 
     default_variables = {}      # what `variables` of a new Lab begins with
+    syncs_disks = True          # False: a sync in a node does not wait for the disk of the host.  A crash of a node loses no write either way
     observers = []              # each gets lab_begins(lab), and lab_ends(lab) while the disks of the lab still exist
 
     def __init__(self, name=None):
@@ -507,6 +508,8 @@ class Lab:
     def _boot(self, name, setup=None):
         config = self.config()
         self._make_disk(name)
+        for mount in config["mounts"]:          # an overlay without syncs leaves a mark, which forbids the next mount
+            shutil.rmtree(self._disk(name, mount) / "work/work/incompat", ignore_errors=True)
         self._make_cgroup(name)
         self._labnode(name, "boot", *self._boot_options(name, config))
         pid, site = self.pid(name), self.sites().get(name, 0)
@@ -525,7 +528,7 @@ class Lab:
     def _boot_options(self, name, config):
         options = ["host", name, "state", self.run / f"{name}.json", "switch", config["switch"],
                    "cgroup", self._node_cgroup(name) or "-", "keeper-cgroup", self._keeper_cgroup(),
-                   "bind", f"{self.disks}/shared:/shared"]
+                   "bind", f"{self.disks}/shared:/shared", "sync", "yes" if self.syncs_disks else "no"]
         for link in switch.links_of(name):
             options += ["port", switch.port_index(name, link)]
         for mount in config["mounts"]:
