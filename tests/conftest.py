@@ -7,10 +7,12 @@ import sys
 import pytest
 
 from harness.evidence import Evidence
-from harness.places import BUILD
+from harness.places import BUILD, CACHE
 
 sys.path.insert(0, str(BUILD / "tools/lab"))
 
+import database_images
+import polling
 from clusterlab_lib import PATIENT_TAKEOVER_MS, Lab
 
 # Files that take more than 30 s.  They start first: a long file that starts last would run alone at the end.
@@ -36,8 +38,12 @@ def pytest_collectstart():
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item):
-    """Gives new labs a takeover_time of 2 s, unless the test has the mark `timers`."""
-    Lab.default_variables = {} if item.get_closest_marker("timers") else {"LAB_TAKEOVER_TIME": str(PATIENT_TAKEOVER_MS)}
+    """Makes new labs patient and cheap, unless the test has the mark `timers`.  The stories make their databases as a user would."""
+    is_timed = bool(item.get_closest_marker("timers"))
+    Lab.default_variables = {} if is_timed else {"LAB_TAKEOVER_TIME": str(PATIENT_TAKEOVER_MS)}
+    Lab.syncs_disks = is_timed
+    polling.longest_pause_s = 0.05 if is_timed else 0.5
+    database_images.folder = CACHE / "images" if is_long(item) else None
 
 
 GUARD = pytest.StashKey()

@@ -18,13 +18,6 @@ def pytest_collection_modifyitems(items):
             item.add_marker(pytest.mark.skip(reason="simulated machines need root"))
 
 
-@pytest.fixture(scope="session", autouse=True)
-def patient_polls():
-    """Makes Cluster.wait_for() poll less often.  Each poll starts scstat, which slows the parallel tests."""
-    from cluster_lab import Cluster
-    Cluster.poll_max_s = 0.15
-
-
 @pytest.fixture(scope="module")
 def lab_name(request):
     """A unique name, so that parallel test runs do not conflict."""

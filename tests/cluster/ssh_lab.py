@@ -1,7 +1,7 @@
 """Bare machines in a lab that let each other in by ssh, with keys and known host keys."""
-import time
 
 from clusterlab_lib import LabError
+from polling import poll
 
 KEY = "/root/.ssh/id_ed25519"
 
@@ -22,11 +22,8 @@ def nodes_of(lab):
 
 
 def wait_until(condition, what, seconds=30):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            raise LabError(f"waited {seconds} s for {what}")
-        time.sleep(0.02)
+    if not poll(condition, seconds):
+        raise LabError(f"waited {seconds} s for {what}")
 
 
 def write(lab, node, path, text):

@@ -5,7 +5,6 @@ import os
 import pathlib
 import shutil
 import subprocess
-import time
 
 import pytest
 
@@ -13,6 +12,7 @@ from conftest import BUILD
 
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
+from polling import poll
 
 BIN = BUILD / "stage/usr/cluster/bin"
 SAMPLE = "/usr/cluster/lib/rgm/types/sample"
@@ -71,10 +71,7 @@ def cluster(lab_name, packages):
 
 
 def until(check, what, seconds=15):
-    end = time.monotonic() + seconds
-    while not check():
-        assert time.monotonic() < end, what
-        time.sleep(0.05)
+    assert poll(check, seconds), what
 
 
 def letter(cluster, host, port):

@@ -12,6 +12,7 @@ from conftest import BUILD, SOURCE
 
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
+from polling import poll
 
 AGENT = SOURCE / "tests/cluster/agent"
 METHODS = ["svc_start", "svc_stop", "validate", "update", "monitor_start", "monitor_stop", "monitor_check", "probe"]
@@ -57,10 +58,7 @@ def answers(cluster):
 
 
 def until(check, seconds=10):
-    end = time.monotonic() + seconds
-    while not check():
-        assert time.monotonic() < end, "still not so"
-        time.sleep(0.05)
+    assert poll(check, seconds), "still not so"
 
 
 def monitor_of(cluster, node):

@@ -2,11 +2,11 @@
 import json
 import pathlib
 import re
-import time
 
 import pytest
 
 from conftest import do
+from polling import poll
 
 ALERTS = "/etc/cluster/alerts.d"
 # Notes each event.  While /tmp/hang exists, it hangs before that.
@@ -45,10 +45,8 @@ def cluster(whole):
 
 
 def until(condition, timeout=60):
-    deadline = time.monotonic() + timeout
-    while not (result := condition()):
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
+    result = poll(condition, timeout)
+    assert result
     return result
 
 

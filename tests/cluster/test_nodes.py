@@ -10,6 +10,7 @@ from conftest import BUILD
 
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
+from polling import poll
 
 GROUP = "web-rg"
 # Three of the four machines form the first cluster.
@@ -46,10 +47,7 @@ def conf(cluster, node):
 
 
 def wait(what, timeout=10):
-    deadline = time.monotonic() + timeout
-    while not what():
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
+    assert poll(what, timeout)
 
 
 def methods_run(cluster):

@@ -2,7 +2,6 @@
 three nodes.  The servers are killed, hang, are switched, and lose their node.  Data written to the database before a crash must still exist."""
 import os
 import shutil
-import time
 
 import pytest
 
@@ -11,6 +10,7 @@ from conftest import BUILD
 from clusterlab_lib import Lab
 from cluster_lab import SHORT_HEARTBEAT_MS, Cluster
 from database_lab import HOST_BIN, HOST_VERSION
+from polling import poll
 
 BIN = HOST_BIN
 NEEDED = {"named": "bind9", "dig": "bind9-dnsutils", f"{BIN}/postgres": "postgresql", "cc": "build-essential", "make": "build-essential",
@@ -114,10 +114,7 @@ def serves(cluster, group):
 
 
 def until(what, timeout=15.0):
-    deadline = time.monotonic() + timeout
-    while not what():
-        assert time.monotonic() < deadline, "it does not come true"
-        time.sleep(0.05)
+    assert poll(what, timeout), "it does not come true"
 
 
 def pids(cluster, node, group):

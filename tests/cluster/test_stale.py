@@ -10,6 +10,7 @@ from conftest import BUILD, do
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
 from manager_lab import Manager
+from polling import poll
 
 pytestmark = pytest.mark.long
 
@@ -49,10 +50,7 @@ def stale(status):
 
 
 def until(condition, what):
-    deadline = time.monotonic() + 30
-    while not condition():
-        assert time.monotonic() < deadline, f"waited in vain for {what}"
-        time.sleep(0.05)
+    assert poll(condition, 30), f"waited in vain for {what}"
 
 
 def test_a_service_that_is_frozen_and_goes_on_sees_no_failed_call(cluster):

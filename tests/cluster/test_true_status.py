@@ -9,6 +9,7 @@ from conftest import BUILD, do
 
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
+from polling import poll
 
 BAD_AGENT = """RESOURCE_TYPE = "bad"; VENDOR_ID = ACME; API_VERSION = 2; FAILOVER = TRUE; RT_BASEDIR = /bin; START = false; STOP = false;
 { PROPERTY = Failover_mode; DEFAULT = HARD; TUNABLE = ANYTIME; }
@@ -36,10 +37,7 @@ def cluster():
 
 
 def until(check, seconds=30):
-    end = time.monotonic() + seconds
-    while not check():
-        assert time.monotonic() < end, "still not so"
-        time.sleep(0.05)
+    assert poll(check, seconds), "still not so"
 
 
 def serves(cluster, address="app1"):

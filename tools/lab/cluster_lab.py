@@ -7,14 +7,17 @@
     cluster.fence_agents()                  # each node can switch the others off
     client = Client(cluster.lab, "app1:80") # sends a request every 5 ms and records the gaps
 """
+import contextlib
 import json
 import os
+import socket
 import subprocess
 import threading
 import time
 
 import clusterlab_power
 from clusterlab_lib import PATIENT_TAKEOVER_MS, TOOLS, LabError
+from polling import poll
 
 NO_PARKING = object()
 SHORT_HEARTBEAT_MS = PATIENT_TAKEOVER_MS + 2000       # for tests that wait for the second deadline: the least with which nodes park
@@ -76,7 +79,7 @@ class Client:
 
 
 class Cluster:
-    poll_max_s = 0.02       # longest pause between two polls of wait_for(); benchmarks need a short one
+    poll_max_s = None       # longest pause between two polls of wait_for(); None: that of polling.py
 
     def __init__(self, lab, stage):
         self.lab, self.stage = lab, stage
@@ -108,14 +111,37 @@ class Cluster:
             return {}           # the node died meanwhile
         return json.loads(done.stdout) if done.returncode == 0 else {}
 
+    def ask_status(self, node):
+        """The same as status(), but from the socket of clusterd: a command costs much more."""
+        machine, reply = self.lab.status(node), b""
+        if machine.state != "up":
+            return {}
+        path = f"/proc/{machine.pid}/root/run/cluster/clusterd.sock"
+        with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as daemon:
+            daemon.settimeout(60)
+            daemon.connect(f"{path}.root" if os.path.exists(f"{path}.root") else path)      # early releases have only one
+            daemon.sendall(b'{"method":"org.parhelion.Cluster.Status"}\0')
+            while not reply.endswith(b"\0") and (more := daemon.recv(1 << 16)):
+                reply += more
+        answer = json.loads(reply[:-1]) if reply.endswith(b"\0") else {}
+        return {} if "error" in answer else answer.get("parameters", {})
+
+    def news(self, node):
+        """For poll(): a function whose value changes with each event in the journal of the node."""
+        journal = self.lab.disk_path(node, "/var/cluster/journal/journal")
+
+        def size():
+            with contextlib.suppress(FileNotFoundError):
+                return os.stat(journal).st_size
+        return size
+
     def wait_for(self, what, node="node1", timeout=60.0, why="the state that was waited for"):
-        """Polls until what(status of node) is true.  Polling is acceptable here, but not in daemons."""
-        began = time.monotonic()
-        while time.monotonic() < began + timeout:
-            status = self.status(node) if self.lab.status(node).state == "up" else {}
-            if status and what(status):
-                return status
-            time.sleep(min(0.02 + (time.monotonic() - began) / 8, self.poll_max_s))
+        """Waits until what(status of node) is true, and returns that status."""
+        def check():
+            status = self.ask_status(node)
+            return status and what(status) and status
+        if status := poll(check, timeout, self.news(node), self.poll_max_s):
+            return status
         raise LabError(f"{node} did not see {why} in {timeout:.0f} s\n" + self.last_words())
 
     def last_words(self, lines=8):
@@ -159,10 +185,10 @@ class Cluster:
                 if self.lab.status(name).state == "frozen":
                     self.lab.thaw(name)
             alive = {n for n in self.nodes() if self.serves(n, idle_since)}
-            seen = [{n["name"] for n in self.status(node).get("nodes", []) if n["member"]} for node in alive]
+            seen = [{n["name"] for n in self.ask_status(node).get("nodes", []) if n["member"]} for node in alive]
             if all(members <= alive for members in seen):
                 break
-            time.sleep(0.05)
+            time.sleep(0.1)
         for name in self.nodes():
             if self.lab.status(name).state != "up":
                 self.lab.boot(name)

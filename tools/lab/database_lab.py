@@ -4,11 +4,12 @@ import json
 import os
 import subprocess
 import threading
-import time
 from typing import Any, Callable, NamedTuple, TypeVar
 
+import database_images
 from cluster_lab import Cluster
 from clusterlab_lib import Lab, LabError
+from polling import poll
 
 T = TypeVar("T")
 WRITER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "database_writer.py")
@@ -29,13 +30,11 @@ def conda_tree(package: str) -> str:
     return subprocess.run([script, package], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
 
 
-def until(what: Callable[[], T | None], why: Callable[[], str], timeout: float = 60.0) -> T:
-    deadline = time.monotonic() + timeout
-    while not (result := what()):
-        if time.monotonic() > deadline:
-            raise LabError(f"not within {timeout:.0f} s: {why()}")
-        time.sleep(0.05)
-    return result
+def until(what: Callable[[], T | None], why: Callable[[], str], timeout: float = 60.0,
+          news: Callable[[], object] = lambda: None) -> T:
+    if result := poll(what, timeout, news):
+        return result
+    raise LabError(f"not within {timeout:.0f} s: {why()}")
 
 
 def client_sql(lab: Lab, host: str, sql: str, port: int = 5432) -> str:
@@ -129,7 +128,9 @@ class Database:
             self.install(self.version)
             options = (*SOCKETS, *options)
         clients = ["-p", "Clients=10.88.0.0/24,fd88::/64"] if self.lab.sites() else []
-        done = self.command("create", *self.address_options(), *clients, *SMALL, *options)
+        initdb = f"/usr/lib/postgresql/{self.version or HOST_VERSION}/bin/initdb"
+        with database_images.instead_of(initdb, self.cluster, []):
+            done = self.command("create", *self.address_options(), *clients, *SMALL, *options)
         self.sql(self.settle(), SCHEMA)
         return str(done.stdout)
 
@@ -193,7 +194,8 @@ class Database:
 
     def settle(self, nodes: list[str] | None = None, timeout: float = 90.0) -> str:
         """Waits until one of the nodes is the primary, and its record is complete.  Returns it."""
-        return until(lambda: self.settled_primary(nodes or self.cluster.nodes()), self.story, timeout)
+        return until(lambda: self.settled_primary(nodes or self.cluster.nodes()), self.story, timeout,
+                     self.cluster.news(self.member()))
 
     def lost(self, *writers: Writer) -> set[int]:
         """The acknowledged rows that the database does not have."""

@@ -3,6 +3,7 @@ import os
 import subprocess
 import threading
 
+import database_images
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
 from database_lab import Database, Writer
@@ -38,7 +39,9 @@ class MariaDatabase(Database):
     def create(self, *options: str) -> str:
         for node in self.cluster.nodes():
             self.lab.sh(node, "rm -f /etc/systemd/system/multi-user.target.wants/mariadb.service")
-        done = self.command("create", "-t", "mariadb", *self.address_options(), *SMALL, *options)
+        settings = [*SMALL, *(word for word in options if "=" in word)]
+        with database_images.instead_of("/usr/bin/mariadb-install-db", self.cluster, settings):
+            done = self.command("create", "-t", "mariadb", *self.address_options(), *SMALL, *options)
         return str(done.stdout)
 
     def sql(self, node: str, sql: str) -> str:
