@@ -91,11 +91,10 @@ check-changed:
 costs:
 	@$(PYTHON) -B tests/long_suites.py --write-costs
 
-# The jobs of each long suite.  Debian 13 has no PostgreSQL 15 to upgrade from.
+# The jobs of each long suite.
 jobs.long    = $(wildcard tests/harness/test_*.py tests/conformance/test_*.py tests/cluster/test_*.py)
 jobs.live    = $(patsubst tests/systemd/story_%.py,%,$(wildcard tests/systemd/story_*.py))
-jobs.agents  = $(filter-out %_upgrade.py %_years.py, \
-	$(wildcard $(patsubst %,tests/cluster/test_%.py,agents ocf* applications samples postgresql database_* replicas*)))
+jobs.agents  = $(addprefix tests/cluster/,$(shell grep -o '^test_[^ ]*' tests/debian-13.txt))
 jobs-of-%:
 	@echo $(or $(jobs.$*),$(wildcard tests/$*/test_*.py))
 
