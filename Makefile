@@ -28,7 +28,7 @@ configure: deps
 	@test -f $(BUILD)/build.ninja || meson setup $(BUILD) $(MESON_ARGS) >$(BUILD).log 2>&1 || { cat $(BUILD).log; exit 1; }
 	@ninja -C $(BUILD) build.ninja >$(BUILD).log 2>&1 || { cat $(BUILD).log; exit 1; }
 
-build: configure
+build: configure test-packages
 	@$(COMPILE)
 
 # A complete installation in $(STAGE).  The simulated machines of clusterlab use its /usr/cluster.
