@@ -13,7 +13,7 @@ PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider
 export BUILD SUITE PARHELION_CACHE
 
 .NOTPARALLEL:
-.PHONY: configure product check-source check-programs servers costs releases axe-core deb-of-release sim-release
+.PHONY: coverage configure product check-source check-programs servers costs releases axe-core deb-of-release sim-release
 .PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-operations sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
@@ -285,6 +285,15 @@ asan:
 asan-check: asan
 	@$(PYTHON) -B tests/run.py build-asan --no-cluster
 
+# Prints the share of the lines of each wing that "make check" runs: coverage [OF=check-long].
+coverage: COUNTING = -fprofile-instr-generate=$(abspath build-coverage)/counters/%m%c.profraw
+coverage: deps coverage-packages
+	@$(PYTHON) -B tests/line_coverage.py build-coverage --reset
+	@CC=clang CFLAGS="$(COUNTING) -fcoverage-mapping -mllvm -runtime-counter-relocation -Qunused-arguments" \
+		$(MAKE) --no-print-directory build BUILD=build-coverage MESON_ARGS="-Ddebug=false -Doptimization=0"
+	@$(MAKE) --no-print-directory $(or $(OF),check) BUILD=build-coverage; \
+		status=$$?; $(PYTHON) -B tests/line_coverage.py build-coverage && exit $$status
+
 # Runs each fuzzer for about a second with a fixed seed, or searches for longer: fuzz [SECONDS=300] [TARGETS="wal binlog"].
 fuzz: deps
 	@$(PYTHON) -B tests/fuzz/run.py build-fuzz $(TARGETS) $(if $(SECONDS),--seconds $(SECONDS))
@@ -321,4 +330,4 @@ mutants: deps
 	@$(PYTHON) tests/mutants/run.py --results tests/mutants/results.md
 
 clean:
-	rm -rf build build-asan build-fuzz build-trixie build.log build-asan.log build-trixie.log
+	rm -rf build build-asan build-coverage build-fuzz build-trixie build.log build-coverage.log build-asan.log build-trixie.log

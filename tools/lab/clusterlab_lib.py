@@ -537,6 +537,8 @@ class Lab:
         if stage:
             options += ["bind-ro", f"{stage}{PREFIX}:{PREFIX}"]
         options += ["bind-ro", f"{pathlib.Path(self.helper).parent}:{TOOLS}"]
+        if (counters := pathlib.Path(self.helper).parents[2] / "counters").is_dir():        # of "make coverage"
+            options += ["bind", f"{counters}:{counters}"]
         for source, target in clusterlab_disks.COVERED.items():
             options += ["bind-ro", f"{clusterlab_disks.sys_root(self.disks, name) / source}:{target}"]
         # Hide the disks of the other nodes.  sysrq would affect the host.
