@@ -21,6 +21,7 @@ def cluster(manager):
 def db(cluster, request):
     db = request.param(cluster, name=request.param.engine, address=None)
     cluster.lab.sh("node1", f"install -d -m 777 /shared/{db.name}")
+    cluster.shorten_timer("trial", 3000)
     db.create("-p", f"Backup=/shared/{db.name}")
     until(lambda: has_backup(db) and "restored_at" in db.values(db.settle()), db.story, 240)
     cluster.cmd("node1", "cluster", "operation", "wait", db.name)

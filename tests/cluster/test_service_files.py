@@ -138,6 +138,7 @@ def test_limits(cluster):
 
 
 def test_alert_programs_are_compared(cluster):
+    cluster.shorten_timer("files_differ", 1000)
     sh(cluster, "mkdir -p /etc/cluster/alerts.d; install /bin/true /etc/cluster/alerts.d/page")
     until(cluster, "cluster check -C alerts", "node1", timeout=120)
     sh(cluster, "rm /etc/cluster/alerts.d/page")

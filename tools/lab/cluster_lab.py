@@ -209,6 +209,11 @@ class Cluster:
             return [n for n in self.nodes() if self.group_state(status, group, n) == "ONLINE" and on in (None, n)]
         return online(self.wait_for(online, node, timeout, f"{group} online"))[0]
 
+    def shorten_timer(self, name, ms):
+        """On each node, until it boots; see src/base/slow_timer.h."""
+        for node in self.nodes():
+            self.lab.sh(node, f"umask 022; mkdir -p /run/lab-timers; echo {ms} >/run/lab-timers/{name}")
+
     def president(self, node="node1"):
         return self.status(node)["president"]
 

@@ -1,6 +1,7 @@
 /* The primary begins the operation "verify" after each full backup, and reports the verdicts. */
 #include "api/lib/ask.h"
 #include "base/clock.h"
+#include "base/slow_timer.h"
 #include "base/feature.h"
 #include "databases/backups/backup.h"
 #include "databases/operations/driver.h"
@@ -9,6 +10,11 @@
 #define AGAIN_MS   600000 /* after a trial without a verdict */
 #define SKIPPED_MS 3600000
 #define RUNS	   "its trial has not ended yet"
+
+static int64_t next_look_ms(void)
+{
+	return monotonic_ms() + slow_timer_ms("trial", LOOK_MS);
+}
 
 static bool is_due(const struct trials *t)
 {
@@ -27,7 +33,7 @@ void trials_survey(struct trials *t, const struct backups *backups, const struct
 	const struct trials before = *t;
 
 	*t = (struct trials){ .held = backups_outdated(backups, oldest) - backups_expired(backups, oldest),
-			      .look_ms = is_due(&before) ? before.look_ms : monotonic_ms() + LOOK_MS };
+			      .look_ms = is_due(&before) ? before.look_ms : next_look_ms() };
 	for (const struct backup *b = backups->v; b < backups->v + backups->n; b++) {
 		if (!source_has(source, b))
 			continue;
@@ -67,7 +73,7 @@ void trials_begin_if_due(struct trials *t, const struct instance *in)
 
 	if (!is_due(t) || !level_has(in->level, FEATURE_BACKUP_LEDGER) || monotonic_ms() < t->look_ms)
 		return;
-	t->look_ms = monotonic_ms() + LOOK_MS;
+	t->look_ms = next_look_ms();
 	if (driver_look(&last, NULL) < 0 ||
 	    !database_view_find(last.scene.config, last.scene.status, in->m->rs, &db))
 		return;

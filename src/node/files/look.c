@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/paths.h"
+#include "base/slow_timer.h"
 #include "core/ops/service_state.h"
 #include "node/files/bundle.h"
 
@@ -30,7 +31,7 @@ static int64_t note(const json_t *before, json_t *now, const char *name, const c
 
 static bool has_lasted(int64_t changed)
 {
-	return changed && monotonic_ms() - changed >= LASTS_MS;
+	return changed && monotonic_ms() - changed >= slow_timer_ms("files_differ", LASTS_MS);
 }
 
 /* A difference that is known may have ended, so that needs no wait.  An error is for the check to report. */
