@@ -227,7 +227,8 @@ def a_new_copy_that_takes_over_leaves_no_gap(db):
     db.cluster.cmd(primary, "clrg", "offline", "-n", other, "db-instances-rg", check=True)
     db.settle([primary, new])
     db.lab.crash(primary)
-    assert db.settle([new]) == new
+    # The loss of a node makes the cluster start the other instance again.
+    assert until(lambda: db.settled_primary([new]) or db.settled_primary([new, other]), db.story, 90) == new
     db.cluster.mend(60)
     db.cluster.cmd(new, "clrg", "online", "-n", other, "db-instances-rg", check=True)
     await_sound(db)
