@@ -16,14 +16,14 @@ from harness import essence
     ("a", "#!/bin/sh\n\t# %s\nls\n", False),
     ("a", "#!/bin/sh\nls %s\n", True),
     ("a", "#!/bin/sh\ncat <<E\n# %s\nE\n", True),
-    ("a.md", "# %s\n", True),
+    ("page", "# %s\n", True),
 ])
 def test_an_edit(name, text, counts):
     before, after = (essence.of(name, (text % word).encode()) for word in ("one", "other"))
     assert (before != after) == counts
 
 
-@pytest.mark.parametrize("member, counts", [("usr/share/doc/a.md", False), ("usr/bin/a", True),
+@pytest.mark.parametrize("member, counts", [("usr/share/man/a.1", False), ("usr/bin/a", True),
                                             ("DEBIAN/postinst", True)])
 def test_an_edit_in_a_package(tmp_path, member, counts):
     def package(text):

@@ -108,9 +108,9 @@ def test_only_the_jobs_run_again_that_use_what_has_changed(clone):
 def test_a_new_file_in_a_listed_folder_and_a_new_recipe_count(clone):
     clone.write(a='os.listdir("pages")', b="pass")
     (clone.top / "pages").mkdir()
-    clone.put("pages/one.md", "")
+    clone.put("pages/one", "")
     assert clone.run() == (0, "ab", "20000")
-    clone.put("pages/two.md", "")
+    clone.put("pages/two", "")
     clone.write(c="pass")
     assert clone.run() == (0, "ac", "30000")
     clone.put("Makefile", MAKEFILE.replace(" -q ", " -q -x "))
