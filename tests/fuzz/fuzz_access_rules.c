@@ -43,11 +43,13 @@ static char *take_file(struct input *in, const char *name)
 static bool read_rules(const char *property, struct rules *ret)
 {
 	_cleanup_free_ char *data_dir = scratch_path("data");
+	struct method method = { .resource = &(struct get_resource_reply){ 0 } };
+	const struct instance instance = { .m = &method, .data_dir = data_dir, .level = 4 };
 	struct err err = { 0 };
 	size_t lines = 0;
 
 	access_rules = property;
-	if (rules_read_wanted(&(struct instance){ .data_dir = data_dir, .level = 4 }, ret, &err) < 0) {
+	if (rules_read_wanted(&instance, ret, &err) < 0) {
 		assert(*err.text);
 		return false;
 	}
