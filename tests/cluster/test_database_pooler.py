@@ -279,7 +279,7 @@ def test_the_status_names_a_pgbouncer_of_the_user_that_holds_a_switch_up(db):
     warning = "waits for the stop of own (up to 90 s) in db-rg"
     assert warning in db.command("status").stdout and warning in db.command("switch", "--dry-run").stderr
     with Session(db, "app1", 7432) as session:
-        assert session.ask("select 1") == "1"
+        assert session.ask("begin; select 1") == "1"        # the drain may end an idle session
         command = db.lab.popen("node2", "/usr/cluster/bin/cluster", "database", "switch", "db")
         said = until(lambda: re.search("It waits for the stop of own.*\n.*",
                                        db.lab.sh("node2", "cluster status --short; true")), db.story)[0]
