@@ -79,7 +79,7 @@ class Client:
 
 
 class Cluster:
-    poll_max_s = None       # longest pause between two polls of wait_for(); None: that of polling.py
+    poll_max_s = 0.0        # longest pause between two polls of wait_for(); 0: that of polling.py
 
     def __init__(self, lab, stage):
         self.lab, self.stage = lab, stage

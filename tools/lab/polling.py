@@ -8,7 +8,7 @@ longest_pause_s = 0.02      # benchmarks measure with these waits; the tests all
 
 
 def poll(check: Callable[[], T], seconds: float, news: Callable[[], object] = lambda: None,
-         longest_s: float | None = None) -> T:
+         longest_s: float = 0) -> T:
     """The first true result of check(), or its last one.
 
     A cheap check is repeated at each step.  One that starts commands is repeated less often as time goes by,

@@ -1,8 +1,8 @@
 /* The primary begins the operation "verify" after each full backup, and reports the verdicts. */
 #include "api/lib/ask.h"
 #include "base/clock.h"
-#include "base/slow_timer.h"
 #include "base/feature.h"
+#include "base/slow_timer.h"
 #include "databases/backups/backup.h"
 #include "databases/operations/driver.h"
 
