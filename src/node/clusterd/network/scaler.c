@@ -110,7 +110,8 @@ static void begin(struct scaler *s)
 {
 	if (s->busy || s->ended || (!s->again && json_equal(s->services, s->applied) && (!s->paths_changed || !json_array_size(s->services))))
 		return;
-	s->busy = s->working = true;
+	s->busy = true;
+	s->working = true;
 	s->sweeps = !s->paths_changed && json_equal(s->services, s->applied);
 	s->counts = s->sweeps && json_array_size(s->services) && uv_now(s->loop) >= s->count_due_ms;
 	s->paths_changed = s->again = false;
