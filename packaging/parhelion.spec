@@ -1,7 +1,7 @@
 # For RHEL and SUSE.  packaging/make-rpm builds it.  It has only been built and installed with the rpm of Debian 12; see docs/systems.md.
 # The lists of files are debian/*.install.
 Name:           parhelion
-Version:        0.4.0
+Version:        0.5.0
 Release:        1%{?dist}
 Summary:        High-availability cluster framework
 License:        Apache-2.0 AND BSD-3-Clause
