@@ -39,12 +39,16 @@ def test_mariadb_keeps_its_filter_and_runs_no_events(start):
     assert db.settle() == "node1"
     check_replicates(2)
     assert db.sql("node1", "select @@event_scheduler") == "OFF"
+    assert "events do not run" not in db.story()
+    db.sql("node1", "create event shop.daily on schedule every 1 day do select 1")
+    until(lambda: "events do not run" in db.story(), db.story)
     assert [db.sql(node, "show databases like 'scratch'") for node in replicas] == ["", ""]
 
     cure = f"cluster database set -u {FILTER} db"
     assert cure in cluster.do("node1", "scversions")
     assert cure in cluster.do("node1", "scversions -c")
     until(lambda: db.sql("node1", "select @@event_scheduler") == "ON", db.story)
+    until(lambda: "events do not run" not in db.story(), db.story)
     check_replicates(3)
     cluster.do("node1", cure)
     for node in replicas:
