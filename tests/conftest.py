@@ -1,5 +1,6 @@
 """Settings for all Python tests."""
 
+import ctypes
 import os
 import subprocess
 import sys
@@ -50,7 +51,15 @@ GUARD = pytest.StashKey()
 GRACE = 30      # seconds between the timeout of a test and the end of its process
 
 
+def hide_mounts_from_other_workers():
+    """A new mount namespace, such as that of a lab's disk, copies all mounts.  The copy would keep the file system of another test in use."""
+    clone_newns = 0x20000
+    if "PYTEST_XDIST_WORKER" in os.environ and ctypes.CDLL(None).unshare(clone_newns) == 0:
+        subprocess.run(["mount", "--make-rslave", "/"], check=True)
+
+
 def pytest_sessionstart(session):
+    hide_mounts_from_other_workers()
     guard = os.path.join(os.path.dirname(__file__), "hang_guard.py")
     session.stash[GUARD] = subprocess.Popen([sys.executable, guard], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, bufsize=0,
                                             start_new_session=True)     # Ctrl-C is for pytest
