@@ -148,15 +148,26 @@ def test_analyze_on_the_replicas_costs_no_copy_and_no_row(db):
     assert new_primary(db) in db.replicas
 
 
+@contextlib.contextmanager
+def cannot_connect(db, node):
+    db.lab.sh(node, "nft 'table inet cut { chain out { type filter hook output priority 0; "
+                    "tcp dport 3306 tcp flags syn reject; }; }'")
+    try:
+        yield
+    finally:
+        db.lab.sh(node, "nft delete table inet cut")
+
+
 @pytest.mark.parametrize("before", ["", "set gtid_domain_id = 0;"], ids=["own domain", "as under 0.2.0"])
 def test_own_writes_do_not_raise_a_position(db, before):
     db.writer.stop()
     everywhere(db, "select @@gtid_binlog_pos", db.sql(db.primary, "select @@gtid_binlog_pos"))
     behind, ahead = db.replicas
-    db.sql(behind, "stop slave io_thread")
-    db.sql(db.primary, "insert into shop.numbers values (7)")
-    db.sql(behind, before + "".join(f"insert into shop.numbers values (-{n});" for n in range(1, 5)))
-    db.lab.crash(db.primary)
+    with cannot_connect(db, behind):        # else its keeper would start the receiver again
+        db.sql(behind, "stop slave io_thread")
+        db.sql(db.primary, "insert into shop.numbers values (7)")
+        db.sql(behind, before + "".join(f"insert into shop.numbers values (-{n});" for n in range(1, 5)))
+        db.lab.crash(db.primary)
     until(lambda: db.status().get("primary") in db.replicas, db.story)
     db.cluster.mend(60)
     db.settle()
@@ -366,12 +377,8 @@ def test_a_replica_that_starts_slowly_shows_no_past_fault(db):
     node = db.replicas[0]
     instances(db, "offline", [node])
     with hold_next_server(db, node, "cat") as holder:
-        db.lab.sh(node, "nft 'table inet cut { chain out { type filter hook output priority 0; "
-                        "tcp dport 3306 reject; }; }'")
-        try:
+        with cannot_connect(db, node):
             instances(db, "online", [node])
             await_status("No replica")
-        finally:
-            db.lab.sh(node, "nft delete table inet cut")
         await_status("The server is starting")
     assert holder.returncode == 0
