@@ -185,6 +185,20 @@ def test_a_group_as_in_release_0_3(cluster):
     assert do(cluster, "scha_resource_get -O STATUS -R a").split() == ["OFFLINE"]
 
 
+def test_no_resource_of_an_old_group_may_go_back(cluster):
+    start(cluster, "-n node1,node2 -p Compatibility=0.3.0 g", "a", "b")
+    control(cluster, "GIVEOVER")
+    control(cluster, "GIVEOVER", CHECKS, rs="b", node="node2")
+
+
+def test_a_delegated_giveover_does_not_check_an_old_group(cluster):
+    start(cluster, "target", "b")
+    start(cluster, "-p RG_affinities=+++target -p Compatibility=0.3.0 g", "a")
+    (cluster.shared / "a.Monitor_check").write_text("false")
+    control(cluster, "GIVEOVER")
+    assert state(cluster, "node2") == "ONLINE"
+
+
 def test_validate_gets_the_values_that_are_in_effect(cluster):
     def arguments():
         return set((cluster.shared / "a.node1").read_text().split())
