@@ -42,7 +42,8 @@ SUITES = {
 }
 OF_A_RELEASE = [suite for suite in SUITES if suite != "sim-core"]
 # These builds are jobs.  The other targets are made before any job runs, because labs see what they change.
-VARIANTS = "releases", "stage-trixie", "deb", "deb-of-release", "rpm", "asan"
+# The packages come first: the jobs that need them leave a processor for the other builds.
+VARIANTS = "deb", "deb-of-release", "releases", "stage-trixie", "rpm", "asan"
 
 
 class Job(NamedTuple):
