@@ -509,7 +509,7 @@ class Lab:
         config = self.config()
         self._make_disk(name)
         for mount in config["mounts"]:          # an overlay without syncs leaves a mark, which forbids the next mount
-            shutil.rmtree(self._disk(name, mount) / "work/work/incompat", ignore_errors=True)
+            shutil.rmtree(self._disk(name, mount) / "work" / "work" / "incompat", ignore_errors=True)
         self._make_cgroup(name)
         self._labnode(name, "boot", *self._boot_options(name, config))
         pid, site = self.pid(name), self.sites().get(name, 0)

@@ -19,7 +19,8 @@ struct rgm_rg;
 /* One of the three values; a constant string. */
 const char *cluster_compatibility(const json_t *infrastructure);
 bool cluster_is_as_0_3(const json_t *infrastructure);
-/* Call it before the level in the table is raised.  history: of ccr_history(). */
+/* Stores the compatibility that follows from the old level, so call it before the level is raised.
+ * history: of ccr_history(). */
 void cluster_keep_compatibility(json_t *infrastructure, const json_t *history);
 /* Gives the table of a new group the behaviour of this release, unless it names one. */
 void group_mark_release(json_t *group, const char *release, const json_t *infrastructure);
