@@ -1,6 +1,7 @@
 """A web server on three nodes with the timers that users get."""
 import time
 
+import host_stalls
 import pytest
 from cluster_lab import Client
 from ssh_lab import set_up_ssh
@@ -43,10 +44,15 @@ def test_one_interconnect_is_enough(cluster, client):
 
 @pytest.mark.long
 def test_a_rotation_of_the_key_costs_no_node(cluster, client):
+    """A stall of the host makes a new ring by itself.  Then only the next rotation can show the epoch."""
     set_up_ssh(cluster.lab, "dropbear")
-    before = cluster.status()
-    cluster.cmd("node2", "cluster", "rotate-key", check=True)
-    after = cluster.status()
-    assert after["key"]["id"] != before["key"]["id"]
+    for _ in range(5):
+        began, before = time.time(), cluster.status()
+        cluster.cmd("node2", "cluster", "rotate-key", check=True)
+        after = cluster.status()
+        assert after["key"]["id"] != before["key"]["id"]
+        assert all(node["member"] for node in after["nodes"])
+        if after["epoch"] == before["epoch"] or not host_stalls.ends_since(began):
+            break
     assert (after["epoch"], after["moves"]) == (before["epoch"], before["moves"])
     assert not client.stop()["failed"]

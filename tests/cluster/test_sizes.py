@@ -5,6 +5,7 @@ import random
 
 import pytest
 
+import host_stalls
 from conftest import do
 
 pytestmark = [pytest.mark.long, pytest.mark.timers]
@@ -22,7 +23,8 @@ def cluster(make_cluster):
 
 
 def rings(cluster):
-    return cluster.log("node1", "corosync").count("A new membership")
+    lines = cluster.log("node1", "corosync").splitlines()
+    return sum("A new membership" in line and not host_stalls.explain(line) for line in lines)
 
 
 def register(cluster, name, size, lines, code=0):
