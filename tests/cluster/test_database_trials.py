@@ -179,7 +179,8 @@ TestMaria = suite("maria", False, *BOTH, events_keep_their_definer_and_status, a
 TestMariaS3 = suite("maria", True, backups_can_be_encrypted, nodes=2)
 
 
-def test_mariadb_with_encryption_and_large_pages_is_restored_and_copied(make_cluster):
+def test_mariadb_with_encryption_and_large_pages_is_restored_and_copied(make_cluster, monkeypatch):
+    monkeypatch.setattr("database_images.folder", None)     # an image would have the key of another run
     cluster = make_cluster(nodes=2, takeover_ms=2000)
     cluster.lab.sh("node1", 'chmod 755 /shared; umask 022; echo "1;$(openssl rand -hex 32)" >/shared/keys')
     settings = ("plugin_load_add=file_key_management", "file_key_management_filename=/shared/keys",
