@@ -82,6 +82,7 @@ def of_run(job, opened, began_ns):
     if None in opened:
         raise Changed("a file")
     paths = opened | {path for pattern in suite.also for path in SOURCE.glob(pattern)}
+    paths -= set(BUILDS)        # meson lists them, and each suite adds its folder there
     if not suite.reads_comments:
         paths -= {SOURCE, SOURCE / "Makefile", BUILD / "rpm/log"}
     names = {os.path.relpath(path, SOURCE): path for path in paths}

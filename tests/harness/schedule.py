@@ -34,6 +34,9 @@ class Schedule:
         if not has_succeeded:
             say(f'The jobs that need "make {target}" do not run, because that preparation has failed.')
 
+    def watch_new_files(self):
+        self.watch.add(inputs.source_folders() + inputs.built_folders())
+
     def prepare(self, wanted):
         """Makes what the jobs need on the host, and queues the other builds."""
         targets = dict.fromkeys(target for job in wanted for target in job.needs)
@@ -45,7 +48,7 @@ class Schedule:
                 self.note_build(target, done.returncode == 0)
         self.waiting = [jobs.Job(jobs.BUILD_SUITE, target) for target in jobs.VARIANTS if target in targets]
         self.waiting += sorted(wanted, key=lambda job: (jobs.KINDS.index(job.kind), -self.seconds_of(job)))
-        self.watch.add(inputs.source_folders() + inputs.built_folders())
+        self.watch_new_files()
 
     def start_jobs(self):
         self.load.update()
@@ -61,7 +64,7 @@ class Schedule:
     def record_build(self, run, attempt):
         self.ledger.add(run.job, attempt)
         self.note_build(run.job.item, not attempt.failed)
-        self.watch.add(inputs.built_folders())
+        self.watch_new_files()
         return RED if attempt.failed else "built"
 
     def record_tests(self, run, attempt, paths):
@@ -69,7 +72,7 @@ class Schedule:
             attempt.inputs = inputs.of_run(run.job, paths, run.began_ns)
         except inputs.Changed as file:
             say(f"The next result does not count, because {file} has changed during the run.")
-            self.watch.add(inputs.source_folders() + inputs.built_folders())
+            self.watch_new_files()
             return "void"
         self.ledger.add(run.job, attempt)
         return self.ledger.state(run.job)

@@ -15,7 +15,7 @@ from harness.places import BUILD, SOURCE
 MAKEFILE = f"""
 jobs-of-%: ; @echo $(wildcard tests/test_*.py)
 %-packages: ;
-releases: ; @test ! -e ../broken
+releases: ; @test ! -e ../broken && mkdir -p build-asan
 stage: $(patsubst %.c,build/src/%,$(wildcard p.c)) ;
 build/src/%: %.c ; @mkdir -p $(@D); cc -g -O2 -I{SOURCE}/src -o $@ $<
 check-upgrade: stage ; @{sys.executable} -B -m pytest -q -p no:cacheprovider $(TESTS)
@@ -115,6 +115,14 @@ def test_a_new_file_in_a_listed_folder_and_a_new_recipe_count(clone):
     assert clone.run() == (0, "ac", "30000")
     clone.put("Makefile", MAKEFILE.replace(" -q ", " -q -x "))
     assert clone.run() == (0, "abc", "30000")
+
+
+@pytest.mark.long
+def test_the_list_of_a_build_does_not_count(clone):
+    clone.write(a='os.listdir("build"), os.listdir("build-asan")')
+    assert clone.run() == (0, "a", "10000")
+    (clone.top / "build/failures").mkdir()
+    assert clone.run() == (0, "", "10000")
 
 
 @pytest.mark.long
