@@ -283,7 +283,7 @@ asan:
 	@$(MAKE) --no-print-directory build BUILD=build-asan MESON_ARGS="$(MESON_ARGS) -Db_sanitize=address,undefined -Db_lundef=false -Doptimization=0"
 
 asan-check: asan
-	@$(PYTHON) -B tests/run.py build-asan --no-cluster
+	@$(PYTHON) -B tests/run.py build-asan --programs
 
 # Prints the share of the lines of each wing that "make check" runs: coverage [OF=check-long].
 coverage: COUNTING = -fprofile-instr-generate=$(abspath build-coverage)/counters/%m%c.profraw
