@@ -37,7 +37,8 @@ NO_OPTIONS = "printf '#!/bin/sh\\nexit 1\\n' >/usr/sbin/apachectl"
 
 
 @pytest.fixture
-def cluster(lab_name):
+def cluster(lab_name, monkeypatch):
+    monkeypatch.setattr("database_images.folder", None)     # initdb moves, too, and must be found
     made = Cluster(Lab(lab_name), str(BUILD / "stage"))
     try:
         made.up(nodes=3)
