@@ -1,5 +1,6 @@
 """Patience with two nodes, sites and fence agents; and false alarms that need no reboot."""
 import json
+import time
 
 import pytest
 from cluster_lab import NO_PARKING, Cluster
@@ -30,6 +31,8 @@ def test_two_nodes(cluster):
     be_patient(cluster, "yes")
     for node, other in ("node1", "node2"), ("node2", "node1"):
         cluster.wait_for(lambda s: len(s["quorum"]["devices"][0]["keys"]) == 2, why="both keys")
+        # A witness counts a pause only if it has heard a beat since it got its own lease back.
+        time.sleep(cluster.wait_for(lambda s: not s["parked"], other)["takeover_time_ms"] / 1000)
         with paused(cluster, node):
             outlast_the_lease(cluster, other)
             assert not cluster.status(other)["parked"]
