@@ -1,4 +1,4 @@
-"""At the default timers, a host that stands still makes a new ring, whatever the test does."""
+"""Finds the stalls of the host that are long enough to break corosync's ring at the default timers."""
 import os
 import time
 
@@ -9,14 +9,14 @@ FORMS_RING_S = 0.3
 
 
 def ends_since(began):
-    """The time of day at which each such stall has ended."""
+    """The end of each stall of BREAKS_RING_S or more, as a value of time.time()."""
     notes = os.environ[stalls.VARIABLE]
     found = stalls.since(notes, began) if notes else []
     return [end for end, seconds, _ in found if seconds >= BREAKS_RING_S]
 
 
 def explain(line):
-    """Did corosync log this line right after such a stall?"""
+    """Did corosync log this line within FORMS_RING_S after the end of a stall?"""
     def stamp(at):
         return time.strftime("%b %d %T", time.localtime(at)) + f".{int(at % 1 * 1000):03}"
 

@@ -44,7 +44,7 @@ def test_one_interconnect_is_enough(cluster, client):
 
 @pytest.mark.long
 def test_a_rotation_of_the_key_costs_no_node(cluster, client):
-    """A stall of the host makes a new ring by itself.  Then only the next rotation can show the epoch."""
+    """A stall of the host also changes the epoch, so a rotation that a stall has disturbed is repeated."""
     set_up_ssh(cluster.lab, "dropbear")
     for _ in range(5):
         began, before = time.time(), cluster.status()

@@ -23,7 +23,7 @@ def test_no_process_runs_during_a_slow_reboot(lab_name):
         cluster.lab.spawn("node3", "sleep", "1000")
         cluster.lab.spawn("node3", "sh", "-c", "exec strace -e reboot -e inject=reboot:delay_enter=600s -p $(pgrep -x failfastd)")
         wait_true("pgrep -fx 'sleep 1000' && grep '^TracerPid:.[1-9]' /proc/$(pgrep -x failfastd)/status")
-        # Read from the host: the panic would also stop a command that looks.
+        # The host reads the state, because the panic would also stop a pgrep in the node.
         sleeper = int(cluster.lab.sh("node3", "pgrep -fx 'sleep 1000'"))
         status = pathlib.Path(f"/proc/{cluster.lab.pid('node3')}/root/proc/{sleeper}/status")
         assert "State:\tT" not in status.read_text()

@@ -40,7 +40,8 @@ void maria_mirror_events(struct instance *in)
 	}
 }
 
-/* Release 0.2.0 ran no events, and 0.3.0 ran them even before its commit.  Either may have run last. */
+/* At level 2 events are off by default, as in release 0.2.0.  Release 0.3.0 ran events at that level, so its
+ * users must learn that their events have stopped. */
 static int check_waiting_events(struct instance *in, struct findings *ret, struct err *err)
 {
 	_cleanup_json_ json_t *settings = NULL;
