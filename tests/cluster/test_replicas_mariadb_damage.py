@@ -5,6 +5,7 @@ from test_replicas_mariadb import db, made  # noqa: F401
 from test_replicas_mariadb_users import PID, copied, everywhere, mark_files
 
 pytestmark = pytest.mark.long
+SLAVE_MUST_STOP = "ERROR 1198"
 
 
 def crash(db, node, damage="true"):  # noqa: F811
@@ -40,8 +41,13 @@ def test_a_crashed_winner_makes_its_broken_system_tables_anew(db):  # noqa: F811
 
 
 def test_a_replica_with_a_filter_is_copied(db):  # noqa: F811
+    def set_filter():
+        """The keeper may start the replica before the filter is set, or kill it right after."""
+        sql = "stop slave; set global replicate_ignore_db = 'shop'; start slave"
+        return SLAVE_MUST_STOP not in db.lab.exec(db.replicas[0], "mariadb", "-e", sql, check=False).stderr
+
     mark_files(db)
-    db.sql(db.replicas[0], "stop slave; set global replicate_ignore_db = 'shop'; start slave")
+    until(set_filter, db.story)
     until(lambda: copied(db) == db.replicas[:1], db.story)
     db.settle()
     everywhere(db, "select concat('<', @@replicate_ignore_db, '>')", "<>")
