@@ -24,7 +24,9 @@ def groups_at_home(cluster, page):
 
 
 def test_login_and_logout(page, inspect):
+    page.script("window.isOld = true")
     page.click("Log out")
+    page.wait(lambda: not page.script("return window.isOld"), "the reloaded page")      # the old one may show a form, too
     page.log_in("admin", "wrong")
     page.see("password", "[role=alert]")
     inspect("login")
@@ -93,7 +95,9 @@ def test_more_tabs_than_connections(page):
         page.driver.switch_to.new_window("tab")
         page.driver.get(page.manager.urls["node1"])
         page.see("Live from node1")
-    page.visit("operate")
+    # Not by page.visit(): it clears the cookie, and a tab that asks the server meanwhile loses its login.
+    assert page.script("return fetch('/api/v1/session', {method: 'POST', body: JSON.stringify(arguments[0])}).then((reply) => reply.ok)",
+                       {"user": "otto", "password": page.manager.password})
     for tab in set(page.driver.window_handles) - {first}:
         page.driver.switch_to.window(tab)
         page.driver.close()
