@@ -51,6 +51,7 @@ def level(cluster):
     return json.loads(cluster.do("node1", "scversions --json"))["level"]
 
 
+@pytest.mark.alone      # the gaps can be compared only if the load stays the same
 @pytest.mark.parametrize("old", RELEASES)
 def test_there_and_back_and_there_again(start, capsys, old):
     cluster, (version, old_level) = start(old, 3), RELEASES[old]
