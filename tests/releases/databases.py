@@ -81,7 +81,9 @@ def unpack(lab, folder, node, *selection):
 
 
 def put_disks(lab, folder, node):
+    """Renews the times of the binlogs: at its start, MariaDB deletes those that are older than three days."""
     unpack(lab, folder, node, "--strip-components=1", node)
+    lab.sh(node, "touch --no-create /var/lib/mariadb-cluster/*/binlog.[0-9]*")
 
 
 def put_backups(lab, folder):
