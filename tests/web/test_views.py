@@ -245,8 +245,13 @@ def test_a_problem_and_its_cure(cluster, page, inspect):
     page.see("node3 has lost link 2")
     page.see("If node2 dies")
     inspect("overview")
-    page.click("Dry run")
-    page.see("wiki-rg goes online", "dialog")
+    for _ in range(3):      # during a retry by the cluster, the command has nothing to decide
+        page.click("Dry run")
+        page.see("What would happen", "dialog[open]")
+        if "wiki-rg goes online" in page.text("dialog"):
+            break
+        page.click("Cancel", "dialog")
+    page.see("wiki-rg goes online", "dialog[open]")
     harbour.server(cluster, "wiki", 82)     # not earlier: a retry by the cluster would take the button away
     page.confirm("wiki-rg goes online")
     page.find(".card.run[data-group=wiki-rg]")
