@@ -42,7 +42,8 @@ def test_a_crashed_winner_makes_its_broken_system_tables_anew(db):  # noqa: F811
 
 def test_a_replica_with_a_filter_is_copied(db):  # noqa: F811
     def set_filter():
-        """The keeper may start the replica before the filter is set, or kill it right after."""
+        """False if the keeper has restarted replication too early.  The keeper may also kill the server
+        before the last statement; that is no failure."""
         sql = "stop slave; set global replicate_ignore_db = 'shop'; start slave"
         return SLAVE_MUST_STOP not in db.lab.exec(db.replicas[0], "mariadb", "-e", sql, check=False).stderr
 

@@ -81,7 +81,7 @@ def unpack(lab, folder, node, *selection):
 
 
 def put_disks(lab, folder, node):
-    """Renews the times of the binlogs: at its start, MariaDB deletes those that are older than three days."""
+    """MariaDB deletes binlogs that are older than three days, so the unpacked ones get today's date."""
     unpack(lab, folder, node, "--strip-components=1", node)
     lab.sh(node, "touch --no-create /var/lib/mariadb-cluster/*/binlog.[0-9]*")
 
