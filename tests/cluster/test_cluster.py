@@ -11,6 +11,7 @@ from conftest import BUILD
 
 from clusterlab_lib import PATIENT_TAKEOVER_MS, Lab, LabError
 from cluster_lab import NO_PARKING, Client, Cluster
+from polling import poll
 
 GROUP = "web-rg"
 
@@ -174,6 +175,15 @@ def test_two_of_three_lost_ends_the_third(cluster):
     assert cluster.says_no_majority("node3")
 
 
+def await_same_table(cluster, table):
+    """A node that joins is a member before it has written the tables.  Returns the text."""
+    def texts():
+        return {cluster.lab.exec(node, "cat", table, check=False).stdout for node in cluster.nodes()}
+
+    assert poll(lambda: len(texts()) == 1, 30), texts()
+    return cluster.lab.sh("node1", f"cat {table}")
+
+
 def test_node_returns(cluster):
     cluster.lab.crash("node2")
     cluster.wait_members(["node1", "node3"])
@@ -181,8 +191,7 @@ def test_node_returns(cluster):
     cluster.lab.boot("node2")
     cluster.wait_members()
     assert "changed while node2 was down" in cluster.cmd("node2", "scrgadm", "-pvv", check=True).stdout
-    tables = {cluster.lab.sh(n, "cat /etc/cluster/ccr/global/rgm_rg_web-rg") for n in cluster.nodes()}
-    assert len(tables) == 1
+    assert "changed while node2 was down" in await_same_table(cluster, "/etc/cluster/ccr/global/rgm_rg_web-rg")
 
 
 # ---- splits and hangs ----
@@ -326,7 +335,7 @@ def test_damaged_table_is_taken_from_a_member(cluster):
         copy.write("damage")
     cluster.lab.boot("node3")
     cluster.wait_members()
-    assert cluster.lab.sh("node3", f"cat {table}") == good
+    assert await_same_table(cluster, table) == good
     assert "checksum is wrong" in cluster.log("node3")
     assert "damage" in cluster.lab.sh("node3", f"cat {table}.damaged")
 
@@ -347,7 +356,7 @@ def test_a_node_without_its_infrastructure_table_joins(cluster, how):
     cluster.wait_members(["node1", "node2"])
     lab.boot("node3")
     cluster.wait_members()
-    assert lab.sh("node3", f"cat {table}") == good
+    assert await_same_table(cluster, table) == good
     conf = lab.sh("node3", "cat /etc/corosync/corosync.conf")
     lab.crash("node3")
     cluster.wait_members(["node1", "node2"])
@@ -376,7 +385,7 @@ def test_no_cluster_without_the_infrastructure_table(cluster):
     for node in cluster.nodes():
         lab.boot(node)
     cluster.wait_members()          # two nodes with the table are enough; the third one gets it from them
-    assert lab.sh("node1", f"cat {table}") == lab.sh("node2", f"cat {table}")
+    assert await_same_table(cluster, table)
 
 
 @pytest.mark.long
