@@ -133,9 +133,11 @@ def test_a_primary_leaves_the_nodes_whose_port_is_taken(db):
                         "pmfadm -c rival python3 -m http.server 8008; "
                         "until ss -Hltn | grep -q 8008; do sleep 0.1; done; "
                         f"clrs enable -n {node} {db.name}-health")
-    await_codes(db, "/primary", [last], nodes=[last])
-    for node in spare, primary:
-        db.lab.sh(node, "pmfadm -s rival -w 9 KILL")
+    try:
+        await_codes(db, "/primary", [last], nodes=[last])
+    finally:        # else the next test gives the rival 2,000 threads, which starves all labs of the host
+        for node in spare, primary:
+            db.lab.sh(node, "pmfadm -s rival -w 9 KILL")
     await_codes(db, "/health", NODES)
 
 
