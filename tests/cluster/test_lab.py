@@ -308,7 +308,7 @@ except ConnectionError:
 """
 
 
-@pytest.mark.parametrize("how", ["crash", "panic"])
+@pytest.mark.parametrize("how", ["crash", pytest.param("panic", marks=pytest.mark.timers)])
 def test_crashed_machines_close_no_connections(lab, how):
     """No FIN and no RST is sent, so the peer of a connection does not notice the crash."""
     with lab.popen("node1", "python3", "-c", TALK, "server", stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:
