@@ -176,7 +176,8 @@ def test_two_of_three_lost_ends_the_third(cluster):
 
 
 def await_same_table(cluster, table):
-    """A node that joins is a member before it has written the tables.  Returns the text."""
+    """Waits until all nodes have the same file of this table, and returns its text.
+    A joining node becomes a member before its tables are on disk."""
     def texts():
         return {cluster.lab.exec(node, "cat", table, check=False).stdout for node in cluster.nodes()}
 

@@ -81,7 +81,8 @@ def unpack(lab, folder, node, *selection):
 
 
 def put_disks(lab, folder, node):
-    """MariaDB deletes binlogs that are older than three days, so the unpacked ones get today's date."""
+    """Unpacks the recorded files of a node.  The binlogs get today's date, because MariaDB deletes
+    binlogs that are older than three days."""
     unpack(lab, folder, node, "--strip-components=1", node)
     lab.sh(node, "touch --no-create /var/lib/mariadb-cluster/*/binlog.[0-9]*")
 
