@@ -251,6 +251,29 @@ static void keep_values(struct rgm_rs *rs, uint32_t from, const struct rgm_statu
 	rs->all.values = json_object_size(said->values) ? json_deep_copy(said->values) : NULL;
 }
 
+void rgm_request_sent(struct rgm *rgm, const json_t *message)
+{
+	const struct rgm_status *said;
+	struct rgm_rg *rg;
+	struct rgm_rs *rs;
+	struct message m;
+	uint32_t from;
+
+	if (message_read(rgm_messages, rgm->self, message, &m, NULL) <= 0 ||
+	    m.kind != &rgm_messages[RGM_STATUS])
+		return;
+	said = message_body(&m);
+	from = message_sender(rgm, &m);
+	if (from != rgm->self)
+		rgm = rgm->hosted[from].guest;
+	rg = rgm ? rg_find(rgm, said->rg) : NULL;
+	rs = rg ? rg_rs_find(rg, said->rs) : NULL;
+	if (!rs || name_index(rs_status_names, STATUS_COUNT, said->status) < 0)
+		return;
+	rs->here.status_set = true;
+	rs->here.status_by_stop = IN(rs->here.running) & (IN(METHOD_STOP) | IN(METHOD_POSTNET_STOP));
+}
+
 void on_status(struct rgm *rgm, const struct message *m, struct core_update *u)
 {
 	const struct rgm_status *said = message_body(m);
@@ -278,11 +301,6 @@ void on_status(struct rgm *rgm, const struct message *m, struct core_update *u)
 		rs->all.on[m->from].status = (enum rs_status)status;
 		set_text(&rs->all.on[m->from].message, text);
 		keep_values(rs, m->from, said);
-		if (m->from == rgm->self) {
-			rs->here.status_set = true;
-			rs->here.status_by_stop =
-				IN(rs->here.running) & (IN(METHOD_STOP) | IN(METHOD_POSTNET_STOP));
-		}
 	}
 	if (rgm_machine_of(rgm, m->from) == rgm->self)
 		core_push(&u->answer,

@@ -191,7 +191,7 @@ static json_t *report_resources(struct rgm_rg *rg)
 			text = l->left_by;
 		if ((state == RS_OFFLINE && !keeps_status_offline(rs)) || state == RS_STARTING || state == RS_STOPPING)
 			l->status_set = false;
-		/* A method that just ended may have set the status itself (rgm.status came first in the log): keep it. */
+		/* Keep a status that the resource has set itself: its rgm.status is ahead of this report in the log. */
 		report = (struct rgm_resource_report) { .s = state, .st = l->status_set ? STATUS_OFFLINE : status, .m = l->status_set ? NULL : text };
 		of_rs = json_object();
 		record_write(rgm_resource_report_fields, &report, of_rs);

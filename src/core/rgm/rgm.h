@@ -94,6 +94,9 @@ void rgm_network_returned(struct rgm *rgm, uint32_t node, int64_t cluster_ms);
 /* ---- this node ---- */
 /* A method run ended: result is a MethodResult. */
 void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u);
+/* Call with each request that this machine puts into the log.  If it sets the status of a resource, the next report must not replace
+ * that status, even if the request has not yet come back through the log. */
+void rgm_request_sent(struct rgm *rgm, const json_t *message);
 
 /* The logical hosts of the 2.x API that this node masters: from the mount of their file systems until they begin to leave.  An array of names; caller
  * decrefs.  NULL: the cluster has no logical host. */

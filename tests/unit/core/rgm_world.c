@@ -606,9 +606,12 @@ int world_done(void **state)
 const char *world_request(uint32_t from, json_t *request)
 {
 	static char id[32];
+	json_t *message;
 
 	(void)snprintf(id, sizeof id, "r%llu", (unsigned long long)++w.requests);
-	world_message(from, ops_request_message(request, id, "root", 0));
+	message = ops_request_message(request, id, "root", 0);
+	rgm_request_sent(world_rgm(from), message);
+	world_message(from, message);
 	json_decref(request);
 	return id;
 }

@@ -877,6 +877,31 @@ static void test_status(void **state)
 	assert_string_equal(status_of("a"), "OFFLINE <>");
 }
 
+/* The server sets its status, and Start ends before that has come back through the log. */
+static void test_status_at_the_end_of_start(void **state)
+{
+	(void)state;
+	world_new(2, "g: a app");
+	world_deliver();
+	(void)world_request(1, world_json("{'op':'status','rg':'g','rs':'a','status':'FAULTED','msg':'port taken'}"));
+	assert_true(world_wave());
+	world_settle();
+	assert_string_equal(status_of("a"), "FAULTED <port taken>");
+}
+
+/* A status from before the start is no reason to keep "Starting". */
+static void test_status_just_before_start(void **state)
+{
+	(void)state;
+	world_new(2, "g: a app b; b app");
+	world_deliver();
+	assert_string_equal(status_of("a"), "OFFLINE <>");
+	(void)world_request(1, world_json("{'op':'status','rg':'g','rs':'a','status':'FAULTED','msg':'old'}"));
+	assert_true(world_wave());
+	world_settle();
+	assert_string_equal(status_of("a"), "OK <>");
+}
+
 /* ---- output of methods ---- */
 
 /* A long output is cut, but not inside a character, so that the result is still valid text. */
@@ -1046,7 +1071,8 @@ int main(void)
 		T(test_node_that_left_and_returned_runs_groups), T(test_who_cannot_leave_stays), T(test_leaving_ends_with_the_president),
 		T(test_a_joiner_knows_what_is_to_be_restarted), T(test_a_joiner_knows_who_is_about_to_leave),
 		T(test_stale_decisions_are_dropped), T(test_second_of_two_decisions_is_stale), T(test_unknown_messages),
-		T(test_status), T(test_snapshot_is_complete), T(test_bad_tables_change_nothing),
+		T(test_status), T(test_status_at_the_end_of_start), T(test_status_just_before_start),
+		T(test_snapshot_is_complete), T(test_bad_tables_change_nothing),
 		T(test_long_output_of_methods), T(test_processes_stay_until_postnet_stop),
 	};
 

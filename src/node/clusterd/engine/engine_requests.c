@@ -76,6 +76,7 @@ static void ask_president(struct engine *e, struct pending *p)
 		(void)json_object_del(m, "wait_ms");
 	else if (json_object_get(m, "wait_ms"))
 		ju_set_int(m, "sent", e->context.clock_ms);
+	rgm_request_sent(e->rgm, m);
 	engine_say_in_order(e, m);
 }
 
