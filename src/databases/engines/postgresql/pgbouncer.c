@@ -1,5 +1,6 @@
 /* The process of PgBouncer, its files and its console. */
 #include <errno.h>
+#include <limits.h>
 #include <netdb.h>
 #include <poll.h>
 #include <signal.h>
@@ -16,7 +17,9 @@
 
 #define CONSOLE_MS 10000 /* after that it counts as hung */
 #define LOGIN_MS   1000
+#define FILL_MS	   500 /* PgBouncer looks for empty pools three times a second */
 #define LOOK_MS	   2
+#define LIFETIME_S 3600 /* of a server connection; the default of PgBouncer */
 
 static int port_of(const struct method *m)
 {
@@ -163,23 +166,62 @@ static int await_servers(struct pgbouncer *b, const char *state, int64_t end_ms,
 	return 0;
 }
 
-static int set_pool_size(struct pgbouncer *b, const char *size, struct err *err)
+static int number_in(const PGresult *rows, int row, const char *column)
 {
-	_cleanup_free_ char *text = xasprintf("SET default_pool_size = '%s'", size);
+	return (int)strtol(PQgetvalue(rows, row, PQfnumber(rows, column)) ?: "", NULL, 10);
+}
 
-	return command(b, text, NULL, err);
+static bool needs_first_server(const PGresult *pools, int i)
+{
+	return !streq(PQgetvalue(pools, i, 0), "pgbouncer") &&
+	       (number_in(pools, i, "cl_active") || number_in(pools, i, "cl_waiting")) &&
+	       !number_in(pools, i, "sv_active") && !number_in(pools, i, "sv_idle") &&
+	       !number_in(pools, i, "sv_used") && !number_in(pools, i, "sv_tested");
+}
+
+/* Waits until each pool with clients has a server connection; min_pool_size opens one. */
+static int await_first_servers(struct pgbouncer *b, int64_t end_ms, struct err *err)
+{
+	while (monotonic_ms() < end_ms) {
+		_cleanup_rows_ PGresult *pools = NULL;
+		int empty = 0, r = command(b, "SHOW POOLS", &pools, err);
+
+		for (int i = 0; i < PQntuples(pools); i++)
+			empty += needs_first_server(pools, i);
+		if (!empty)
+			return r;
+		(void)poll(NULL, 0, LOOK_MS);
+	}
+	return 0;
+}
+
+static int set_pools(struct pgbouncer *b, const char *size, int lifetime_s, struct err *err)
+{
+	_cleanup_free_ char *set_size = xasprintf("SET default_pool_size = '%s'", size),
+			    *set_lifetime = xasprintf("SET server_lifetime = '%d'", lifetime_s);
+
+	return command(b, set_size, NULL, err) ?: command(b, set_lifetime, NULL, err);
+}
+
+/* A full pool begins no login.  From PgBouncer 1.24 on, the size 0 means no limit.  So there each pool gets
+ * the size 1, and a connection that does not expire. */
+static int stop_logins(struct pgbouncer *b, int64_t end_ms, struct err *err)
+{
+	if (PQserverVersion(b->pauser) < 12400)
+		return set_pools(b, "0", INT_MAX, err);
+	return set_pools(b, "1", INT_MAX, err) ?: await_first_servers(b, end_ms, err);
 }
 
 /* PAUSE breaks off a login to the server, and PgBouncer then refuses clients until the next login has
  * succeeded.  So the pools first stop growing.  PAUSE takes effect at once, but answers only when the
- * transactions have ended; nobody reads that answer. */
-static int pause_until(struct pgbouncer *b, int64_t end_ms, struct err *err)
+ * transactions have ended; nobody reads that answer.  fill_ms: how long empty pools may take to connect. */
+static int pause_until(struct pgbouncer *b, int64_t end_ms, int fill_ms, struct err *err)
 {
 	int r;
 
 	if (!b->pid || b->is_paused)
 		return 0;
-	r = open_console(b, &b->pauser, err) ?: set_pool_size(b, "0", err);
+	r = open_console(b, &b->pauser, err) ?: stop_logins(b, MIN(end_ms, monotonic_ms() + fill_ms), err);
 	r = r ?: await_servers(b, "new", end_ms, err);
 	if (r < 0)
 		return r;
@@ -187,12 +229,13 @@ static int pause_until(struct pgbouncer *b, int64_t end_ms, struct err *err)
 		return err_set(err, -EIO, "cannot pause PgBouncer");
 	b->is_paused = true;
 	/* After a first answer, PgBouncer has read the other connection, too. */
-	return pgbouncer_check(b, err) ?: set_pool_size(b, method_str(b->m, "Pool_size", ""), err);
+	return pgbouncer_check(b, err) ?: set_pools(b, method_str(b->m, "Pool_size", ""), LIFETIME_S, err);
 }
 
+/* The primary may be gone, so this does not wait for empty pools. */
 int pgbouncer_pause(struct pgbouncer *b, struct err *err)
 {
-	return pause_until(b, monotonic_ms() + LOGIN_MS, err);
+	return pause_until(b, monotonic_ms() + LOGIN_MS, 0, err);
 }
 
 int pgbouncer_resume(struct pgbouncer *b, struct err *err)
@@ -231,7 +274,7 @@ static void cut_servers(const struct pgbouncer *b)
 
 int pgbouncer_drain(struct pgbouncer *b, int64_t end_ms, struct err *err)
 {
-	int left = pause_until(b, end_ms, err) ?: await_servers(b, NULL, end_ms, err);
+	int left = pause_until(b, end_ms, FILL_MS, err) ?: await_servers(b, NULL, end_ms, err);
 
 	if (left <= 0)
 		return left;
@@ -361,6 +404,8 @@ int pgbouncer_configure(struct pgbouncer *b, const char *host, const struct pool
 		return r;
 	if (!b->pid)
 		return launch(b, err);
+	if (r == 0)
+		return 0;
 	/* RELOAD would break off logins, too. */
-	return r ? pgbouncer_pause(b, err) ?: command(b, "RELOAD", NULL, err) : 0;
+	return pause_until(b, monotonic_ms() + LOGIN_MS, FILL_MS, err) ?: command(b, "RELOAD", NULL, err);
 }
