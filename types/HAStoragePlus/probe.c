@@ -7,10 +7,10 @@
 #include <signal.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include "base/clock.h"
+#include "base/portable.h"
 #include "storage/mount/disk.h"
 #include "storage/mount/mountinfo.h"
 #include "storage/mount/namespaces.h"
@@ -86,7 +86,7 @@ static void start(struct probe *p)
 	if (pid == 0)
 		_exit(MIN(work(p), 255));               /* an errno fits into an exit status */
 	p->since_ms = monotonic_ms();
-	p->fd = pid < 0 ? -1 : (int)syscall(SYS_pidfd_open, pid, 0);
+	p->fd = pid < 0 ? -1 : pidfd_open(pid, 0);
 	p->result = p->fd < 0 ? 0 : ETIMEDOUT;          /* no process could be started: that says nothing about the disk */
 }
 
@@ -98,7 +98,7 @@ static void collect(struct probe *p, int64_t wait_ms)
 
 	if (p->fd < 0 || poll(&ended, 1, (int)MAX(wait_ms, (int64_t)0)) <= 0)
 		return;
-	if (waitid(P_PIDFD, (id_t)p->fd, &how, WEXITED) == 0)
+	if (waitid(SYS_P_PIDFD, (id_t)p->fd, &how, WEXITED) == 0)
 		p->result = how.si_code == CLD_EXITED ? how.si_status : EIO;
 	closep(&p->fd);
 	p->fd = -1;
@@ -166,7 +166,7 @@ void probes_done(struct probes *probes)
 {
 	for (size_t i = 0; i < probes->n; i++) {
 		if (probes->v[i].fd >= 0)
-			(void)syscall(SYS_pidfd_send_signal, probes->v[i].fd, SIGKILL, NULL, 0);
+			(void)pidfd_send_signal(probes->v[i].fd, SIGKILL, NULL, 0);
 		closep(&probes->v[i].fd);
 		free(probes->v[i].what);
 		free(probes->v[i].device);

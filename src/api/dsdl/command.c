@@ -4,9 +4,9 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include "base/portable.h"
 #include "base/reaper.h"
 #include "base/service_clock.h"
 
@@ -72,7 +72,7 @@ int command_run(const struct command *command, int *ret_status)
 		wait_for_exec(exec_fd);
 		began = clock_ms();
 	}
-	pidfd = (int)syscall(SYS_pidfd_open, reaper.pid, 0);
+	pidfd = pidfd_open(reaper.pid, 0);
 	r = pidfd < 0 ? -errno : wait_end(pidfd, began + command->timeout_ms);
 	if (command->ret_took_ms)
 		*command->ret_took_ms = clock_ms() - began;

@@ -11,6 +11,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/portable.h"
 #include "base/varlink.h"
 #include "compat/foreign/clone_attributes.h"
 
@@ -160,7 +161,7 @@ void clone_announce(const struct ocf_resource *rs, const char *when, const char 
 
 	if (!notifies(rs))
 		return;
-	id = xasprintf("%06" PRIx32, arc4random_uniform(EVENT_IDS));
+	id = xasprintf("%06" PRIx64, random_u64() % EVENT_IDS);
 	event = xasprintf("%s %s %s", id, when, action);
 	if (clone_publish(rs->m->rs, ju_pack("{ss}", CLONE_EVENT, event), NULL, NULL, &err) < 0 ||
 	    wait_for_acks(rs->m->rs, id, clock_ms() + MIN(wait_ms, notify_timeout_ms(rs)), &err) < 0)

@@ -5,12 +5,12 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/plain.h"
+#include "base/portable.h"
 #include "base/reaper.h"
 #include "base/secret.h"
 #include "base/type_name.h"
@@ -195,7 +195,7 @@ static void stream_finish(struct stream *stream)
 static int wait_for_agent(const struct reaper *reaper, const struct ocf_call *call, struct stream *streams)
 {
 	pid_t pid = reaper->pid;
-	_cleanup_close_ int pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
+	_cleanup_close_ int pidfd = pidfd_open(pid, 0);
 	int64_t end = clock_ms() + call->timeout_ms;
 	int status;
 

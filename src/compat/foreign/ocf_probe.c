@@ -2,8 +2,8 @@
  * a process is not a failure by itself: IPaddr2, for example, leaves a process that announces the address and then ends. */
 #include <poll.h>
 #include <stdio.h>
-#include <sys/syscall.h>
 
+#include "base/portable.h"
 #include "base/scan.h"
 #include "base/varlink.h"
 #include "api/dsdl/pmf_client.h"
@@ -46,7 +46,7 @@ static void daemons_watch(struct daemons *daemons, const char *tag)
 		daemons->fds[0].fd = vl_conn_fd(daemons->tag);
 	for (size_t i = 0; i < pids->n; i++)
 		if (daemons->n <= DAEMONS_MAX && !is_worker((pid_t)pids->v[i], pids))
-			daemons->fds[daemons->n++] = (struct pollfd) { (int)syscall(SYS_pidfd_open, (pid_t)pids->v[i], 0), POLLIN };
+			daemons->fds[daemons->n++] = (struct pollfd) { pidfd_open((pid_t)pids->v[i], 0), POLLIN };
 }
 
 static void daemons_done(struct daemons *daemons)

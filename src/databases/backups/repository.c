@@ -4,10 +4,10 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/mman.h>
-#include <sys/pidfd.h>
 #include <sys/wait.h>
 
 #include "base/file.h"
+#include "base/portable.h"
 #include "databases/backups/backup.h"
 #include "databases/instance/dirs.h"
 

@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
-#include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
@@ -10,6 +9,7 @@
 #include "base/clock.h"
 #include "base/feature.h"
 #include "base/log.h"
+#include "base/portable.h"
 #include "databases/instance/memory.h"
 #include "databases/shell/probe.h"
 #include "databases/shell/shell.h"

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sys/pidfd.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
@@ -11,6 +10,7 @@
 #include "api/lib/group_watch.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/portable.h"
 #include "base/scan.h"
 #include "databases/instance/health.h"
 

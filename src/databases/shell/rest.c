@@ -1,9 +1,9 @@
 /* The rest of an idle instance.  While the kernel reports no sign of work of the server, that would give the
  * same answers as before.  So the keeper asks it nothing, and wakes only for its chores. */
 #include <sys/inotify.h>
-#include <sys/pidfd.h>
 
 #include "base/clock.h"
+#include "base/portable.h"
 #include "databases/backups/backup.h"
 #include "databases/shell/shell.h"
 

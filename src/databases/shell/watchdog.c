@@ -1,7 +1,6 @@
 /* The watchdog of the probe.  It speaks for a keeper that is silent, and ends an instance that stays sick. */
 #include <errno.h>
 #include <signal.h>
-#include <sys/pidfd.h>
 #include <sys/wait.h>
 
 #include "api/dsdl/pmf_client.h"
@@ -9,6 +8,7 @@
 #include "api/lib/scha_act.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/portable.h"
 #include "base/scan.h"
 #include "databases/instance/control.h"
 #include "databases/instance/health.h"

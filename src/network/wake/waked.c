@@ -7,6 +7,7 @@
 
 #include "base/control.h"
 #include "base/log.h"
+#include "base/portable.h"
 #include "network/gate/page.h"
 #include "network/net/dispatch/plan.h"
 #include "network/wake/held.h"
@@ -300,7 +301,7 @@ static bool start(void)
 			strerror(-addresses));
 		return false;
 	}
-	arc4random_buf(&config.seed, sizeof config.seed);
+	config.seed = random_u64();
 	w.hints = hints_new(&config);
 	w.places = places_new(addresses);
 	uv_timer_init(uv_default_loop(), &w.timer);

@@ -4,11 +4,11 @@
 #include <fcntl.h>
 #include <linux/openat2.h>
 #include <stdio.h>
-#include <sys/pidfd.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
 #include "base/paths.h"
+#include "base/portable.h"
 #include "base/scan.h"
 #include "base/varlink.h"
 

@@ -4,11 +4,11 @@
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
-#include <sys/pidfd.h>
 
 #include "base/control.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/portable.h"
 #include "base/service_clock.h"
 #include "base/shapes/daemons.h"
 #include "base/shapes/effects.h"

@@ -7,10 +7,10 @@
 #include <stdio.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include "base/clock.h"
+#include "base/portable.h"
 
 #define OUTPUT_MAX  ((size_t)256 << 10) /* bytes; the rest is dropped */
 #define NOT_STARTED 127
@@ -54,7 +54,7 @@ static pid_t start(const char *path, const char *input, struct pollfd fds[static
 	closep(&err[1]);
 	fds[FD_OUT] = (struct pollfd){ .fd = out[0], .events = POLLIN };
 	fds[FD_ERR] = (struct pollfd){ .fd = err[0], .events = POLLIN };
-	fds[FD_END] = (struct pollfd){ .fd = pid < 0 ? -1 : (int)syscall(SYS_pidfd_open, pid, 0),
+	fds[FD_END] = (struct pollfd){ .fd = pid < 0 ? -1 : pidfd_open(pid, 0),
 				       .events = POLLIN };
 	return pid;
 }

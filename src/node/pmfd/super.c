@@ -28,6 +28,7 @@
 
 #include "base/macros.h"
 #include "base/paths.h"
+#include "base/portable.h"
 #include "base/scan.h"
 #include "node/pmfd/freeze.h"
 #include "node/pmfd/output_log.h"
@@ -151,7 +152,7 @@ static void known_add(struct super *s, pid_t pid, unsigned long long start, int 
 	k = &s->known[s->known_n++];
 	*k = (struct known) { .pid = pid, .start = start, .depth = depth, .pidfd = -1 };
 	if (depth <= s->spec.level)
-		k->pidfd = (int)syscall(SYS_pidfd_open, pid, 0);        /* fails if the process is gone; the next walk notices that */
+		k->pidfd = pidfd_open(pid, 0);        /* fails if the process is gone; the next walk notices that */
 }
 
 static bool known_is_alive(const struct known *k)

@@ -16,12 +16,12 @@
  *  2. Each user has at most one tag of a name.  Different users may have tags of the same name.
  *  3. A supervisor runs either the command or the action, so its events need no numbers. */
 #include <errno.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
+#include "base/portable.h"
 #include "node/pmfd/keep.h"
 #include "node/pmfd/parking.h"
 #include "node/pmfd/pmf.h"
@@ -450,5 +450,5 @@ bool pmf_is_supervisor(const struct pmf *pmf, pid_t pid)
 void pmf_kill_supervisors(const struct pmf *pmf)
 {
 	for (const struct tag *tag = pmf->tags; tag; tag = tag->next)
-		(void)syscall(SYS_pidfd_send_signal, tag->super_fd, SIGKILL, NULL, 0);  /* may have ended */
+		(void)pidfd_send_signal(tag->super_fd, SIGKILL, NULL, 0);  /* may have ended */
 }

@@ -1,9 +1,9 @@
 /* Takes over the tags of the previous pmfd. */
 #include <errno.h>
 #include <stdio.h>
-#include <sys/syscall.h>
 
 #include "base/log.h"
+#include "base/portable.h"
 #include "base/shapes/daemons.h"
 #include "node/pmfd/keep.h"
 #include "node/pmfd/pmf.h"
@@ -71,7 +71,7 @@ static void tag_adopt(struct pmf *pmf, const char *id, json_t *json)
 	tree_adopt(&tag->tree, state->tree);
 	tree_thaw(&tag->tree); /* the previous pmfd may have died between freeze and thaw */
 	tag->ctl_fd = keep_connect(id);
-	tag->super_fd = tag->ctl_fd >= 0 ? (int)syscall(SYS_pidfd_open, tag->super_pid, 0) : -1;
+	tag->super_fd = tag->ctl_fd >= 0 ? pidfd_open(tag->super_pid, 0) : -1;
 	if (tag->super_fd >= 0) {
 		tag_watch_super(tag);
 		return;

@@ -15,6 +15,7 @@
 
 #include "base/buf.h"
 #include "base/log.h"
+#include "base/portable.h"
 #include "node/quorum/qs_message.h"
 #include "node/quorum/qs_store.h"
 
@@ -482,7 +483,7 @@ static void name_peer(struct conn *c)
 	char host[48] = "?";
 
 	if (uv_tcp_getpeername(&c->tcp, (struct sockaddr *)&address, &len) == 0)
-		(void)uv_ip_name((struct sockaddr *)&address, host, sizeof host);       /* if it fails, host stays "?" */
+		ip_name((struct sockaddr *)&address, host, sizeof host);       /* if it fails, host stays "?" */
 	(void)snprintf(c->peer, sizeof c->peer, "%s", host);
 	c->network = network_of(&address);
 }

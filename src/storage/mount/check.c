@@ -2,11 +2,11 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sys/mount.h>
 #include <sys/wait.h>
 
 #include <libmount.h>
 
+#include "base/portable.h"
 #include "base/program.h"
 #include "storage/mount/disk.h"
 
@@ -32,16 +32,16 @@ int fs_type_on(const char *device, char **ret)
 
 int fs_check_driver(const char *type, const struct strlist *options, struct err *err)
 {
-	_cleanup_close_ int fd = fsopen(type, FSOPEN_CLOEXEC);
+	_cleanup_close_ int fd = sys_fsopen(type, SYS_FSOPEN_CLOEXEC);
 
 	if (fd < 0 && errno == ENODEV)
 		return err_set(err, -EINVAL, "the kernel of this node has no driver for %s", type);
 	for (size_t i = 0; i < options->n && fd >= 0; i++) {
 		const char *option = options->v[i], *value = strchr(option, '=');
 		_cleanup_free_ char *key = xstrndup(option, strcspn(option, "="));
-		int how = value ? FSCONFIG_SET_STRING : FSCONFIG_SET_FLAG;
+		int how = value ? SYS_FSCONFIG_SET_STRING : SYS_FSCONFIG_SET_FLAG;
 
-		if (fsconfig(fd, how, key, value ? value + 1 : NULL, 0) < 0 && errno == EINVAL)
+		if (sys_fsconfig(fd, how, key, value ? value + 1 : NULL, 0) < 0 && errno == EINVAL)
 			return err_set(err, -EINVAL, "%s does not accept the option %s; see %s(5)", type,
 				       option, type);
 	}

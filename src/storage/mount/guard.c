@@ -12,6 +12,7 @@
 
 #include "base/buf.h"
 #include "base/paths.h"
+#include "base/portable.h"
 
 /* 1: it has changed. */
 static int set_immutable(const char *path, bool on)
@@ -56,7 +57,7 @@ static bool is_immutable(const char *path)
 static int guard_below(const char *parent, const char *name, bool on)
 {
 	/* A copy of the mount of the parent, without the mounts below it. */
-	_cleanup_close_ int tree = open_tree(AT_FDCWD, parent, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
+	_cleanup_close_ int tree = sys_open_tree(AT_FDCWD, parent, SYS_OPEN_TREE_CLONE | O_CLOEXEC);
 	_cleanup_free_ char *path = NULL;
 	int r, top;
 

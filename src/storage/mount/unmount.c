@@ -15,10 +15,10 @@
 #include <signal.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/portable.h"
 #include "storage/mount/disk.h"
 #include "storage/mount/namespaces.h"
 #include "storage/mount/users.h"
@@ -166,9 +166,9 @@ static void end_process(struct job *job, const struct mount_user *user, enum pat
 	if (user->is_cluster || !is_next(job, user->pid, how))
 		return;
 	log_warn("process %d (%s) still uses %s: %s", (int)user->pid, user->name, job->point, how == PATIENCE_KILL ? "killing it" : "ending it");
-	(void)syscall(SYS_pidfd_send_signal, user->fd, how == PATIENCE_KILL ? SIGKILL : SIGTERM, NULL, 0);
+	(void)pidfd_send_signal(user->fd, how == PATIENCE_KILL ? SIGKILL : SIGTERM, NULL, 0);
 	if (how == PATIENCE_ASK && user->has_terminal)  /* an interactive shell ignores SIGTERM, but ends when its terminal is gone */
-		(void)syscall(SYS_pidfd_send_signal, user->fd, SIGHUP, NULL, 0);
+		(void)pidfd_send_signal(user->fd, SIGHUP, NULL, 0);
 }
 
 static void wait_for_end(const struct mount_users *users)

@@ -6,11 +6,11 @@
 #include <stdio.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/xattr.h>
 
 #include "base/paths.h"
+#include "base/portable.h"
 #include "base/scan.h"
 #include "storage/mount/table.h"
 
@@ -44,7 +44,7 @@ static bool is_socket_on(int pidfd, const char *link, const struct mount_scope *
 	if (readlink(link, text, sizeof text - 1) < 0 || !text_after(text, "socket:") ||
 	    getxattr(link, "system.sockprotoname", text, sizeof text - 1) < 0 || !text_after(text, "UNIX"))
 		return false;
-	copy = (int)syscall(SYS_pidfd_getfd, pidfd, (int)strtol(basename(link), NULL, 10), 0);
+	copy = pidfd_getfd(pidfd, (int)strtol(basename(link), NULL, 10), 0);
 	file = copy < 0 ? -1 : ioctl(copy, UNIX_FILE);
 	path = xasprintf("/proc/self/fd/%d", file);
 	return file >= 0 && is_on(path, scope);
@@ -85,7 +85,7 @@ static bool process_uses(int pidfd, const char *id, char state, const struct mou
 static void add_process(pid_t pid, const struct mount_scope *scope, struct mount_users *ret)
 {
 	/* The pidfd comes first: if the process ends meanwhile, a later process with its number is not taken for it. */
-	_cleanup_close_ int fd = (int)syscall(SYS_pidfd_open, pid, 0);
+	_cleanup_close_ int fd = pidfd_open(pid, 0);
 	_cleanup_free_ char *id = xasprintf("%d", (int)pid), *exe = xasprintf("/proc/%s/exe", id);
 	struct mount_user *user = &ret->v[ret->n];
 	struct process_stat st;

@@ -4,12 +4,12 @@
 #include <netdb.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/pidfd.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/portable.h"
 #include "base/scan.h"
 #include "databases/engines/postgresql/pooler.h"
 #include "databases/engines/postgresql/pooler_rules.h"

@@ -3,10 +3,10 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/pidfd.h>
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/portable.h"
 #include "databases/engines/postgresql/peer.h"
 
 #define DISCONNECT_MS 10000

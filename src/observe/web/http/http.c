@@ -1,6 +1,7 @@
 /* Connections and their time limits.  The timeout of libmicrohttpd is not enough, because each received byte starts it again. */
 #include "observe/web/http/http.h"
 
+#include "base/portable.h"
 #include "observe/web/host.h"
 #include "observe/web/http/client.h"
 
@@ -80,7 +81,7 @@ static struct client *client_new(struct http *http, struct MHD_Connection *conne
 	const char *colon;
 
 	*client = (struct client) { .http = http, .connection = connection };
-	(void)uv_ip_name(peer, address, sizeof address);        /* the socket has only IP clients */
+	ip_name(peer, address, sizeof address);        /* the socket has only IP clients */
 	colon = strchr(address, '.') ? strrchr(address, ':') : NULL;    /* IPv4 on an IPv6 socket: ::ffff:10.0.0.1 */
 	text_printf(client->address, sizeof client->address, "%s", colon ? colon + 1 : address);
 	client_enter(client, READING);
