@@ -21,8 +21,14 @@
 
 /* ---- reading ---- */
 
+#if LIBXML_VERSION >= 21200
+typedef const xmlError xml_error;
+#else
+typedef xmlError xml_error;
+#endif
+
 /* Keeps the first error only: later ones are consequences. */
-static void note_complaint(void *ctx, xmlErrorPtr error)
+static void note_complaint(void *ctx, xml_error *error)
 {
 	struct err *err = ctx;
 	_cleanup_free_ char *text = xstrdup(error->message ? error->message : "it is damaged");

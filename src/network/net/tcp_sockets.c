@@ -16,13 +16,17 @@ struct caller {
 	void *ctx;
 };
 
-/* The C library has only the first part of the kernel's struct tcp_info, and libnl rules out <linux/tcp.h>.
- */
+/* The kernel's struct tcp_info.  How much of it the C library has depends on its version, and libnl rules
+ * out <linux/tcp.h>. */
 struct long_tcp_info {
-	struct tcp_info first;
+	uint8_t states_and_options[8];
+	uint32_t rto, ato, snd_mss, rcv_mss, unacked, sacked, lost, retrans, fackets;
+	uint32_t last_data_sent, last_ack_sent, last_data_recv, last_ack_recv;
+	uint32_t metrics[11];
 	uint64_t pacing_rate, max_pacing_rate, bytes_acked, bytes_received;
 	uint32_t segs_out, segs_in, notsent_bytes, min_rtt, data_segs_in, data_segs_out;
 };
+static_assert(offsetof(struct long_tcp_info, last_data_recv) == offsetof(struct tcp_info, tcpi_last_data_recv), "as in the C library");
 static_assert(offsetof(struct long_tcp_info, bytes_acked) == 120, "as in the kernel");
 
 static struct tcp_traffic traffic_of(struct nlmsghdr *header)
@@ -35,8 +39,8 @@ static struct tcp_traffic traffic_of(struct nlmsghdr *header)
 		(void)nla_memcpy(&info, attribute, sizeof info);
 	return (struct tcp_traffic){ .unread_bytes = sock->idiag_rqueue,
 				     .unacknowledged_bytes = sock->idiag_wqueue,
-				     .received_ago_ms = info.first.tcpi_last_data_recv,
-				     .sent_ago_ms = info.first.tcpi_last_data_sent,
+				     .received_ago_ms = info.last_data_recv,
+				     .sent_ago_ms = info.last_data_sent,
 				     .segments_in = info.data_segs_in,
 				     .segments_out = info.data_segs_out,
 				     .bytes_in = info.bytes_received,

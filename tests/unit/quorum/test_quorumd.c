@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 
 #include <cmocka.h>
+#undef stop     /* a macro from cmocka 2 on */
 
 #include "base/json.h"
 

@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 
 #include <cmocka.h>
+#undef stop     /* a macro from cmocka 2 on */
 
 #include "node/quorum/qs_message.h"
 #include "node/quorum/qs_tls.h"
