@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <sys/file.h>
 
+#include "base/digest.h"
 #include "base/file.h"
 #include "base/paths.h"
 
@@ -30,7 +31,7 @@ struct key_id key_id_of(const struct pmf_key *key)
 		return id;
 	hmac_sha256_set_key(&hmac, key->len, key->bytes);
 	hmac_sha256_update(&hmac, strlen(ID_LABEL), (const uint8_t *)ID_LABEL);
-	hmac_sha256_digest(&hmac, sizeof digest, digest);
+	hmac_sha256_finish(&hmac, sizeof digest, digest);
 	base16_encode_update(id.text, sizeof digest, digest);
 	return id;
 }

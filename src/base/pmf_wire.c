@@ -8,6 +8,7 @@
 #include <stddef.h>
 #include <unistd.h>
 
+#include "base/digest.h"
 #include "base/paths.h"
 
 int pmf_key_read(struct pmf_key *ret, struct err *err)
@@ -41,7 +42,7 @@ static void prove(const struct pmf_key *key, const char *purpose, const void *a,
 	hmac_sha256_update(&hmac, strlen(purpose) + 1, (const uint8_t *)purpose);
 	hmac_sha256_update(&hmac, a_len, a);
 	hmac_sha256_update(&hmac, b_len, b);
-	hmac_sha256_digest(&hmac, PMF_PROOF_BYTES, proof);
+	hmac_sha256_finish(&hmac, PMF_PROOF_BYTES, proof);
 }
 
 static void question_prove(const struct pmf_question *q, const struct pmf_key *key, const unsigned char challenge[PMF_PROOF_BYTES],

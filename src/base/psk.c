@@ -2,6 +2,8 @@
 
 #include <nettle/hmac.h>
 
+#include "base/digest.h"
+
 #define LABEL "parhelion tls"
 
 const char psk_start_tls[PSK_START_BYTES] = "parhelion starts TLS 1";
@@ -19,7 +21,7 @@ struct psk psk_derive(const struct pmf_key *key, const char *purpose)
 	hmac_sha256_set_key(&hmac, key->len, key->bytes);
 	hmac_sha256_update(&hmac, sizeof LABEL, (const uint8_t *)LABEL);
 	hmac_sha256_update(&hmac, strlen(purpose), (const uint8_t *)purpose);
-	hmac_sha256_digest(&hmac, sizeof psk.bytes, psk.bytes);
+	hmac_sha256_finish(&hmac, sizeof psk.bytes, psk.bytes);
 	return psk;
 }
 

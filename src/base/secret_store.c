@@ -126,7 +126,7 @@ int secret_store_ask(const char *host, const char *path, char **ret_secret, stru
 	char sealed[SEALED_BYTES + 1] = "";
 	const char *digits;
 	struct pmf_key key;
-	size_t n = 0;
+	size_t n = SEALED_BYTES;
 	int r = pmf_key_read(&key, err);
 
 	(void)snprintf(question.tag, sizeof question.tag, "%s", path);

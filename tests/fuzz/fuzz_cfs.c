@@ -3,6 +3,7 @@
 #include <nettle/hmac.h>
 #include <sys/un.h>
 
+#include "base/digest.h"
 #include "storage/cfs/fileop.h"
 #include "storage/cfs/link.h"
 #include "stream_peer.h"
@@ -74,7 +75,7 @@ static void say_hello(int fd)
 	hmac_sha256_update(&hmac, sizeof challenge, challenge);
 	hmac_sha256_update(&hmac, sizeof hello - sizeof hello.proof,
 			   (const uint8_t *)&hello + sizeof hello.proof);
-	hmac_sha256_digest(&hmac, sizeof hello.proof, hello.proof);
+	hmac_sha256_finish(&hmac, sizeof hello.proof, hello.proof);
 	assert(send(fd, &hello, sizeof hello, 0) == sizeof hello);
 }
 

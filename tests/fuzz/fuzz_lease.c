@@ -1,5 +1,6 @@
 /* libFuzzer target: a lease must keep its rules, whatever datagrams come.  The input is tried as a datagram
  * of a stranger.  Then each piece of it is signed, as by a node with the key. */
+#include "base/digest.h"
 #include "base/macros.h"
 #include "core/lease/datagram.h"
 
@@ -36,7 +37,7 @@ static bool sign_and_decode(struct lease_key *key, const uint8_t *piece, struct 
 
 	memcpy(datagram, piece, SIGNED_BYTES);
 	hmac_sha256_update(&key->mac, SIGNED_BYTES, datagram);
-	hmac_sha256_digest(&key->mac, SHA256_DIGEST_SIZE, datagram + SIGNED_BYTES);
+	hmac_sha256_finish(&key->mac, SHA256_DIGEST_SIZE, datagram + SIGNED_BYTES);
 	return lease_decode(key, datagram, sizeof datagram, ret);
 }
 

@@ -3,6 +3,7 @@
  * does. Hints in the name of this node stand for those of its kernel. */
 #include <arpa/inet.h>
 
+#include "base/digest.h"
 #include "input.h"
 #include "network/wake/datagram.h"
 #include "network/wake/hints.h"
@@ -73,7 +74,7 @@ static bool sign_and_read(struct input *in, size_t size, struct datagram *ret)
 	(void)input_take(in, bytes, size);
 	assert(!datagram_read(bytes, size + HMAC_BYTES, &key, ret));
 	hmac_sha256_update(&key, size, bytes);
-	hmac_sha256_digest(&key, HMAC_BYTES, bytes + size);
+	hmac_sha256_finish(&key, HMAC_BYTES, bytes + size);
 	if (!datagram_read(bytes, size + HMAC_BYTES, &key, ret))
 		return false;
 	assert(ret->count <= DATAGRAM_HINTS);

@@ -134,6 +134,7 @@ BANNED = {
     'gets': 'no limit', 'strncpy': 'may leave no NUL', 'alloca': 'no limit', 'strtok': 'keeps state between calls',
     'system': 'starts a shell', 'popen': 'starts a shell', 'mktemp': 'has a race', 'tmpnam': 'has a race', 'tempnam': 'has a race',
     'atoi': 'reports no errors', 'atol': 'reports no errors', 'atof': 'reports no errors', 'rand': 'not seeded by the caller',
+    **{f'{name}_digest': 'differs in Nettle 4: use base/digest.h' for name in ['md5', 'sha1', 'sha256', 'hmac_sha256']},
 }
 STRICT_TEXT = {name: 'fails for a text that is not UTF-8: use base/json.h' for name in ['json_string', 'json_pack']}
 ONCE = {'clock_gettime': 'use base/clock.h'}

@@ -6,6 +6,7 @@
 #include <nettle/base16.h>
 #include <nettle/hmac.h>
 
+#include "base/digest.h"
 #include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/paths.h"
@@ -33,7 +34,7 @@ static int derive_secret(const char *name, struct drbd_link *link, struct err *e
 		return -EIO;
 	hmac_sha256_set_key(&hmac, key.len, key.bytes);
 	hmac_sha256_update(&hmac, strlen(purpose), (const uint8_t *)purpose);
-	hmac_sha256_digest(&hmac, sizeof digest, digest);
+	hmac_sha256_finish(&hmac, sizeof digest, digest);
 	base16_encode_update(link->secret, sizeof digest, digest);
 	return 0;
 }

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/buf.h"
+#include "base/digest.h"
 #include "base/json.h"
 #include "core/ccr/bundle.h"
 #include "core/ccr/ccr.h"
@@ -69,7 +70,7 @@ static void checksum(const char *gennum_line, const char *body, size_t len, char
 	md5_init(&md5);
 	md5_update(&md5, strlen(gennum_line), (const uint8_t *)gennum_line);
 	md5_update(&md5, len, (const uint8_t *)body);
-	md5_digest(&md5, sizeof digest, digest);
+	md5_finish(&md5, sizeof digest, digest);
 	for (size_t i = 0; i < sizeof digest; i++)
 		(void)snprintf(hex + 2 * i, 3, "%02X", digest[i]);
 }

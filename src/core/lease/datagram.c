@@ -3,6 +3,7 @@
 #include <endian.h>
 #include <nettle/memops.h>
 
+#include "base/digest.h"
 #include "base/macros.h"
 
 #define MAGIC     0x50484c01u
@@ -37,7 +38,7 @@ void lease_key_set(struct lease_key *key, const uint8_t secret[LEASE_KEY_BYTES])
 static void sign(struct lease_key *key, const uint8_t *data, uint8_t mac[SHA256_DIGEST_SIZE])
 {
 	hmac_sha256_update(&key->mac, MAC_AT, data);
-	hmac_sha256_digest(&key->mac, SHA256_DIGEST_SIZE, mac);         /* also resets the context for the next message */
+	hmac_sha256_finish(&key->mac, SHA256_DIGEST_SIZE, mac);         /* also resets the context for the next message */
 }
 
 void lease_encode(struct lease_key *key, const struct lease_beat *beat, uint8_t ret[LEASE_DATAGRAM_BYTES])

@@ -2,6 +2,7 @@
 
 #include <nettle/memops.h>
 
+#include "base/digest.h"
 #include "base/macros.h"
 
 #define MAGIC	      0x50484801u
@@ -75,7 +76,7 @@ static uint64_t get(const uint8_t *at, size_t bytes)
 static void sign(struct lease_key *key, const uint8_t *data, size_t bytes, uint8_t ret[SHA256_DIGEST_SIZE])
 {
 	hmac_sha256_update(&key->mac, bytes, data);
-	hmac_sha256_digest(&key->mac, SHA256_DIGEST_SIZE, ret);
+	hmac_sha256_finish(&key->mac, SHA256_DIGEST_SIZE, ret);
 }
 
 size_t hearing_encode(const struct hearing *hearing, struct lease_key *key, uint64_t now_ns, nodeset nodes,

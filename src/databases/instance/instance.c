@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 
 #include "api/lib/ask.h"
+#include "base/digest.h"
 #include "base/feature.h"
 #include "base/file.h"
 #include "base/infrastructure.h"
@@ -36,7 +37,7 @@ int instance_derive(const struct instance *in, const char *what, char ret[static
 		return r;
 	hmac_sha256_set_key(&hmac, key.len, key.bytes);
 	hmac_sha256_update(&hmac, strlen(purpose), (const uint8_t *)purpose);
-	hmac_sha256_digest(&hmac, sizeof digest, digest);
+	hmac_sha256_finish(&hmac, sizeof digest, digest);
 	explicit_bzero(&key, sizeof key);
 	for (size_t i = 0; i < sizeof digest; i++)
 		text_printf(ret + 2 * i, 3, "%02x", digest[i]);

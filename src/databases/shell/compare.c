@@ -23,6 +23,7 @@
 
 #include "api/lib/ask.h"
 #include "base/clock.h"
+#include "base/digest.h"
 #include "base/paths.h"
 #include "base/varlink.h"
 
@@ -61,7 +62,7 @@ void digest_add_row(struct digest *digest, const char *bytes, size_t len)
 
 	sha256_init(&sha);
 	sha256_update(&sha, len, (const uint8_t *)bytes);
-	sha256_digest(&sha, sizeof hash, hash);
+	sha256_finish(&sha, sizeof hash, hash);
 	for (size_t i = 0; i < sizeof hash; i++)
 		digest->sum[i / 8] += (uint64_t)hash[i] << i % 8 * 8;
 	digest->rows++;

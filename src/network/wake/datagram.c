@@ -3,6 +3,7 @@
 #include <nettle/macros.h>
 #include <nettle/memops.h>
 
+#include "base/digest.h"
 #include "base/macros.h"
 
 enum { NODE_AT = 4, BEGINS_AT = 5, ORPHANS_AT = 6, INCARNATION_AT = 8, WANTS_AT = 16 };
@@ -14,7 +15,7 @@ static const uint8_t magic[4] = { 'P', 'H', 'W', 1 };
 static void prove(struct hmac_sha256_ctx key, const uint8_t *bytes, size_t size, uint8_t ret[PROOF_SIZE])
 {
 	hmac_sha256_update(&key, size, bytes);
-	hmac_sha256_digest(&key, PROOF_SIZE, ret);
+	hmac_sha256_finish(&key, PROOF_SIZE, ret);
 }
 
 size_t datagram_write(const struct datagram *d, const struct hmac_sha256_ctx *key, uint8_t ret[DATAGRAM_MAX])

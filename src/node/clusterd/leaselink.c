@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/cluster_keys.h"
+#include "base/digest.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/log.h"
@@ -312,7 +313,7 @@ static void derive_key(const struct pmf_key *cluster_key, uint8_t ret[LEASE_KEY_
 
 	hmac_sha256_set_key(&mac, cluster_key->len, cluster_key->bytes);
 	hmac_sha256_update(&mac, strlen(KEY_LABEL), (const uint8_t *)KEY_LABEL);
-	hmac_sha256_digest(&mac, LEASE_KEY_BYTES, ret);
+	hmac_sha256_finish(&mac, LEASE_KEY_BYTES, ret);
 }
 
 void leaselink_tell_keys(struct leaselink *l, const struct cluster_keys *keys, uint64_t number)

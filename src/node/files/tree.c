@@ -12,6 +12,7 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
+#include "base/digest.h"
 #include "base/psk.h"
 #include "base/text.h"
 
@@ -49,8 +50,8 @@ static char *encoded(const char *bytes, size_t length)
 
 int entry_data(const struct file_entry *entry, struct buf *ret, struct err *err)
 {
-	size_t length = strlen(entry->data), n = 0;
-	_cleanup_free_ uint8_t *bytes = xcalloc(1, BASE64_DECODE_LENGTH(length) + 1);
+	size_t length = strlen(entry->data), n = BASE64_DECODE_LENGTH(length);
+	_cleanup_free_ uint8_t *bytes = xcalloc(1, n + 1);
 	struct base64_decode_ctx decoder;
 
 	base64_decode_init(&decoder);
@@ -211,7 +212,7 @@ char *tree_digest(const json_t *tree, const struct pmf_key *key)
 		hmac_sha256_update(&hmac, strlen(*path) + 1, (const uint8_t *)*path);
 		hmac_sha256_update(&hmac, strlen(text) + 1, (const uint8_t *)text);
 	}
-	hmac_sha256_digest(&hmac, sizeof digest, digest);
+	hmac_sha256_finish(&hmac, sizeof digest, digest);
 	base16_encode_update(digits, sizeof digest, digest);
 	return xasprintf("%s:%s", secret.identity.text, digits);
 }

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <sys/random.h>
 
+#include "base/digest.h"
 #include "base/log.h"
 #include "base/nodeset.h"
 #include "base/psk.h"
@@ -84,7 +85,7 @@ static void prove(const struct link *l, const struct link_hello *h, const unsign
 	hmac_sha256_update(&hmac, strlen(purpose) + 1, (const uint8_t *)purpose);
 	hmac_sha256_update(&hmac, PMF_PROOF_BYTES, challenge);
 	hmac_sha256_update(&hmac, sizeof *h - sizeof h->proof, h->nonce);
-	hmac_sha256_digest(&hmac, PMF_PROOF_BYTES, proof);
+	hmac_sha256_finish(&hmac, PMF_PROOF_BYTES, proof);
 }
 
 static bool is_genuine(const struct link *l, const struct link_hello *h)

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 #include <nettle/md5.h>
 
+#include "base/digest.h"
 #include "base/json.h"
 #include "core/ccr/ccr.h"
 
@@ -108,7 +109,7 @@ static char *with_sum(const char *body)
 	md5_init(&md5);
 	md5_update(&md5, strlen(first), (const uint8_t *)first);
 	md5_update(&md5, strlen(body), (const uint8_t *)body);
-	md5_digest(&md5, sizeof digest, digest);
+	md5_finish(&md5, sizeof digest, digest);
 	buf_printf(&out, "%sccr_checksum\t", first);
 	for (size_t i = 0; i < sizeof digest; i++)
 		buf_printf(&out, "%02x", digest[i]);    /* lower case is accepted */

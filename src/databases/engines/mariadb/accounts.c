@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <nettle/sha1.h>
 
+#include "base/digest.h"
 #include "databases/engines/mariadb/maria.h"
 
 /* Bits of "access" in mysql.global_priv. */
@@ -39,9 +40,9 @@ static char *password_hash(const struct instance *in)
 
 	sha1_init(&sha);
 	sha1_update(&sha, MARIA_PASSWORD, (const uint8_t *)in->secret);
-	sha1_digest(&sha, sizeof digest, digest);
+	sha1_finish(&sha, sizeof digest, digest);
 	sha1_update(&sha, sizeof digest, digest);
-	sha1_digest(&sha, sizeof digest, digest);
+	sha1_finish(&sha, sizeof digest, digest);
 	buf_puts(&text, "*");
 	for (size_t i = 0; i < sizeof digest; i++)
 		buf_printf(&text, "%02X", digest[i]);

@@ -24,6 +24,7 @@
 
 #include "base/buf.h"
 #include "base/clock.h"
+#include "base/digest.h"
 #include "base/file.h"
 #include "base/tls.h"
 
@@ -78,7 +79,7 @@ static void sign(const struct meeting *m, uint8_t role, uint8_t ret[SHA256_DIGES
 	hmac_sha256_set_key(&hmac, m->key.len, m->key.bytes);
 	hmac_sha256_update(&hmac, 1, &role);
 	hmac_sha256_update(&hmac, sizeof m->nonces, (const uint8_t *)m->nonces);
-	hmac_sha256_digest(&hmac, SHA256_DIGEST_SIZE, ret);
+	hmac_sha256_finish(&hmac, SHA256_DIGEST_SIZE, ret);
 }
 
 static bool put_proof(int fd, const struct meeting *m, uint8_t role)

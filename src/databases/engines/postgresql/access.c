@@ -7,6 +7,7 @@
 #include <signal.h>
 
 #include "base/clock.h"
+#include "base/digest.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "databases/engines/postgresql/hba.h"
@@ -175,7 +176,7 @@ static void set_digest(const struct instance *in, const char *text, struct findi
 	sha256_init(&sha);
 	sha256_update(&sha, strlen(in->secret), (const uint8_t *)in->secret); /* rules may have passwords */
 	sha256_update(&sha, strlen(text), (const uint8_t *)text);
-	sha256_digest(&sha, sizeof digest, digest);
+	sha256_finish(&sha, sizeof digest, digest);
 	for (size_t i = 0; i < sizeof digest; i++)
 		text_printf(ret->access + 2 * i, 3, "%02x", digest[i]);
 }

@@ -4,6 +4,7 @@
 #include <nettle/sha2.h>
 
 #include "base/clock.h"
+#include "base/digest.h"
 #include "databases/engines/postgresql/peer.h"
 
 #define HOST_LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:"
@@ -86,7 +87,7 @@ char *peer_password_digest(const struct instance *in)
 		return xstrdup("");
 	sha256_init(&sha);
 	sha256_update(&sha, strlen(in->peer.password), (const uint8_t *)in->peer.password);
-	sha256_digest(&sha, sizeof digest, digest);
+	sha256_finish(&sha, sizeof digest, digest);
 	for (size_t i = 0; i < sizeof digest; i++)
 		buf_printf(&text, "%02x", digest[i]);
 	return buf_take(&text);

@@ -4,6 +4,7 @@
 #include <nettle/pbkdf2.h>
 #include <sys/random.h>
 
+#include "base/digest.h"
 #include "databases/engines/postgresql/pg.h"
 
 #define ITERATIONS 1
@@ -24,7 +25,7 @@ static void derive(const uint8_t *salted, const char *label, uint8_t *ret)
 
 	hmac_sha256_set_key(&hmac, SHA256_DIGEST_SIZE, salted);
 	hmac_sha256_update(&hmac, strlen(label), (const uint8_t *)label);
-	hmac_sha256_digest(&hmac, SHA256_DIGEST_SIZE, ret);
+	hmac_sha256_finish(&hmac, SHA256_DIGEST_SIZE, ret);
 }
 
 /* libpq would take 4096 iterations, which each replica repeats in each failover.  They slow down the guessing
@@ -44,7 +45,7 @@ char *pg_scram_verifier(const char *secret)
 	derive(salted, "Client Key", key);
 	sha256_init(&hash);
 	sha256_update(&hash, sizeof key, key);
-	sha256_digest(&hash, sizeof key, key);
+	sha256_finish(&hash, sizeof key, key);
 	add_base64(&text, "$", key, sizeof key);
 	derive(salted, "Server Key", key);
 	add_base64(&text, ":", key, sizeof key);

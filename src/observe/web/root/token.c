@@ -5,6 +5,8 @@
 #include <nettle/memops.h>
 #include <sys/random.h>
 
+#include "base/digest.h"
+
 static struct token token_of(const uint8_t bytes[TOKEN_BYTES])
 {
 	struct token token = { 0 };
@@ -30,7 +32,7 @@ struct token token_derive(const struct pmf_key *key, const char *purpose, const 
 
 	hmac_sha256_set_key(&hmac, key->len, key->bytes);
 	hmac_sha256_update(&hmac, strlen(input), (const uint8_t *)input);
-	hmac_sha256_digest(&hmac, sizeof bytes, bytes);
+	hmac_sha256_finish(&hmac, sizeof bytes, bytes);
 	return token_of(bytes);
 }
 
