@@ -23,6 +23,7 @@ struct statx_reply {
 	struct statx statx;
 };
 
+#if FUSE_MINOR_VERSION >= 14
 static void read_init(struct mount *m, const struct fuse_in_header *header)
 {
 	const struct fuse_init_in *in = (const struct fuse_init_in *)(header + 1);
@@ -77,6 +78,13 @@ int extensions_attach(struct fuse_session *session)
 				      &(struct fuse_custom_io){ .read = read_request, .writev = write_reply },
 				      fuse_session_fd(session));
 }
+#else
+/* An older libfuse lets nobody see the raw requests.  The mount works as with a kernel without extensions. */
+int extensions_attach(struct fuse_session *session)
+{
+	return 0;
+}
+#endif
 
 int extensions_expire(struct fuse_session *session, uint64_t directory, const char *name)
 {

@@ -152,9 +152,13 @@ static const struct fuse_operations operations = {
 /* clusterd starts another globald, which mounts again. */
 static void *serve(void *fuse)
 {
+#if FUSE_MINOR_VERSION >= 12
 	struct fuse_loop_config *loop = fuse_loop_cfg_create();
 
 	fuse_loop_cfg_set_max_threads(loop, THREADS_MAX);
+#else
+	struct fuse_loop_config *loop = &(struct fuse_loop_config){ .max_idle_threads = THREADS_MAX };
+#endif
 	(void)fuse_loop_mt(fuse, loop);
 	log_warn("another program has unmounted " PATH_GLOBAL_REMOTE);
 	_exit(1);
