@@ -9,6 +9,8 @@ foreach type, vendor : {'HAStoragePlus': 'SUNW', 'HAStorage': 'SUNW', 'LogicalHo
   endif
 endforeach
 install_data('postgresql/postgresql-server', install_dir: sc_dir, install_mode: 'rwxr-xr-x')
+executable('flush', 'flush.c', include_directories: inc, install: true, install_dir: sc_dir)
+install_symlink('flush', install_dir: replicas_dir, pointing_to: '../../../sc/flush')
 subdir('databases')
 subdir('hads')
 subdir('sample')

@@ -13,6 +13,7 @@ import subprocess
 import tempfile
 
 import pytest
+from conftest import BUILD
 
 pytestmark = pytest.mark.long
 SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "src/databases/engines/postgresql/postgresql_data"
@@ -34,6 +35,7 @@ class Pair:
         self.data, self.space, self.log = self.disks / "data", self.disks / "a b=c", self.disks / "log"
         self.sh('mkdir -p disks "source-disks/a b=c" shims')
         shutil.copy(SCRIPT, top)
+        shutil.copy(BUILD / "types/flush", top)
         self.sh("initdb -N -A trust --wal-segsize=1 --no-locale source")
         with open(self.source / "postgresql.conf", "a") as file:
             file.write(SETTINGS.format(top))
@@ -61,7 +63,7 @@ class Pair:
 
     def job(self, action, check=True, **env):
         primary = f"host={self.top} port={PRIMARY} user=parhelion dbname=postgres"
-        return self.run(*AS_POSTGRES, "./postgresql_data", action, BIN, self.data, primary,
+        return self.run(*AS_POSTGRES, self.top / SCRIPT.name, action, BIN, self.data, primary,
                         self.top / "cluster.conf", check=check, **env)
 
     def put_own(self, data, text):
