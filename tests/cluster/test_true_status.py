@@ -49,6 +49,30 @@ def holder(cluster):
     return next(n["node"] for g in status["groups"] if g["name"] == "web-rg" for n in g["nodes"] if n["state"] == "ONLINE")
 
 
+# As auditd writes them.  The second name is "/srv/a b" and an escape; the later records are no denial, and an old one.
+DENIED = """#!/bin/sh
+record() { echo "type=AVC msg=audit($1:7): apparmor=\\"$2\\" operation=\\"open\\" profile=\\"shop\\" name=$3 pid=9"; }
+now=$(date +%s.%3N)
+mkdir -p /var/log/audit
+{ record $now DENIED '"/first"'; record $now DENIED 2F7372762F6120621B; record $now ALLOWED '"/allowed"'; record 1000.000 DENIED '"/old"'
+} >/var/log/audit/audit.log
+exit 1
+"""
+
+
+def test_a_failed_start_names_the_denial_by_apparmor(cluster):
+    for node in cluster.nodes():
+        cluster.lab.exec(node, "sh", "-c", "cat >/opt/denied; chmod +x /opt/denied", input=DENIED)
+    do(cluster, "clrg create -n node1 denied-rg")
+    do(cluster, "clrs create -g denied-rg -t gds -p Network_aware=false -p Probe_command=/bin/false -p Start_command=/opt/denied denied")
+    try:
+        assert cluster.cmd("node1", "clrg", "online", "-eM", "denied-rg").returncode
+        status = " ".join(cluster.cmd("node2", "cluster", "status", "--short").stdout.split())
+        assert 'AppArmor profile shop has denied "open /srv/a b\\x1b"' in status, status
+    finally:
+        do(cluster, "clrg delete -F denied-rg")
+
+
 FONT = f"{SAMPLE}/glyphd -config {SAMPLE}/glyphd.cfg -port 7100"
 
 

@@ -768,6 +768,16 @@ static void keep_cause(struct rgm_rs *rs, enum rt_method method, const struct me
 	set_text(&rs->here.cause, text);
 }
 
+/* An agent does not know of a denial, so this cause replaces its own status message, and quotes it. */
+static void add_denial(struct rgm_rs *rs, const char *denial)
+{
+	const char *said = rs->here.status_set ? rs->all.on[rs->rg->rgm->self].message : rs->here.cause;
+	_cleanup_free_ char *text = said && *said ? xasprintf("%s (%s)", denial, said) : xstrdup(denial);
+
+	set_text(&rs->here.cause, text);
+	rs->here.status_set = false;
+}
+
 /* A 2.x service cannot keep a logical host on a node: after a stop method that failed, its addresses and file systems are removed all the same. */
 static bool gives_up_anyway(struct rgm_rs *rs, enum rt_method method, struct core_update *u)
 {
@@ -836,6 +846,8 @@ static void take_result(struct rgm *rgm, uint64_t run, const struct method_resul
 		rs->here.running = METHOD_COUNT;
 		note_result(rs, method, result, u);
 		keep_cause(rs, method, result, ok);
+		if (result->has.denial)
+			add_denial(rs, result->denial);
 		output = xstrndup(ok ? "" : result->output, OUTPUT_IN_REPORT);
 		core_push(&rg->here.runs, ended_method_json(&(struct ended_method) {
 			  .rs = rs->name, .method = rt_method_names[method], .at = rs->here.run_started_ms, .ms = result->ms, .ok = ok,

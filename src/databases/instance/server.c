@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 
 #include "base/clock.h"
+#include "base/denial.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/portable.h"
@@ -16,6 +17,7 @@
 #define LOG_MAX_BYTES  (16L << 20)
 #define LOG_TAIL_BYTES 4096
 #define STOP_LOOK_MS   10
+#define DENIAL_MS 10000 /* an older denial by AppArmor does not explain a failure */
 
 int server_start(struct instance *in, bool failed, struct err *err)
 {
@@ -65,7 +67,7 @@ static const char *find_mark(const char *line, const char *const marks[], size_t
 	return found;
 }
 
-char *server_last_error(const struct instance *in)
+static char *last_in_log(const struct instance *in)
 {
 	_cleanup_close_ int fd = open(in->log_path, O_RDONLY | O_CLOEXEC);
 	off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
@@ -84,6 +86,13 @@ char *server_last_error(const struct instance *in)
 	said = xstrdup(marked ?: last);
 	instance_hide_secrets(in, &said);
 	return xasprintf("%.200s (%s)", said, in->log_path);
+}
+
+char *server_last_error(const struct instance *in)
+{
+	_cleanup_free_ char *logged = last_in_log(in), *denial = denial_since(realtime_ms() - DENIAL_MS);
+
+	return denial ? xasprintf("%s. The log says: %s", denial, logged) : TAKE_PTR(logged);
 }
 
 /* The server keeps the file open, so it cannot be renamed. */

@@ -7,6 +7,8 @@
  *  1. Each method ends with exactly one engine_ran(), also if it could not be run or was killed before it started.
  *  2. methods_run() and methods_kill() only change the queue and start a timer.  They are called while an update is carried out, and the end of
  *     a method makes a new update. */
+#include "base/clock.h"
+#include "base/denial.h"
 #include "core/rgm/compatibility.h"
 #include "node/clusterd/node.h"
 
@@ -41,7 +43,8 @@ struct method {
 	bool              kill;         /* the method still has to be killed */
 	struct footprint_window window; /* only if the run has a watch */
 	json_t           *ended;        /* its result, kept while we look at what it has done to the kernel */
-	json_t           *result;       /* result of a successful stop method, kept while we ask pmfd for leftover processes */
+	json_t           *result;       /* kept while we ask pmfd for leftover processes, or search for a denial */
+	struct { uv_work_t work; int64_t since_ms; char *text; } denial;
 };
 
 struct methods {
@@ -182,15 +185,47 @@ static void ask_what_is_left(struct method *m, const json_t *result)
 	vl_client_call(m->client, "org.parhelion.Pmf.Remains", pmf_remains_params_json(&params), false, on_left, m);
 }
 
+static bool is_start(const struct method *m) { return strieq(m->run->method, "Prenet_start") || strieq(m->run->method, "Start"); }
+
+static void read_denial(uv_work_t *work)
+{
+	struct method *m = work->data;
+
+	m->denial.text = denial_since(m->denial.since_ms);
+}
+
+static void on_denial_read(uv_work_t *work, int status)
+{
+	struct method *m = work->data;
+	_cleanup_free_ char *text = m->denial.text;
+
+	if (text)
+		ju_set_str(m->result, "denial", text);
+	finish_method(m, m->result);
+}
+
+static void search_denial(struct method *m, const json_t *result)
+{
+	uv_loop_t *loop = m->methods->node->loop;
+
+	m->result = json_deep_copy(result);
+	m->denial.work.data = m;
+	m->denial.since_ms = realtime_ms() - (int64_t)(uv_now(loop) - m->since_ms);
+	uv_queue_work(loop, &m->denial.work, read_denial, on_denial_read);
+}
+
 static void on_reply(void *ctx, const char *error, json_t *params, bool continues)
 {
 	_cleanup_shape_ const struct pmf_run_reply *reply = pmf_run_reply_read(params);
 	_cleanup_shape_ const struct pmf_failed_error *failed = pmf_failed_error_read(params);
+	bool succeeded = reply->has.exit && reply->exit == 0 && !reply->timed_out;
 	struct method *m = ctx;
 
 	(void)continues;
-	if (!error && m->run->has.leftovers && reply->has.exit && reply->exit == 0 && !reply->timed_out)
+	if (!error && succeeded && m->run->has.leftovers)
 		ask_what_is_left(m, params);
+	else if (!error && !succeeded && is_start(m))
+		search_denial(m, params);
 	else if (!error)
 		finish_method(m, params);
 	else if (streq(error, "org.parhelion.Disconnected"))
@@ -374,8 +409,7 @@ static bool awaits_files(const struct method *m)
 /* A scalable service can bind its address only when this node has it.  A watched method waits for a look at the kernel. */
 static bool is_held(struct method *m)
 {
-	if ((strieq(m->run->method, "Prenet_start") || strieq(m->run->method, "Start")) &&
-	    (scaler_holds(m->methods->node->scaler, m->run->rs) || awaits_project(m) || awaits_files(m)))
+	if (is_start(m) && (scaler_holds(m->methods->node->scaler, m->run->rs) || awaits_project(m) || awaits_files(m)))
 		return true;
 	return watch_of(m) && !footprint_open(watch_of(m), &m->window, m->run->run, m->run->rs, m->run->watch);
 }
