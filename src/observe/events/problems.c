@@ -153,6 +153,9 @@ static void check_node(struct search *s, const struct node_status *node)
 		if (node->has.network_fault)
 			add(s, RISK, (struct draft) { text(s, "%s lacks an address or a route", name), sentence(s, node->network_fault),
 							"Remove the cause. The cluster tries again each second.", .node = name });
+		FOR_ALL(lost, node->lost_bond_ports)
+			add(s, RISK, (struct draft) { text(s, "Bond %s of %s has lost its port %s", lost->bond, name, lost->port),
+							"Another port carries the traffic.", "Check its cable and its switch port.", .node = name });
 		if (node->has.file_fault)
 			add(s, RISK, (struct draft) { text(s, "A file on %s has an error", name), text(s, "%s.", node->file_fault),
 							"Correct the file. After a change of a mount table, run cluster mount --all there.",

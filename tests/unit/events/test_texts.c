@@ -90,6 +90,7 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	  "parhelion_job_next_run_timestamp_seconds{name=\"app\"} 1900000020\n" },
 	{ WEB "resources.0.type=PARHELION.job:1|" WEB "resources.0.values={\"began\":\"1900000020000\",\"outcome\":\"ok\"}", "", "", "",
 	  "parhelion_job_last_run_timestamp_seconds{name=\"app\"} 1900000020\n" },
+	{ "nodes.0.lost_bond_ports=[{\"bond\":\"bond0\",\"port\":\"eth1\"}]", "", "risk: Bond bond0 of n1 has lost its port eth1", "cable", "" },
 	{ "nodes.0.clock_ms=-2500", "", "risk: The clock of n1 is 2.5 s behind that of n3", "chronyc", "_offset_seconds{node=\"n1\"} -2.5\n" },
 };
 

@@ -36,6 +36,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 									.connections = own->connections,
 									.low_space = own->low_space,
 									.cpu_faults = own->cpu_faults,
+.lost_bond_ports = own->lost_bond_ports,
 									.alerts_digest = alerts,
 									.failing = e->failing }));
 }

@@ -123,6 +123,26 @@ static void collect_ports(struct adapter_scan *scan, struct nl_cache *links, str
 	}
 }
 
+/* Only of bonds that still work: the failure of a whole bond is that of an adapter. */
+static void collect_lost_ports(struct adapter_scan *scan, struct nl_cache *links)
+{
+	scan->lost_count = 0;
+	for (struct nl_object *o = nl_cache_get_first(links); o; o = nl_cache_get_next(o)) {
+		struct rtnl_link *port = (struct rtnl_link *)o, *bond;
+
+		if (!streq(rtnl_link_get_slave_type(port) ?: "", "bond") || rtnl_link_get_flags(port) & IFF_RUNNING)
+			continue;
+		bond = rtnl_link_get(links, rtnl_link_get_master(port));
+		if (bond && rtnl_link_get_flags(bond) & IFF_RUNNING && scan->lost_count < LOST_PORTS_MAX) {
+			struct lost_port *lost = &scan->lost[scan->lost_count++];
+
+			text_printf(lost->name, sizeof lost->name, "%s", rtnl_link_get_name(port));
+			text_printf(lost->bond, sizeof lost->bond, "%s", rtnl_link_get_name(bond));
+		}
+		rtnl_link_put(bond);
+	}
+}
+
 int adapter_scan_read(struct adapter_scan *scan)
 {
 	_cleanup_(nl_socket_freep) struct nl_sock *socket = nl_socket_alloc();
@@ -135,6 +155,7 @@ int adapter_scan_read(struct adapter_scan *scan)
 		return -EAGAIN;
 	collect_adapters(scan, links, addrs);
 	collect_ports(scan, links, addrs);
+	collect_lost_ports(scan, links);
 	return 0;
 }
 

@@ -46,6 +46,7 @@ struct netstate {
 	json_t  *low_space;                     /* NULL: none */
 	char     alerts_digest[64];
 	json_t  *cpu_faults;                    /* NULL: none */
+	json_t  *lost_bond_ports;               /* NULL: none */
 	struct routes *routes;
 	char     dispatch_fault[256], mount_fault[256];
 };
@@ -127,6 +128,16 @@ static void keep_links(struct netstate *s)
 	s->measured = ju_pack("{so,so,sO}", "mtu", mtu, "rtt_us", links_json(s, link_rtt_us), "delays", delay_watch_report(s->config.delays));
 }
 
+static void keep_lost_ports(struct netstate *s)
+{
+	const struct adapter_scan *scan = &s->job.scan;
+
+	json_decref(s->lost_bond_ports);
+	s->lost_bond_ports = scan->lost_count ? json_array() : NULL;
+	for (size_t i = 0; i < scan->lost_count; i++)
+		ju_push(s->lost_bond_ports, ju_pack("{ss,ss}", "bond", scan->lost[i].bond, "port", scan->lost[i].name));
+}
+
 static json_t *adapters_json(const struct netstate *s)
 {
 	json_t *adapters = publicnet_state(s->public);
@@ -145,12 +156,13 @@ static void tell(struct netstate *s)
 
 	if (!s->knows_adapters)
 		return;
-	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*,sO*,sO*,ss*}",
+	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*,sO*,sO*,ss*,sO*}",
 			 "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s),
 			 "measured", s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL, "network_fault",
 			 publicnet_fault(s->public) ?: routes_fault(s->routes), "file_fault",
 			 publicnet_file_fault(s->public) ?: *s->mount_fault ? s->mount_fault : NULL, "connections", s->connections,
-			 "low_space", s->low_space, "cpu_faults", s->cpu_faults, "alerts_digest", *s->alerts_digest ? s->alerts_digest : NULL);
+			 "low_space", s->low_space, "cpu_faults", s->cpu_faults, "alerts_digest", *s->alerts_digest ? s->alerts_digest : NULL,
+			 "lost_bond_ports", s->lost_bond_ports);
 	if (json_equal(report, s->report)) {
 		json_decref(report);
 		return;
@@ -194,6 +206,7 @@ static void worked(uv_work_t *w, int status)
 		s->adapter_count = s->job.scan.adapter_count;
 		for (size_t i = 0; i < s->adapter_count; i++)
 			strlist_add(&names, s->adapters[i].name);
+		keep_lost_ports(s);
 		publicnet_adapters(s->public, &names);
 	}
 	tell_paths(s);
