@@ -1,5 +1,5 @@
 paths = configuration_data({'SC_DIR': sc_dir, 'BIN_DIR': prefix / 'bin', 'OLD_PREFIX': old_prefix, 'LIB_DIR': prefix / 'lib'})
-foreach script : ['command-links', 'node-boot', 'node-halt', 'node-leave', 'node-service', 'lab-setup', 'report', 'solaris-links', 'zonename']
+foreach script : ['apparmor-reload', 'command-links', 'node-boot', 'node-halt', 'node-leave', 'node-service', 'lab-setup', 'report', 'solaris-links', 'zonename']
   configure_file(input: script, output: script, configuration: paths, install: true, install_dir: sc_dir,
     install_mode: 'rwxr-xr-x')
 endforeach
@@ -13,6 +13,11 @@ install_data('systemd/parhelion.target', install_dir: get_option('systemd_dir'))
 install_data('systemd/corosync-on-a-node.conf', install_dir: get_option('systemd_dir') / 'corosync.service.d', rename: 'parhelion.conf')
 configure_file(input: 'udev/60-parhelion.rules.in', output: '60-parhelion.rules', configuration: paths, install: true,
   install_dir: get_option('systemd_dir').replace('systemd/system', 'udev/rules.d'))
+
+# The profiles of other programs include these folders.
+foreach abstraction, rules : {'nameservice': 'nameservice', 'nameservice-strict': 'nameservice', 'mysql': 'mysql'}
+  install_data('apparmor' / rules, install_dir: '/etc/apparmor.d/abstractions' / abstraction + '.d', rename: 'parhelion')
+endforeach
 
 install_data('xml/cluster.dtd', install_dir: prefix / 'lib/xml')
 

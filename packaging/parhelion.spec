@@ -100,6 +100,7 @@ getent passwd cluster-web >/dev/null || useradd --system --gid cluster-web --hom
 
 # "cluster create" or the administrator starts a node.  An upgrade does not restart it, because on several nodes at once that would cost the quorum.
 %posttrans
+%{sc}/apparmor-reload
 %{sc}/command-links update
 [ ! -d /run/systemd/system ] || systemctl daemon-reload || :
 
