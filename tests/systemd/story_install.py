@@ -74,7 +74,7 @@ def manager(site):
 
 
 def stock_corosync(site):
-    """the target starts beside Debian's corosync, and says when it cannot start"""
+    """the target starts beside Debian's corosync, and without its folder; it says when it cannot start"""
     three = site["node3"]
     three.sh("/usr/cluster/lib/sc/node-service stop; rm /etc/cluster/off")
     three.sh("apt install --reinstall -o Dpkg::Options::=--force-confask,confnew corosync")
@@ -82,7 +82,7 @@ def stock_corosync(site):
     wait_members(site)
     three.sh("/usr/cluster/lib/sc/node-service stop; rm /etc/cluster/off; chmod -x /usr/sbin/corosync")
     started = three.works("systemctl start parhelion.target")
-    three.sh("chmod +x /usr/sbin/corosync; systemctl start parhelion.target")
+    three.sh("chmod +x /usr/sbin/corosync; rm -r /var/lib/corosync; systemctl start parhelion.target")
     if started:
         raise Failure("systemctl start has exited with 0, though corosync could not run")
 
