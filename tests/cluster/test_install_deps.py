@@ -1,6 +1,7 @@
 """packaging/install-deps changes no installed package without permission.  apt-get and dpkg-query are scripts with prepared answers."""
 
 import os
+import shutil
 import subprocess
 
 import pytest
@@ -60,3 +61,12 @@ def test_upgrade_with_permission(tmp_path):
 def test_nothing_is_done_when_nothing_is_missing(tmp_path):
     done, calls = install(tmp_path, PLAN_UPGRADE, installed="installed")
     assert (done.returncode, done.stdout, done.stderr, calls) == (0, "", "", [])
+
+
+def test_without_apt_the_first_message_says_what_to_install(tmp_path):
+    for name in "make", "dirname", "sed", "paste":
+        (tmp_path / name).symlink_to(shutil.which(name))
+    first, second = (subprocess.run(["make", *words], cwd=SOURCE, capture_output=True, text=True, check=False, env={"PATH": str(tmp_path)})
+                     for words in (["demo"], ["deps", "DEPS=installed"]))
+    assert first.returncode and all(word in first.stderr.splitlines()[0] for word in ("no apt", "DEPS=installed", " libuv1-dev ")), first
+    assert (second.returncode, second.stderr) == (0, "")
