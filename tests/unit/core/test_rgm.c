@@ -893,9 +893,11 @@ static void test_status_at_the_end_of_start(void **state)
 static void test_status_just_before_start(void **state)
 {
 	(void)state;
-	world_new(2, "g: a app b; b app");
+	world_new(2, "g: a svc");
+	world_settle();
+	(void)world_request(1, world_json(CONTROL("RESOURCE_RESTART")));
 	world_deliver();
-	assert_string_equal(status_of("a"), "OFFLINE <>");
+	assert_string_equal(world_resource_state("a", 1), "STOPPING");
 	(void)world_request(1, world_json("{'op':'status','rg':'g','rs':'a','status':'FAULTED','msg':'old'}"));
 	assert_true(world_wave());
 	world_settle();
