@@ -217,7 +217,7 @@ static int find_fit(struct instance *in, struct comparison *c, struct err *err)
 int maria_compare(struct instance *in, uint32_t primary, bool own, struct comparison *ret, struct err *err)
 {
 	static const char sql[] = "select @@gtid_binlog_pos as gtids, identity from " MARIA_TERMS
-				  " where not @@read_only order by major desc limit 1";
+				  " where " MARIA_IS_WRITABLE " order by major desc limit 1";
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	int r = maria_connect_remote(in, primary, err) ?: maria_query(in, &maria.remote, sql, &row, err);
 

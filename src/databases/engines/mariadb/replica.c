@@ -95,7 +95,7 @@ static int report(struct instance *in, bool streaming, uint64_t has, struct err 
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	_cleanup_free_ char *read =
 		xasprintf("select session = connection_id() as ours, has, may_ack from " MARIA_REPORTS
-			  " where node = %u and not @@read_only",
+			  " where node = %u and " MARIA_IS_WRITABLE,
 			  in->self);
 	int r = maria_connect_remote(in, maria.upstream, err)
 			?: maria_query(in, &maria.remote, read, &row, err);
