@@ -20,6 +20,10 @@ Recommends:     %{name}-agents
 %global cluster /usr/cluster
 %global sc      %{cluster}/lib/sc
 %global pam     %{?suse_version:suse}%{!?suse_version:rhel}
+# A node and a quorum server each have their own copy of the module for SELinux.
+%global modules /usr/share/selinux/packages
+%define label()   ! selinuxenabled 2>/dev/null || { semodule --install %{modules}/%1.cil && restorecon -R %{sc}; } || :
+%define unlabel() [ "$1" != 0 ] || ! selinuxenabled 2>/dev/null || semodule --remove %1 || :
 
 %description
 Parhelion keeps applications running when a machine dies: the other machines restart them within a second, under the same
@@ -83,6 +87,9 @@ if [ %{_libdir} != /usr/lib ]; then
 	done
 fi
 install -D -m 644 packaging/pam/%{pam} %{buildroot}/etc/pam.d/parhelion
+for module in parhelion parhelion_quorum; do
+	install -D -m 644 packaging/parhelion.cil %{buildroot}%{modules}/$module.cil
+done
 for list in debian/*.install; do
 	packaging/rpm-files %{buildroot} %{_libdir} "$list" >"$(basename "$list" .install).files"
 done
@@ -100,9 +107,13 @@ getent passwd cluster-web >/dev/null || useradd --system --gid cluster-web --hom
 
 # "cluster create" or the administrator starts a node.  An upgrade does not restart it, because on several nodes at once that would cost the quorum.
 %posttrans
+%label parhelion
 %{sc}/apparmor-reload
 %{sc}/command-links update
 [ ! -d /run/systemd/system ] || systemctl daemon-reload || :
+
+%posttrans quorum-server
+%label parhelion_quorum
 
 %preun
 if [ "$1" = 0 ]; then
@@ -116,6 +127,12 @@ fi
 %preun quorum-server
 [ "$1" != 0 ] || [ ! -d /run/systemd/system ] || systemctl disable --now parhelion-quorum-server.service || :
 
+%postun
+%unlabel parhelion
+
+%postun quorum-server
+%unlabel parhelion_quorum
+
 %transfiletriggerin -- %{cluster}/bin
 %{sc}/command-links update
 
@@ -125,6 +142,7 @@ fi
 %files -f parhelion.files
 %license LICENSE
 %config(noreplace) /etc/pam.d/parhelion
+%{modules}/parhelion.cil
 
 %files agents -f parhelion-agents.files
 
@@ -136,5 +154,6 @@ fi
 
 %files quorum-server -f parhelion-quorum-server.files
 %license LICENSE
+%{modules}/parhelion_quorum.cil
 
 %files doc -f parhelion-doc.files
