@@ -19,6 +19,20 @@ add_project_arguments(
   '-fno-common', '-fstack-protector-strong',
   language: 'c')
 
+# The least versions; docs/systems.md lists them.  "make check-oldest" compiles with them.
+foreach name, least : {
+  'blkid': '2.36', 'cmocka': '1.1.5', 'fuse3': '3.10', 'gmp': '6.2', 'gnutls': '3.7', 'hogweed': '3.7', 'jansson': '2.14', 'libbpf': '1.1',
+  'libcpg': '3.1', 'libiscsi': '1.19', 'libmariadb': '3.1', 'libmicrohttpd': '0.9.72', 'libnl-3.0': '3.7', 'libpq': '13', 'libqb': '2.0',
+  'libsystemd': '247', 'libuv': '1.40', 'libxml-2.0': '2.9.10', 'mount': '2.36', 'nettle': '3.7', 'zlib': '1.2.11',
+}
+  dependency(name, version: '>=' + least, method: 'pkg-config')
+endforeach
+foreach what, condition : {'glibc 2.34': '__GLIBC_PREREQ(2, 34)', 'Linux 5.14': 'LINUX_VERSION_CODE >= KERNEL_VERSION(5, 14, 0)'}
+  if not cc.compiles('#include <features.h>\n#include <linux/version.h>\n_Static_assert(@0@, "");'.format(condition), name: what)
+    error('Parhelion needs the headers of ' + what + ' or later; build it on a newer system')
+  endif
+endforeach
+
 uv = dependency('libuv')
 jansson = dependency('jansson')
 nettle = dependency('nettle')

@@ -19,7 +19,6 @@
 	static inline void name##_finish(struct name##_ctx *ctx, size_t length, uint8_t *ret) \
 	{                                                                                     \
 		uint8_t whole[size];                                                          \
-                                                                                              \
 		assert(length <= sizeof whole);                                               \
 		name##_digest(ctx, DIGEST_OUTPUT(whole));                                     \
 		memcpy(ret, whole, length);                                                   \

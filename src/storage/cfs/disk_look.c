@@ -1,11 +1,12 @@
 /* Requests that only look: attributes, entries, listings. */
 #include <dirent.h>
 #include <errno.h>
-#include <linux/fs.h>
 #include <stdio.h>
 #include <sys/mount.h>
 #include <sys/statvfs.h>
 #include <sys/xattr.h>
+
+#include <linux/fs.h> /* must follow <sys/mount.h> before glibc 2.36 */
 
 #include "storage/cfs/disk_private.h"
 #include "storage/cfs/options.h"
