@@ -43,7 +43,8 @@ nl3 = dependency('libnl-3.0')
 nl_route = dependency('libnl-route-3.0')
 libbpf = dependency('libbpf')
 gnutls = dependency('gnutls')
-cmocka = dependency('cmocka')
+# cmocka 2 deprecates assert_in_range(), but cmocka 1 lacks its successors.
+cmocka = declare_dependency(dependencies: dependency('cmocka'), compile_args: '-DCMOCKA_DISABLE_DEPRECATION_WARNINGS')
 
 inc = include_directories('include', 'src')
 embed_text = files('src/base/embed-text')
