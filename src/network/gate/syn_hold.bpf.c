@@ -12,6 +12,7 @@
 #include <bpf/bpf_helpers.h>
 
 #include "network/gate/syn_maps.h"
+#include "network/gate/vlan.bpf.h"
 
 #define FRAGMENT_OFFSET 0x1fff
 
@@ -110,7 +111,7 @@ int syn_hold(struct __sk_buff *skb)
 	struct syn_key key = { 0 };
 	const struct syn_hold *hold;
 
-	if (!read_syn(skb, &syn))
+	if (is_for_vlan(skb) || !read_syn(skb, &syn))
 		return TC_ACT_UNSPEC;
 	__builtin_memcpy(key.ip, syn.server, sizeof key.ip);
 	hold = find_hold(&key);

@@ -16,6 +16,7 @@
 #include <bpf/bpf_endian.h>
 #include <bpf/bpf_helpers.h>
 
+#include "network/gate/vlan.bpf.h"
 #include "network/net/dispatch/maps.h"
 
 #define TTL_OF_FIRST 200
@@ -362,7 +363,7 @@ static __always_inline int dispatch(struct __sk_buff *skb, int from_client)
 	__u32 zero = 0, *found, group, node, seen = 1;          /* seen: how many nodes had the packet, with the one that gets it now */
 
 	me = bpf_map_lookup_elem(&self, &zero);
-	if (!me || read_packet(skb, &p) < 0)
+	if (!me || is_for_vlan(skb) || read_packet(skb, &p) < 0)
 		return STAYS;
 	fragment = (struct dispatch_fragment) { .from = p.flow.from, .to = p.flow.to, .id = p.fragment_id, .protocol = p.flow.protocol };
 	if (p.later_fragment) {
