@@ -31,10 +31,12 @@ endforeach
 # The options feed and capture would start Python for each page.
 filter = ['sh', '-c', '"$2" <"$0" >"$1"', '@INPUT@', '@OUTPUT@']
 if scdoc.found()
+  # The first line tells man that the page may have tables.
+  to_roff = ['sh', '-c', '{ cat "$3" && "$2" <"$0"; } >"$1"', '@INPUT@', '@OUTPUT@', scdoc, files('first-line')]
   foreach section, names : pages
     foreach name : names
       page = name + '.' + section
-      custom_target(page, input: page + '.scd', output: page, command: [filter, scdoc],
+      custom_target(page, input: page + '.scd', output: page, command: to_roff,
         install: true, install_dir: get_option('mandir') / 'man' + section)
     endforeach
   endforeach
@@ -59,7 +61,7 @@ if scdoc.found()
     foreach name : names
       page = name + '.' + section
       scd = custom_target(page + '.scd', input: page + '.scd', output: page + '.scd', command: [filter, manual])
-      custom_target(page, input: scd, output: page, command: [filter, scdoc],
+      custom_target(page, input: scd, output: page, command: to_roff,
         install: true, install_dir: get_option('mandir') / 'man' + section)
     endforeach
   endforeach
