@@ -32,17 +32,19 @@ static struct answer unpack(gzFile from, int to)
 	char block[1 << 16];
 	int n, error;
 
-	while ((n = gzread(from, block, sizeof block)) > 0) {
+	/* From zlib 1.3.2 on, each read forgets that the one before has met a cut-off end. */
+	do {
+		n = gzread(from, block, sizeof block);
+		(void)gzerror(from, &error);
+		if (n < 0 || error != Z_OK)
+			return answer_error(400, "The compressed input is damaged or cut off. Send a whole copy.");
 		if (gztell(from) > WEB_INPUT_MAX)
 			return answer_error(413,
 					    "The input has more than %u MiB. Run the command in a shell.",
 					    WEB_INPUT_MAX >> 20);
 		if (file_write_fd(to, block, (size_t)n) < 0)
 			return answer_error(500, NO_MEMORY);
-	}
-	(void)gzerror(from, &error);
-	if (error != Z_OK)
-		return answer_error(400, "The compressed input is damaged or cut off. Send a whole copy.");
+	} while (n > 0);
 	return lseek(to, 0, SEEK_SET) < 0 ? answer_error(500, NO_MEMORY) : (struct answer){ 0 };
 }
 
