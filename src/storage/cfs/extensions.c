@@ -11,6 +11,16 @@ enum { OPCODE_TMPFILE = 51, OPCODE_STATX = 52 };
 enum { HAS_EXPIRE_ONLY = 1u << 3, DIRECT_IO_ALLOW_MMAP = 1u << 4 }; /* in flags2 */
 enum { EXPIRE_ONLY = 1 };
 
+/* A new libfuse can ask the kernel for mappings, and may be built without custom I/O.  With 3.14 we edit its
+ * reply.  An older one allows neither. */
+#if defined(FUSE_CAP_DIRECT_IO_ALLOW_MMAP)
+#define CAP_MMAP FUSE_CAP_DIRECT_IO_ALLOW_MMAP
+#define EDITS_INIT_REPLY 0
+#else
+#define CAP_MMAP 0
+#define EDITS_INIT_REPLY (FUSE_MINOR_VERSION >= 14)
+#endif
+
 struct expiry {
 	uint64_t directory;
 	uint32_t length, flags;
@@ -23,7 +33,6 @@ struct statx_reply {
 	struct statx statx;
 };
 
-#if FUSE_MINOR_VERSION >= 14
 static void read_init(struct mount *m, const struct fuse_in_header *header)
 {
 	const struct fuse_init_in *in = (const struct fuse_init_in *)(header + 1);
@@ -31,19 +40,15 @@ static void read_init(struct mount *m, const struct fuse_in_header *header)
 	uint32_t offered = e->are_allowed && !m->options.direct && in->flags & FUSE_INIT_EXT ? in->flags2 : 0;
 
 	e->init = header->unique;
-	e->can_map = offered & DIRECT_IO_ALLOW_MMAP;
+	e->can_map = (CAP_MMAP != 0 || EDITS_INIT_REPLY) && offered & DIRECT_IO_ALLOW_MMAP;
 	e->can_expire = offered & HAS_EXPIRE_ONLY;
 }
 
 /* The two new requests begin like two old ones. */
-static ssize_t read_request(int fd, void *buffer, size_t size, void *mount)
+void extensions_translate(struct mount *m, void *request)
 {
-	struct fuse_in_header *header = buffer;
-	ssize_t n = read(fd, buffer, size);
-	struct mount *m = mount;
+	struct fuse_in_header *header = request;
 
-	if (n < (ssize_t)sizeof *header)
-		return n;
 	m->extensions.statx = header->opcode == OPCODE_STATX ? header->unique : 0;
 	if (header->opcode == OPCODE_STATX)
 		header->opcode = FUSE_GETATTR;
@@ -51,7 +56,17 @@ static ssize_t read_request(int fd, void *buffer, size_t size, void *mount)
 		header->opcode = FUSE_CREATE;
 	else if (header->opcode == FUSE_INIT)
 		read_init(m, header);
-	return n;
+}
+
+unsigned extensions_wanted(const struct extensions *e)
+{
+	return e->can_map ? CAP_MMAP : 0;
+}
+
+#if EDITS_INIT_REPLY
+static ssize_t read_request(int fd, void *buffer, size_t size, void *mount)
+{
+	return read(fd, buffer, size);
 }
 
 /* Threads call this, too, for notifications.  Those have the id 0. */
@@ -79,7 +94,6 @@ int extensions_attach(struct fuse_session *session)
 				      fuse_session_fd(session));
 }
 #else
-/* An older libfuse lets nobody see the raw requests.  The mount works as with a kernel without extensions. */
 int extensions_attach(struct fuse_session *session)
 {
 	return 0;

@@ -8,6 +8,7 @@
 #define TMPFILE_NAME "/" /* O_TMPFILE arrives as the creation of this name */
 
 struct fuse_session;
+struct mount;
 
 struct extensions {
 	bool are_allowed; /* every server knows claims and kept names */
@@ -19,6 +20,9 @@ struct extensions {
 
 /* After the mount.  The user data of the session must be a struct mount. */
 int extensions_attach(struct fuse_session *session);
+/* Call with each request of the kernel, before libfuse handles it. */
+void extensions_translate(struct mount *m, void *request);
+unsigned extensions_wanted(const struct extensions *e); /* capabilities of libfuse */
 /* Makes the kernel look the name up again.  Waits for the lock of the directory. */
 int extensions_expire(struct fuse_session *session, uint64_t directory, const char *name);
 /* birth: NULL if it is not known.  The caller ends the request with fuse_reply_none(). */

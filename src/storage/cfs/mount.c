@@ -71,6 +71,7 @@ static void on_kernel(uv_poll_t *poll, int status, int events)
 			return;
 		if (n <= 0)
 			break;
+		extensions_translate(m, m->buffer.mem);
 		fuse_session_process_buf(m->session, &m->buffer);
 	}
 	if (!fuse_session_exited(m->session))

@@ -838,7 +838,7 @@ static void do_init(void *data, struct fuse_conn_info *conn)
 	unsigned wanted = FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS | FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS |
 			  FUSE_CAP_EXPLICIT_INVAL_DATA | FUSE_CAP_POSIX_ACL | FUSE_CAP_DONT_MASK | FUSE_CAP_IOCTL_DIR;
 
-	conn->want = conn->capable & wanted;
+	conn->want = conn->capable & (wanted | extensions_wanted(&m->extensions));
 	conn->max_write = conn->max_read = TRANSFER_BYTES;
 	conn->max_background = 1024;    /* pages that are written back must not wait behind reads that wait for other nodes */
 	copies_allow_expiry(m->copies, m->extensions.can_expire);
