@@ -26,8 +26,11 @@ def program(tmp_path_factory):
         pytest.skip("there is no gcc")
     stage = BUILD / "stage/usr/cluster"
     out = tmp_path_factory.mktemp("agent") / "echo"
-    # the options of the developer's guide; gcc ignores -R
-    subprocess.run(["gcc", "-I", f"{stage}/include", "-L", f"{stage}/lib", "-R", "/usr/cluster/lib", "-o", out, AGENT / "echo.c",
+    # the options of the developer's guide; gcc 12 ignores -R, and gcc 14 refuses it
+    run_path = ["-R", "/usr/cluster/lib"]
+    if subprocess.run(["gcc", *run_path, "-E", "-"], input=b"", capture_output=True, check=False).returncode:
+        run_path = []
+    subprocess.run(["gcc", "-I", f"{stage}/include", "-L", f"{stage}/lib", *run_path, "-o", out, AGENT / "echo.c",
                     "-ldsdev", "-lscha"], check=True)
     return base64.b64encode(out.read_bytes()).decode()
 

@@ -73,6 +73,8 @@ def test_many_new_types_in_one_group(cluster):
 
 @pytest.mark.skipif(not os.path.exists("/usr/sbin/apache2"), reason="needs packaging/check-packages")
 def test_page(cluster):
+    for node in cluster.nodes():
+        cluster.lab.sh(node, "mkdir -p /run/apache2")       # see docs/systems.md
     assert Reader(cluster).read(SOURCE / "docs/import.md") == 5
 
 

@@ -833,7 +833,8 @@ def test_corosync_conf(root, run):
 def test_corosync_accepts_its_configuration(takeover_ms, root, run):
     create(run, root, description(takeover_time_ms=takeover_ms), "-n", "node1")
     assert run("cluster", "corosync-conf", "-w").returncode == OK
-    got = subprocess.run(["unshare", "-n", "sh", "-c", "ip link set lo up; ip addr add 10.88.1.1/24 dev lo; "
+    got = subprocess.run(["unshare", "-nm", "sh", "-c", "mount -t tmpfs none /var/lib; mkdir /var/lib/corosync; "
+                          "ip link set lo up; ip addr add 10.88.1.1/24 dev lo; "
                           f"ip addr add 10.88.2.1/24 dev lo; exec corosync -t -c {root}/etc/corosync/corosync.conf"],
                          capture_output=True, text=True, timeout=60)
     assert got.returncode == 0, got.stderr

@@ -1,5 +1,6 @@
 /* Programs: exit status, output, and what err says when they fail. */
 #include <setjmp.h>
+#include <spawn.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -31,6 +32,14 @@ static void test_do(void **state)
 }
 
 /* More output than is kept must not block the program. */
+/* Under qemu-user it does not: the child exits with 127. */
+static bool spawn_reports_errors(void)
+{
+	char path[] = "/nowhere/x";
+
+	return posix_spawn(NULL, path, NULL, NULL, (char *[]) { path, NULL }, NULL) == ENOENT;
+}
+
 static void test_long_output(void **state)
 {
 	_cleanup_free_ char *output = NULL;
@@ -38,7 +47,7 @@ static void test_long_output(void **state)
 
 	(void)state;
 	assert_int_equal(program_do((const char *[]) { "head", "-c", "1000000", "/dev/zero", NULL }, &output, NULL), 0);
-	assert_int_equal(program_do((const char *[]) { "/nowhere/x", NULL }, NULL, NULL), -ENOENT);
+	assert_int_equal(program_do((const char *[]) { "/nowhere/x", NULL }, NULL, NULL), spawn_reports_errors() ? -ENOENT : -EIO);
 	assert_int_equal(program_do((const char *[]) { "sh", "-c", "seq -s ' ' 2000 >&2; exit 1", NULL }, NULL, &err), -EIO);
 	assert_int_equal(strlen(err.text), sizeof err.text - 1);
 }

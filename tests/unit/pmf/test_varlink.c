@@ -12,6 +12,7 @@
 #include <cmocka.h>
 
 #include "base/buf.h"
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/quota.h"
 #include "base/varlink.h"
@@ -388,13 +389,12 @@ static json_t *read_list(int fd, size_t part)
 	_cleanup_free_ char *chunk = malloc(part);
 	json_t *answer;
 
-	for (int idle = 0; idle < 1000 && (!text.len || text.s[text.len - 1]); idle++) {
+	/* The server lets an ordinary user wait when it has used its share of time. */
+	for (int64_t end_ms = monotonic_ms() + 60000; monotonic_ms() < end_ms && (!text.len || text.s[text.len - 1]);) {
 		ssize_t n = read(fd, chunk, part);
 
-		if (n > 0) {
+		if (n > 0)
 			buf_add(&text, chunk, (size_t)n);
-			idle = 0;
-		}
 		uv_run(&fx.loop, UV_RUN_NOWAIT);
 	}
 	answer = json_loads(text.s, 0, NULL);
