@@ -18,8 +18,8 @@ from harness.places import CACHE, SOURCE
 from harness.schedule import Schedule
 
 RESULTS = CACHE / "results"
-ADVICE = {UNSTEADY: "An unsteady file has failed, and then passed; find the cause in its log.",
-          NOT_RUN: "Some files have not run; repeat the command, with more MINUTES if none starts."}
+ADVICE = {UNSTEADY: "An unsteady job has failed, and then passed; find the cause in its log.",
+          NOT_RUN: "Some jobs have not run; repeat the command, with more MINUTES if none starts."}
 
 
 def details(ledger, job):
@@ -50,7 +50,7 @@ def report(ledger, wanted):
     row = ("{:<10}" + "{:>10}" * (len(STATES) + 1)).format
     return "\n".join([
         *sorted(line for job in wanted for line in details(ledger, job)),
-        f"\nThe results and logs are in {ledger.folder}.", row("files", *STATES, "cpu min"),
+        f"\nThe results and logs are in {ledger.folder}.", row("jobs", *STATES, "cpu min"),
         *(row(suite, *(count[state] for state in STATES), f"{count['cpu'] / 60:.1f}")
           for suite, count in counts.items()),
         *(advice for state, advice in ADVICE.items() if any(count[state] for count in counts.values())),
@@ -92,7 +92,7 @@ def jobs_named(words):
     for word in words:
         suite, _, name = word.partition("/")
         named = [job for job in jobs.jobs_of(suite) if not name or parts.selects(word, job)]
-        found += named or sys.exit(f'No file fits {word}; "make jobs-of-{suite}" lists them.')
+        found += named or sys.exit(f"No file fits {word}; write SUITE, or SUITE/NAME for its test_NAME.py.")
     return dict.fromkeys(found)
 
 

@@ -82,7 +82,7 @@ def clone(tmp_path):
 def test_a_result_holds_for_its_tree(clone):
     clone.write(a="pass")
     assert clone.run("--minutes=0") == (1, "", "00001") and "NOT RUN upgrade tests/test_a.py" in clone.said
-    assert "Some files have not run" in clone.said
+    assert "Some jobs have not run" in clone.said
     assert clone.run("--minutes=1h")[0] == 1 and "a number of minutes" in clone.said
     assert clone.run() == (0, "a", "10000")
     (clone.top / "a.c").touch()

@@ -44,6 +44,7 @@ def test_each_pattern_of_the_parts_finds_something(all_jobs):
     ("tools/lab/cluster_lab.py", "long tests/cluster/test_projects.py", "deb"),
     ("src/cmd/cluster/scversions.c", "upgrade tests/upgrade/test_rolling.py", "deb"),
     ("tests/long_suites.py", "long tests/harness/test_long_suites.py", "deb"),
+    ("README.md", "long tests/harness/test_manual_links.py", "deb"),
     ("src/new/unknown.c", "deb", None),
 ])
 def test_a_change_chooses_its_jobs(all_jobs, file, chosen, left):
