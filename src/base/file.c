@@ -87,14 +87,24 @@ static int write_all(int fd, const char *data, size_t len)
 	return fsync(fd) < 0 && errno != EINVAL ? -errno : 0;   /* EINVAL: a pipe or a device has nothing to sync */
 }
 
+/* NFS and 9p have no RENAME_NOREPLACE, but a link never replaces a file either. */
+static int give_name(const char *temporary, const struct file_put *to)
+{
+	if (renameat2(to->dir_fd, temporary, to->dir_fd, to->name, to->only_new ? RENAME_NOREPLACE : 0) == 0)
+		return 0;
+	if (errno != EINVAL || !to->only_new || linkat(to->dir_fd, temporary, to->dir_fd, to->name, 0) < 0)
+		return -errno;
+	(void)unlinkat(to->dir_fd, temporary, 0);
+	return 0;
+}
+
 /* Writes to fd, the open temporary file, and renames it.  Removes it if that fails. */
 static int put(int fd, const char *temporary, const void *data, size_t len, struct file_put *to)
 {
 	int r = to->durable ? write_all(fd, data, len) : file_write_fd(fd, data, len);
 
 	to->unsure = r == 0;
-	if (r == 0 && renameat2(to->dir_fd, temporary, to->dir_fd, to->name, to->only_new ? RENAME_NOREPLACE : 0) < 0)
-		r = -errno;
+	r = r ?: give_name(temporary, to);
 	if (r < 0) {
 		(void)unlinkat(to->dir_fd, temporary, 0);
 		return r;
