@@ -31,8 +31,8 @@ endforeach
 # The options feed and capture would start Python for each page.
 filter = ['sh', '-c', '"$2" <"$0" >"$1"', '@INPUT@', '@OUTPUT@']
 if scdoc.found()
-  # The first line tells man that the page may have tables.
-  to_roff = ['sh', '-c', '{ cat "$3" && "$2" <"$0"; } >"$1"', '@INPUT@', '@OUTPUT@', scdoc, files('first-line')]
+  # The prologue tells man that the page may have tables, and groff not to justify the text in them.
+  to_roff = ['sh', '-c', '{ cat "$3" && "$2" <"$0"; } >"$1"', '@INPUT@', '@OUTPUT@', scdoc, files('prologue')]
   foreach section, names : pages
     foreach name : names
       page = name + '.' + section
