@@ -69,3 +69,27 @@ def test_a_node_that_has_left_in_order_does_not_panic(cluster):
                    "pkill -KILL -x failfastd; while pgrep -x pmfd; do sleep 0.05; done", timeout=30)
     assert "so it does not panic" in cluster.log("node3", "pmfd")
     assert cluster.lab.status("node3").state == "up" and panics(cluster) == ""
+
+
+# Each fork of pmfd takes 0.3 s, and all requests arrive in one turn of its loop.
+SLOW_FORKS = """pmfd=$(pgrep -o -x pmfd)
+strace -o /run/forks -p $pmfd -e trace=clone3 -e inject=clone3:delay_exit=300ms 2>/dev/null &
+until grep -q 'TracerPid:.[1-9]' /proc/$pmfd/status; do sleep 0.1; done
+{command}
+kill $!; wait; grep -c DELAYED /run/forks
+"""
+RUN_ALL = """/usr/bin/python3 -c 'import json, socket
+call = {"method": "org.parhelion.Pmf.Run",
+        "parameters": {"argv": ["/bin/sleep", "1"], "env": [], "timeout_ms": 60000}}
+links = [socket.socket(socket.AF_UNIX) for _ in range(40)]
+for link in links: link.connect("/run/cluster/pmfd.sock.root")
+for link in links: link.sendall(json.dumps(call).encode() + bytes(1))
+for link in links: link.recv(4096)'"""
+START_ALL = "(for n in $(seq 40); do pmfadm -c slow$n /bin/sleep 1 & done; wait)"
+
+
+@pytest.mark.parametrize("command", [RUN_ALL, START_ALL], ids=["methods", "tags"])
+def test_a_slow_pmfd_with_many_requests_is_no_reason(cluster, command):
+    done = cluster.lab.exec("node3", "sh", "-c", SLOW_FORKS.format(command=command), check=False)
+    assert not panics(cluster)
+    assert int(done.stdout) >= 20

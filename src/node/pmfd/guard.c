@@ -14,6 +14,7 @@
  * because pmfd has no real-time priority, and a node that is only busy must not panic. */
 #define LEASE_MS 5000
 #define LOOK_MS	 250
+#define LATE_MS	 500
 /* clusterd waits 0.5 s for a failfastd that hangs, and should come first.  Looks are counted, not the time,
  * so that a pause of the machine does not look like a hang. */
 #define HANG_LOOKS 4
@@ -28,6 +29,7 @@ struct guard {
 	const struct failfast_shown *shown;
 	uv_poll_t connection;
 	uv_timer_t look;
+	uint64_t renewed_ns;
 	unsigned unread_looks; /* in a row, at which failfastd had not read our last message */
 };
 
@@ -49,6 +51,13 @@ static void on_closed(uv_poll_t *handle, int status, int events)
 	uv_stop(handle->loop);
 }
 
+/* If this fails, failfastd is dead or hangs. */
+static void renew(struct guard *g)
+{
+	g->renewed_ns = clock_ns(CLOCK_MONOTONIC);
+	(void)failfast_alive(g->pmf->failfast_fd, g->renewed_ns + LEASE_MS * NS_PER_MS);
+}
+
 static void on_look(uv_timer_t *timer)
 {
 	struct guard *g = timer->data;
@@ -59,8 +68,13 @@ static void on_look(uv_timer_t *timer)
 	if (g->unread_looks >= HANG_LOOKS &&
 	    atomic_load(&g->shown->until_ns) <= clock_ns(CLOCK_MONOTONIC_RAW))
 		panic_if_in_cluster(HANGS);
-	/* If this fails, failfastd is dead or hangs. */
-	(void)failfast_alive(fd, clock_ns(CLOCK_MONOTONIC) + LEASE_MS * NS_PER_MS);
+	renew(g);
+}
+
+void guard_progress(struct pmf *pmf)
+{
+	if (pmf->guard && clock_ns(CLOCK_MONOTONIC) > pmf->guard->renewed_ns + LATE_MS * NS_PER_MS)
+		renew(pmf->guard);
 }
 
 /* A test that runs the daemons on a host must not reset it. */

@@ -16,6 +16,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/project.h"
+#include "node/pmfd/guard.h"
 #include "node/pmfd/parking.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/reapers.h"
@@ -223,6 +224,7 @@ static void retire(struct run *run)
 {
 	forget_run(run);
 	uv_close((uv_handle_t *)&run->limit, run_release);
+	guard_progress(run->pmf);
 	tree_leave(&run->tree, run->reaper.pid, run->of);
 	reap_children(run->pmf);
 	tell_if_none(run->pmf);
@@ -255,6 +257,7 @@ static void child_ended(uv_poll_t *handle, int poll_status, int events)
 		run_kill(run);                  /* after a timeout or kill no process may stay */
 	while (drained < DRAIN_MAX && run_read(run, &eof))
 		drained += 16384;
+	guard_progress(run->pmf);
 	run->ended = true;
 	run->stuck = stuck_forget(run->stuck);
 	run_reply(run, end.program, end.status);
@@ -360,6 +363,7 @@ static int run_start(struct run *run, struct spawn *spawn, int64_t timeout_ms, c
 	spawn->cgroup_fd = run->tree.fd;
 	run->started_ms = (int64_t)(clock_ns(CLOCK_REALTIME) / 1000000);
 	run->begun_ns = clock_ns(CLOCK_MONOTONIC);
+	guard_progress(run->pmf);
 	r = reapers_start(spawn, &run->reaper);
 	close(out[1]);
 	close(report[1]);

@@ -22,6 +22,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/portable.h"
+#include "node/pmfd/guard.h"
 #include "node/pmfd/keep.h"
 #include "node/pmfd/parking.h"
 #include "node/pmfd/pmf.h"
@@ -369,6 +370,7 @@ int tag_fork(struct tag *tag, const char *project)
 		return spec.listen_fd;
 	tree_new(&tag->tree, project, tag->of);
 	spec.tree = tag->tree;
+	guard_progress(tag->pmf);
 	r = super_fork(&spec, &tag->ctl_fd, &tag->super_fd);
 	close(spec.listen_fd);
 	if (r < 0) {
