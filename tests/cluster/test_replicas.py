@@ -432,3 +432,30 @@ def test_the_status_of_a_suspended_database_promises_no_takeover(db):
     finally:
         db.cluster.cmd("node1", "clrg", "resume", f"{db.name}-rg", check=True)
     assert "no replica would take over" not in db.story()
+
+
+# Ends its stream and stays connected, as a replica does whose machine dies between two timelines.
+IDLE_SENDER = """import ctypes, signal, struct, sys
+pq = ctypes.CDLL("libpq.so.5")
+pq.PQconnectdb.restype = ctypes.c_void_p
+link = ctypes.c_void_p(pq.PQconnectdb(sys.argv[1].encode()))
+pq.PQexec(link, b"START_REPLICATION " + sys.argv[2].encode())
+pq.PQputCopyData(link, struct.pack("!c4Q?", b"r", 1, 1, 1, 0, False), 34)       # its position
+pq.PQputCopyEnd(link, None)
+signal.pause()
+"""
+
+
+def test_an_idle_sender_keeps_no_replica_in_the_record(db):
+    gone, left = db.replicas
+    idle = "from pg_stat_replication where state = 'startup' and sync_priority > 0"
+    pid = db.lab.spawn(gone, "/usr/bin/python3", "-c", IDLE_SENDER,
+                       db.sql(gone, "show primary_conninfo") + " replication=true",
+                       db.sql(db.primary, "select pg_current_wal_flush_lsn()"))
+    until(lambda: db.sql(db.primary, f"select application_name {idle}") == gone, db.story, 20)
+    instances(db, "disable", [gone])
+    try:
+        until(lambda: db.status()["election"]["record"]["members"] == [left], db.story, 20)
+    finally:
+        db.lab.sh(gone, f"kill {pid}")
+        instances(db, "enable", [gone])

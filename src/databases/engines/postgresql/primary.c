@@ -204,12 +204,13 @@ static int begin_recount(struct instance *in, const char *names, struct err *err
 	return r;
 }
 
-/* Each sender takes a new setting in its own time. */
+/* Each sender takes a new setting in its own time.  One between two streams (startup) keeps its old priority,
+ * for hours if its replica has died.  But it releases no commit, and takes the setting when it streams. */
 int pg_waits_for(struct instance *in, struct ack_set set, struct err *err)
 {
-	static const char sql[] =
-		"select current_setting('synchronous_standby_names'), null union all"
-		" select application_name, sent_lsn from pg_stat_replication where sync_priority > 0";
+	static const char sql[] = "select current_setting('synchronous_standby_names'), null union all"
+				  " select application_name, sent_lsn from pg_stat_replication"
+				  " where sync_priority > 0 and state <> 'startup'";
 	_cleanup_free_ char *names = pg_standby_names(in, set);
 	_cleanup_rows_ PGresult *rows = NULL;
 	bool in_force = false, stranger = false;
