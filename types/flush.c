@@ -27,7 +27,8 @@ int main(int argc, char **argv)
 		_cleanup_close_ int fd = open(argv[i], O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 
 		if (fd < 0 || flush(fd) < 0) {
-			(void)fprintf(stderr, "error: cannot write %s to its disk: %s\n", argv[i], strerror(errno));
+			(void)fprintf(stderr, "error: cannot write %s to its disk: %s\n", argv[i],
+				      strerror(errno));
 			status = 1;
 		}
 	}

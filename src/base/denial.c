@@ -14,7 +14,7 @@
 static char *value_of(const char *record, const char *key)
 {
 	const char *at = strstr(record, key);
-	struct buf value = {0};
+	struct buf value = { 0 };
 
 	if (!at)
 		return NULL;
@@ -22,7 +22,7 @@ static char *value_of(const char *record, const char *key)
 	if (*at == '"')
 		return xstrndup(at + 1, strcspn(at + 1, "\""));
 	for (size_t n = strspn(at, "0123456789ABCDEF"); n >= 2; n -= 2, at += 2)
-		buf_add(&value, &(char){(char)strtol((char[]){at[0], at[1], 0}, NULL, 16)}, 1);
+		buf_add(&value, &(char){ (char)strtol((char[]){ at[0], at[1], 0 }, NULL, 16) }, 1);
 	return buf_take(&value);
 }
 
@@ -45,8 +45,9 @@ static void note(const char *record, int64_t since_ms, char **last)
 	name = value_of(record, " name=") ?: value_of(record, " capname=");
 	if (!profile || !operation)
 		return;
-	text = xasprintf("the AppArmor profile %.60s has denied \"%.20s%s%.120s\"; allow that in /etc/apparmor.d/local", profile, operation,
-			 name ? " " : "", name ?: "");
+	text = xasprintf("the AppArmor profile %.60s has denied \"%.20s%s%.120s\"; allow that in "
+			 "/etc/apparmor.d/local",
+			 profile, operation, name ? " " : "", name ?: "");
 	free(*last);
 	*last = plain_text(text);
 }

@@ -13,7 +13,12 @@
 #define SYS_P_PIDFD ((idtype_t)3)
 
 /* The numbers of <linux/mount.h>, which some versions of <sys/mount.h> rule out. */
-enum { SYS_FSOPEN_CLOEXEC = 1, SYS_FSCONFIG_SET_FLAG = 0, SYS_FSCONFIG_SET_STRING = 1, SYS_OPEN_TREE_CLONE = 1 };
+enum {
+	SYS_FSOPEN_CLOEXEC = 1,
+	SYS_FSCONFIG_SET_FLAG = 0,
+	SYS_FSCONFIG_SET_STRING = 1,
+	SYS_OPEN_TREE_CLONE = 1
+};
 
 static inline int pidfd_open(pid_t pid, unsigned flags)
 {

@@ -16,10 +16,12 @@ import subprocess
 import sys
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
-OF_DEBIAN_11 = """libblkid-dev libcfg-dev libcmap-dev libcorosync-common-dev libcpg-dev libfuse3-dev libgmp-dev
-    libgnutls28-dev libiscsi-dev libmariadb-dev libmicrohttpd-dev libmount-dev libpam0g-dev libpq-dev libqb-dev
-    libsystemd-dev libuv1-dev libxml2-dev nettle-dev zlib1g-dev""".split()
-PROOF = "#include <uv.h>\n#include <linux/version.h>\n__GLIBC_MINOR__ LINUX_VERSION_PATCHLEVEL UV_VERSION_MINOR"
+OF_DEBIAN_11 = """libblkid-dev libcfg-dev libcmap-dev libcorosync-common-dev libcpg-dev libfuse3-dev
+    libgmp-dev libgnutls28-dev libiscsi-dev libmariadb-dev libmicrohttpd-dev libmount-dev libpam0g-dev
+    libpq-dev libqb-dev libsystemd-dev libuv1-dev libxml2-dev nettle-dev zlib1g-dev""".split()
+PROOF = """#include <uv.h>
+#include <linux/version.h>
+__GLIBC_MINOR__ LINUX_VERSION_PATCHLEVEL UV_VERSION_MINOR"""
 
 
 def output(*command, **more):
@@ -29,7 +31,8 @@ def output(*command, **more):
 def main():
     libraries = output(SOURCE / "packaging/unpack-debian", "bullseye", *OF_DEBIAN_11)
     glibc = output(SOURCE / "tools/lab/conda-tree", "sysroot_linux-64=2.34")
-    folders = [output("cc", "-print-file-name=include"), f"{glibc}/x86_64-conda-linux-gnu/sysroot/usr/include",
+    folders = [output("cc", "-print-file-name=include"),
+               f"{glibc}/x86_64-conda-linux-gnu/sysroot/usr/include",
                f"{libraries}/usr/include", f"{libraries}/usr/include/x86_64-linux-gnu", "/usr/include"]
     compiler = ["cc", "-nostdinc", *(f"-isystem{folder}" for folder in folders)]
     assert output(*compiler, "-E", "-P", "-", input=PROOF).endswith("34 14 40")

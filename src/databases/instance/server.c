@@ -17,7 +17,7 @@
 #define LOG_MAX_BYTES  (16L << 20)
 #define LOG_TAIL_BYTES 4096
 #define STOP_LOOK_MS   10
-#define DENIAL_MS 10000 /* an older denial by AppArmor does not explain a failure */
+#define DENIAL_MS      10000 /* an older denial by AppArmor does not explain a failure */
 
 int server_start(struct instance *in, bool failed, struct err *err)
 {

@@ -26,7 +26,9 @@ struct long_tcp_info {
 	uint64_t pacing_rate, max_pacing_rate, bytes_acked, bytes_received;
 	uint32_t segs_out, segs_in, notsent_bytes, min_rtt, data_segs_in, data_segs_out;
 };
-static_assert(offsetof(struct long_tcp_info, last_data_recv) == offsetof(struct tcp_info, tcpi_last_data_recv), "as in the C library");
+static_assert(offsetof(struct long_tcp_info, last_data_recv) ==
+		      offsetof(struct tcp_info, tcpi_last_data_recv),
+	      "as in the C library");
 static_assert(offsetof(struct long_tcp_info, bytes_acked) == 120, "as in the kernel");
 
 static struct tcp_traffic traffic_of(struct nlmsghdr *header)

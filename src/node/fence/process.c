@@ -54,8 +54,7 @@ static pid_t start(const char *path, const char *input, struct pollfd fds[static
 	closep(&err[1]);
 	fds[FD_OUT] = (struct pollfd){ .fd = out[0], .events = POLLIN };
 	fds[FD_ERR] = (struct pollfd){ .fd = err[0], .events = POLLIN };
-	fds[FD_END] = (struct pollfd){ .fd = pid < 0 ? -1 : pidfd_open(pid, 0),
-				       .events = POLLIN };
+	fds[FD_END] = (struct pollfd){ .fd = pid < 0 ? -1 : pidfd_open(pid, 0), .events = POLLIN };
 	return pid;
 }
 

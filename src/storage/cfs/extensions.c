@@ -14,10 +14,10 @@ enum { EXPIRE_ONLY = 1 };
 /* A new libfuse can ask the kernel for mappings, and may be built without custom I/O.  With 3.14 we edit its
  * reply.  An older one allows neither. */
 #if defined(FUSE_CAP_DIRECT_IO_ALLOW_MMAP)
-#define CAP_MMAP FUSE_CAP_DIRECT_IO_ALLOW_MMAP
+#define CAP_MMAP	 FUSE_CAP_DIRECT_IO_ALLOW_MMAP
 #define EDITS_INIT_REPLY 0
 #else
-#define CAP_MMAP 0
+#define CAP_MMAP	 0
 #define EDITS_INIT_REPLY (FUSE_MINOR_VERSION >= 14)
 #endif
 

@@ -24,21 +24,22 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 	const char *alerts = own->has.alerts_digest ? own->alerts_digest : NULL;
 
 	if (own->json && cmm_view(e->cmm))
-		core_push(&u->send, message_write(&engine_messages[ENGINE_NET],
-						  &(struct engine_net){ .links = own->links,
-									.adapters = adapters,
-									.measured = own->measured.json,
-									.clock = e->wall_ahead_ms,
-									.fence = e->fence_answers,
-									.dispatch_fault = fault,
-									.network_fault = lacks,
-									.file_fault = file,
-									.connections = own->connections,
-									.low_space = own->low_space,
-									.cpu_faults = own->cpu_faults,
-.lost_bond_ports = own->lost_bond_ports,
-									.alerts_digest = alerts,
-									.failing = e->failing }));
+		core_push(&u->send,
+			  message_write(&engine_messages[ENGINE_NET],
+					&(struct engine_net){ .links = own->links,
+							      .adapters = adapters,
+							      .measured = own->measured.json,
+							      .clock = e->wall_ahead_ms,
+							      .fence = e->fence_answers,
+							      .dispatch_fault = fault,
+							      .network_fault = lacks,
+							      .file_fault = file,
+							      .connections = own->connections,
+							      .low_space = own->low_space,
+							      .cpu_faults = own->cpu_faults,
+							      .lost_bond_ports = own->lost_bond_ports,
+							      .alerts_digest = alerts,
+							      .failing = e->failing }));
 }
 
 static void note_net(struct engine *e, const json_t *json, struct engine_update *u)

@@ -130,7 +130,8 @@ static void collect_lost_ports(struct adapter_scan *scan, struct nl_cache *links
 	for (struct nl_object *o = nl_cache_get_first(links); o; o = nl_cache_get_next(o)) {
 		struct rtnl_link *port = (struct rtnl_link *)o, *bond;
 
-		if (!streq(rtnl_link_get_slave_type(port) ?: "", "bond") || rtnl_link_get_flags(port) & IFF_RUNNING)
+		if (!streq(rtnl_link_get_slave_type(port) ?: "", "bond") ||
+		    rtnl_link_get_flags(port) & IFF_RUNNING)
 			continue;
 		bond = rtnl_link_get(links, rtnl_link_get_master(port));
 		if (bond && rtnl_link_get_flags(bond) & IFF_RUNNING && scan->lost_count < LOST_PORTS_MAX) {

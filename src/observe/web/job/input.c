@@ -37,7 +37,8 @@ static struct answer unpack(gzFile from, int to)
 		n = gzread(from, block, sizeof block);
 		(void)gzerror(from, &error);
 		if (n < 0 || error != Z_OK)
-			return answer_error(400, "The compressed input is damaged or cut off. Send a whole copy.");
+			return answer_error(400,
+					    "The compressed input is damaged or cut off. Send a whole copy.");
 		if (gztell(from) > WEB_INPUT_MAX)
 			return answer_error(413,
 					    "The input has more than %u MiB. Run the command in a shell.",
