@@ -1,4 +1,4 @@
-"""Physical replication slots on PostgreSQL 15 and 17, and consumers that are slow or gone."""
+"""Physical replication slots on PostgreSQL 15, 17 and 18, and consumers that are slow or gone."""
 import re
 import time
 
@@ -17,7 +17,7 @@ REPLICAS_WITH_ALL_WAL = "select count(*) from pg_stat_replication where sent_lsn
 DROP_ALL = "select pg_drop_replication_slot(slot_name) from pg_replication_slots"
 
 
-@pytest.fixture(scope="module", params=sorted({HOST_VERSION, 17}))
+@pytest.fixture(scope="module", params=sorted({HOST_VERSION, 17, 18}))
 def made(request, lab_name):
     db = Streams(Cluster(Lab(lab_name), str(BUILD / "stage")), version=request.param)
     try:
