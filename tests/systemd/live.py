@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Tests the Debian packages on fresh systems that boot with systemd.  Prints one line per step.
 
-    [SUITE=trixie] live.py BUILD OLD [STORY...]
+    [SUITE=trixie] [RUST=1] live.py BUILD OLD [STORY...]
 
 The packages are in BUILD/deb, those of the last release in OLD.
 STORY: install, parking, roll, service, stack, upgrade or years; default: all.
@@ -75,6 +75,11 @@ def prepare(stories, folders):
     return fresh_system(os.environ.get("SUITE", "bookworm"), downloads)
 
 
+def restart_in_namespaces():
+    os.execvp("unshare", ["unshare", "--mount", "--net", "--pid", "--mount-proc", "--kill-child", "sh", "-c",
+                          '"$@"; exit', "live", sys.executable, "-B", *sys.argv])
+
+
 def main():
     names = sys.argv[3:] or list(STORIES)
     if len(sys.argv) < 3 or set(names) - set(STORIES):
@@ -83,9 +88,9 @@ def main():
         sys.exit("live.py: needs root and systemd-nspawn; packaging/install-deps live-packages")
     build, old = (pathlib.Path(path).resolve() for path in sys.argv[1:3])
     if os.getppid() != 1 or "LIVE_SYSTEM" not in os.environ:
-        os.environ["LIVE_SYSTEM"] = str(prepare([STORIES[name] for name in names], (build / "deb", old)))
-        os.execvp("unshare", ["unshare", "--mount", "--net", "--pid", "--mount-proc", "--kill-child", "sh", "-c",
-                              '"$@"; exit', "live", sys.executable, "-B", *sys.argv])
+        folders = [build / "deb", old] if "upgrade" in names else [build / "deb"]
+        os.environ["LIVE_SYSTEM"] = str(prepare([STORIES[name] for name in names], folders))
+        restart_in_namespaces()
     run("mount", "-t", "tmpfs", "tmpfs", "/run")
     run("mount", "-t", "sysfs", "sysfs", "/sys")
     run("mount", "-t", "cgroup2", "cgroup2", "/sys/fs/cgroup")

@@ -18,6 +18,16 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 # What a server has after the Debian installer.
 SYSTEM = ("systemd systemd-sysv dbus openssh-server sudo curl iproute2 iputils-ping procps nftables "
           "e2fsprogs").split()
+# RUST=1: the coreutils and the sudo of Ubuntu 26.04 replace those of Debian.
+RUST = ["rust-coreutils", "sudo-rs"] if os.environ.get("RUST") else []
+USE_RUST = """for program in /usr/lib/cargo/bin/coreutils/* /usr/lib/cargo/bin/sudo; do
+    name=${program##*/}
+    if [ "$name" = sudo ] || grep -qxF "/usr/bin/$name" /var/lib/dpkg/info/coreutils.list; then
+        ln -sf "$program" /usr/bin/
+    fi
+done
+sync --version | grep uutils; sudo --version 2>&1 | grep sudo-rs
+"""
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 APT = {"DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C.UTF-8"}
 ADAPTERS = ("eth0", "priv0", "priv1")       # adapter K of machine N has the address 10.88.K.N
@@ -76,7 +86,7 @@ def describe(operands):
 def fresh_system(suite, downloads):
     """The directory of a fresh system.  The machines reach no mirror, so its cache of apt gets all that they
     install: downloads has the operands of each "apt install"."""
-    root = pathlib.Path(subprocess.check_output([ROOT / "packaging/fresh-debian", suite, *SYSTEM],
+    root = pathlib.Path(subprocess.check_output([ROOT / "packaging/fresh-debian", suite, *SYSTEM, *RUST],
                                                 text=True).strip())
     apt = ["apt-get", "-qy", "-o", f"Dir={root}", "-o", f"Dir::State::status={root}/var/lib/dpkg/status"]
     env = {**os.environ, **APT, "APT_CONFIG": f"{root}.apt.conf"}
@@ -101,7 +111,25 @@ def fresh_system(suite, downloads):
     return root
 
 
-class Machine:
+class Shell:
+    """A machine on which a test types.  A subclass has site, name and attempt()."""
+
+    def works(self, script):
+        return self.attempt(script)[0] == 0
+
+    def says(self, script):
+        return self.attempt(script)[1]
+
+    def sh(self, script):
+        status, output = self.attempt(script)
+        with open(self.site.logs / "transcript", "a") as log:
+            log.write(f"{time.strftime('%T')} {self.name}# {script.strip()}\n{output}")
+        if status:
+            raise Failure(f"{self.name}# {script.strip()}\n{output}exit status {status}")
+        return output
+
+
+class Machine(Shell):
     def __init__(self, site, name):
         self.site, self.name, self.number = site, name, NUMBERS[name]
         self.folder, self.process, self.watcher = site.top / name, None, None
@@ -229,20 +257,6 @@ class Machine:
             errors="replace", check=False)
         return done.returncode, done.stdout
 
-    def works(self, script):
-        return self.attempt(script)[0] == 0
-
-    def says(self, script):
-        return self.attempt(script)[1]
-
-    def sh(self, script):
-        status, output = self.attempt(script)
-        with open(self.site.logs / "transcript", "a") as log:
-            log.write(f"{time.strftime('%T')} {self.name}# {script.strip()}\n{output}")
-        if status:
-            raise Failure(f"{self.name}# {script.strip()}\n{output}exit status {status}")
-        return output
-
     def panics(self):
         log = self.root / "var/cluster/logs/failfast.log"
         return log.read_text().splitlines() if log.exists() else []
@@ -282,6 +296,8 @@ class Site:
         self.machines[name] = machine
         machine.give_packages(self.packages)
         machine.boot()
+        if RUST:
+            machine.sh(USE_RUST)
         return machine
 
     def nodes(self):

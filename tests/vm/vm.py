@@ -211,6 +211,8 @@ class Machines:
 
 
 class Machine:
+    processors, memory_mb, kernel_options = 2, MEMORY_MB, KERNEL_OPTIONS
+
     def __init__(self, machines, name, number, network, disks):
         self.name, self.number = name, number
         self.console = machines.directory / f"{len(machines.boots) + 1}-{name}.console"     # the messages of the kernel in this boot
@@ -225,9 +227,10 @@ class Machine:
                         "-device", f"{device},drive=disk{index}"]
         self.process = subprocess.Popen(
             ["ip", "netns", "exec", machines.netns, "qemu-system-x86_64", "-name", name, "-nodefaults", "-no-user-config", "-display", "none",
-             "-M", "q35", "-accel", "tcg,thread=multi", "-cpu", "Nehalem,+rdrand", "-smp", "2", "-m", str(MEMORY_MB), "-no-reboot",
+             "-M", "q35", "-accel", "tcg,thread=multi", "-cpu", "Nehalem,+rdrand", "-smp", str(self.processors),
+             "-m", str(self.memory_mb), "-no-reboot",
              "-kernel", machines.directory / "vmlinux", "-initrd", machines.directory / "initrd",
-             "-append", f"{KERNEL_OPTIONS} vm.name={name} vm.number={number}",
+             "-append", f"{self.kernel_options} vm.name={name} vm.number={number}",
              "-global", "ICH9-LPC.noreboot=false",          # as libvirt does: the watchdog iTCO of q35 can reset the machine
              "-device", "i6300esb", "-serial", f"file:{self.console}", "-device", "virtio-serial-pci", "-device", "virtio-scsi-pci,id=scsi",
              "-chardev", f"socket,id=agent,path={socket},server=on,wait=off", "-device", "virtserialport,chardev=agent,name=agent",

@@ -1,0 +1,100 @@
+"""The system disk of a whole machine, before Parhelion is installed."""
+import pathlib
+import shutil
+import subprocess
+
+from machines import HOSTS, ROOT, SYSTEM, run
+
+# Emulated processors need minutes for apt, so the servers and the dependencies of our packages are there.
+PACKAGES = [*SYSTEM, *"""linux-image-amd64 udev apparmor chrony libpam-systemd python3 zstd nginx postgresql
+    mariadb-server mariadb-backup corosync libfuse3-4 libiscsi7 libjansson4 libmicrohttpd12t64
+    libuv1t64""".split()]
+BOND_PORTS, INTERCONNECT = ("eth0", "eth1"), ("eth2", "eth3")
+AGENT = """[Unit]
+After=multi-user.target
+[Service]
+ExecStart=/usr/local/sbin/agent
+"""
+
+
+def netdev(name, kind, more=""):
+    return {f"/etc/systemd/network/{name}.netdev": f"[NetDev]\nName={name}\nKind={kind}\n{more}\n"}
+
+
+def network(name, *settings):
+    lines = ["[Match]", f"Name={name}", "[Network]", "IPv6AcceptRA=no", *settings, ""]
+    return {f"/etc/systemd/network/{name}.network": "\n".join(lines)}
+
+
+def first_networks(number):
+    """The public network is a VLAN on a bond."""
+    files = netdev("bond0", "bond", "[Bond]\nMode=active-backup\nMIIMonitorSec=100ms")
+    files |= netdev("vlan10", "vlan", "[VLAN]\nId=10") | network("bond0", "VLAN=vlan10")
+    files |= network("vlan10", f"Address=10.88.0.{number}/24", "Gateway=10.88.0.101")
+    for port in BOND_PORTS:
+        files |= network(port, "Bond=bond0")
+    for link, adapter in enumerate(INTERCONNECT, 1):
+        files |= network(adapter, f"Address=10.88.{link}.{number}/24")
+    return files
+
+
+def more_networks(number):
+    """Two more public networks: the bond itself, and a bridge on a second VLAN."""
+    return (network("bond0", "VLAN=vlan10", "VLAN=vlan20", f"Address=10.88.9.{number}/24") |
+            netdev("vlan20", "vlan", "[VLAN]\nId=20") | network("vlan20", "Bridge=br0") |
+            netdev("br0", "bridge") | network("br0", f"Address=10.88.8.{number}/24"))
+
+
+def tree_of(script, *words):
+    return pathlib.Path(subprocess.check_output([ROOT / "packaging" / script, *words], text=True).strip())
+
+
+def download():
+    """The system, and the profile of mariadbd from Debian testing, because Debian 13 has an empty one."""
+    return (tree_of("fresh-debian", "trixie", *PACKAGES),
+            tree_of("unpack-debian", "forky", "mariadb-server") / "etc/apparmor.d/mariadbd")
+
+
+def write(root, files):
+    for path, text in files.items():
+        file = root / path.lstrip("/")
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.unlink(missing_ok=True)
+        file.write_text(text)
+
+
+def prepare(root, profile, packages):
+    write(root, {
+        "/etc/fstab": "/dev/vda / ext4 defaults 0 0\nshare /mnt/backups 9p trans=virtio 0 0\n",
+        "/etc/resolv.conf": "",
+        "/etc/hosts": "127.0.0.1 localhost\n" + "".join(f"10.88.0.{n} {name}\n" for name, n in HOSTS.items()),
+        "/etc/apt/apt.conf.d/yes": 'APT::Get::Assume-Yes "true";\n',
+        "/etc/apt/sources.list": "",
+        "/etc/sysctl.d/all-denials.conf": "kernel.printk_ratelimit = 0\n",
+        "/etc/systemd/system/agent.service": AGENT,
+        "/root/.ssh/known_hosts": "* " + (root / "etc/ssh/ssh_host_ed25519_key.pub").read_text()})
+    run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", root / "root/.ssh/id_ed25519")
+    shutil.copy(root / "root/.ssh/id_ed25519.pub", root / "root/.ssh/authorized_keys")
+    shutil.copy(ROOT / "tests/vm/agent", root / "usr/local/sbin")
+    shutil.copy(profile, root / "etc/apparmor.d")
+    for package in [*packages.glob("parhelion_*.deb"), *packages.glob("parhelion-agents_*.deb")]:
+        shutil.copy(package, root / "root")
+    for words in "enable systemd-networkd", "disable mariadb", "add-wants multi-user.target agent.service":
+        run("chroot", root, "systemctl", *words.split())
+
+
+def make_disks(folder, packages, names):
+    """Writes the kernel, its initrd, and NAME.disk."""
+    system, profile = download()
+    root, upper, work = parts = [pathlib.Path("/run/image", part) for part in ("root", "upper", "work")]
+    for part in parts:
+        part.mkdir(parents=True)
+    run("mount", "-t", "overlay", "overlay", root, "-o", f"lowerdir={system},upperdir={upper},workdir={work}")
+    prepare(root, profile, packages)
+    shutil.copy(root / "vmlinuz", folder / "vmlinux")
+    shutil.copy(root / "initrd.img", folder / "initrd")
+    for name in names:
+        write(root, {"/etc/hostname": f"{name}\n", "/etc/machine-id": f"{HOSTS[name]:032x}\n",
+                     **first_networks(HOSTS[name])})
+        run("mkfs.ext4", "-qF", "-E", "lazy_itable_init=0", "-d", root, folder / f"{name}.disk", "8G")
+    run("umount", root)
