@@ -13,6 +13,7 @@ PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider
 export BUILD SUITE PARHELION_CACHE
 
 .NOTPARALLEL:
+.PHONY: check-fresh check-oldest check-arm64 deb-trixie whole
 .PHONY: coverage configure product check-source check-programs servers costs releases axe-core deb-of-release sim-release
 .PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-operations sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
@@ -80,12 +81,12 @@ endif
 
 # All long suites, file by file.  It keeps the results, and goes on where it stopped: check-release [MINUTES=60] [SUITES="deb live"] [WITHOUT=vm].
 check-release:
-	@$(PYTHON) -B tests/long_suites.py $(if $(MINUTES),--minutes $(MINUTES)) $(WITHOUT:%=--without '%') $(SUITES:%='%')
+	@$(PYTHON) -B tests/long_suites.py $(if $(MINUTES),--minutes '$(MINUTES)') $(WITHOUT:%=--without '%') $(SUITES:%='%')
 
 # The same for the parts that have changed since a commit; the default is the upstream branch, else HEAD: check-changed [SINCE=COMMIT].
 check-changed: SINCE ?= $(shell git rev-parse -q --verify @{upstream} 2>/dev/null || echo HEAD)
 check-changed:
-	@$(PYTHON) -B tests/long_suites.py --since "$(SINCE)" $(if $(MINUTES),--minutes $(MINUTES)) $(WITHOUT:%=--without '%') $(SUITES:%='%')
+	@$(PYTHON) -B tests/long_suites.py --since "$(SINCE)" $(if $(MINUTES),--minutes '$(MINUTES)') $(WITHOUT:%=--without '%') $(SUITES:%='%')
 
 # Writes the times of the last runs to tests/costs.txt.
 costs:
@@ -267,7 +268,8 @@ chaos-replicas: stage
 	done
 
 # Installs the packages on fresh systems that boot with systemd, types the manual, and upgrades the last release: live [SUITE=trixie] [STORIES=upgrade] [RELEASE=4e63efa].
-live: deb deb-of-release live-packages
+# RUST=1 takes rust-coreutils and sudo-rs; use it with SUITE=forky.
+live: deb $(if $(filter upgrade,$(or $(STORIES),upgrade)),deb-of-release) live-packages
 	@$(PYTHON) -B tests/systemd/live.py $(BUILD) $(PARHELION_CACHE)/deb-$(SUITE)-$(RELEASE) $(STORIES)
 
 deb-of-release: deps deb-packages
@@ -277,6 +279,25 @@ deb-of-release: deps deb-packages
 vm: stage vm-packages
 	@lacking=$$($(PYTHON) -B tests/vm/vm.py); if [ "$$lacking" ]; then echo "skipped: $$lacking"; else \
 		$(PYTEST) $(or $(TESTS),tests/vm); fi
+
+deb-trixie: deps deb-packages
+	@SUITE=trixie packaging/make-deb $(BUILD)/deb-trixie >/dev/null
+
+# One story on three virtual machines with Debian 13: its kernel, systemd, AppArmor, and a VLAN on a bond.
+whole: deb-trixie whole-packages
+	@$(PYTHON) -B tests/whole/whole.py $(BUILD)/deb-trixie $(BUILD)/whole
+
+# "make demo", "make deb" and "make check" on a fresh Debian: check-fresh [SUITE=trixie|forky] [AGAIN=1].
+check-fresh: deb-packages
+	@tests/systems/readme-commands $(BUILD) $(SUITE)
+
+# Compiles with the headers of RHEL 9, and with those of the oldest libraries that the build accepts.  Needs micromamba.
+check-oldest: build
+	@$(PYTHON) -B tests/systems/oldest.py $(BUILD)
+
+# Builds for arm64, and runs the tests in C under qemu-user.
+check-arm64: deb-packages
+	@tests/systems/arm64
 
 # A separate build with address and undefined-behaviour sanitizers.  Optimized, it would compile four times as long, and gcc would warn about its own temporaries.
 asan:
@@ -330,4 +351,4 @@ mutants: deps
 	@$(PYTHON) tests/mutants/run.py --results tests/mutants/results.md
 
 clean:
-	rm -rf build build-asan build-coverage build-fuzz build-trixie build.log build-coverage.log build-asan.log build-trixie.log
+	rm -rf build build-arm64 build-arm64.log build-asan build-coverage build-fuzz build-trixie build.log build-coverage.log build-asan.log build-trixie.log
