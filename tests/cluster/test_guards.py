@@ -93,3 +93,11 @@ def test_a_slow_pmfd_with_many_requests_is_no_reason(cluster, command):
     done = cluster.lab.exec("node3", "sh", "-c", SLOW_FORKS.format(command=command), check=False)
     assert not panics(cluster)
     assert int(done.stdout) >= 20
+
+
+def test_pmfd_runs_before_its_services(cluster):
+    """Also after a signal, for which it changes its policy."""
+    said = cluster.lab.sh("node3", """pmfadm -c one /bin/sleep 99; pmfadm -s one -w 10 TERM
+        pmfadm -c two /bin/sleep 99; pmfd=$(pgrep -o -x pmfd); ps -o ni= -p $pmfd; ps -o ni= --ppid $pmfd
+        pmfadm -s two KILL""").split()
+    assert said[0] == "-20" and set(said[1:]) == {"0"}

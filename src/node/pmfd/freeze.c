@@ -9,6 +9,7 @@
 
 static bool set_policy(int policy, int priority)
 {
+	policy |= sched_getscheduler(0) & SCHED_RESET_ON_FORK; /* see guard.c */
 	return sched_setscheduler(0, policy, &(struct sched_param){ .sched_priority = priority }) == 0;
 }
 
@@ -21,7 +22,8 @@ struct freeze freeze_begin(int cgroup_fd, int sig)
 
 	if (cgroup_fd < 0 || sig == SIGKILL || sig == SIGSTOP || sig == SIGCONT)
 		return freeze;
-	freeze.has_raised_priority = sched_getscheduler(0) == SCHED_OTHER && set_policy(SCHED_RR, PRIORITY);
+	freeze.has_raised_priority = (sched_getscheduler(0) & ~SCHED_RESET_ON_FORK) == SCHED_OTHER &&
+				     set_policy(SCHED_RR, PRIORITY);
 	if (cgroup_freeze(cgroup_fd, true))
 		freeze.cgroup_fd = cgroup_fd;
 	return freeze;
