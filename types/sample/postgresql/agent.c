@@ -12,12 +12,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <syslog.h>
 #include <time.h>
 #include <unistd.h>
-
-#include "base/portable.h"
 
 #define PMFADM "/usr/cluster/bin/pmfadm"
 #define PMF_LIMIT_S 3600                        /* the cluster kills a method much sooner, together with its commands */
@@ -241,7 +240,7 @@ int run(const char *user, int limit_s, const char *const argv[])
 		return -1;
 	}
 	/* The descriptor becomes readable when the child has ended.  So poll(2) can wait for it with a timeout, without signals. */
-	ended.fd = pidfd_open(pid, 0);
+	ended.fd = (int)syscall(SYS_pidfd_open, pid, 0);
 	if (ended.fd >= 0) {
 		late = poll(&ended, 1, limit_s * 1000) == 0;
 		close(ended.fd);
