@@ -60,7 +60,9 @@ void extensions_translate(struct mount *m, void *request)
 
 unsigned extensions_wanted(const struct extensions *e)
 {
-	return e->can_map ? CAP_MMAP : 0;
+	if (!e->can_map)
+		return 0;
+	return CAP_MMAP;
 }
 
 #if EDITS_INIT_REPLY
