@@ -10,6 +10,7 @@
 
 #include "network/gate/adapters.h"
 #include "network/gate/cgroup.h"
+#include "network/gate/tc_sizes.h"
 
 static int put_back(const struct gate_page *page, int cgroup_fd, struct err *err)
 {
@@ -25,7 +26,7 @@ static int take_out(const struct gate_page *page, int cgroup_fd, struct err *err
 
 	(void)libbpf_set_print(NULL);
 	for (const struct if_nameindex *a = adapters; a && a->if_index; a++) {
-		struct bpf_tc_hook hook = { .sz = sizeof hook,
+		struct bpf_tc_hook hook = { .sz = TC_HOOK_SIZE,
 					    .ifindex = (int)a->if_index,
 					    .attach_point = BPF_TC_EGRESS };
 

@@ -5,6 +5,8 @@
 #include <net/if.h>
 #include <netlink/route/link.h>
 
+#include "network/gate/tc_sizes.h"
+
 /* The first filter, because a filter that accepts a packet hides it from the later ones. */
 #define PRIORITY 1
 #define HANDLE	 0x5043
@@ -13,16 +15,12 @@
 
 static struct bpf_tc_hook hook_on(int ifindex, enum bpf_tc_attach_point point)
 {
-	return (struct bpf_tc_hook){ .sz = sizeof(struct bpf_tc_hook),
-				     .ifindex = ifindex,
-				     .attach_point = point };
+	return (struct bpf_tc_hook){ .sz = TC_HOOK_SIZE, .ifindex = ifindex, .attach_point = point };
 }
 
 static struct bpf_tc_opts our_filter(uint32_t priority)
 {
-	return (struct bpf_tc_opts){ .sz = sizeof(struct bpf_tc_opts),
-				     .handle = HANDLE,
-				     .priority = priority };
+	return (struct bpf_tc_opts){ .sz = TC_OPTS_SIZE, .handle = HANDLE, .priority = priority };
 }
 
 static bool has_filter(int ifindex, enum bpf_tc_attach_point point, uint32_t priority, uint32_t program_id)

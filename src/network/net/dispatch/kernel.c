@@ -11,6 +11,7 @@
 #include "base/json.h"
 #include "base/scan.h"
 #include "dispatch_program.h"
+#include "network/gate/tc_sizes.h"
 #include "network/net/dispatch/probe.h"
 #include "network/net/guard.h"
 #include "network/net/setting.h"
@@ -239,13 +240,13 @@ static int accept_clients(struct dispatch_kernel *k, const char *name, struct er
 
 static struct bpf_tc_hook hook_on(unsigned ifindex)
 {
-	return (struct bpf_tc_hook) { .sz = sizeof(struct bpf_tc_hook), .ifindex = (int)ifindex, .attach_point = BPF_TC_INGRESS };
+	return (struct bpf_tc_hook) { .sz = TC_HOOK_SIZE, .ifindex = (int)ifindex, .attach_point = BPF_TC_INGRESS };
 }
 
 static bool is_attached(unsigned ifindex)
 {
 	struct bpf_tc_hook hook = hook_on(ifindex);
-	struct bpf_tc_opts options = { .sz = sizeof options, .handle = 1, .priority = PRIORITY };
+	struct bpf_tc_opts options = { .sz = TC_OPTS_SIZE, .handle = 1, .priority = PRIORITY };
 
 	return bpf_tc_query(&hook, &options) == 0;
 }
@@ -253,7 +254,7 @@ static bool is_attached(unsigned ifindex)
 static int attach(struct dispatch_kernel *k, const struct net_if *on, bool public, struct err *err)
 {
 	struct bpf_tc_hook hook = hook_on(on->index);
-	struct bpf_tc_opts options = { .sz = sizeof options, .handle = 1, .priority = PRIORITY, .flags = BPF_TC_F_REPLACE };
+	struct bpf_tc_opts options = { .sz = TC_OPTS_SIZE, .handle = 1, .priority = PRIORITY, .flags = BPF_TC_F_REPLACE };
 	int r;
 
 	for (size_t i = 0; i < k->attached_count; i++)
@@ -278,7 +279,7 @@ static int attach(struct dispatch_kernel *k, const struct net_if *on, bool publi
 static void detach(unsigned ifindex)
 {
 	struct bpf_tc_hook hook = hook_on(ifindex);
-	struct bpf_tc_opts options = { .sz = sizeof options, .handle = 1, .priority = PRIORITY };
+	struct bpf_tc_opts options = { .sz = TC_OPTS_SIZE, .handle = 1, .priority = PRIORITY };
 
 	(void)bpf_tc_detach(&hook, &options);           /* fails if the adapter is gone */
 }
