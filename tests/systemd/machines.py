@@ -17,7 +17,7 @@ import clusterlab_disks as disks
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 # What a server has after the Debian installer.
 SYSTEM = ("systemd systemd-sysv dbus openssh-server sudo curl iproute2 iputils-ping procps nftables "
-          "e2fsprogs").split()
+          "e2fsprogs openssh-client").split()
 # RUST=1: the coreutils and the sudo of Ubuntu 26.04 replace those of Debian.
 RUST = ["rust-coreutils", "sudo-rs"] if os.environ.get("RUST") else []
 USE_RUST = """for program in /usr/lib/cargo/bin/coreutils/* /usr/lib/cargo/bin/sudo; do
