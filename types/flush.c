@@ -18,9 +18,11 @@ int main(int argc, char **argv)
 	int (*flush)(int fd) = fsync;
 	int status = 0;
 
-	for (int option; (option = getopt(argc, argv, "f")) != -1; flush = syncfs)
+	for (int option; (option = getopt(argc, argv, "f")) != -1;) {
 		if (option != 'f')
 			return usage();
+		flush = syncfs;
+	}
 	if (optind == argc)
 		return usage();
 	for (int i = optind; i < argc; i++) {

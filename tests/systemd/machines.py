@@ -83,11 +83,22 @@ def describe(operands):
     return " ".join(" ".join(words).split())
 
 
+def tree_of(script, *words):
+    return pathlib.Path(subprocess.check_output([ROOT / "packaging" / script, *words], text=True).strip())
+
+
+def write_file(root, path, text, mode=0o644):
+    file = root / path.lstrip("/")
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.unlink(missing_ok=True)
+    file.write_text(text)
+    file.chmod(mode)
+
+
 def fresh_system(suite, downloads):
     """The directory of a fresh system.  The machines reach no mirror, so its cache of apt gets all that they
     install: downloads has the operands of each "apt install"."""
-    root = pathlib.Path(subprocess.check_output([ROOT / "packaging/fresh-debian", suite, *SYSTEM, *RUST],
-                                                text=True).strip())
+    root = tree_of("fresh-debian", suite, *SYSTEM, *RUST)
     apt = ["apt-get", "-qy", "-o", f"Dir={root}", "-o", f"Dir::State::status={root}/var/lib/dpkg/status"]
     env = {**os.environ, **APT, "APT_CONFIG": f"{root}.apt.conf"}
     pathlib.Path(env["APT_CONFIG"]).write_text(f'Dir "{root}";\n')
@@ -138,11 +149,7 @@ class Machine(Shell):
         self.path, self.loop = PATH, None
 
     def write(self, path, text, mode=0o644):
-        file = self.root / path.lstrip("/")
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.unlink(missing_ok=True)
-        file.write_text(text)
-        file.chmod(mode)
+        write_file(self.root, path, text, mode)
 
     def make(self):
         for part in ("upper", "scratch", "root"):

@@ -1,9 +1,8 @@
 """The system disk of a whole machine, before Parhelion is installed."""
 import pathlib
 import shutil
-import subprocess
 
-from machines import HOSTS, ROOT, SYSTEM, run
+from machines import HOSTS, ROOT, SYSTEM, run, tree_of, write_file
 
 # Emulated processors need minutes for apt, so the servers and the dependencies of our packages are there.
 PACKAGES = [*SYSTEM, *"""linux-image-amd64 udev apparmor chrony libpam-systemd python3 zstd nginx postgresql
@@ -45,10 +44,6 @@ def more_networks(number):
             netdev("br0", "bridge") | network("br0", f"Address=10.88.8.{number}/24"))
 
 
-def tree_of(script, *words):
-    return pathlib.Path(subprocess.check_output([ROOT / "packaging" / script, *words], text=True).strip())
-
-
 def download():
     """The system, and the profile of mariadbd from Debian testing, because Debian 13 has an empty one."""
     return (tree_of("fresh-debian", "trixie", *PACKAGES),
@@ -57,10 +52,7 @@ def download():
 
 def write(root, files):
     for path, text in files.items():
-        file = root / path.lstrip("/")
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.unlink(missing_ok=True)
-        file.write_text(text)
+        write_file(root, path, text)
 
 
 def prepare(root, profile, packages):

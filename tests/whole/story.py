@@ -21,6 +21,7 @@ http {{ server {{ listen {1}; return 200 $hostname; }} }}
 # The address and the port of a service on each kind of network.
 FAILOVER = {kind: (f"{prefix}.210", 8010 + n) for n, (kind, (prefix, _)) in enumerate(NETWORKS.items())}
 SCALABLE = {kind: (f"{prefix}.220", 8020 + n) for n, (kind, (prefix, _)) in enumerate(NETWORKS.items())}
+SERVICES = [*FAILOVER.values(), *SCALABLE.values()]
 SQL = {"db": "PGPASSWORD=change-me PGCONNECT_TIMEOUT=10 psql -h 10.88.0.202 -U anna shop -qAtc",
        "maria": "mariadb --no-defaults --connect-timeout=10 -h 10.88.0.203 -uanna -pchange-me shop -Ne"}
 FORBIDDEN = "/srv/forbidden"
@@ -39,9 +40,9 @@ def ask(service):
 class Clients:
     """One for each service.  They ask all the time and do not retry; no request may fail."""
 
-    def __init__(self, services=(*FAILOVER.values(), *SCALABLE.values())):
+    def __init__(self):
         self.answers, self.waits, self.enough = [], [], threading.Event()
-        self.threads = [threading.Thread(target=self.visit, args=[service]) for service in services]
+        self.threads = [threading.Thread(target=self.visit, args=[service]) for service in SERVICES]
 
     def visit(self, service):
         while not self.enough.wait(0.1):
@@ -235,7 +236,7 @@ def power_cut(site):
     victim.cut_power()
     commit_to_both(site, 1004)
     both_have(site, 1003)
-    for service in *FAILOVER.values(), *SCALABLE.values():
+    for service in SERVICES:
         wait(lambda: ask(service) in NODES, f"{service} answers")
     victim.boot()
     wait_well(site)

@@ -1,9 +1,9 @@
 /* The options of the server.  It reads nothing from /etc/mysql. */
 #include <errno.h>
 #include <stdio.h>
-#include <sys/random.h>
 
 #include "base/file.h"
+#include "base/portable.h"
 #include "databases/core/settings.h"
 #include "databases/engines/mariadb/maria.h"
 #include "databases/engines/mariadb/setting_names.h"
@@ -200,10 +200,8 @@ bool maria_settings_differ(const struct instance *in)
 void maria_add_fixed_settings(const struct instance *in, struct strlist *argv)
 {
 	_cleanup_free_ char *socket = maria_socket(in);
-	uint32_t id;
+	uint32_t id = (uint32_t)random_u64();
 
-	if (getrandom(&id, sizeof id, 0) != sizeof id)
-		abort();
 	for (size_t i = 0; i < ARRAY_SIZE(fixed); i++)
 		strlist_take(argv, xasprintf("--%s", fixed[i]));
 	strlist_add(argv, "--event_scheduler=OFF"); /* until the promotion */
