@@ -60,7 +60,7 @@ char *denial_since(int64_t since_ms)
 	char *last = NULL, *rest = NULL;
 	ssize_t n;
 
-	/* Each read gives one record.  EPIPE: the kernel has overwritten the next one. */
+	/* Each read gives one record.  EPIPE: the kernel has overwritten unread records; go on. */
 	while ((n = read(kernel, text, TAIL_BYTES)) > 0 || (n < 0 && errno == EPIPE)) {
 		text[MAX(n, (ssize_t)0)] = '\0';
 		note(text, since_ms, &last);

@@ -12,7 +12,7 @@
 
 #define SYS_P_PIDFD ((idtype_t)3)
 
-/* The numbers of <linux/mount.h>, which some versions of <sys/mount.h> rule out. */
+/* Constants of <linux/mount.h>.  That header conflicts with some versions of <sys/mount.h>. */
 enum {
 	SYS_FSOPEN_CLOEXEC = 1,
 	SYS_FSCONFIG_SET_FLAG = 0,
@@ -60,7 +60,7 @@ static inline uint64_t random_u64(void)
 	return number;
 }
 
-/* The IP address as text.  For another family, ret stays as it is. */
+/* Writes an IPv4 or IPv6 address to ret as text.  Writes nothing for other address families. */
 static inline void ip_name(const struct sockaddr *address, char *ret, socklen_t size)
 {
 	if (address->sa_family == AF_INET)

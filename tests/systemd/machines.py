@@ -123,7 +123,7 @@ def fresh_system(suite, downloads):
 
 
 class Shell:
-    """A machine on which a test types.  A subclass has site, name and attempt()."""
+    """Runs shell scripts on a machine.  A subclass provides site, name and attempt()."""
 
     def works(self, script):
         return self.attempt(script)[0] == 0

@@ -87,7 +87,7 @@ class Client(Shell):
 
 
 class Rack:
-    netns = "rack"      # a name for that of the caller
+    netns = "rack"      # names the network namespace of this process
 
     def __init__(self, packages, folder):
         self.packages, self.directory, self.logs, self.boots = packages, folder, folder, []

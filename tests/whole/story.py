@@ -13,7 +13,7 @@ from machines import Failure, each, wait
 from manual import expect, sections, type_blocks, wait_members, wait_online
 from rack import LIMIT_S, NETWORKS, NODES
 
-# The emulated processors share those of the host.
+# The emulated machines are too slow for the default timers.
 TIMERS = "cluster set -p takeover_time=10000 -p heartbeat_timeout=60000\n"
 NGINX = """daemon off; pid /run/{0}.pid; events {{}}
 http {{ server {{ listen {1}; return 200 $hostname; }} }}
@@ -87,7 +87,7 @@ def all_nodes_answer(kind):
         if answers - set(NODES):
             break
     if answers != set(NODES):
-        raise Failure(f"answers of the scalable service on the {kind}: {answers}")
+        raise Failure(f"the scalable service on the {kind} must answer from each node, but gave: {answers}")
 
 
 def add_service(site, name, service, option=""):
@@ -136,7 +136,7 @@ def mariadb(site):
 
 
 def backup(site):
-    """the server that restores and tests a backup runs under that profile, too"""
+    """a backup of MariaDB and its restore test work under AppArmor"""
     each(site.nodes(), lambda node: node.sh("chown mysql /mnt/backups"))     # 9p caches the owner
     site["node1"].sh("""cluster database set -p Backup=/mnt/backups maria
         cluster database backup --full maria
@@ -150,7 +150,7 @@ def scalable_service(site):
 
 
 def more_networks(site):
-    """so do those on the bond itself and on a bridge, and still the first"""
+    """scalable services on the bond, a bridge and the VLAN answer from each node"""
     for node in site.nodes():
         for path, text in image.more_networks(node.number).items():
             node.write(path, text)
@@ -204,7 +204,8 @@ def pulled_cable(site):
     port = holder.sh("cat /sys/class/net/bond0/bonding/active_slave").strip()
     with Clients() as clients:
         holder.plug([port], False)
-        wait(lambda: f"Bond bond0 of {holder.name} has lost its port {port}" in status(other), "the problem")
+        wait(lambda: f"Bond bond0 of {holder.name} has lost its port {port}" in status(other),
+             "the status reports the lost port")
         for kind in NETWORKS:
             all_nodes_answer(kind)
         holder.plug([port], True)

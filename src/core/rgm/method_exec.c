@@ -768,7 +768,7 @@ static void keep_cause(struct rgm_rs *rs, enum rt_method method, const struct me
 	set_text(&rs->here.cause, text);
 }
 
-/* An agent does not know of a denial, so this cause replaces its own status message, and quotes it. */
+/* The agent cannot see an AppArmor denial.  So the status names the denial first, and the agent's message in parentheses. */
 static void add_denial(struct rgm_rs *rs, const char *denial)
 {
 	const char *said = rs->here.status_set ? rs->all.on[rs->rg->rgm->self].message : rs->here.cause;

@@ -89,7 +89,7 @@ static const char *back_end(void)
 }
 
 /* pmfd competes with all processes of the services.  With an equal share, a busy node would starve it past
- * its lease.  Its children get the usual priority.  One that the administrator has chosen stays. */
+ * its lease.  Its children get the usual priority.  A priority set by the administrator stays. */
 static bool raise_priority(void)
 {
 	return getpriority(PRIO_PROCESS, 0) == 0 &&

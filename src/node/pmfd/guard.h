@@ -5,8 +5,8 @@
 
 /* Registers with failfastd, and sets pmf->failfast_fd.  restarted: an earlier pmfd has executed this one. */
 int guard_begin(struct pmf *pmf, bool restarted, struct err *err);
-/* Renews the lease if its timer is late.  Call it with each piece of work of which one turn of the loop can
- * have many: on a busy node they may take longer than the lease. */
+/* Renews the lease if its timer is late.  Call it for each start or end of a process: on a busy node,
+ * many of them in one turn of the event loop can outlast the lease. */
 void guard_progress(struct pmf *pmf);
 /* Unregisters, for an orderly exit or a restart. */
 void guard_end(struct pmf *pmf);

@@ -889,7 +889,7 @@ static void test_status_at_the_end_of_start(void **state)
 	assert_string_equal(status_of("a"), "FAULTED <port taken>");
 }
 
-/* A status from before the start is no reason to keep "Starting". */
+/* The resource sets its status just as Stop ends.  After the restart the status must be OK, not "Starting". */
 static void test_status_just_before_start(void **state)
 {
 	(void)state;

@@ -31,8 +31,7 @@ static void test_do(void **state)
 	}
 }
 
-/* More output than is kept must not block the program. */
-/* Under qemu-user it does not: the child exits with 127. */
+/* Under qemu-user, posix_spawn() succeeds for a missing program, and the child exits with 127. */
 static bool spawn_reports_errors(void)
 {
 	char path[] = "/nowhere/x";
@@ -40,6 +39,7 @@ static bool spawn_reports_errors(void)
 	return posix_spawn(NULL, path, NULL, NULL, (char *[]) { path, NULL }, NULL) == ENOENT;
 }
 
+/* More output than is kept must not block the program. */
 static void test_long_output(void **state)
 {
 	_cleanup_free_ char *output = NULL;

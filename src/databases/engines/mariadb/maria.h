@@ -9,7 +9,7 @@
 #define MARIA_CHANGE_MS 30000
 #define MARIA_PASSWORD	32			/* characters of the secret; MASTER_PASSWORD is limited */
 #define MARIA_ACK_USER	REPLICATION_USER "_ack" /* the id of a node follows */
-/* From MariaDB 12 on, read_only is a word, and "not" is true of each word. */
+/* From MariaDB 12 on, read_only is an enum, so "not @@read_only" is always true. */
 #define MARIA_IS_WRITABLE "concat(@@read_only) in ('0', 'OFF')"
 
 #define MARIA_TERMS	"mysql.parhelion_terms"

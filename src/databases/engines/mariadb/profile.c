@@ -6,7 +6,7 @@
 
 #define CONNECTOR_J_LIMITS "connectTimeout=2000&socketTimeout=30000&tcpKeepAlive=true"
 /* MariaDB's connectors do not look for the primary.  On a replica this assignment fails, and so the login.
- * Only OFF gives 0.  From MariaDB 12 on, read_only is a word, so it cannot be multiplied itself. */
+ * Only OFF gives 0.  From MariaDB 12 on, read_only is an enum, so the expression uses its length. */
 #define CONNECTOR_J_PRIMARY "sessionVariables=tx_read_only=9-3*length(@@read_only)"
 
 static void add_connection_strings(json_t *strings, const struct client_hosts *hosts)

@@ -32,7 +32,8 @@ static struct answer unpack(gzFile from, int to)
 	char block[1 << 16];
 	int n, error;
 
-	/* From zlib 1.3.2 on, each read forgets that the one before has met a cut-off end. */
+	/* Check after each gzread(): from zlib 1.3.2 on, the next call clears the error of truncated input.
+	 */
 	do {
 		n = gzread(from, block, sizeof block);
 		(void)gzerror(from, &error);
