@@ -33,6 +33,8 @@ MEMORY_MB = 512
 INITRD_MODULES = ("virtio_pci", "virtio_console", "9pnet_virtio", "9p", "overlay", "virtio_blk", "ext4")
 ROOT_SIZE = "256M"
 # No protection and no self-test that costs time.  Without norandmaps, qemu translates a program again each time that it starts.
+# After a failed cmpxchg16b, qemu 7.2 has left a pointer in the flags, which crashed the kernel.
+PROCESSOR = "Nehalem,+rdrand,-cx16"
 KERNEL_OPTIONS = ("console=ttyS0 loglevel=4 panic=-1 net.ifnames=0 nokaslr mitigations=off init_on_alloc=0 cryptomgr.notests audit=0 lsm=capability "
                   "no_timer_check tsc=reliable norandmaps")
 # Copies the logs of the cluster to the host as they grow, because a crash loses their end.
@@ -227,7 +229,7 @@ class Machine:
                         "-device", f"{device},drive=disk{index}"]
         self.process = subprocess.Popen(
             ["ip", "netns", "exec", machines.netns, "qemu-system-x86_64", "-name", name, "-nodefaults", "-no-user-config", "-display", "none",
-             "-M", "q35", "-accel", "tcg,thread=multi", "-cpu", "Nehalem,+rdrand", "-smp", str(self.processors),
+             "-M", "q35", "-accel", "tcg,thread=multi", "-cpu", PROCESSOR, "-smp", str(self.processors),
              "-m", str(self.memory_mb), "-no-reboot",
              "-kernel", machines.directory / "vmlinux", "-initrd", machines.directory / "initrd",
              "-append", f"{self.kernel_options} vm.name={name} vm.number={number}",
