@@ -213,12 +213,15 @@ void wire_send_hearing(struct wire *w, const struct lease *lease, uint64_t now_n
 		send_on(w, w->links[id], id, data, bytes);
 }
 
-static void note_heard(struct wire *w, size_t link, uint32_t from, bool is_long, uint64_t now_ns)
+static void note_heard(struct wire *w, size_t link, uint32_t from, uint64_t number, bool is_long, uint64_t now_ns)
 {
 	uint64_t *any_ns = &w->heard[link][from].any_ns, *long_ns = &w->heard[link][from].long_ns;
 
-	if (is_long || now_ns > *any_ns + LONG_LOST_NS / 2)    /* after a silence the time for long datagrams starts again */
+	if (is_long || now_ns > *any_ns + LONG_LOST_NS / 2) {  /* after a silence the time for long datagrams starts again */
 		*long_ns = now_ns;
+		w->heard[link][from].long_number = number;
+	}
+	w->heard[link][from].any_number = number;
 	*any_ns = now_ns;
 }
 
@@ -228,6 +231,7 @@ nodeset wire_loses_long(const struct wire *w, size_t link, uint64_t now_ns)
 
 	for (uint32_t id = 1; id <= NODE_ID_MAX; id++)
 		if (w->heard[link][id].any_ns + LONG_LOST_NS > now_ns &&
+		    w->heard[link][id].long_number + 2ull * LONG_EVERY < w->heard[link][id].any_number &&     /* beats may be slow */
 		    w->heard[link][id].long_ns + LONG_LOST_NS < w->heard[link][id].any_ns)
 			set |= node_bit(id);
 	return set;
@@ -278,7 +282,7 @@ bool wire_receive(struct wire *w, size_t link, uint64_t now_ns, struct failfast_
 			note_foreign_key(w, link, &from, now_ns, shown);
 			continue;
 		}
-		note_heard(w, link, ret->from, n > LEASE_DATAGRAM_BYTES, now_ns);
+		note_heard(w, link, ret->from, ret->number, n > LEASE_DATAGRAM_BYTES, now_ns);
 		turns_heard(&w->turns, now_ns, link, ret);
 		w->last_beat[ret->from] = ret->number;
 		return true;
