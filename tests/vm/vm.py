@@ -32,9 +32,9 @@ EXEC_TIMEOUT_S = 120
 MEMORY_MB = 512
 INITRD_MODULES = ("virtio_pci", "virtio_console", "9pnet_virtio", "9p", "overlay", "virtio_blk", "ext4")
 ROOT_SIZE = "256M"
-# No protection and no self-test that costs time.  Without norandmaps, qemu translates a program again each time that it starts.
 # After a failed cmpxchg16b, qemu 7.2 has left a pointer in the flags, which crashed the kernel.
 PROCESSOR = "Nehalem,+rdrand,-cx16"
+# No protection and no self-test that costs time.  Without norandmaps, qemu translates a program again each time that it starts.
 KERNEL_OPTIONS = ("console=ttyS0 loglevel=4 panic=-1 net.ifnames=0 nokaslr mitigations=off init_on_alloc=0 cryptomgr.notests audit=0 lsm=capability "
                   "no_timer_check tsc=reliable norandmaps")
 # Copies the logs of the cluster to the host as they grow, because a crash loses their end.

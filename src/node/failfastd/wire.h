@@ -9,7 +9,8 @@ struct wire {
 	struct failfast_node self, node[NODE_ID_MAX + 1];
 	struct lease_key     key, other_key;
 	bool                 has_other_key;
-	struct { uint64_t any_ns, long_ns, any_number, long_number; } heard[FAILFAST_LINKS_MAX][NODE_ID_MAX + 1];       /* time of the last and of the last long datagram */
+	/* Time and number of the last beat, and of the last long one. */
+	struct { uint64_t any_ns, long_ns, any_number, long_number; } heard[FAILFAST_LINKS_MAX][NODE_ID_MAX + 1];
 	uint64_t             last_beat[NODE_ID_MAX + 1];        /* its number, of each node */
 	struct turns         turns;
 	unsigned             links[NODE_ID_MAX + 1];    /* that have carried the last beat to each node */
