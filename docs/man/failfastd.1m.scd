@@ -11,7 +11,7 @@ failfastd - panics the node when it must not continue
 # DESCRIPTION
 
 failfastd guards the daemons that register with it: *clusterd*(1m) and *pmfd*(1m). If one of them dies without signing off, or hangs for
-5 seconds, failfastd panics the node. The node reboots at once, without writing buffers to disk, because other nodes may own the disks already.
+5 seconds, failfastd panics the node. If _takeover\_time_ is long, a daemon may hang for about twice that time. The node reboots at once, without writing buffers to disk, because other nodes may own the disks already.
 
 failfastd also holds the lease. Without a lease the node may not run services. failfastd sends small datagrams to the other nodes on every link of the
 interconnect (UDP port 5404), and confirms theirs. When no majority of the cluster has confirmed this node for some hundred milliseconds, failfastd

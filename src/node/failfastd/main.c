@@ -358,13 +358,16 @@ static void client_show(struct daemon *d, size_t i)
 	(void)!sendmsg(d->fds[FD_CLIENTS + i].fd, &out, MSG_DONTWAIT | MSG_NOSIGNAL);   /* as client_answer() */
 }
 
-/* A client may have read its clock before a pause of the machine, and send the deadline after it. */
+/* A client may have read its clock before a pause of the machine, and send the deadline after it.
+ * A long lease is chosen for slow machines, so there the daemons get more time than the node. */
 static void client_alive(struct daemon *d, int slot, uint64_t deadline_ns)
 {
 	uint64_t now = now_ns();
 
 	if (deadline_ns && d->woke_ns && now < d->woke_ns + LOOK_NS)
 		deadline_ns = MAX(deadline_ns, now + LOOK_NS);
+	if (deadline_ns)
+		deadline_ns = MAX(deadline_ns, now + 2 * NS_PER_MS * d->lease.setting.lease_ms);
 	ff_core_lease(&d->core, slot, now, deadline_ns);
 }
 
