@@ -67,7 +67,9 @@ static int check_instance(const struct method *m, struct err *err)
 	/* A node with a bad disk should not win. */
 	if (probe_disk_hangs(&probe, monotonic_ms()) || (probe.disk.code && !is_needed(m)))
 		return err_set(err, -EIO, "%s", probe.disk.text);
-	if (monotonic_ms() - keeper_report_read(m->rs).at_ms > SILENT_MS &&
+	/* The first election needs all nodes, and a refusal would undo the creation of the database. */
+	if (m->resource->election.record.term &&
+	    monotonic_ms() - keeper_report_read(m->rs).at_ms > SILENT_MS &&
 	    control_ask(m->rs, "ping", 1, NULL, NULL) == -ETIMEDOUT)
 		return err_set(err, -EIO, "%s",
 			       probe.disk.code ? probe.disk.text : "its keeper does not answer");
