@@ -279,6 +279,16 @@ def denied_starts(site):
     expect(FORBIDDEN, "".join(site.denials()))      # so the other steps would have seen theirs
 
 
+def local_rule(site):
+    """the local rule of the manual admits another data directory"""
+    each(site.nodes(), lambda node: node.sh(
+        f"echo '{FORBIDDEN}*/{{,**}} rwk,' >>/etc/apparmor.d/local/mariadbd\n"
+        "apparmor_parser -r /etc/apparmor.d/mariadbd"))
+    site["node1"].sh("! clrg list other-rg || cluster database remove other\n"
+                     "cluster database create -t mariadb -n node1,node2 --port 3307 "
+                     f"--data-dir {FORBIDDEN}/data other")
+
+
 def without_denials(step):
     @functools.wraps(step)
     def checked(site):
@@ -293,4 +303,4 @@ def without_denials(step):
 
 STEPS = [without_denials(step) for step in (
     quickstart, time_peers, mariadb, backup, scalable_service, more_networks, switchovers, gate,
-    pulled_cable, restart_of_networkd, power_cut, roll, denied_starts)]
+    pulled_cable, restart_of_networkd, power_cut, roll, denied_starts, local_rule)]
