@@ -88,8 +88,8 @@ struct backup_engine {
 	/* Replays the log, and leaves a database that was shut down in order.  -ENODATA: the log is at fault.
 	 */
 	int (*replay)(struct repository *repo, const struct recovery *recovery, struct err *err);
-	/* After replay(): logs in to each database, and runs the checks of the server.  -EUCLEAN: they fail.
-	 */
+	/* After replay(): logs in to each database, and runs the checks of the server.  -EUCLEAN: they find
+	 * damage.  -ENOEXEC: they could not run. */
 	int (*check_data)(struct repository *repo, const struct recovery *recovery, struct err *err);
 	/* Other data have replaced those of the instance.  May be NULL. */
 	int (*forget_data)(struct instance *in, struct err *err);

@@ -7,9 +7,12 @@
 #include <sys/syscall.h>
 
 #include "base/clock.h"
+#include "base/log.h"
 #include "databases/backups/backup.h"
 
 #define RESERVE_MAX_BYTES (UINT64_C(4) << 30)
+#define TRIES		  2 /* one failure may come from an outage of the store */
+#define UNCHECKED	  "was restored, but a check could not run"
 
 char *trial_dir(const struct instance *in)
 {
@@ -53,7 +56,8 @@ static enum verdict try_backup(struct repository *repo, struct recovery *plan, i
 	}
 	if (r == 0 && plan->backup.has_bad_pages)
 		r = err_set(err, -EUCLEAN, "pages had wrong checksums when it was taken");
-	if (r == -ENOSPC || r == -ENOTSUP)
+	err->code = r;
+	if (r == -ENOSPC || r == -ENOTSUP || r == -ENOEXEC)
 		return VERDICT_SKIPPED;
 	return r == 0 ? VERDICT_PROVED : r == -EUCLEAN ? VERDICT_DAMAGED : VERDICT_FAILED;
 }
@@ -70,11 +74,13 @@ static int conclude(struct repository *repo, const char *label, struct trial_res
 
 	result->at = realtime_ms() / 1000;
 	if (result->verdict == VERDICT_SKIPPED)
-		text_printf(result->why, sizeof result->why, "on %s, %s", in->names[in->self], why->text);
+		text_printf(result->why, sizeof result->why, "on %s, %s", in->names[in->self],
+			    why->code == -ENOEXEC ? "it " UNCHECKED "; cluster database verify says why"
+						  : why->text);
 	r = ledger_note_trial(repo, label, result, err);
 	if (result->verdict != VERDICT_PROVED)
-		return err_set(err, -EIO, "the backup %s %s: %s", label, outcomes[result->verdict],
-			       why->text);
+		return err_set(err, -EIO, "the backup %s %s: %s", label,
+			       why->code == -ENOEXEC ? UNCHECKED : outcomes[result->verdict], why->text);
 	task_remark("The backup %s was restored in %" PRId64 " s, and has passed the checks.", label,
 		    result->seconds);
 	return r == 0 || r == NOT_OWNER ? 0
@@ -85,7 +91,7 @@ int trial_run(struct instance *in, const json_t *request, struct err *err)
 {
 	_cleanup_(repository_done) struct repository repo = { .in = in };
 	_cleanup_free_ char *dir = trial_dir(in);
-	_cleanup_(recovery_done) struct recovery plan = { .dir = dir, .is_trial = true };
+	_cleanup_(recovery_done) struct recovery plan = { 0 };
 	struct trial_result result = { VERDICT_FAILED };
 	struct err why = { 0 };
 	int r;
@@ -95,13 +101,20 @@ int trial_run(struct instance *in, const json_t *request, struct err *err)
 	if (r < 0 || streq(ju_str(request, "do", ""), "end-trial"))
 		return r;
 	r = repository_init(&repo, in, "restore.conf", &why);
-	r = r
-		    ?: repository_plan(&repo, RESTORE_TO_END, ju_str(request, "backup", NEWEST_BACKUP), &plan,
-				       &why);
-	if (!*plan.backup.label)
+	if (r < 0)
 		return err_set(err, r, "%s", why.text);
-	if (r == 0)
-		result.verdict = try_backup(&repo, &plan, &result.seconds, &why);
-	(void)repository_remove_dir(&repo, dir, NULL); /* the next trial reports that */
+	for (int i = 0; i < TRIES && result.verdict == VERDICT_FAILED; i++) {
+		if (i)
+			log_warn("the backup %s is tried again", plan.backup.label);
+		recovery_done(&plan);
+		plan = (struct recovery){ .dir = dir, .is_trial = true };
+		r = repository_plan(&repo, RESTORE_TO_END, ju_str(request, "backup", NEWEST_BACKUP), &plan,
+				    &why);
+		if (!*plan.backup.label)
+			return err_set(err, r, "%s", why.text);
+		if (r == 0)
+			result.verdict = try_backup(&repo, &plan, &result.seconds, &why);
+		(void)repository_remove_dir(&repo, dir, NULL); /* the next trial reports that */
+	}
 	return conclude(&repo, plan.backup.label, &result, &why, err);
 }

@@ -1,7 +1,7 @@
 dir = replicas_dir
 replicas_backup_of = {
-  'postgresql': files('postgresql/archive.c', 'postgresql/catch_up.c', 'postgresql/pgbackrest.c', 'postgresql/recovery.c',
-    'postgresql/recovery_tail.c', 'postgresql/segments.c'),
+  'postgresql': files('postgresql/archive.c', 'postgresql/catch_up.c', 'postgresql/pgbackrest.c',
+    'postgresql/recovery.c', 'postgresql/recovery_tail.c', 'postgresql/segments.c'),
   'mariadb': files('mariadb/archive.c', 'mariadb/binlog.c', 'mariadb/event_status.c', 'mariadb/recovery.c', 'mariadb/recovery_server.c',
     'mariadb/store.c'),
 }
@@ -23,11 +23,11 @@ engine_profiles_dep = declare_dependency(link_with: engine_profiles, dependencie
 foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls, operations_dep],
-    ['access', 'adoption', 'adoption_plan', 'config', 'drain', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica', 'rest', 'rules', 'scram',
-     'certificate', 'peer_compare', 'peer_fitness', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
+    ['access', 'adoption', 'adoption_plan', 'config', 'drain', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica',
+     'rest', 'rules', 'scram', 'certificate', 'peer_compare', 'peer_fitness', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'pgbouncer', 'pooler_methods', 'pooler_primary', 'pooler_rules', 'pooler_supervisor',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions', 'superseded',
-     'conf_file', 'server', 'sql', 'tls', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
+     'conf_file', 'server', 'session', 'sql', 'tls', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    [dependency('libmariadb', include_type: 'system'), dependency('zlib'), p256_key_dep],
     ['accounts', 'adopt', 'config', 'copy', 'damage', 'drain', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
      'certificates', 'server', 'sessions', 'sql', 'tls', 'validate']],

@@ -12,6 +12,13 @@
 /* From MariaDB 12 on, read_only is an enum, so "not @@read_only" is always true. */
 #define MARIA_IS_WRITABLE "concat(@@read_only) in ('0', 'OFF')"
 
+/* The sessions of the cluster must work whatever users set for the server. */
+#define MARIA_SESSION                                                                                   \
+	"set names utf8mb4, autocommit = 1, sql_mode = '', completion_type = 0, sql_safe_updates = 0,"  \
+	" sql_select_limit = 1000000000, sql_big_selects = 1, max_statement_time = 0,"                  \
+	" wait_timeout = 2000000, idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0," \
+	" idle_write_transaction_timeout = 0"
+
 #define MARIA_TERMS	"mysql.parhelion_terms"
 #define MARIA_REPORTS	"mysql.parhelion_replicas"
 #define MARIA_CAN_SEND	"parhelion_sends_copies" /* a user lock that the keeper of a primary holds */

@@ -8,9 +8,6 @@
 #include "databases/engines/mariadb/recovery.h"
 
 #define LOOK_MS 50
-#define SESSION                                                                                       \
-	"set names utf8mb4, sql_mode = '', autocommit = 1, sql_safe_updates = 0, sql_select_limit = " \
-	"1000000000"
 
 /* They follow the settings of the database, and so win over them. */
 static const char *const private_settings[] = {
@@ -110,7 +107,7 @@ static int log_in(struct recovery_server *server, const char *work, struct err *
 	(void)mysql_options(server->conn, MYSQL_OPT_LOCAL_INFILE, &(unsigned){ 0 });
 	if (mysql_real_connect(server->conn, NULL, server->stage.user, NULL, NULL, 0, socket,
 			       CLIENT_MULTI_STATEMENTS))
-		return recovery_server_ask(server, SESSION, NULL, err);
+		return recovery_server_ask(server, MARIA_SESSION, NULL, err);
 	r = mysql_errno(server->conn) == CR_CONNECTION_ERROR || mysql_errno(server->conn) == CR_SERVER_LOST
 		    ? -EAGAIN
 		    : err_set(err, -EIO, "cannot log in to the server of the recovery: %s",
@@ -207,5 +204,5 @@ int maria_check_data(struct repository *repo, const struct recovery *recovery, s
 
 	for (MYSQL_ROW row; r == 0 && (row = mysql_fetch_row(statements));)
 		r = check_table(&server, row[0], err);
-	return r;
+	return r < 0 && r != -EUCLEAN && server.conn ? -ENOEXEC : r; /* the server has refused a statement */
 }

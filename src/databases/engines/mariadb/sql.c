@@ -10,10 +10,7 @@
 #include "databases/engines/mariadb/maria.h"
 
 /* The keeper's statements are not replicated, and may have a password. */
-#define SESSION                                                                                              \
-	"set names utf8mb4, sql_log_bin = 0, autocommit = 1, sql_mode = '', max_statement_time = 0,"         \
-	" sql_select_limit = 1000000000, sql_safe_updates = 0, completion_type = 0, wait_timeout = 2000000," \
-	" innodb_lock_wait_timeout = 1"
+#define SESSION	       MARIA_SESSION ", sql_log_bin = 0, innodb_lock_wait_timeout = 1"
 #define REMOTE_SESSION SESSION ", lock_wait_timeout = 0"
 #define OWN_SESSION                                                                                     \
 	SESSION ", lock_wait_timeout = 1, sql_log_off = 1, slow_query_log = 0, group_concat_max_len = " \

@@ -13,13 +13,10 @@
 #define LOOK_MS	     2
 
 /* The text of a value is exact, and the same on each node. */
-static const char options[] =
-	"-c extra_float_digits=3 -c DateStyle=ISO -c IntervalStyle=postgres -c TimeZone=UTC -c "
-	"bytea_output=hex "
-	"-c lc_monetary=C -c search_path=pg_catalog -c row_security=off -c synchronous_commit=local "
-	"-c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c "
-	"default_transaction_read_only=off "
-	"-c default_transaction_isolation=read\\ committed -c client_encoding=UTF8";
+static const char exact_text[] =
+	"-c extra_float_digits=3 -c DateStyle=ISO -c IntervalStyle=postgres -c TimeZone=UTC"
+	" -c bytea_output=hex -c lc_monetary=C -c client_encoding=UTF8"
+	" -c search_path=pg_catalog -c row_security=off -c synchronous_commit=local";
 
 static struct {
 	const char *database;
@@ -57,6 +54,7 @@ static int connect_to(struct instance *in, PGconn **conn, struct err *err)
 		"host", "port", "user", "dbname", "options", "application_name", "connect_timeout", NULL
 	};
 	_cleanup_free_ char *port = xasprintf("%d", in->port), *dir = NULL;
+	_cleanup_free_ char *options = pg_session_options(in, exact_text);
 	AS_USER(in);
 
 	dir = socket_dir(in);

@@ -13,7 +13,7 @@ static char verified[sizeof((struct instance *)NULL)->secret]; /* the password o
 int pg_set_up_user(struct instance *in, struct err *err)
 {
 	_cleanup_rows_ PGresult *row = NULL;
-	_cleanup_free_ char *sql = NULL;
+	_cleanup_free_ char *sql = NULL, *settings = pg_role_settings(in, REPLICATION_USER);
 	int r = pg_ask(in, "select from pg_roles where rolname = '" REPLICATION_USER "'", &row, err);
 	_cleanup_free_ char *verifier = r < 0 ? NULL : pg_scram_verifier(in->secret);
 
@@ -22,12 +22,12 @@ int pg_set_up_user(struct instance *in, struct err *err)
 	text_printf(pg.verifier, sizeof pg.verifier, "%s", verifier);
 	text_printf(verified, sizeof verified, "%s", in->secret);
 	sql = xasprintf("%s role " REPLICATION_USER " login replication connection limit -1"
-			" valid until 'infinity' password '%s';"
+			" valid until 'infinity' password '%s'%s;"
 			"grant execute on function " PG_COPY_FUNCTIONS " to " REPLICATION_USER ";"
 			"grant connect on database postgres to " REPLICATION_USER ";"
 			/* Replicas that have logged in as a user that was dropped would never count again. */
 			"select pg_terminate_backend(pid) from pg_stat_replication where usename is null",
-			PQntuples(row) ? "alter" : "create", verifier);
+			PQntuples(row) ? "alter" : "create", verifier, settings);
 	return pg_ask(in, sql, NULL, err);
 }
 

@@ -133,7 +133,7 @@ char *peer_access_rules(const struct instance *in)
 static int set_up_user(struct instance *in, const char *stored, struct err *err)
 {
 	static char *verifier, *password;
-	_cleanup_free_ char *sql = NULL;
+	_cleanup_free_ char *sql = NULL, *settings = NULL;
 
 	if (!password || !streq(password, in->peer.password)) {
 		free(password);
@@ -145,10 +145,11 @@ static int set_up_user(struct instance *in, const char *stored, struct err *err)
 		return err_set(err, -EIO, "cannot encrypt the password of the peer");
 	if (stored && streq(stored, verifier))
 		return 0;
+	settings = pg_role_settings(in, PEER_USER);
 	sql = xasprintf("%s role " PEER_USER " login replication connection limit -1 valid until 'infinity'"
-			" password '%s'; grant execute on function " PG_COPY_FUNCTIONS " to " PEER_USER ";"
+			" password '%s'%s; grant execute on function " PG_COPY_FUNCTIONS " to " PEER_USER ";"
 			"grant connect on database postgres to " PEER_USER,
-			stored ? "alter" : "create", verifier);
+			stored ? "alter" : "create", verifier, settings);
 	return pg_ask(in, sql, NULL, err);
 }
 

@@ -91,6 +91,14 @@ char *pg_pid_file_line(const struct instance *in, int number); /* "": none; call
 extern const struct table_reader pg_tables; /* compare.c */
 extern const struct upgrader pg_upgrader;   /* upgrade.c */
 
+/* ---- session.c ---- */
+
+/* The options of a superuser's session on this node; `more` win over them.  Caller frees. */
+char *pg_session_options(const struct instance *in, const char *more);
+void pg_add_session_environment(const struct instance *in, struct strlist *argv); /* before a program */
+/* The same for a role that logs in from other nodes: statements to append to another one.  Caller frees. */
+char *pg_role_settings(const struct instance *in, const char *role);
+
 /* ---- rest.c ---- */
 
 /* As pg_ask(), but only once in a rest.  sql is a constant, and its result changes only with a sign. */

@@ -14,6 +14,7 @@
 #define STATUS_LINE 8 /* of postmaster.pid */
 #define LOG_MAX	    (64 << 20)
 #define LAST_COMMIT "last completed transaction was at log time "
+#define DAMAGE	    "damage: " /* of postgresql_check */
 #define NOT_REACHED "recovery ended before configured recovery target was reached"
 
 /* On the command line they win over the settings of the database.  Nothing of the copy may reach outside. */
@@ -175,6 +176,10 @@ static int start_server(struct replay *p, bool replays, struct err *err)
 				      in->m->bin_dir, in->run_dir, in->m->rs));
 	strlist_take(&argv,
 		     xasprintf("--recovery_target_timeline=%" PRIu64, lineage_major(&p->plan->lineage)));
+	if (!replays) { /* for postgresql_check */
+		strlist_add(&argv, "--log_line_prefix=");
+		strlist_add(&argv, "--log_error_verbosity=verbose");
+	}
 	if (p->target)
 		strlist_add(&argv, p->target);
 	p->stage.server = replays ? instance_spawn(&p->stage, (const char *const *)argv.v, NULL, SIGQUIT, err)
@@ -339,11 +344,21 @@ int pg_replay(struct repository *repo, const struct recovery *recovery, struct e
 
 static int run_check(const struct replay *p, const char *action, const char *dir, struct err *err)
 {
-	_cleanup_free_ char *program = xasprintf("%s/postgresql_check", p->stage.m->bin_dir),
-			    *port = xasprintf("%d", p->stage.port);
-	const char *const argv[] = { program, action, p->bin_dir, dir, port, NULL };
+	_cleanup_(strlist_done) struct strlist argv = { 0 };
+	_cleanup_free_ char *said = NULL;
+	const char *damage;
 
-	return repository_run(p->repo, argv, NULL, err) < 0 ? -EUCLEAN : 0;
+	pg_add_session_environment(&p->stage, &argv);
+	strlist_take(&argv, xasprintf("%s/postgresql_check", p->stage.m->bin_dir));
+	strlist_add(&argv, action);
+	strlist_add(&argv, p->bin_dir);
+	strlist_add(&argv, dir);
+	strlist_take(&argv, xasprintf("%d", p->stage.port));
+	strlist_add(&argv, p->stage.log_path);
+	if (repository_run(p->repo, (const char *const *)argv.v, &said, err) < 0)
+		return -ENOEXEC;
+	damage = text_after(strstr(said, DAMAGE) ?: "", DAMAGE);
+	return damage ? err_set(err, -EUCLEAN, "%.*s", (int)strcspn(damage, "\n"), damage) : 0;
 }
 
 int pg_check_data(struct repository *repo, const struct recovery *recovery, struct err *err)

@@ -7,13 +7,11 @@
 #include "base/scan.h"
 #include "databases/engines/postgresql/peer.h"
 
-#define CLIENT_OPTIONS                                                            \
-	"-c statement_timeout=0 -c lock_timeout=1s -c search_path=pg_catalog -c " \
-	"default_transaction_isolation=read\\ committed"
+#define CLIENT_OPTIONS "-c lock_timeout=1s -c search_path=pg_catalog"
 /* The keeper's own commits must not wait for a replica, and its statements may have a password. */
 #define KEEPER_OPTIONS                                                                                       \
 	CLIENT_OPTIONS " -c synchronous_commit=local -c log_statement=none -c log_min_error_statement=panic" \
-		       " -c log_min_duration_statement=-1 -c default_transaction_read_only=off"
+		       " -c log_min_duration_statement=-1"
 #define REMOTE_OPTIONS "-c search_path=pg_catalog"
 
 #define LOCK_LOOK_MS 500
@@ -140,6 +138,8 @@ int pg_log_in(struct instance *in, const char *database, enum login as, int64_t 
 					    "dbname",	   "options", "application_name",
 					    "replication", NULL };
 	_cleanup_free_ char *status = pg_pid_file_line(in, PID_FILE_STATUS), *dir = NULL, *port = NULL;
+	_cleanup_free_ char *options =
+		pg_session_options(in, as == LOGIN_CLIENT ? CLIENT_OPTIONS : KEEPER_OPTIONS);
 
 	if (!text_after(status, "ready"))
 		return err_set(err, -EAGAIN, "the server does not take connections");
@@ -153,8 +153,7 @@ int pg_log_in(struct instance *in, const char *database, enum login as, int64_t 
 
 		*conn = PQconnectStartParams(
 			keys,
-			(const char *const[]){ dir, port, in->user, database,
-					       as == LOGIN_CLIENT ? CLIENT_OPTIONS : KEEPER_OPTIONS,
+			(const char *const[]){ dir, port, in->user, database, options,
 					       as == LOGIN_CLIENT ? "parhelion probe" : "parhelion",
 					       as == LOGIN_RESERVED ? "database" : "" },
 			0);

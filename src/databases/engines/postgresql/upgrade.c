@@ -77,6 +77,7 @@ static int run_script(const struct instance *in, const struct major_upgrade *u, 
 	const char *why = "";
 	int r = spare_make_dirs(in, err);
 
+	pg_add_session_environment(in, &argv);
 	add_script(in, u, action, &argv);
 	if (argument)
 		strlist_add(&argv, argument);
