@@ -32,6 +32,7 @@ void daemon_ready(void);
 #define PATH_CLUSTERD_SOCK  "/run/cluster/clusterd.sock"
 #define PATH_PMFD_SOCK      "/run/cluster/pmfd.sock"
 #define PATH_CFSD_SOCK      "/run/cluster/cfsd.sock"
+#define PATH_WEBD_CERTIFICATE "/run/cluster/webd.certificate"   /* a ManagerCertificate */
 #define PATH_WEBD_SOCK      "/run/cluster/webd.sock"
 #define PATH_CFS            "/run/cluster/cfs"       /* NAME in it: where the server mounts that file system */
 #define PATH_MOUNT_POINTS   "/var/cluster/cfs/mount_points"

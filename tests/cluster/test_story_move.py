@@ -4,7 +4,7 @@ import time
 import pytest
 from clusterlab_lib import Lab
 from conftest import BUILD
-from database_lab import HOST_VERSION, NO_DEBIAN_SERVER, SCHEMA, Writer
+from database_lab import HOST_VERSION, NO_DEBIAN_SERVER, SCHEMA, Writer, until
 from peer_lab import PeerDatabase, start_sides
 from pooler_lab import Session
 
@@ -55,6 +55,23 @@ def test_a_session_of_the_pooler_survives_a_switch(adopted):
         adopted.command("switch")
         assert session.primary() == adopted.settle() == "node1"
     adopted.command("set", "--no-pooler")
+
+
+def test_a_renewed_certificate_is_loaded(adopted):
+    def issue(days):
+        for node in EAST:
+            adopted.lab.sh(node, "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "
+                                 f"-days {days} -subj /CN=db -keyout /etc/db.key -out /etc/db.crt && "
+                                 "chown postgres /etc/db.key")
+
+    def days_left():
+        ends = (int(adopted.values(node).get("certificate_until", 0)) for node in EAST)
+        return {round((end - time.time()) / 86400) for end in ends}
+    issue(10)
+    adopted.command("set", "-sssl=on", "-sssl_cert_file=/etc/db.crt", "-sssl_key_file=/etc/db.key")
+    until(lambda: days_left() == {10}, adopted.story)
+    issue(90)
+    until(lambda: days_left() == {90}, adopted.story)
 
 
 def test_a_handover_to_a_follower_loses_no_commit(sides, adopted):

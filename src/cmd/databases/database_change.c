@@ -132,6 +132,11 @@ static int switch_to(const struct cmdline *line, const struct database_view *db,
 	if (*primary.left_behind)
 		command_note(line, "Warning: by a switch, database %s would lose %s", db->config->name,
 			     primary.left_behind);
+	if (next.certificate == EXPIRY_PAST)
+		command_note(line,
+			     "Warning: the certificate of %s has expired, so clients that verify it cannot "
+			     "connect",
+			     node);
 	if (guests)
 		command_note(line, "Warning: %s", guests);
 	command = xasprintf("clresourcegroup switch%s -n %s", force ? " --force" : "", node);

@@ -55,6 +55,8 @@ static const struct member {
 	{ MEMBER(access), URGENCY_NOW },
 	{ MEMBER(tls), URGENCY_NOW, tls_states },
 	{ MEMBER(tls_unchecked), URGENCY_NOW, yes },
+	{ MEMBER(certificate), URGENCY_NOW, expiry_state_names },
+	{ MEMBER(certificate_until), URGENCY_NOW },
 	{ MEMBER(restart_keeps), URGENCY_NOW, yes },
 	{ MEMBER(follower), URGENCY_NOW, links },
 	{ MEMBER(slots), URGENCY_NOW },

@@ -2,6 +2,7 @@
  * docs/api/README.md lists.  Only report.c knows their names and words.  A member that is 0 or empty is
  * left out, and a word of a newer release reads as 0. */
 #pragma once
+#include "base/expiry.h"
 #include "base/json.h"
 #include "databases/core/major_upgrade.h"
 
@@ -72,7 +73,9 @@ struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): gr
 	bool routine; /* it is degraded only by work that ends by itself, such as a copy */
 	char obstacle[REPORT_TEXT_BYTES], access[17];
 	enum tls_state tls;
-	bool tls_unchecked; /* a replica cannot check the identity of this server */
+	bool tls_unchecked;	   /* a replica cannot check the identity of this server */
+	int64_t certificate_until; /* of the certificate of the user, as the server presents it */
+	enum expiry_state certificate;
 
 	/* Before the first election: */
 	char copy[IDENTITY_BYTES];

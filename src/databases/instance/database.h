@@ -5,6 +5,7 @@
 
 #include "api/lib/method.h"
 #include "base/buf.h"
+#include "base/certificate.h"
 #include "base/json.h"
 #include "databases/core/facts.h"
 
@@ -39,7 +40,8 @@ struct instance {
 	char secret[DERIVED_BYTES]; /* password of REPLICATION_USER */
 	struct memory memory;
 	struct streams streams;
-	pid_t server;	  /* 0: none runs */
+	struct certificate_watch certificate; /* of the user, in the present server */
+	pid_t server;			      /* 0: none runs */
 	int interrupt_fd; /* a wait for a database ends with -EINTR when this is readable; -1: it does not */
 	struct instance_report
 		report;	    /* what only the engine and the archiver know; the keeper adds the rest */
@@ -221,6 +223,14 @@ enum tls_state instance_tls(const struct instance *in); /* what the property ask
 struct instance_report instance_report_of(const struct instance *in, uint32_t node); /* as published */
 /* obstacle: a setting with which the engine cannot have TLS, or NULL. */
 int instance_validate_tls(const struct instance *in, const char *obstacle, struct err *err);
+
+/* ---- certificate.c ---- */
+
+char *instance_data_path(const struct instance *in, const char *name); /* "" for ""; caller frees */
+/* files: as for certificate_watch_look(); none: the server has no certificate of the user.
+ * True: the server must reload them. */
+bool instance_watch_certificate(struct instance *in, const struct strlist *files, bool (*ask_for_tls)(int fd),
+				struct findings *ret);
 
 /* ---- log_tail.c ---- */
 

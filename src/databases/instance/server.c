@@ -40,6 +40,7 @@ bool server_has_ended(struct instance *in, int wait_ms)
 	if (waitpid(in->server, NULL, WNOHANG) == 0)
 		return false;
 	in->server = 0;
+	in->certificate = (struct certificate_watch){ 0 };
 	do
 		kill_children();
 	while (waitpid(-1, NULL, 0) > 0);

@@ -189,6 +189,31 @@ static char *exposure(const struct subject *s)
 	return buf_take(&text);
 }
 
+/* An election does not look at certificates, so any replica may win. */
+static void add_certificates(const struct subject *s, json_t *forecast)
+{
+	_cleanup_(buf_done) struct buf text = { 0 };
+
+	if (!text_has_word("safe loses", " ", ju_str(forecast, "code", "")))
+		return;
+	buf_puts(&text, ju_str(forecast, "text", ""));
+	FOR_ALL(on, s->instances->nodes) {
+		const struct instance_report report = report_read(on->values);
+		_cleanup_free_ char *ends = NULL;
+
+		if (on == s->primary || !report.certificate)
+			continue;
+		ends = expiry_text(report.certificate_until, report.certificate);
+		buf_printf(&text, " The certificate of %s %s%s.", on->node, ends,
+			   report.certificate == EXPIRY_PAST
+				   ? ", so clients that verify it could not connect there"
+				   : "");
+		if (report.certificate == EXPIRY_PAST)
+			ju_set_str(forecast, "code", "unknown");
+	}
+	ju_set_str(forecast, "text", text.s);
+}
+
 json_t *database_forecast(const struct status_reply *status, const struct explain_reply *told,
 			  const struct resource_status *instances, const char *role)
 {
@@ -211,6 +236,7 @@ json_t *database_forecast(const struct status_reply *status, const struct explai
 		return answer("no_primary", "No primary: the role is on %s, but no server there has it.",
 			      s.primary->node);
 	result = in_the_way(&s) ?: takeover(&s);
+	add_certificates(&s, result);
 	if ((exposed = exposure(&s)))
 		ju_set_str(result, "exposure", exposed);
 	return result;

@@ -59,7 +59,7 @@ enum family {
 	DISK_UP, SPACE_LOW, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS,
 	DATABASE_ARCHIVE, DATABASE_BACKUP, DATABASE_FOREIGN, DATABASE_RESTORED, DATABASE_RESTORE_TIME, DATABASE_UNTRIED, PROBLEM, GROUP_INTERRUPTIONS,
 	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
-	DATABASE_PEER,
+	DATABASE_PEER, DATABASE_BACKLOG, DATABASE_TIME_LEFT, CERTIFICATE, MANAGER_CERTIFICATE,
 	DATABASE_SLOTS, DATABASE_SLOTS_UNSAFE, DATABASE_SLOT_BYTES, DATABASE_SLOT_LIMIT,
 	DATABASE_UPGRADE, NODE_PAUSES, NODE_PAUSED, NODE_PATIENCE, RESOURCE_SERVES, JOB_LAST, JOB_NEXT, JOB_OUTCOME, JOB_INTERRUPTIONS,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
@@ -110,6 +110,10 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[DATABASE_SLOT_LIMIT] = { "parhelion_database_slot_limit_bytes", "A slot that keeps more WAL is lost." },
 	[DATABASE_UPGRADE] = { "parhelion_database_upgrade", "1 for the phase of a major upgrade that has not ended." },
 	[DATABASE_ARCHIVE] = { "parhelion_database_archive_ok", "1 if the primary is known to archive its WAL or binlog." },
+	[DATABASE_BACKLOG] = { "parhelion_database_archive_backlog_bytes", "The WAL that waits for a late or failing archive." },
+	[DATABASE_TIME_LEFT] = { "parhelion_database_archive_seconds_left", "Until that WAL fills the disk or reaches Backup_max_backlog." },
+	[CERTIFICATE] = { "parhelion_certificate_expiry_timestamp_seconds", "When the certificate of a database server or a pooler expires." },
+	[MANAGER_CERTIFICATE] = { "parhelion_manager_certificate_expiry_timestamp_seconds", "When the given certificate of the manager expires." },
 	[DATABASE_BACKUP] = { "parhelion_database_backup_timestamp_seconds", "When the last good backup has ended." },
 	[DATABASE_FOREIGN] = { "parhelion_database_archive_foreign", "1 if another cluster owns the repository, so that this one takes no backups." },
 	[DATABASE_RESTORED] = { "parhelion_database_restored_timestamp_seconds", "When a trial has last restored a backup." },
@@ -194,6 +198,8 @@ static void add_node(struct page *p, const struct node_status *node)
 		SAMPLE(p, NODE_PATIENCE, (double)MAX(node->patience.ms, p->status->takeover_time_ms) / 1000, "node", name);
 	if (!member)
 		return;
+	if (node->has.manager_certificate)
+		SAMPLE(p, MANAGER_CERTIFICATE, (double)node->manager_certificate.until, "node", name);
 	FOR_ALL(low, node->low_space)
 		SAMPLE(p, SPACE_LOW, 1, "full", low->full ? "true" : "false", "lacks", low->lacks, "node", name, "path", low->path);
 	SAMPLE(p, NODE_CLOCK, (double)node->clock_ms / 1000, "node", name);
@@ -287,6 +293,15 @@ static void add_instance(struct page *p, const char *name, const struct resource
 		SAMPLE(p, DATABASE_UPGRADE, 1, "database", name, "node", on->node, "phase", upgrade_phase_name(report.upgrade));
 }
 
+/* A resource of a failover group has one set of values for all nodes. */
+static void add_certificate(struct page *p, const struct resource_status *resource, const struct resource_on_node *on)
+{
+	const char *until = ju_str(on->values ?: resource->values, "certificate_until", NULL);
+
+	if (until)
+		SAMPLE(p, CERTIFICATE, strtod(until, NULL), "node", on->node, "resource", resource->name);
+}
+
 static void add_job(struct page *p, const struct resource_status *job)
 {
 	const char *outcome = ju_str(job->values, "outcome", "");
@@ -316,6 +331,7 @@ static void add_resource(struct page *p, const struct group_status *group, const
 		       "resource", resource->name);
 		add_pacemaker_resource(p, group, resource, on);
 		add_instance(p, resource->name, on);
+		add_certificate(p, resource, on);
 		somewhere = true;
 	}
 	if (!somewhere)

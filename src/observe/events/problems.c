@@ -1,5 +1,6 @@
 #include "observe/events/problems.h"
 
+#include "base/expiry.h"
 #include "base/fence_agent.h"
 #include "core/ops/operation_table.h"
 #include "observe/events/checks.h"
@@ -140,6 +141,20 @@ static void add_awaited_node(struct search *s, const struct node_status *node)
 					       (double)node->patience.ms / 1000, reason), NO_ACTION, .node = node->name });
 }
 
+static void check_manager(struct search *s, const struct node_status *node)
+{
+	const struct manager_certificate *c = &node->manager_certificate;
+	_cleanup_free_ char *ends = expiry_text(c->until, streq(c->state, expiry_state_names[EXPIRY_PAST]) ? EXPIRY_PAST : EXPIRY_NEAR);
+
+	if (c->has.fault)
+		add(s, RISK, (struct draft) { text(s, "The manager on %s keeps an old certificate, which %s", node->name, ends),
+					      text(s, "%s.", c->fault), "Correct the files. The manager loads them by itself.", .node = node->name });
+	else if (*c->state)
+		add(s, RISK, (struct draft) { text(s, "The certificate of the manager on %s %s", node->name, ends),
+					      "Browsers and Prometheus refuse an expired certificate.",
+					      text(s, "Renew %s. The manager loads it by itself.", c->path), .node = node->name });
+}
+
 static void check_node(struct search *s, const struct node_status *node)
 {
 	const char *name = node->name;
@@ -156,6 +171,8 @@ static void check_node(struct search *s, const struct node_status *node)
 		FOR_ALL(lost, node->lost_bond_ports)
 			add(s, RISK, (struct draft) { text(s, "Bond %s of %s has lost its port %s", lost->bond, name, lost->port),
 							"Another port carries the traffic.", "Check its cable and its switch port.", .node = name });
+		if (node->has.manager_certificate)
+			check_manager(s, node);
 		if (node->has.file_fault)
 			add(s, RISK, (struct draft) { text(s, "A file on %s has an error", name), text(s, "%s.", node->file_fault),
 							"Correct the file. After a change of a mount table, run cluster mount --all there.",

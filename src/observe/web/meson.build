@@ -6,7 +6,7 @@ manager_varlink = custom_target('manager_varlink.h', output: 'manager_varlink.h'
   input: meson.project_source_root() / 'docs/api/org.parhelion.Manager.varlink',
   command: [embed_text, 'manager_varlink', '@INPUT@'])
 executable('webd', 'root/broker.c', 'root/certificate.c', 'root/jobs.c', 'root/logouts.c', 'root/main.c', 'root/server.c', 'root/site.c', web_sessions, manager_varlink,
-  dependencies: [web_dep, varlink_dep, ccr_dep, pmf_wire_dep, p256_key_dep], install: true, install_dir: sc_dir)
+  dependencies: [web_dep, varlink_dep, ccr_dep, pmf_wire_dep, p256_key_dep, tls_dep], install: true, install_dir: sc_dir)
 
 web_http_sources = files('http/sse.c', 'http/gzip.c', 'http/files.c', 'http/http.c', 'http/openapi.c', 'http/request.c', 'http/response.c',
   'http/state_text.c')

@@ -195,8 +195,10 @@ int maria_maintain(struct instance *in, bool primary, struct findings *ret, stru
 	}
 	if (r == 0 || r == -EBUSY)
 		r = primary ? check_primary(in, ret, &why) : check_replica(in, ret, &why);
-	if (r == 0 || r == -EBUSY)
+	if (r == 0 || r == -EBUSY) {
+		maria_watch_certificate(in, ret);
 		maria_maintain_tls(in, ret);
+	}
 	if (!maria_has_backup(in))
 		finding_add(ret->problem, "this node cannot send or get a new copy; install mariadb-backup");
 	if (*maria.lossy_setting)

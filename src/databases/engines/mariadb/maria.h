@@ -49,7 +49,7 @@ extern struct maria {
 
 	struct {
 		bool is_on, is_users; /* the server has started with TLS; with the certificate of the user */
-		bool must_reload;     /* the certificate of the node is new */
+		bool must_reload;     /* a certificate is new */
 		bool is_tried;	      /* a login with the present files has worked */
 	} tls;
 
@@ -152,6 +152,7 @@ char *maria_transport_sql(const struct instance *in, enum transport transport);
 char *maria_transport_lines(const struct instance *in, enum transport transport);
 const char *maria_required_issuer(const struct instance *in); /* of the certificate of a replica; "": none */
 int maria_add_tls_settings(struct instance *in, struct strlist *argv, struct err *err); /* at the start */
+void maria_watch_certificate(struct instance *in, struct findings *ret);
 void maria_maintain_tls(struct instance *in, struct findings *ret);
 int maria_validate_tls(const struct instance *in, struct err *err);
 

@@ -3,6 +3,7 @@
  * the keeper there has published that it fails the check. */
 #include <errno.h>
 #include <stdio.h>
+#include <sys/socket.h>
 
 #include "base/file.h"
 #include "databases/core/settings.h"
@@ -40,7 +41,7 @@ static int read_user_authorities(const struct instance *in, char **ret, struct e
 	_cleanup_json_ json_t *settings = NULL;
 	int r = maria_settings(in, &settings, err);
 	const char *name = ju_str(settings, "ssl_ca", "");
-	_cleanup_free_ char *path = *name == '/' ? xstrdup(name) : xasprintf("%s/%s", in->data_dir, name);
+	_cleanup_free_ char *path = instance_data_path(in, name);
 	size_t len;
 	AS_USER(in);
 
@@ -62,7 +63,7 @@ static int write_files(const struct instance *in, struct err *err)
 	r = instance_write(in, AUTHORITIES, all, err);
 	if (r < 0)
 		return r;
-	maria.tls.is_tried &= r == 0;
+	maria.tls.must_reload |= r > 0;
 	r = instance_write(in, OWN, made.own, err);
 	maria.tls.must_reload |= r > 0;
 	return MIN(r, 0);
@@ -170,16 +171,53 @@ static int try_own_server(struct instance *in, struct err *err)
 	return r;
 }
 
+static int reload_if_needed(struct instance *in, struct err *err)
+{
+	int r;
+
+	if (!maria.tls.must_reload)
+		return 0;
+	r = maria_change(in, "flush local ssl", err);
+	maria.tls.must_reload = r < 0 && r != -EREMOTEIO; /* files that it refuses must change first */
+	maria.tls.is_tried = false;
+	return r;
+}
+
 static int keep_offering(struct instance *in, struct err *err)
 {
-	int r = write_files(in, err);
+	int r = write_files(in, err) ?: reload_if_needed(in, err);
 
-	if (r == 0 && maria.tls.must_reload) {
-		r = maria_change(in, "flush local ssl", err);
-		maria.tls.must_reload = r < 0;
-		maria.tls.is_tried = false;
-	}
 	return r < 0 || maria.tls.is_tried || in->access == ACCESS_OWNER ? r : try_own_server(in, err);
+}
+
+/* After the greeting: a packet of 32 bytes with the number 1, and the capabilities in its first bytes. */
+static bool ask_for_tls(int fd)
+{
+	const uint8_t ssl_request[36] = { 32, 0, 0, 1, CLIENT_MYSQL, (CLIENT_PROTOCOL_41 | CLIENT_SSL) >> 8 };
+	char greeting[512];
+
+	return recv(fd, greeting, sizeof greeting, 0) > 0 &&
+	       send(fd, ssl_request, sizeof ssl_request, MSG_NOSIGNAL) == sizeof ssl_request;
+}
+
+/* The settings may name other files than the server has until its restart. */
+void maria_watch_certificate(struct instance *in, struct findings *ret)
+{
+	static const char sql[] = "select ifnull(@@ssl_cert, @@ssl_key), @@ssl_key, @@ssl_ca, @@ssl_crl"
+				  " from dual where @@have_ssl = 'YES'";
+	_cleanup_(strlist_done) struct strlist files = { 0 };
+	_cleanup_rows_ MYSQL_RES *rows = NULL;
+	MYSQL_ROW row;
+
+	if (maria_ask(in, sql, &rows, NULL) < 0)
+		return;
+	row = mysql_fetch_row(rows);
+	if (row && row[0] && !text_after(row[0], in->run_dir))
+		for (unsigned i = 0; i < mysql_num_fields(rows); i++)
+			strlist_take(&files, instance_data_path(in, row[i] ?: ""));
+	maria.tls.must_reload |= instance_watch_certificate(in, &files, ask_for_tls, ret);
+	if (files.n)
+		(void)reload_if_needed(in, NULL); /* the next look sees which one it presents */
 }
 
 void maria_maintain_tls(struct instance *in, struct findings *ret)

@@ -99,6 +99,7 @@ int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct 
 	r = r ?: primary ? pooler_maintain(in, ret, err) : 0;
 	r = r ?: peer_maintain(in, primary, ret, err);
 	r = r ?: check_commits(in, ret, err) ?: pg_maintain_tls(in, ret, err);
+	r = r ?: pg_watch_certificate(in, ret, err);
 	if (!primary)
 		*ret->at_risk = '\0';
 	return r;

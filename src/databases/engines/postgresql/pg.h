@@ -1,6 +1,7 @@
 /* PostgreSQL for the keeper.  main.c has the table of these functions. */
 #pragma once
 #include <libpq-fe.h>
+#include <limits.h>
 
 #include "databases/engines/postgresql/programs.h"
 #include "databases/engines/postgresql/wal.h"
@@ -54,9 +55,10 @@ extern struct pg {
 	bool hurries;	   /* it must connect to its primary, and only does so when it has replayed its log */
 	bool locked_out;   /* the last login waited for a lock */
 	bool unauthorized; /* the last refusal of a login came from the access rules */
-	bool tls_has_failed;  /* at the last try */
-	char verifier[256];   /* of the password that the user for replication was last given */
-	unsigned checkpoints; /* that must still end before the setting is in force */
+	bool tls_has_failed;	/* at the last try */
+	char ca_file[PATH_MAX]; /* its ssl_ca_file at the last look; "": none */
+	char verifier[256];	/* of the password that the user for replication was last given */
+	unsigned checkpoints;	/* that must still end before the setting is in force */
 } pg;
 
 static inline void pg_clear(PGresult **result)
@@ -139,6 +141,8 @@ int pg_add_tls_settings(const struct instance *in, struct buf *text, struct err 
 int pg_own_certificate(const struct instance *in, char **ret_path, struct err *err);
 int pg_add_own_certificate(const struct instance *in, struct buf *text, struct err *err);
 int pg_validate_tls(const struct instance *in, struct err *err);
+bool pg_ask_for_tls(int fd);
+int pg_watch_certificate(struct instance *in, struct findings *ret, struct err *err);
 int pg_maintain_tls(struct instance *in, struct findings *ret, struct err *err);
 
 /* ---- adoption.c ---- */

@@ -1,6 +1,9 @@
 /* TLS between the instances.  SCRAM with channel binding proves that both ends of the connection know the
  * password, which derives from the key of the cluster.  So any certificate will do, also that of the user. */
+#include <arpa/inet.h>
 #include <errno.h>
+#include <signal.h>
+#include <sys/socket.h>
 
 #include "databases/core/settings.h"
 #include "databases/engines/postgresql/conf_file.h"
@@ -107,4 +110,37 @@ int pg_maintain_tls(struct instance *in, struct findings *ret, struct err *err)
 	if (in->report.tls == wanted || in->access == ACCESS_OWNER)
 		return 0;
 	return wanted == TLS_OFFERED ? check_offer(in, ret, err) : check_senders(in, err);
+}
+
+/* ---- the certificate of the user ---- */
+
+bool pg_ask_for_tls(int fd)
+{
+	const uint32_t ssl_request[] = { htonl(8), htonl(1234 << 16 | 5679) };
+	char answer;
+
+	return send(fd, ssl_request, sizeof ssl_request, MSG_NOSIGNAL) == sizeof ssl_request &&
+	       recv(fd, &answer, 1, 0) == 1 && answer == 'S';
+}
+
+int pg_watch_certificate(struct instance *in, struct findings *ret, struct err *err)
+{
+	enum { CERTIFICATE, KEY, AUTHORITIES };
+	static const char sql[] = "select current_setting('ssl_cert_file'), current_setting('ssl_key_file'),"
+				  " current_setting('ssl_ca_file'), current_setting('ssl_crl_file')"
+				  " where current_setting('ssl')::bool";
+	_cleanup_(strlist_done) struct strlist files = { 0 };
+	_cleanup_rows_ PGresult *row = NULL;
+	int r = pg_recall(in, sql, &row, err);
+
+	if (r < 0)
+		return r;
+	for (int i = 0; PQntuples(row) && i < PQnfields(row); i++)
+		strlist_take(&files, instance_data_path(in, PQgetvalue(row, 0, i)));
+	text_printf(pg.ca_file, sizeof pg.ca_file, "%s", files.n ? files.v[AUTHORITIES] : "");
+	if (files.n && text_after(files.v[CERTIFICATE], in->run_dir))
+		strlist_done(&files);
+	if (instance_watch_certificate(in, &files, pg_ask_for_tls, ret))
+		(void)kill(in->server, SIGHUP);
+	return 0;
 }

@@ -170,6 +170,8 @@ static void on_round(uv_timer_t *timer)
 	/* A cluster file system would not answer, and a worker that waits for it would hold up a rejoin. */
 	if (w->node->off || watch_stale_facts(w->node, &waiting).parked)
 		return;
+	if (w->node->net)
+		netstate_read_manager_certificate(w->node->net); /* spares an idle node another timer */
 	list = needed_paths(w->node);
 	for (struct probe *p = w->probes; p; p = p->next)
 		p->wanted = p->due = false;

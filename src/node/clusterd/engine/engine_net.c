@@ -38,6 +38,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 							      .low_space = own->low_space,
 							      .cpu_faults = own->cpu_faults,
 							      .lost_bond_ports = own->lost_bond_ports,
+							      .manager_certificate = own->manager_certificate,
 							      .alerts_digest = alerts,
 							      .failing = e->failing }));
 }

@@ -63,6 +63,9 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 			ju_set_new(v, "cpu_faults", json_copy(netview_get(e->net, id)->cpu_faults));
 		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->lost_bond_ports)
 			ju_set_new(v, "lost_bond_ports", json_copy(netview_get(e->net, id)->lost_bond_ports));
+		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->manager_certificate)
+			ju_set_new(v, "manager_certificate",
+				   json_copy(netview_get(e->net, id)->manager_certificate));
 		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->has.alerts_digest)
 			ju_set_str(v, "alerts_digest", netview_get(e->net, id)->alerts_digest);
 		ju_set_int(v, "clock_ms", wall_ahead(e, id) - wall_ahead(e, e->self));

@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/paths.h"
 #include "node/clusterd/network/adapters.h"
 #include "node/clusterd/ring/corosync_stats.h"
 #include "node/clusterd/network/routes.h"
@@ -44,6 +45,7 @@ struct netstate {
 	json_t  *report;                        /* the last one reported */
 	json_t  *connections;                   /* of scalable services; NULL: none */
 	json_t  *low_space;                     /* NULL: none */
+	json_t  *manager_certificate;           /* NULL: none */
 	char     alerts_digest[64];
 	json_t  *cpu_faults;                    /* NULL: none */
 	json_t  *lost_bond_ports;               /* NULL: none */
@@ -156,13 +158,13 @@ static void tell(struct netstate *s)
 
 	if (!s->knows_adapters)
 		return;
-	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*,sO*,sO*,ss*,sO*}",
+	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*,sO*,sO*,ss*,sO*,sO*}",
 			 "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s),
 			 "measured", s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL, "network_fault",
 			 publicnet_fault(s->public) ?: routes_fault(s->routes), "file_fault",
 			 publicnet_file_fault(s->public) ?: *s->mount_fault ? s->mount_fault : NULL, "connections", s->connections,
 			 "low_space", s->low_space, "cpu_faults", s->cpu_faults, "alerts_digest", *s->alerts_digest ? s->alerts_digest : NULL,
-			 "lost_bond_ports", s->lost_bond_ports);
+			 "lost_bond_ports", s->lost_bond_ports, "manager_certificate", s->manager_certificate);
 	if (json_equal(report, s->report)) {
 		json_decref(report);
 		return;
@@ -328,6 +330,13 @@ void netstate_mount_fault(struct netstate *s, const char *text)
 void netstate_alerts_digest(struct netstate *s, const char *digest)
 {
 	text_printf(s->alerts_digest, sizeof s->alerts_digest, "%s", digest);
+	tell(s);
+}
+
+void netstate_read_manager_certificate(struct netstate *s)
+{
+	json_decref(s->manager_certificate);
+	s->manager_certificate = json_load_file(PATH_WEBD_CERTIFICATE, 0, NULL);
 	tell(s);
 }
 

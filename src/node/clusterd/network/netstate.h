@@ -46,6 +46,7 @@ void netstate_mount_fault(struct netstate *state, const char *text);
 void netstate_low_space(struct netstate *state, json_t *list);
 /* The same for shares, processor sets and projects without effect: an array of sentences. */
 void netstate_cpu_faults(struct netstate *state, json_t *list);
+void netstate_read_manager_certificate(struct netstate *state);                  /* what webd says about it */
 void netstate_alerts_digest(struct netstate *state, const char *digest);        /* "": none */
 /* Removes the private addresses and their routes.  Blocks; the loop must not run after it. */
 void netstate_end(struct netstate *state);

@@ -4,6 +4,9 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 
+#include "base/certificate.h"
+#include "base/clock.h"
+#include "base/file.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/varlink.h"
@@ -17,12 +20,14 @@
 #define RETRY_MS   5000                 /* after a failed start */
 #define DEFER_MS   100                  /* a refresh tries again after this time while a request is open */
 #define REFRESH_MS (3600 * 1000)        /* between two checks of the certificate */
+#define WATCH_MS   2000                 /* between two looks at the files of a given certificate */
 
 struct webd {
 	struct site   site;
 	struct server server;
 	struct err    problem;          /* why the files are not in force; code 0: they are */
-	uv_timer_t    refresh;
+	uv_timer_t    refresh, watch;
+	uint64_t      stamp;            /* of the files of a given certificate */
 	unsigned      deferred_ms;
 	uv_fs_event_t tables, keys;
 	uv_signal_t   hangup;
@@ -60,6 +65,37 @@ static int apply(struct webd *webd, const struct manager_settings *changes, stru
 
 static void on_refresh_due(uv_timer_t *timer);
 
+/* clusterd puts the report into the status. */
+static void on_watch(uv_timer_t *timer)
+{
+	struct webd *webd = timer->data;
+	const struct manager_settings *settings = webd->site.settings;
+	uint64_t stamp = certificate_files_stamp(&(struct strlist) { (char *[]) { (char *)settings->certificate, (char *)settings->key }, 2 });
+	_cleanup_json_ json_t *report = NULL;
+	_cleanup_free_ char *text = NULL;
+	struct certificate certificate;
+
+	(void)certificate_parse(webd->site.pem, &certificate);  /* site_load() has checked it */
+	report = ju_pack("{ss,sI,ss,ss*}", "path", settings->certificate, "until", (json_int_t)certificate.expiry.at,
+			 "state", expiry_state_names[expiry_state(certificate.expiry, realtime_ms() / 1000)],
+			 "fault", webd->problem.code ? webd->problem.text : NULL);
+	text = ju_dump(report);
+	(void)file_replace(PATH_WEBD_CERTIFICATE, text, NULL);  /* the next look tries again */
+	if (stamp != webd->stamp)
+		uv_timer_start(&webd->refresh, on_refresh_due, 0, 0);
+	webd->stamp = stamp;
+}
+
+static void watch_given_certificate(struct webd *webd)
+{
+	if (webd->site.pem && !webd->site.authority) {
+		uv_timer_start(&webd->watch, on_watch, 0, WATCH_MS);
+	} else {
+		uv_timer_stop(&webd->watch);
+		(void)unlink(PATH_WEBD_CERTIFICATE);
+	}
+}
+
 static void on_refresh(uv_timer_t *timer)
 {
 	struct webd *webd = timer->data;
@@ -73,6 +109,7 @@ static void on_refresh(uv_timer_t *timer)
 	if (!webd->server.process && webd->site.pem)
 		(void)server_start(&webd->server, &webd->site, NULL);   /* the first error is logged */
 	webd->deferred_ms = 0;
+	watch_given_certificate(webd);
 	uv_timer_start(timer, on_refresh_due, webd->server.process ? REFRESH_MS : RETRY_MS, 0);
 }
 
@@ -146,7 +183,8 @@ static void method_set(struct vl_call *call, json_t *params, void *ctx)
 static int serve(uv_loop_t *loop, struct err *err)
 {
 	static const struct vl_method methods[] = { { INTERFACE ".Show", VL_READ, method_show }, { INTERFACE ".Set", VL_ADMIN, method_set } };
-	struct webd webd = { .refresh.data = &webd, .tables.data = &webd.refresh, .keys.data = &webd.refresh, .hangup.data = &webd.refresh };
+	struct webd webd = { .refresh.data = &webd, .watch.data = &webd, .tables.data = &webd.refresh, .keys.data = &webd.refresh,
+			     .hangup.data = &webd.refresh };
 	const struct vl_server_config config = {
 		.path = PATH_WEBD_SOCK, .mode = 0666, .product = "Parhelion webd", .interface = INTERFACE,
 		.description = manager_varlink, .methods = methods, .method_count = ARRAY_SIZE(methods), .ctx = &webd,
@@ -172,6 +210,7 @@ static int serve(uv_loop_t *loop, struct err *err)
 		return r;
 	webd.server = (struct server) { .loop = loop, .broker = broker_new(loop, &webd.site), .on_death = on_server_death, .ctx = &webd };
 	uv_timer_init(loop, &webd.refresh);
+	uv_timer_init(loop, &webd.watch);
 	uv_signal_init(loop, &webd.hangup);
 	uv_signal_start(&webd.hangup, on_hangup, SIGHUP);
 	on_refresh(&webd.refresh);
