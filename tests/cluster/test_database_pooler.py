@@ -7,12 +7,10 @@ import pytest
 from conftest import needs_postgresql_15
 from database_lab import Writer, until
 from database_upgrade_lab import NEW, UpgradeDatabase, longest_gap
-from pooler_lab import PORT, Pgbench, Session, await_serving, pooler
+from pooler_lab import CONSOLE, PORT, Pgbench, Session, await_serving, logs_in, pooler
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(600)]
 NODES = ["node1", "node2", "node3"]
-CONSOLE = ("runuser -u postgres -- psql -XAt -U pgbouncer -h /run/cluster/replicas/db-pooler/console "
-           f"-p {PORT}")
 OWN_PGBOUNCER = """[databases]
 * = host=127.0.0.1
 [pgbouncer]
@@ -46,12 +44,6 @@ def db(made):
 
 def run(db, command, node="node3"):
     return db.cluster.cmd(node, *command.split(), check=True, timeout=200).stdout
-
-
-def logs_in(db, host, port, user, database="postgres", password="secret", ssl="prefer"):
-    return db.lab.exec("client1", "env", f"PGPASSWORD={password}", f"PGSSLMODE={ssl}", "PGCONNECT_TIMEOUT=5",
-                       "psql", "-XAtw", "-h", host, "-p", str(port), "-U", user, "-d", database,
-                       "-c", "select 1", check=False).returncode == 0
 
 
 def set_rules(db, *rules):

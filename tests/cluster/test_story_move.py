@@ -52,6 +52,7 @@ def test_a_session_of_the_pooler_survives_a_switch(adopted):
     adopted.command("set", "--pooler", "app2")
     with Session(adopted) as session:
         assert session.primary() == adopted.settle() == "node2"
+        assert session.ask("set work_mem = 64; show work_mem") == "7MB"        # no state stays
         adopted.command("switch")
         assert session.primary() == adopted.settle() == "node1"
     adopted.command("set", "--no-pooler")

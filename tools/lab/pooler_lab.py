@@ -7,6 +7,8 @@ from database_lab import HOST_BIN, Database, until
 PORT = 6432
 ENVIRONMENT = ("env", "PGPASSWORD=secret", "PGUSER=writer", "PGDATABASE=postgres", "PGCONNECT_TIMEOUT=10",
                f"PGPORT={PORT}")
+CONSOLE = ("runuser -u postgres -- psql -XAt -U pgbouncer -h /run/cluster/replicas/db-pooler/console "
+           f"-p {PORT}")
 
 
 def pooler(db: Database) -> dict[str, Any]:
@@ -21,6 +23,21 @@ def await_serving(db: Database) -> str:
         return str(now["node"]) if now.get("state") == "serving" and \
             f"to {status['primary']}" in now["message"] else None
     return until(node, db.story)
+
+
+def pgbouncer_version(db: Database) -> tuple[int, ...]:
+    return tuple(map(int, db.lab.sh(db.member(), "pgbouncer --version").split()[1].split(".")))
+
+
+def logs_in(db: Database, host: str, port: int, user: str, database: str = "postgres",
+            password: str = "secret", ssl: str = "prefer") -> bool:
+    return not db.lab.exec("client1", "env", f"PGPASSWORD={password}", f"PGSSLMODE={ssl}",
+                           "PGCONNECT_TIMEOUT=5", "psql", "-XAtw", "-h", host, "-p", str(port), "-U", user,
+                           "-d", database, "-c", "select 1", check=False).returncode
+
+
+def await_login(db: Database) -> None:
+    until(lambda: logs_in(db, pooler(db)["host"], PORT, "writer"), db.story)
 
 
 class Session:

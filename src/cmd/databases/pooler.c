@@ -189,7 +189,7 @@ static const char *pooler_state(const struct database_view *db)
 	return *pooler_on_node(db)->node ? ju_str(pooler_status(db)->values, "state", "paused") : "offline";
 }
 
-/* PgBouncer before 1.21 cannot keep a prepared statement for a client. */
+/* PgBouncer before 1.22 cannot keep a prepared statement for a client. */
 void pooler_add_connection_strings(const struct database_view *db, json_t *strings)
 {
 	if (!*pooler_host(db))
@@ -216,6 +216,7 @@ void pooler_print_status(const struct database_view *db)
 {
 	const struct resource_on_node *on = pooler_on_node(db);
 	_cleanup_json_ json_t *strings = json_array();
+	const json_t *values = pooler_status(db)->values;
 	json_t *one;
 	size_t i;
 
@@ -234,6 +235,10 @@ void pooler_print_status(const struct database_view *db)
 	pooler_add_connection_strings(db, strings);
 	json_array_foreach(strings, i, one)
 		(void)printf("  %s: %s\n", ju_str(one, "client", ""), ju_str(one, "string", ""));
+	if (streq(ju_str(values, "prepares", ""), "no"))
+		(void)printf("PgBouncer %s keeps no prepared statements.  Turn them off in the driver; see "
+			     "PARHELION.pooler(5).\n",
+			     ju_str(values, "version", ""));
 }
 
 int pooler_await(const struct cmdline *line)

@@ -13,7 +13,7 @@ replicas_wal = files('postgresql/wal.c')
 replicas_binlog = files('mariadb/binlog.c')
 replicas_event_status = files('mariadb/event_status.c')
 replicas_conf_file = files('postgresql/conf_file.c')
-replicas_pooler_rules = files('postgresql/pooler_rules.c')
+replicas_pooler_rules = files('postgresql/pool_share.c', 'postgresql/pooler_rules.c')
 replicas_rules = files('postgresql/rules.c')
 
 engine_profiles = static_library('engine_profiles', 'profile.c', 'mariadb/profile.c', 'mariadb/setting_names.c', 'postgresql/hba.c', 'postgresql/profile.c',
@@ -25,7 +25,7 @@ foreach name, row : {
   'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls, operations_dep],
     ['access', 'adoption', 'adoption_plan', 'config', 'drain', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica',
      'rest', 'rules', 'scram', 'certificate', 'peer_compare', 'peer_fitness', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
-     'pgbouncer', 'pooler_methods', 'pooler_primary', 'pooler_rules', 'pooler_supervisor',
+     'pgbouncer', 'pgbouncer_files', 'pool_share', 'pooler_methods', 'pooler_primary', 'pooler_probe', 'pooler_rules', 'pooler_supervisor',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions', 'superseded',
      'conf_file', 'server', 'session', 'sql', 'tls', 'trial', 'unlogged', 'upgrade', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    [dependency('libmariadb', include_type: 'system'), dependency('zlib'), p256_key_dep],

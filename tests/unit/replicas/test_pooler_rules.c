@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "databases/engines/postgresql/pool_share.h"
 #include "databases/engines/postgresql/pooler_rules.h"
 
 #define BOTH(who, method) "host " who " 0.0.0.0/0 " method "\nhost " who " ::/0 " method "\n"
@@ -72,9 +73,18 @@ static void a_name_cannot_add_a_line(void **state)
 	assert_string_equal(file, "\"ann\" \"SCRAM-SHA-256$1\"\n\"bob\" \"md5abc\"\n");
 }
 
+static void small_pools_leave_their_share_to_large_ones(void **state)
+{
+	assert_int_equal(pool_share(NULL, 0, 77, 20), 20);
+	assert_int_equal(pool_share((int[]){ 20, 20, 20, 20, 900 }, 5, 77, 20), 15);
+	assert_int_equal(pool_share((int[]){ 1, 1, 5 }, 3, 77, 500), 75);
+	assert_int_equal(pool_share((int[]){ 9, 9, 9 }, 3, 2, 20), 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(rules_admit_no_more_than_the_server),
+					    cmocka_unit_test(small_pools_leave_their_share_to_large_ones),
 					    cmocka_unit_test(a_name_cannot_add_a_line) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -206,8 +206,13 @@ void pg_end_consumers(struct instance *in); /* called often during a stop */
 
 /* ---- maintain.c, subscriptions.c, probe.c ---- */
 
-#define PG_NOT_DURABLE	   "not in ('on', 'remote_apply', 'true', 'yes', '1')" /* of synchronous_commit */
-#define PG_COMMITS_AT_RISK "the last commits of %s, for which synchronous_commit is not on"
+#define PG_NOT_DURABLE		"not in ('on', 'remote_apply', 'true', 'yes', '1')" /* of synchronous_commit */
+#define PG_SUBSCRIPTION_AT_RISK "subenabled and lower(subsynccommit) " PG_NOT_DURABLE
+#define PG_COMMITS_AT_RISK	"the last commits of %s, for which synchronous_commit is not on"
+
+#define PG_CLIENT_CONNECTIONS                                                                              \
+	"current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int" \
+	" - coalesce(current_setting('reserved_connections', true)::int, 0)"
 
 #define PG_COPY_FUNCTIONS                                                                            \
 	"pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text)," \
@@ -234,7 +239,8 @@ int unlogged_hide(const struct instance *in, struct err *err); /* if they can be
 int unlogged_reveal(const struct instance *in, struct err *err);
 int unlogged_check_adoption(const struct instance *in, struct err *err);
 
-char *pg_scram_verifier(const char *secret); /* caller frees; NULL: no random numbers */
+char *pg_scram_verifier(const char *secret);	   /* caller frees; NULL: no random numbers */
+char *pg_scram_fixed_verifier(const char *secret); /* the same at each call; only for a derived secret */
 int pg_validate(struct instance *in, struct err *err);
 
 /* drain.c */

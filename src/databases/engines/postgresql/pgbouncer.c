@@ -1,4 +1,4 @@
-/* The process of PgBouncer, its files and its console. */
+/* The process of PgBouncer, and its console. */
 #include <errno.h>
 #include <limits.h>
 #include <netdb.h>
@@ -11,17 +11,19 @@
 #include "base/log.h"
 #include "base/portable.h"
 #include "base/scan.h"
+#include "base/shapes/pooler.h"
+#include "databases/engines/postgresql/pool_share.h"
 #include "databases/engines/postgresql/pooler.h"
-#include "databases/engines/postgresql/pooler_rules.h"
 #include "databases/instance/control.h"
 
-#define CONSOLE_MS 10000 /* after that it counts as hung */
-#define LOGIN_MS   1000
-#define FILL_MS	   500 /* PgBouncer looks for empty pools three times a second */
-#define LOOK_MS	   2
-#define LIFETIME_S 3600 /* of a server connection; the default of PgBouncer */
+#define CONSOLE_MS	10000 /* after that it counts as hung */
+#define LOGIN_MS	1000
+#define FILL_MS		500 /* PgBouncer looks for empty pools three times a second */
+#define LOOK_MS		2
+#define LIFETIME_S	3600	 /* of a server connection; the default of PgBouncer */
+#define OLD_PASSWORD_MS 86400000 /* that server connections stay after a change of a password */
 
-static int port_of(const struct method *m)
+int pgbouncer_port(const struct method *m)
 {
 	return (int)strtol(method_str(m, "Port_list", ""), NULL, 10);
 }
@@ -64,11 +66,34 @@ const char *pgbouncer_program(struct err *err)
 	return NULL;
 }
 
+int pgbouncer_find_version(struct pgbouncer *b, struct err *err)
+{
+	const char *const argv[] = { pgbouncer_program(err), "--version", NULL };
+	_cleanup_free_ char *said = NULL;
+	int r = argv[0] ? instance_run(&b->in, argv, &said, err) : -ENOENT;
+	char *at = said ? strpbrk(said, "0123456789") : NULL;
+
+	if (r != 0 || !at)
+		return r < 0 ? r : err_set(err, -ENOEXEC, "%s --version fails; install it again", argv[0]);
+	b->version = 0;
+	for (int part = 0; part < 3; part++, at += *at == '.')
+		b->version = 100 * b->version + (int)strtol(at, &at, 10);
+	return 0;
+}
+
+const char *pgbouncer_defect(const struct pgbouncer *b)
+{
+	return b->version >= 12501 && b->version < 12600
+		       ? "with PgBouncer 1.25.1 and 1.25.2, a wrong first password locks that user out until "
+			 "the pooler restarts; install 1.26"
+		       : "";
+}
+
 char *pgbouncer_socket(const struct method *m)
 {
 	_cleanup_free_ char *dir = control_dir(m->rs);
 
-	return xasprintf("%s/console/.s.PGSQL.%d", dir, port_of(m));
+	return xasprintf("%s/console/.s.PGSQL.%d", dir, pgbouncer_port(m));
 }
 
 /* ---- addresses ---- */
@@ -97,7 +122,7 @@ static int add_address(struct strlist *list, const struct addrinfo *address, str
 int pgbouncer_find_addresses(struct pgbouncer *b, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 }, addresses = { 0 };
-	_cleanup_free_ char *port = xasprintf("%d", port_of(b->m));
+	_cleanup_free_ char *port = xasprintf("%d", pgbouncer_port(b->m));
 	int r = method_hostnames(b->m, &names, err);
 
 	FOR_ALL(name, names) {
@@ -124,7 +149,7 @@ static int open_console(struct pgbouncer *b, PGconn **conn, struct err *err)
 {
 	_cleanup_free_ char *conninfo =
 		xasprintf("host=%s/console port=%d user=pgbouncer dbname=pgbouncer connect_timeout=%d",
-			  b->in.run_dir, port_of(b->m), CONSOLE_MS / 1000);
+			  b->in.run_dir, pgbouncer_port(b->m), CONSOLE_MS / 1000);
 	const char *said;
 	AS_USER(&b->in);
 
@@ -171,12 +196,17 @@ static int number_in(const PGresult *rows, int row, const char *column)
 	return (int)strtol(PQgetvalue(rows, row, PQfnumber(rows, column)) ?: "", NULL, 10);
 }
 
+static int servers_of(const PGresult *pools, int i)
+{
+	return number_in(pools, i, "sv_active") + number_in(pools, i, "sv_idle") +
+	       number_in(pools, i, "sv_used") + number_in(pools, i, "sv_tested");
+}
+
 static bool needs_first_server(const PGresult *pools, int i)
 {
 	return !streq(PQgetvalue(pools, i, 0), "pgbouncer") &&
 	       (number_in(pools, i, "cl_active") || number_in(pools, i, "cl_waiting")) &&
-	       !number_in(pools, i, "sv_active") && !number_in(pools, i, "sv_idle") &&
-	       !number_in(pools, i, "sv_used") && !number_in(pools, i, "sv_tested");
+	       !servers_of(pools, i);
 }
 
 /* Waits until each pool with clients has a server connection; min_pool_size opens one. */
@@ -195,21 +225,58 @@ static int await_first_servers(struct pgbouncer *b, int64_t end_ms, struct err *
 	return 0;
 }
 
-static int set_pools(struct pgbouncer *b, const char *size, int lifetime_s, struct err *err)
+static int set_number(struct pgbouncer *b, const char *name, int *in_force, int value, struct err *err)
 {
-	_cleanup_free_ char *set_size = xasprintf("SET default_pool_size = '%s'", size),
-			    *set_lifetime = xasprintf("SET server_lifetime = '%d'", lifetime_s);
+	_cleanup_free_ char *set = xasprintf("SET %s = '%d'", name, value);
+	bool is_set = value && value == *in_force;
 
-	return command(b, set_size, NULL, err) ?: command(b, set_lifetime, NULL, err);
+	*in_force = value;
+	return is_set ? 0 : command(b, set, NULL, err);
+}
+
+static int set_pools(struct pgbouncer *b, int size, int lifetime_s, struct err *err)
+{
+	return set_number(b, "default_pool_size", &b->pool_size, size, err)
+		       ?: set_number(b, "server_lifetime", &b->lifetime_s, lifetime_s, err);
+}
+
+/* PgBouncer shrinks a pool only by its idle connections, so those of a busy pool must expire.  But it opens
+ * no connection for a user with a new password before a client has logged in with that. */
+static int choose_lifetime_s(const struct pgbouncer *b, bool must_shrink)
+{
+	if (b->password_ms && monotonic_ms() - b->password_ms < OLD_PASSWORD_MS)
+		return INT_MAX;
+	return must_shrink ? 1 : LIFETIME_S;
+}
+
+/* PgBouncer has no limit for all pools together.  A fifth stays for new pools and for direct clients. */
+int pgbouncer_size_pools(struct pgbouncer *b, struct err *err)
+{
+	int most = (int)method_int(b->m, "Pool_size", 0), size, largest = 0, waiting = 0;
+	_cleanup_rows_ PGresult *pools = NULL;
+	int r = command(b, "SHOW POOLS", &pools, err);
+	_cleanup_free_ int *demands = xcalloc((size_t)PQntuples(pools) + 1, sizeof *demands);
+
+	for (int i = 0; i < PQntuples(pools); i++) {
+		demands[i] = servers_of(pools, i) + number_in(pools, i, "cl_waiting");
+		largest = MAX(largest, servers_of(pools, i));
+		waiting += number_in(pools, i, "cl_waiting");
+	}
+	size = b->server_connections
+		       ? pool_share(demands, (size_t)PQntuples(pools), b->server_connections * 4 / 5, most)
+		       : most;
+	if (size < most && largest >= size && waiting)
+		b->crowded_ms = monotonic_ms();
+	return r ?: set_pools(b, size, choose_lifetime_s(b, largest > size), err);
 }
 
 /* A full pool begins no login.  From PgBouncer 1.24 on, the size 0 means no limit.  So there each pool gets
  * the size 1, and a connection that does not expire. */
 static int stop_logins(struct pgbouncer *b, int64_t end_ms, struct err *err)
 {
-	if (PQserverVersion(b->pauser) < 12400)
-		return set_pools(b, "0", INT_MAX, err);
-	return set_pools(b, "1", INT_MAX, err) ?: await_first_servers(b, end_ms, err);
+	if (b->version < 12400)
+		return set_pools(b, 0, INT_MAX, err);
+	return set_pools(b, 1, INT_MAX, err) ?: await_first_servers(b, end_ms, err);
 }
 
 /* PAUSE breaks off a login to the server, and PgBouncer then refuses clients until the next login has
@@ -221,6 +288,7 @@ static int pause_until(struct pgbouncer *b, int64_t end_ms, int fill_ms, struct 
 
 	if (!b->pid || b->is_paused)
 		return 0;
+	b->pool_size = b->lifetime_s = 0; /* somebody may have set them on the console */
 	r = open_console(b, &b->pauser, err) ?: stop_logins(b, MIN(end_ms, monotonic_ms() + fill_ms), err);
 	r = r ?: await_servers(b, "new", end_ms, err);
 	if (r < 0)
@@ -228,8 +296,9 @@ static int pause_until(struct pgbouncer *b, int64_t end_ms, int fill_ms, struct 
 	if (!PQsendQuery(b->pauser, "PAUSE"))
 		return err_set(err, -EIO, "cannot pause PgBouncer");
 	b->is_paused = true;
+	b->password_ms = 0;
 	/* After a first answer, PgBouncer has read the other connection, too. */
-	return pgbouncer_check(b, err) ?: set_pools(b, method_str(b->m, "Pool_size", ""), LIFETIME_S, err);
+	return pgbouncer_check(b, err);
 }
 
 /* The primary may be gone, so this does not wait for empty pools. */
@@ -240,7 +309,7 @@ int pgbouncer_pause(struct pgbouncer *b, struct err *err)
 
 int pgbouncer_resume(struct pgbouncer *b, struct err *err)
 {
-	int r = b->is_paused ? command(b, "RESUME", NULL, err) : 0;
+	int r = !b->is_paused ? 0 : pgbouncer_size_pools(b, err) ?: command(b, "RESUME", NULL, err);
 
 	pg_close(&b->pauser);
 	b->is_paused = false;
@@ -258,7 +327,7 @@ static bool is_server_socket(int fd, int client_port)
 /* The command KILL would also end the clients that wait.  And a dead primary closes no connection. */
 static void cut_servers(const struct pgbouncer *b)
 {
-	int port = port_of(b->m);
+	int port = pgbouncer_port(b->m);
 
 	FOR_NAMES(name, "/proc/%d/fd", b->pid) {
 		_cleanup_close_ int fd = pidfd_getfd(b->pidfd, (int)strtol(name, NULL, 10), 0);
@@ -281,74 +350,6 @@ int pgbouncer_drain(struct pgbouncer *b, int64_t end_ms, struct err *err)
 	log_notice("closing %d server connections that are still in use", left);
 	cut_servers(b);
 	return 0;
-}
-
-/* ---- the files ---- */
-
-/* Without a CA file, each RELOAD would parse the authorities of the system, which takes 0.2 s. */
-static int add_client_tls(const struct pgbouncer *b, struct buf *text, struct err *err)
-{
-	_cleanup_free_ char *own = NULL;
-	const char *certificate = method_str(b->m, "Tls_cert_file", "");
-	int r = *certificate ? 0 : pg_own_certificate(&b->in, &own, err);
-
-	buf_printf(text,
-		   "client_tls_sslmode = allow\n"
-		   "client_tls_cert_file = %1$s\nclient_tls_ca_file = %1$s\nclient_tls_key_file = %2$s\n",
-		   own ?: certificate, own ?: method_str(b->m, "Tls_key_file", ""));
-	return r;
-}
-
-/* Only the keepalives of the server end the transactions of a pooler whose node has died. */
-static int write_settings(const struct pgbouncer *b, const char *host, bool has_tls, struct err *err)
-{
-	_cleanup_(buf_done) struct buf text = { 0 };
-	const char *dir = b->in.run_dir;
-
-	buf_printf(&text,
-		   "; Written by the cluster.  See PARHELION.pooler(5).\n"
-		   "[databases]\n"
-		   "* = host=%s port=%d connect_query='set tcp_keepalives_idle = 10;"
-		   " set tcp_keepalives_interval = 2; set tcp_keepalives_count = 5'\n"
-		   "[pgbouncer]\n"
-		   "pool_mode = transaction\n"
-		   "ignore_startup_parameters = extra_float_digits\n"
-		   "server_login_retry = 0.1\nmin_pool_size = 1\n"
-		   "log_connections = 0\nlog_disconnections = 0\nlog_stats = 0\n",
-		   host, b->in.port);
-	buf_printf(&text, "listen_addr = %s\nlisten_port = %d\nlisten_backlog = 4096\n", b->addresses,
-		   port_of(b->m));
-	buf_printf(&text,
-		   "unix_socket_dir = %1$s/console\n"
-		   "auth_type = hba\nauth_hba_file = %1$s/hba\nauth_file = %1$s/users\n",
-		   dir);
-	buf_printf(&text, "default_pool_size = %s\nmax_client_conn = %s\nquery_wait_timeout = %s\n",
-		   method_str(b->m, "Pool_size", ""), method_str(b->m, "Max_clients", ""),
-		   method_str(b->m, "Wait_timeout", ""));
-	buf_printf(&text, "client_login_timeout = %s\n", method_str(b->m, "Wait_timeout", ""));
-	buf_printf(&text, "server_tls_sslmode = %s\n",
-		   instance_tls(&b->in) == TLS_REQUIRED ? "require" : "prefer");
-	buf_puts(&text, has_tls ? "" : "client_tls_sslmode = disable\n");
-	return (has_tls ? add_client_tls(b, &text, err) : 0)
-		       ?: instance_write(&b->in, "pgbouncer.ini", text.s, err);
-}
-
-/* 1: one has changed. */
-static int write_files(const struct pgbouncer *b, const char *host, const struct pooler_access *access,
-		       struct strlist *unsupported, struct err *err)
-{
-	_cleanup_free_ char *hba = pooler_hba_file(access, unsupported), *users = pooler_auth_file(access);
-	const int written[] = { instance_write(&b->in, "hba", hba, err),
-				instance_write(&b->in, "users", users, err),
-				write_settings(b, host, access->has_tls, err) };
-	int changed = 0;
-
-	for (size_t i = 0; i < ARRAY_SIZE(written); i++) {
-		if (written[i] < 0)
-			return written[i];
-		changed |= written[i];
-	}
-	return changed;
 }
 
 /* ---- the process ---- */
@@ -392,20 +393,59 @@ static int prepare_launch(struct pgbouncer *b, struct err *err)
 	_cleanup_free_ char *console = xasprintf("%s/console", b->in.run_dir);
 
 	(void)umask(022);
-	return instance_make_dir(&b->in, console, 0700, err) ?: pgbouncer_find_addresses(b, err);
+	return instance_make_dir(&b->in, console, 0700, err) ?: pgbouncer_find_addresses(b, err) ?: pgbouncer_find_version(b, err);
+}
+
+static int reload(struct pgbouncer *b, struct err *err)
+{
+	b->pool_size = b->lifetime_s = 0;
+	return command(b, "RELOAD", NULL, err);
+}
+
+/* RELOAD would break off logins, too. */
+int pgbouncer_reload(struct pgbouncer *b, struct err *err)
+{
+	return pause_until(b, monotonic_ms() + LOGIN_MS, FILL_MS, err) ?: reload(b, err);
+}
+
+/* The clients that have logged in with an old password need the server connections that exist.  Before 1.24,
+ * RELOAD closes them unless it refuses the settings for TLS, and so keeps the old ones. */
+static int reload_passwords(struct pgbouncer *b, const char *host, const struct pooler_access *access,
+			    struct err *err)
+{
+	_cleanup_free_ char *more = xasprintf(
+		"server_lifetime = %d\n%s", INT_MAX,
+		b->version < 12400 ? "server_tls_protocols = refused_on_purpose_to_keep_connections\n" : "");
+	int r = MIN(pgbouncer_write_settings(b, host, access, more, err), 0) ?: reload(b, err);
+
+	b->password_ms = monotonic_ms();
+	return r ?: MIN(pgbouncer_write_settings(b, host, access, "", err), 0);
+}
+
+/* PostgreSQL reports search_path from 18 on.  With an older server, PgBouncer would accept the one of a
+ * client, and ignore it.  From 1.26 on it needs no setting for that. */
+static bool can_track_search_path(const struct pgbouncer *b, const struct pooler_access *access)
+{
+	return access->version >= 18 && b->version >= 12000 && b->version < 12600;
 }
 
 int pgbouncer_configure(struct pgbouncer *b, const char *host, const struct pooler_access *access,
 			struct strlist *ret_unsupported, struct err *err)
 {
-	int r = (b->pid ? 0 : prepare_launch(b, err)) ?: write_files(b, host, access, ret_unsupported, err);
+	int r = b->pid ? 0 : prepare_launch(b, err);
 
+	b->server_connections = (int)access->connections;
+	if (!b->pid)
+		b->tracks_search_path = can_track_search_path(b, access);
+	else if (b->tracks_search_path && access->version && !can_track_search_path(b, access))
+		return err_set(err, -ESTALE,
+			       "PgBouncer restarts, because the primary is older than PostgreSQL 18 now");
+	r = r ?: pgbouncer_write_files(b, host, access, ret_unsupported, err);
 	if (r < 0)
 		return r;
 	if (!b->pid)
 		return launch(b, err);
-	if (r == 0)
-		return 0;
-	/* RELOAD would break off logins, too. */
-	return pause_until(b, monotonic_ms() + LOGIN_MS, FILL_MS, err) ?: command(b, "RELOAD", NULL, err);
+	if (r == CHANGED_PASSWORDS)
+		return reload_passwords(b, host, access, err);
+	return r == CHANGED_MORE ? pgbouncer_reload(b, err) : 0;
 }

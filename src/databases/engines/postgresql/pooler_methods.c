@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <sys/un.h>
 
 #include "api/dsdl/pmf_client.h"
@@ -80,6 +81,24 @@ static int check_certificate(const struct pgbouncer *b, struct err *err)
 	return 0;
 }
 
+/* A check makes the node unfit, so that forecasts do not count on it. */
+static int check_expiry(const struct method *m, struct err *err)
+{
+	const char *path = method_str(m, "Tls_cert_file", "");
+	struct certificate certificate = { 0 };
+	_cleanup_free_ char *ends = NULL;
+	enum expiry_state state;
+
+	(void)certificate_read(path, &certificate); /* PgBouncer says why it cannot use the file */
+	state = expiry_state(certificate.expiry, realtime_ms() / 1000);
+	ends = expiry_text(certificate.expiry.at, state);
+	if (state == EXPIRY_PAST && method_is_check(m))
+		return err_set(err, -EKEYEXPIRED, "the certificate %s %s; renew it", path, ends);
+	if (state)
+		(void)printf("caution: the certificate %s %s; renew it\n", path, ends);
+	return 0;
+}
+
 static int validate(struct method *m, struct err *err)
 {
 	_cleanup_(pgbouncer_done) struct pgbouncer b;
@@ -102,7 +121,10 @@ static int validate(struct method *m, struct err *err)
 	if (strlen(socket) >= sizeof((struct sockaddr_un *)NULL)->sun_path)
 		return err_set(err, -ENAMETOOLONG,
 			       "the name is too long for the path of a socket; shorten it");
-	return pgbouncer_program(err) ? check_certificate(&b, err) : -ENOENT;
+	r = pgbouncer_find_version(&b, err);
+	if (*pgbouncer_defect(&b))
+		(void)printf("caution: %s\n", pgbouncer_defect(&b));
+	return r ?: check_certificate(&b, err) ?: check_expiry(m, err);
 }
 
 int pooler_main(int argc, char **argv)

@@ -6,6 +6,7 @@
 
 #include "api/lib/ask.h"
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/log.h"
 #include "base/shapes/pooler.h"
 #include "databases/engines/postgresql/pooler.h"
@@ -31,9 +32,10 @@
 	"  union select who, roleid from members join pg_auth_members on member = role),"                    \
 	" roles as (select who, json_agg(pg_get_userbyid(role)) as names from members group by who)"         \
 	" select json_build_object('stamp', stamp, 'has_tls', current_setting('ssl')::bool,"                 \
-	"  'server', file::json,"                                                                            \
+	"  'version', current_setting('server_version_num')::int / 10000,"                                   \
+	"  'connections', " PG_CLIENT_CONNECTIONS ", 'server', file::json,"                                  \
 	"  'users', (select json_agg(json_build_object('name', rolname, 'secret', rolpassword,"              \
-	"   'roles', names) order by rolname) from users join roles on who = oid),"                          \
+	"   'oid', oid::int8, 'roles', names) order by rolname) from users join roles on who = oid),"        \
 	"  'databases', (select json_agg(json_build_object('name', datname, 'users',"                        \
 	"   case when not has_database_privilege('public', d.oid, 'connect') then"                           \
 	"    (select coalesce(json_agg(rolname), '[]') from users"                                           \
@@ -80,11 +82,24 @@ static void add_interface(struct strlist *list, const struct ifaddrs *interface)
 		strlist_take(list, xasprintf("%s/%d", text, prefix));
 }
 
+/* NULL: the server asks for no certificates. */
+static char *read_authorities(const struct instance *in)
+{
+	_cleanup_free_ char *text = NULL;
+	size_t len;
+	AS_USER(in);
+
+	if (file_read(pg.ca_file, CERTIFICATE_FILE_MAX, &text, &len, NULL) < 0 ||
+	    !strstr(text, "-----END CERTIFICATE-----"))
+		return NULL;
+	return TAKE_PTR(text);
+}
+
 int pooler_offer_rules(const struct instance *in, const char *rules, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist interfaces = { 0 };
 	_cleanup_json_ json_t *json = NULL;
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = NULL, *authorities = NULL;
 	struct ifaddrs *all;
 
 	if (!*pooler_of(in))
@@ -96,9 +111,33 @@ int pooler_offer_rules(const struct instance *in, const char *rules, struct err 
 		    (one->ifa_addr->sa_family == AF_INET || one->ifa_addr->sa_family == AF_INET6))
 			add_interface(&interfaces, one);
 	freeifaddrs(all);
-	json = pooler_server_json(&(struct pooler_server){ .rules = rules, .interfaces = interfaces });
+	authorities = read_authorities(in);
+	json = pooler_server_json(&(struct pooler_server){
+		.rules = rules, .interfaces = interfaces, .authorities = authorities });
 	text = ju_dump(json);
 	return MIN(instance_write(in, "pg_hba.conf" RULES_SUFFIX, text, err), 0);
+}
+
+static const char drop_sql[] =
+	"drop schema if exists " POOLER_SCHEMA " cascade;"
+	"do $$ begin drop owned by " POOLER_PROBE_USER "; drop role " POOLER_PROBE_USER ";"
+	" exception when undefined_object then end $$";
+
+static char *create_sql(const struct instance *in, const char *verifier)
+{
+	_cleanup_free_ char *settings = pg_role_settings(in, POOLER_PROBE_USER);
+
+	return xasprintf(
+		"drop schema if exists " POOLER_SCHEMA " cascade; create schema " POOLER_SCHEMA ";"
+		"create function " FUNCTION " returns json language sql security definer"
+		" set search_path = pg_catalog, pg_temp set jit = off as $body$" FUNCTION_BODY "$body$;"
+		"revoke all on function " FUNCTION " from public;"
+		"grant usage on schema " POOLER_SCHEMA " to " REPLICATION_USER ";"
+		"grant execute on function " FUNCTION " to " REPLICATION_USER ";"
+		"do $$ begin create role " POOLER_PROBE_USER "; exception when duplicate_object then end $$;"
+		"grant connect on database postgres to " POOLER_PROBE_USER ";"
+		"alter role " POOLER_PROBE_USER " login password '%s'%s",
+		verifier, settings);
 }
 
 /* Without a pooler, each server looks once for the schema. */
@@ -109,30 +148,30 @@ int pooler_maintain(struct instance *in, struct findings *ret, struct err *err)
 		" and prosecdef and prosrc = $body$" FUNCTION_BODY "$body$"
 		" and has_function_privilege(to_regrole('" REPLICATION_USER "'), oid, 'execute')"
 		" and has_schema_privilege(to_regrole('" REPLICATION_USER "'), pronamespace, 'usage'))"
+		", (select rolpassword from pg_authid where rolname = '" POOLER_PROBE_USER
+		"' and rolcanlogin)"
 		" from pg_namespace where nspname = '" POOLER_SCHEMA "'";
-	static const char drop[] = "drop schema if exists " POOLER_SCHEMA " cascade";
-	static const char create[] =
-		"drop schema if exists " POOLER_SCHEMA " cascade; create schema " POOLER_SCHEMA ";"
-		"create function " FUNCTION " returns json language sql security definer"
-		" set search_path = pg_catalog, pg_temp set jit = off as $body$" FUNCTION_BODY "$body$;"
-		"revoke all on function " FUNCTION " from public;"
-		"grant usage on schema " POOLER_SCHEMA " to " REPLICATION_USER ";"
-		"grant execute on function " FUNCTION " to " REPLICATION_USER;
 	static pid_t clean_server;
 	_cleanup_rows_ PGresult *row = NULL;
+	_cleanup_free_ char *verifier = NULL, *create = NULL;
+	char password[DERIVED_BYTES];
 	bool is_wanted = *pooler_of(in);
 	struct err why = { 0 };
 	int r;
 
 	if (!pg.set_up || in->is_superseded || (!is_wanted && clean_server == in->server))
 		return 0;
-	r = pg_recall(in, look, &row, err);
+	r = pg_recall(in, look, &row, err) ?: instance_derive(in, POOLER_PROBE_USER, password, err);
 	if (r < 0)
 		return r;
 	clean_server = is_wanted || PQntuples(row) ? 0 : in->server;
-	if (is_wanted ? PQntuples(row) && *PQgetvalue(row, 0, 0) == 't' : !PQntuples(row))
+	verifier = pg_scram_fixed_verifier(password);
+	if (is_wanted ? PQntuples(row) && *PQgetvalue(row, 0, 0) == 't' &&
+				streq(PQgetvalue(row, 0, 1), verifier)
+		      : !PQntuples(row))
 		return 0;
-	r = pg_ask(in, is_wanted ? create : drop, NULL, &why);
+	create = create_sql(in, verifier);
+	r = pg_ask(in, is_wanted ? create : drop_sql, NULL, &why);
 	if (r == -EINTR)
 		return err_set(err, r, "%s", why.text);
 	if (r < 0)

@@ -19,10 +19,12 @@
 #include "databases/engines/postgresql/pooler.h"
 #include "databases/shell/role.h"
 
-#define ASK_EVERY_MS 1000  /* so long the pooler may go by old passwords and rules */
-#define ANSWER_MS    30000 /* a busy primary must not lose its clients */
-#define RETRY_MS     50	   /* doubles up to ASK_EVERY_MS */
-#define TROUBLE_MS   5000  /* without a session, before that is a fault */
+#define ASK_EVERY_MS   1000  /* so long the pooler may go by old passwords and rules */
+#define ANSWER_MS      30000 /* a busy primary must not lose its clients */
+#define RETRY_MS       50    /* doubles up to ASK_EVERY_MS */
+#define TROUBLE_MS     5000  /* without a session, before that is a fault */
+#define CROWDED_MS     60000 /* that the status remembers a lack of server connections */
+#define PROBE_FAILURES 2     /* in a row, before the status tells */
 
 #define SESSION_OPTIONS                                    \
 	"-c statement_timeout=0 -c search_path=pg_catalog" \
@@ -47,7 +49,9 @@ struct supervisor {
 	struct err trouble; /* why there is no session */
 	int64_t served_ms;  /* when it last served, or had no primary to serve */
 	struct strlist unsupported;
-	char *told; /* the last status */
+	struct pooler_probe probe;
+	struct certificate_watch certificate;
+	json_t *told; /* the last status */
 };
 
 static void session_close(struct session *s)
@@ -65,7 +69,8 @@ static void supervisor_done(struct supervisor *s)
 	group_watch_done(&s->watch);
 	shape_free(s->role);
 	strlist_done(&s->unsupported);
-	free(s->told);
+	pooler_probe_end(&s->probe);
+	json_decref(s->told);
 }
 
 static int64_t pause_end_ms(const struct supervisor *s)
@@ -87,6 +92,43 @@ static int serve(struct supervisor *s, struct err *err)
 	strlist_done(&s->unsupported);
 	return pgbouncer_configure(s->b, host, s->session.access, &s->unsupported, err)
 		       ?: pgbouncer_resume(s->b, err);
+}
+
+static bool is_serving(const struct supervisor *s)
+{
+	return s->b->pid && !s->b->is_paused;
+}
+
+static int watch_certificate(struct supervisor *s, struct err *err)
+{
+	_cleanup_free_ char *address = xstrndup(s->b->addresses, strcspn(s->b->addresses, ","));
+	const struct tls_server server = { address, pgbouncer_port(s->b->m), pg_ask_for_tls };
+	_cleanup_(strlist_done) struct strlist files = { 0 };
+
+	strlist_add(&files, method_str(s->b->m, "Tls_cert_file", ""));
+	strlist_add(&files, method_str(s->b->m, "Tls_key_file", ""));
+	if (!*files.v[0] || !s->session.access || !s->session.access->has_tls)
+		s->certificate = (struct certificate_watch){ 0 };
+	else if (certificate_watch_look(&s->certificate, &files, &server))
+		return pgbouncer_reload(s->b, err) ?: pgbouncer_resume(s->b, err);
+	return 0;
+}
+
+static int tend_pgbouncer(struct supervisor *s, struct err *err)
+{
+	server_limit_log(&s->b->in);
+	if (!is_serving(s))
+		return pgbouncer_check(s->b, err);
+	return pgbouncer_size_pools(s->b, err) ?: watch_certificate(s, err);
+}
+
+/* A primary of release 0.4.0 does not make the user of the probe. */
+static void step_probe(struct supervisor *s)
+{
+	if (is_serving(s) && s->session.access && FIND(s->session.access->users, name, POOLER_PROBE_USER))
+		pooler_probe_step(&s->probe, s->b);
+	else
+		pooler_probe_end(&s->probe);
 }
 
 /* ---- the cluster ---- */
@@ -248,8 +290,7 @@ static int step_session(struct supervisor *s, bool is_ready, struct err *err)
 		s->session.due_ms = monotonic_ms() + ASK_EVERY_MS;
 		return pgbouncer_check(s->b, err) ?: s->is_online ? connect_session(s, err) : 0;
 	case SESSION_RESTS:
-		server_limit_log(&s->b->in);
-		return pgbouncer_check(s->b, err) ?: ask_for_access(s, err);
+		return tend_pgbouncer(s, err) ?: ask_for_access(s, err);
 	default:
 		return lose_session(s, "the primary does not answer", err);
 	}
@@ -257,31 +298,72 @@ static int step_session(struct supervisor *s, bool is_ready, struct err *err)
 
 /* ---- the status ---- */
 
+/* Returns whether there is a problem. */
+static bool describe_service(const struct supervisor *s, struct buf *text)
+{
+	_cleanup_free_ char *list = strlist_join(&s->unsupported, ", ");
+	_cleanup_free_ char *certificate =
+		certificate_watch_problem(&s->certificate, method_str(s->b->m, "Tls_cert_file", ""));
+	size_t sound_len;
+
+	buf_printf(text, "Sends transactions to %s", s->b->in.names[s->primary]);
+	if (*list)
+		buf_printf(text, "; does not admit clients by rules with %s", list);
+	sound_len = text->len;
+	if (s->probe.failures >= PROBE_FAILURES)
+		buf_printf(text, "; a login through it fails: %s", s->probe.why);
+	if (s->b->crowded_ms && monotonic_ms() - s->b->crowded_ms < CROWDED_MS)
+		buf_puts(text, "; clients have waited for server connections: raise max_connections, or "
+			       "lower Pool_size");
+	if (*certificate)
+		buf_printf(text, "; %s", certificate);
+	if (*pgbouncer_defect(s->b))
+		buf_printf(text, "; %s", pgbouncer_defect(s->b));
+	return text->len > sound_len;
+}
+
+static scha_rsstatus_t describe(const struct supervisor *s, struct buf *text)
+{
+	if (is_serving(s))
+		return describe_service(s, text) ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK;
+	if (monotonic_ms() - s->served_ms > TROUBLE_MS) {
+		buf_printf(text, "Paused, because it cannot ask the primary %s: %s",
+			   s->b->in.names[s->primary], s->trouble.text);
+		return SCHA_RSSTATUS_FAULTED;
+	}
+	buf_printf(text, "Paused until the database %s", is_follower(s) ? "is promoted" : "has a primary");
+	return SCHA_RSSTATUS_OK;
+}
+
+static json_t *status_values(const struct supervisor *s)
+{
+	int v = s->b->version;
+	_cleanup_free_ char *version = xasprintf("%d.%d.%d", v / 10000, v / 100 % 100, v % 100);
+	_cleanup_free_ char *until = xasprintf("%lld", (long long)s->certificate.expiry.at);
+
+	return ju_pack("{ss,ss*,ss*,ss*}", "state", is_serving(s) ? "serving" : "paused", "version",
+		       v ? version : NULL, "prepares",
+		       !v			 ? NULL
+		       : v >= PGBOUNCER_PREPARES ? "yes"
+						 : "no",
+		       "certificate_until", s->certificate.expiry.at ? until : NULL);
+}
+
 static void tell_status(struct supervisor *s)
 {
-	bool serves = s->b->pid && !s->b->is_paused;
-	const char *node = s->b->in.names[s->primary];
-	_cleanup_free_ char *list = strlist_join(&s->unsupported, ", "), *text = NULL;
-	_cleanup_json_ json_t *values = NULL;
-	bool is_faulted;
+	_cleanup_json_ json_t *values = status_values(s), *status = NULL;
+	_cleanup_(buf_done) struct buf text = { 0 };
+	scha_rsstatus_t level;
 
-	if (serves || !s->is_online)
+	if (is_serving(s) || !s->is_online)
 		s->served_ms = monotonic_ms();
-	is_faulted = monotonic_ms() - s->served_ms > TROUBLE_MS;
-	if (serves)
-		text = xasprintf("Sends transactions to %s%s%s", node,
-				 *list ? "; does not admit clients by rules with " : "", list);
-	else if (is_faulted)
-		text = xasprintf("Paused, because it cannot ask the primary %s: %s", node, s->trouble.text);
-	else
-		text = xasprintf("Paused until the database %s",
-				 is_follower(s) ? "is promoted" : "has a primary");
-	if (s->told && streq(s->told, text))
+	level = describe(s, &text);
+	status = ju_pack("[oO]", ju_string(text.s), values);
+	if (json_equal(status, s->told))
 		return;
-	values = ju_pack("{ss}", "state", serves ? "serving" : "paused");
-	method_publish(s->b->m, is_faulted ? SCHA_RSSTATUS_FAULTED : SCHA_RSSTATUS_OK, text, NULL, values);
-	free(s->told);
-	s->told = TAKE_PTR(text);
+	method_publish(s->b->m, level, text.s, NULL, values);
+	json_decref(s->told);
+	s->told = TAKE_PTR(status);
 }
 
 /* ---- the loop ---- */
@@ -291,7 +373,7 @@ static int run(struct supervisor *s, int stop_fd, struct err *err)
 	bool is_ready = false, look_is_due = true;
 
 	for (;;) {
-		enum { STOP, ENDED, SESSION, CLUSTER, FD_COUNT };
+		enum { STOP, ENDED, SESSION, PROBE, CLUSTER, FD_COUNT };
 		struct pollfd fds[FD_COUNT];
 		int64_t left_ms;
 		int r = 0;
@@ -302,11 +384,13 @@ static int run(struct supervisor *s, int stop_fd, struct err *err)
 		r = MIN(r, 0) ?: step_session(s, is_ready, err);
 		if (r < 0)
 			return r;
+		step_probe(s);
 		tell_status(s);
 		left_ms = MAX(s->session.due_ms - monotonic_ms(), INT64_C(0));
 		fds[STOP] = (struct pollfd){ stop_fd, POLLIN };
 		fds[ENDED] = (struct pollfd){ s->b->pidfd, POLLIN };
 		fds[SESSION] = (struct pollfd){ PQsocket(s->session.conn), s->session.events };
+		fds[PROBE] = (struct pollfd){ PQsocket(s->probe.conn), s->probe.events };
 		fds[CLUSTER] = (struct pollfd){ group_watch_fd(&s->watch), POLLIN };
 		(void)poll(fds, FD_COUNT, (int)MIN(left_ms, (int64_t)ASK_EVERY_MS));
 		if (fds[ENDED].revents)

@@ -100,7 +100,9 @@ static void find_unlogged(struct instance *in, PGconn **conn, struct findings *r
 
 int pg_probe(struct instance *in, bool primary, int64_t end_ms, struct findings *ret, struct err *err)
 {
-	static const char sql[] = "select current_setting('synchronous_commit') " PG_NOT_DURABLE;
+	static const char sql[] = "select current_setting('synchronous_commit') " PG_NOT_DURABLE
+				  ", count(*) > " PG_CLIENT_CONNECTIONS
+				  " from pg_stat_get_activity(null) where backend_type = 'client backend'";
 	static const char source[] =
 		"select from pg_settings where name = 'synchronous_commit' and source = 'configuration file'";
 	_cleanup_rows_ PGresult *row = NULL, *of_server = NULL;
@@ -110,7 +112,7 @@ int pg_probe(struct instance *in, bool primary, int64_t end_ms, struct findings 
 	r = r ?: pg_query(in, &conn, sql, end_ms - monotonic_ms(), &row, err);
 	if (r == -EIO) /* the session has begun, so somebody has ended it, or a lock was in the way */
 		r = -EBUSY;
-	if (r == -EMFILE)
+	if (r == -EMFILE || (r == 0 && *PQgetvalue(row, 0, 1) == 't')) /* the last ones are for superusers */
 		r = err_set(err, -EBUSY,
 			    "it has no free connection; end idle sessions, or raise max_connections");
 	if (primary && (r == 0 || r == -EBUSY))

@@ -30,18 +30,16 @@ static void derive(const uint8_t *salted, const char *label, uint8_t *ret)
 
 /* libpq would take 4096 iterations, which each replica repeats in each failover.  They slow down the guessing
  * of a password, but this one has 256 random bits. */
-char *pg_scram_verifier(const char *secret)
+static char *verifier_with(const char *secret, const uint8_t salt[static SALT_BYTES])
 {
-	uint8_t salt[SALT_BYTES], salted[SHA256_DIGEST_SIZE], key[SHA256_DIGEST_SIZE];
+	uint8_t salted[SHA256_DIGEST_SIZE], key[SHA256_DIGEST_SIZE];
 	struct sha256_ctx hash;
 	struct buf text = { 0 };
 
-	if (getrandom(salt, sizeof salt, 0) != sizeof salt)
-		return NULL;
-	pbkdf2_hmac_sha256(strlen(secret), (const uint8_t *)secret, ITERATIONS, sizeof salt, salt,
+	pbkdf2_hmac_sha256(strlen(secret), (const uint8_t *)secret, ITERATIONS, SALT_BYTES, salt,
 			   sizeof salted, salted);
 	buf_printf(&text, "SCRAM-SHA-256$%d", ITERATIONS);
-	add_base64(&text, ":", salt, sizeof salt);
+	add_base64(&text, ":", salt, SALT_BYTES);
 	derive(salted, "Client Key", key);
 	sha256_init(&hash);
 	sha256_update(&hash, sizeof key, key);
@@ -51,4 +49,16 @@ char *pg_scram_verifier(const char *secret)
 	add_base64(&text, ":", key, sizeof key);
 	explicit_bzero(salted, sizeof salted);
 	return buf_take(&text);
+}
+
+char *pg_scram_verifier(const char *secret)
+{
+	uint8_t salt[SALT_BYTES];
+
+	return getrandom(salt, sizeof salt, 0) == sizeof salt ? verifier_with(secret, salt) : NULL;
+}
+
+char *pg_scram_fixed_verifier(const char *secret)
+{
+	return verifier_with(secret, (const uint8_t[SALT_BYTES]){ 0 });
 }
