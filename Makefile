@@ -229,9 +229,11 @@ bench-storage: stage
 	@$(PYTHON) bench/storage.py $(STAGE) $(ROUNDS)
 
 # A replicated PostgreSQL, relative to Patroni and to replication without a manager: bench-replicas [ROUNDS=7].
-bench-replicas: stage
+bench-replicas: stage long-packages
 	@packaging/install-deps peer-packages
 	@$(PYTHON) -B bench/replicas.py $(STAGE) $(ROUNDS)
+	@$(PYTHON) -B bench/pooler.py $(STAGE) $(ROUNDS)
+	@$(PYTHON) -B bench/archive.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/slots.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/database_upgrade.py $(STAGE) $(ROUNDS)
 	@$(PYTHON) -B bench/sites.py $(STAGE) $(ROUNDS)

@@ -51,6 +51,10 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 *Backup_passphrase_file*
 	A file with the passphrase that encrypts the backups. *cluster database set --backup-passphrase* gives it to all nodes. Default: empty; no encryption.
 
+*Backup_max_backlog*
+	MiB of WAL that may wait for a failing archive. Beyond that, or when the disk is almost full, this WAL is given up, and a full backup follows.
+	Default: 0; it is never given up, and a full disk stops the database until the archive works again.
+
 *Wait_for*
 	Which replicas a commit waits for. ONE_REPLICA, the default of the type: any one. ENOUGH_REPLICAS, which *cluster database create* sets: so many that
 	the loss of a site, or of a minority of the copies, needs no person. OWN_SITE: one in the site of the primary, while there is one.

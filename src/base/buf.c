@@ -111,6 +111,14 @@ void strlist_done(struct strlist *l)
 	*l = (struct strlist) { 0 };
 }
 
+static int by_name(const void *a, const void *b) { return strcmp(*(char *const *)a, *(char *const *)b); }
+
+void strlist_sort(struct strlist *l)
+{
+	if (l->n)
+		qsort(l->v, l->n, sizeof *l->v, by_name);
+}
+
 bool strlist_has(const struct strlist *l, const char *s) { return text_is_one_of(s, (const char *const *)l->v, l->n); }
 
 bool strlist_has_nocase(const struct strlist *l, const char *s)

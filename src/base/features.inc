@@ -86,3 +86,5 @@ FEATURE(CONTINUED_RULES, 4, "a continuation line in access rules", "in the files
 FEATURE(BEHAVIOUR_0_4, 4, "the behaviour of 0.4.0 for agents and scripts", "")
 
 FEATURE(COMPATIBILITY, 5, "the choice between the behaviour of 0.3.0 and 0.4.0", "`compatibility`, the group property `Compatibility`")
+FEATURE(BACKLOG_LIMIT, 5, "a limit for the backlog of the archive", "the property `Backup_max_backlog`")
+FEATURE(STORED_PROPERTIES, 5, "a database from its backups alone", "the file `properties` of the ledger")

@@ -5,6 +5,7 @@ import time
 import pytest
 from backup_lab import shared_directory
 from backup_story import try_the_backup, undo_a_dropped_table
+from backup_suite import await_sound, backups
 from conftest import do
 from database_lab import Writer, until
 from ssh_lab import set_up_ssh
@@ -115,6 +116,20 @@ def test_the_database_comes_back_with_its_configuration(db):
     assert not db.status()
     db.lab.exec("node1", "cluster", "restore", "-", input=export, timeout=200)
     assert db.sql(db.settle(), "select n from rows where n = -2") == "-2"
+
+
+def test_a_limit_gives_up_wal_that_cannot_be_archived(db):
+    await_sound(db)
+    before = backups(db)
+    db.command("set", "-p", "Backup_max_backlog=1")
+    db.lab.sh("node1", "chmod 0 /shared/backups")
+    for _ in range(3):
+        db.sql(db.primary, "select txid_current(); select pg_switch_wal()")
+    until(lambda: "WAL was given up" in db.story(), db.story)
+    db.lab.sh("node1", "chmod 755 /shared/backups")
+    db.command("set", "-p", "Backup_max_backlog=0")
+    await_sound(db)
+    assert [backup["kind"] for backup in backups(db)[len(before):]] == ["full"]
 
 
 def test_the_loss_of_a_site_loses_no_commit(db, writer):

@@ -49,10 +49,12 @@ class Disks:
         prove(left.split() == ["synced"], f"after a power cut the disk of {node} has {left.split()}")
 
     def fill(self, node: str) -> bool:
-        """A node that is just booting has not mounted its disk: the directory is on the host's then."""
+        """A node that is just booting has not mounted its disk: the directory is on the host's then.
+        The archiver frees its reserve and old WAL, so that room is taken, too."""
         script = f"""cd {self.path}; mountpoint -q .
             fallocate -l $(df --output=avail -B1 . | tail -1) ballast || true
-            cat /dev/zero 2>&1 >>ballast | grep -q 'No space left'"""
+            cat /dev/zero 2>&1 >>ballast | grep -q 'No space left'
+            while [ -e ballast ]; do cat /dev/zero || sleep 0.1; done >>ballast 2>/dev/null &"""
         return bool(self.lab.exec(node, "sh", "-ec", script, check=False, timeout=20).returncode == 0)
 
     def hang(self, node: str) -> bool:

@@ -337,8 +337,6 @@ int ccradm_override(const struct cmdline *line, const char *table, const json_t 
 	return write_here(&t, path, true);
 }
 
-static int by_name(const void *a, const void *b) { return strcmp(*(char *const *)a, *(char *const *)b); }
-
 int ccradm_read_all_here(const struct cmdline *line, json_t **ret)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
@@ -347,8 +345,7 @@ int ccradm_read_all_here(const struct cmdline *line, json_t **ret)
 	FOR_NAMES(name, "%s", path_state(PATH_CCR))
 		if (ccr_table_name_ok(name) && !text_ends_with(name, ".damaged") && !text_ends_with(name, ".tmp") && !text_ends_with(name, ".intent"))
 			strlist_add(&names, name);
-	if (names.n)
-		qsort(names.v, names.n, sizeof *names.v, by_name);
+	strlist_sort(&names);
 	*ret = json_object();
 	for (size_t i = 0; i < names.n && r == EXIT_OK; i++) {
 		_cleanup_(table_done) struct table t = { .line = line, .name = names.v[i], .what = xasprintf("read table %s", names.v[i]) };

@@ -21,6 +21,14 @@ bool database_pause(const struct cmdline *line, int ms)
 	return true;
 }
 
+bool database_line_sets(const struct cmdline *line, const char *beginning)
+{
+	FOR_ALL(property, line->values['p'])
+		if (strncasecmp(property, beginning, strlen(beginning)) == 0)
+			return true;
+	return false;
+}
+
 bool database_find(const struct objects *objects, const char *name, struct database_view *ret)
 {
 	/* The index spares most resources of a large cluster the search. */

@@ -17,6 +17,8 @@ int database_read(const struct cmdline *line, const char *verb, struct objects *
 bool database_time_is_up(const struct cmdline *line);
 /* Sleeps between two status queries.  Returns false at once if database_time_is_up(). */
 bool database_pause(const struct cmdline *line, int ms);
+/* Does an option -p begin so, in any case? */
+bool database_line_sets(const struct cmdline *line, const char *beginning);
 int database_need_primary(const struct cmdline *line, const char *verb, const struct database_view *db);
 /* The node of the option -n, which must have an instance.  *ret: its name. */
 int database_named_node(const struct cmdline *line, const char *verb, const struct objects *objects,

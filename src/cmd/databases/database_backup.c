@@ -229,13 +229,12 @@ int cluster_database_take_over(const struct cmdline *line)
 int backup_prepare_set(const struct cmdline *line, const struct objects *objects, char **ret_key_file)
 {
 	const char *key = cmdline_get(line, OPT_BACKUP_KEY);
-	bool is_about_backups = key;
+	enum feature needed =
+		database_line_sets(line, "Backup_max_backlog=") ? FEATURE_BACKLOG_LIMIT : FEATURE_BACKUPS;
 
-	FOR_ALL(property, line->values['p'])
-		is_about_backups |= strncasecmp(property, "Backup", strlen("Backup")) == 0;
-	if (!is_about_backups)
+	if (!key && !database_line_sets(line, "Backup"))
 		return EXIT_OK;
-	return client_require(line, "set up backups", objects->status, FEATURE_BACKUPS)
+	return client_require(line, "set up backups", objects->status, needed)
 		       ?: key
 			  ? database_store_secret(line, key, cmdline_has(line, OPT_ONLY_PRINT), ret_key_file)
 			  : EXIT_OK;

@@ -1,6 +1,6 @@
 /* The archiver runs beside the keeper, under pmfd, because a store may hang.  It touches no store itself, but
- * starts two tasks: the schedule, anew for each role and each place, and a recovery for a restore or a trial.
- */
+ * starts three tasks: the schedule, anew for each role and each place; the reserve; and a recovery for a
+ * restore or a trial. */
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
@@ -23,7 +23,8 @@ struct archiver {
 	const struct get_resource_reply *role; /* NULL: the cluster must be asked */
 	json_t *duty;			       /* the request of the schedule; NULL: none is wanted */
 	int64_t start_ms;
-	pid_t schedule, recovery;
+	json_t *reserve_request;
+	pid_t schedule, reserve, recovery;
 	enum { CLEANS, RESTORES, TRIES } work; /* of `recovery` */
 	json_t *next_restore, *next_trial;
 };
@@ -49,22 +50,37 @@ int archiver_stop(const struct method *m, struct err *err)
 	return r == -ETIMEDOUT ? 0 : r;
 }
 
+static bool is_disk_full(const struct instance *in)
+{
+	_cleanup_json_ json_t *backlog = run_file_read(in, "backlog", "report");
+
+	return ju_bool(backlog, "is_full", false);
+}
+
+static json_t *place_json(const struct method *m)
+{
+	return ju_pack("[ssssss]", method_str(m, "Backup", ""), method_str(m, "Backup_endpoint", ""),
+		       method_str(m, "Backup_region", ""), method_str(m, "Backup_key_file", ""),
+		       method_str(m, "Backup_ca_file", ""), method_str(m, "Backup_passphrase_file", ""));
+}
+
 /* While there is no primary, the last one archives the end of its log. */
 static json_t *find_duty(struct instance *in, const struct get_resource_reply *role)
 {
 	const struct keeper_report keeper = keeper_report_read(role->name);
 	const struct election *election = &role->election;
-	bool was_last = !*election->primary && instance_node(in, election->record.holder) == in->self;
-	const struct method *m = in->m;
+	uint32_t last = instance_node(in, election->record.holder);
 
-	if (!backup_is_active(in) || !keeper.server)
+	if (!backup_is_active(in))
 		return NULL;
-	return ju_pack("{sI,si,sb,si,s[ssssss]}", "since_ms", (json_int_t)keeper.since_ms, "server",
-		       keeper.server, "archives", keeper.primary || was_last, "primary",
+	if (last && !(keeper.primary && keeper.server) && is_disk_full(in))
+		return ju_pack("{si,so}", "writer", last, "place", place_json(in->m));
+	if (!keeper.server)
+		return NULL;
+	return ju_pack("{sI,si,sb,si,so}", "since_ms", (json_int_t)keeper.since_ms, "server", keeper.server,
+		       "archives", keeper.primary || (!*election->primary && last == in->self), "primary",
 		       keeper.primary ? in->self : instance_node(in, election->primary), "place",
-		       method_str(m, "Backup", ""), method_str(m, "Backup_endpoint", ""),
-		       method_str(m, "Backup_region", ""), method_str(m, "Backup_key_file", ""),
-		       method_str(m, "Backup_ca_file", ""), method_str(m, "Backup_passphrase_file", ""));
+		       place_json(in->m));
 }
 
 static int look_at_cluster(struct archiver *a)
@@ -93,13 +109,32 @@ static void supervise_schedule(struct archiver *a)
 		if (a->schedule)
 			(void)kill(a->schedule, SIGTERM);
 		run_file_write(in, "archive", "report", NULL);
+		run_file_write(in, "rescue", "report", NULL);
 		run_file_write(in, "archive", "gate", NULL); /* of PostgreSQL */
 	}
 	if (task_has_ended(&a->schedule) && a->duty && monotonic_ms() >= a->start_ms) {
 		(void)instance_load_nodes(in, NULL); /* the last names will do */
-		a->schedule = task_start(in, NULL, schedule_run, a->duty);
+		a->schedule = task_start(in, NULL, ju_int(a->duty, "writer", 0) ? rescue_run : schedule_run,
+					 a->duty);
 		a->start_ms = monotonic_ms() + SETTLE_MS;
 	}
+}
+
+/* A server that has no room cannot drop its backlog when backups are turned off. */
+static void supervise_reserve(struct archiver *a)
+{
+	_cleanup_json_ json_t *request = ju_pack("{sb,sI}", "archives", backup_is_active(a->in), "limit_mib",
+						 (json_int_t)method_int(a->in->m, "Backup_max_backlog", 0));
+
+	if (!task_has_ended(&a->reserve)) {
+		if (!json_equal(request, a->reserve_request))
+			(void)kill(a->reserve, SIGTERM);
+		return;
+	}
+	json_decref(a->reserve_request);
+	a->reserve_request = json_copy(request);
+	ju_set_bool(request, "was_turned_off", !backup_is_active(a->in) && is_disk_full(a->in));
+	a->reserve = task_start(a->in, NULL, reserve_run, request);
 }
 
 static void take_requests(struct archiver *a)
@@ -149,6 +184,8 @@ int archiver_run(struct instance *in, struct err *err)
 			continue;
 		if (a.role)
 			supervise_schedule(&a);
+		if (in->db->backups->log)
+			supervise_reserve(&a);
 		supervise_recovery(&a);
 	}
 }

@@ -1,6 +1,7 @@
 /* Backups and restores: what they need from a database, and what the parts in this folder share.
  * "Backups" in ../README.md has the design. */
 #pragma once
+#include "databases/backups/backlog.h"
 #include "databases/backups/catalog.h"
 #include "databases/backups/lineage.h"
 #include "databases/instance/database.h"
@@ -48,9 +49,21 @@ struct recovery {
 	bool is_trial;
 };
 
+/* Of an engine whose server keeps its log until it is archived.  None of these needs the server. */
+struct log_keeper {
+	const char *dir;					       /* in data_dir */
+	void (*measure)(const struct instance *in, struct backlog *b); /* its files */
+	void (*drop)(const struct instance *in); /* the files that wait count as archived */
+	/* About so many bytes of the oldest files that neither a recovery nor a consumer needs. */
+	void (*delete_archived)(const struct instance *in, uint64_t bytes);
+	/* writer: the node of the last primary. */
+	int (*archive)(struct repository *repo, uint32_t writer, struct err *err);
+};
+
 /* All of these may take any time, and never run in the keeper. */
 struct backup_engine {
 	bool has_differential;
+	const struct log_keeper *log; /* NULL: the log expires anyway */
 	/* Whether this node has the programs, and the settings fit. */
 	int (*validate)(struct repository *repo, struct err *err);
 	void (*add_config)(const struct repository *repo, struct buf *text);
@@ -209,6 +222,18 @@ int archiver_stop(const struct method *m, struct err *err);
 int archiver_run(struct instance *in, struct err *err);
 /* The request: {since_ms, archives, primary}; `primary` is the id of a node. */
 task_fn schedule_run;
+
+/* ---- reserve.c ---- */
+
+task_fn reserve_run; /* the request: {archives, was_turned_off, limit_mib} */
+/* In place of the schedule, while the backlog fills the disk.  The request: {writer}. */
+task_fn rescue_run;
+
+/* ---- properties.c ---- */
+
+/* *stored: what the last call has stored; NULL at first. */
+int properties_store(struct repository *repo, json_t **stored, struct err *err);
+int properties_fetch(struct instance *in, const json_t *request, json_t **ret, struct err *err);
 
 /* ---- trial.c, trial_schedule.c ---- */
 

@@ -172,6 +172,7 @@ static int read_list(struct schedule *s, struct err *err)
 		return r;
 	s->newest = newest ? *newest : (struct backup){ 0 };
 	s->covered = r == 1;
+	s->has_gap &= !s->covered;
 	s->needs_full =
 		!s->engine->has_differential || !s->covered || newest != &backups.v[backups.n - 1] ||
 		backups_need_full(&backups, realtime_ms() / 1000, duration_s(s->in, "Backup_interval"));
@@ -294,6 +295,9 @@ static void write_report(const struct schedule *s)
 	char problem[FINDING_BYTES] = "";
 	_cleanup_json_ json_t *report = NULL;
 
+	if (s->has_gap)
+		finding_add(problem,
+			    "WAL was given up, so only a new full backup can save the later commits");
 	if (s->trouble.code == NOT_OWNER)
 		finding_add(problem, "%s", s->trouble.text);
 	else if (s->trouble.code)
@@ -324,6 +328,7 @@ static void run_round(struct schedule *s)
 
 	s->list_ms = relist ? 0 : s->list_ms;
 	notice_end_of_backup(s);
+	notice_dropped_log(s);
 	r = tend_archive(s, &err);
 	s->drained = r == 1;
 	if (r >= 0 && is_list_due(s))
@@ -338,6 +343,7 @@ static void run_round(struct schedule *s)
 	}
 	if (r >= 0 && is_primary(s))
 		trials_begin_if_due(&s->trials, s->in);
+	}
 	write_report(s);
 	if (relist)
 		task_answer(s->in, "relist", relist, &(struct err){ 0 });

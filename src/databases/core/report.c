@@ -65,6 +65,8 @@ static const struct member {
 	{ MEMBER(slot_limit_bytes), URGENCY_NOW },
 	{ MEMBER(slot_copies), URGENCY_NOW },
 	{ MEMBER(archive), URGENCY_NOW, archives },
+	{ MEMBER(backlog_bytes), URGENCY_NUMBERS },
+	{ MEMBER(backlog_seconds_left), URGENCY_NUMBERS },
 	{ MEMBER(backup_at), URGENCY_NOW },
 	{ MEMBER(backup_mark), URGENCY_NOW },
 	{ MEMBER(backup_task), URGENCY_NOW, tasks },

@@ -97,6 +97,7 @@ struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): gr
 	char slot_copies[REPORT_TEXT_BYTES];
 
 	enum archive_state archive;
+	struct figure backlog_bytes, backlog_seconds_left; /* only while the archive is late or fails */
 	enum backup_task backup_task;
 	int64_t backup_at, restored_at, restore_seconds;
 	char backup_mark[REPORT_TEXT_BYTES], untried[REPORT_TEXT_BYTES];

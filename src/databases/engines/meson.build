@@ -1,6 +1,6 @@
 dir = replicas_dir
 replicas_backup_of = {
-  'postgresql': files('postgresql/archive.c', 'postgresql/catch_up.c', 'postgresql/pgbackrest.c',
+  'postgresql': files('postgresql/archive.c', 'postgresql/backlog.c', 'postgresql/catch_up.c', 'postgresql/pgbackrest.c',
     'postgresql/recovery.c', 'postgresql/recovery_tail.c', 'postgresql/segments.c'),
   'mariadb': files('mariadb/archive.c', 'mariadb/binlog.c', 'mariadb/event_status.c', 'mariadb/recovery.c', 'mariadb/recovery_server.c',
     'mariadb/store.c'),

@@ -5,6 +5,9 @@
 
 #define SILENT_MS	60000
 #define LEAST_OVERDUE_S 60
+#define LATE_S		120 /* for a file of the log to wait */
+#define MEASURED_S	10  /* a younger backlog says little about its growth */
+#define SOON_S		600
 
 /* The backup that is due needs time, so one more interval may pass. */
 static void check_age(const struct instance *in, int64_t backup_at, char *problem)
@@ -29,6 +32,40 @@ static void compare_marks(const struct instance *in, const struct keeper_action 
 			    method_str(in->m, "Backup", ""), in->names[action->node]);
 }
 
+/* Two digits, because each change goes into the journal of every member. */
+static struct figure rounded(int64_t number)
+{
+	int64_t step = 1;
+
+	while (number >= 100 * step)
+		step *= 10;
+	return FIGURE(number / step * step);
+}
+
+static void check_backlog(struct instance *in, bool has_trouble, char *problem)
+{
+	_cleanup_json_ json_t *backlog = run_file_read(in, "backlog", "report"), *rescue = NULL;
+	int64_t waited_s = ju_int(backlog, "waited_s", 0), left_s = ju_int(backlog, "seconds_left", 0);
+	bool is_full = ju_bool(backlog, "is_full", false);
+	_cleanup_free_ char *left = NULL;
+
+	if (!is_full && waited_s < (has_trouble || left_s < SOON_S ? MEASURED_S : LATE_S))
+		return;
+	in->report.backlog_bytes = rounded(ju_int(backlog, "bytes", 0));
+	in->report.backlog_seconds_left = rounded(left_s);
+	left = backlog_time_text(left_s);
+	rescue = run_file_read(in, "rescue", "report");
+	if (is_full)
+		finding_add(
+			problem,
+			"unarchived WAL has filled the disk; repair the archive, or set Backup_max_backlog");
+	else
+		finding_add(problem, "unarchived WAL %s in %s",
+			    method_int(in->m, "Backup_max_backlog", 0) ? "is given up" : "fills the disk",
+			    left);
+	finding_add(problem, "%s", ju_str(rescue, "problem", ""));
+}
+
 static enum backup_task running_task(const struct instance *in)
 {
 	return task_is_running(in, "restore")  ? TASK_RESTORE
@@ -51,6 +88,10 @@ void backup_add_status(struct shell *s, const struct keeper_action *action,
 		json_decref(TAKE_PTR(report));
 	s->archiver_heard_ms = is_set ? MAX(s->archiver_heard_ms, ju_int(report, "at_ms", 0)) : now_ms;
 	is_fresh = now_ms - MAX(s->archiver_heard_ms, s->pulse.since_ms) < SILENT_MS;
+	in->report.backlog_bytes = in->report.backlog_seconds_left = (struct figure){ 0 };
+	if (is_set)
+		check_backlog(in, archive_state_of(ju_str(report, "archive", "")) == ARCHIVE_FAILING,
+			      problem);
 	if (!is_fresh && s->pulse.server)
 		finding_add(problem, "%s has not answered for a minute", method_str(in->m, "Backup", ""));
 	finding_add(problem, "%s", ju_str(report, "problem", ""));

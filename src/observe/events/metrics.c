@@ -272,6 +272,7 @@ static void add_instance(struct page *p, const char *name, const struct resource
 		{ DATABASE_TIMELINE, report.timeline }, { DATABASE_LAG, report.lag_bytes }, { DATABASE_LAG_TIME, report.lag_seconds },
 		{ DATABASE_SLOTS, report.slots }, { DATABASE_SLOTS_UNSAFE, report.slots_unsafe }, { DATABASE_SLOT_BYTES, report.slot_bytes },
 		{ DATABASE_SLOT_LIMIT, report.slot_limit_bytes }, { DATABASE_LOSS, report.loss_bytes },
+		{ DATABASE_BACKLOG, report.backlog_bytes }, { DATABASE_TIME_LEFT, report.backlog_seconds_left },
 		{ DATABASE_BACKUP, { report.backup_at != 0, (uint64_t)report.backup_at } },
 		{ DATABASE_RESTORED, { report.restored_at != 0, (uint64_t)report.restored_at } },
 		{ DATABASE_RESTORE_TIME, { report.restored_at != 0, (uint64_t)report.restore_seconds } },

@@ -21,3 +21,4 @@ test('conf_file', executable('test_conf_file', 'test_conf_file.c', replicas_conf
   dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])
 test('pooler_rules', executable('test_pooler_rules', 'test_pooler_rules.c', replicas_pooler_rules,
   dependencies: [engine_profiles_dep, cmocka]), suite: ['unit', 'replicas'])
+test('backlog', executable('test_backlog', 'test_backlog.c', replicas_backup_pure, dependencies: [database_core_dep, cmocka]), suite: ['unit', 'replicas'])

@@ -6,14 +6,12 @@
  *     SEGMENT                 only segments before this one may go
  *     TIMELINE LIMIT ...      the lineage; other segments are dropped
  *
- * On a replica, SEGMENT is the first one that the primary has not archived.  So the replica only fills gaps.
- */
+ * On a replica, SEGMENT is the first one that the primary has not archived, and the lineage lacks the
+ * timeline of the primary.  So the replica only fills gaps of earlier timelines. */
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
-#include <sys/stat.h>
 
-#include "base/clock.h"
 #include "base/scan.h"
 #include "databases/engines/postgresql/pgbackrest.h"
 
@@ -84,17 +82,11 @@ void pg_drop_log(const struct instance *in)
 /* The oldest segment that waits for the command; "": none.  Returns for how many seconds. */
 static int64_t find_backlog(const struct instance *in, char ret[static SEGMENT_NAME_BYTES])
 {
-	_cleanup_free_ char *path = NULL;
-	struct stat st;
-	AS_USER(in);
+	_cleanup_(strlist_done) struct strlist waiting = { 0 };
 
-	*ret = '\0';
-	FOR_NAMES(name, "%s/pg_wal/archive_status", in->data_dir)
-		if (strlen(name) > SEGMENT_NAME_BYTES && streq(name + SEGMENT_NAME_BYTES - 1, ".ready") &&
-		    (!*ret || strcmp(name, ret) < 0))
-			text_printf(ret, SEGMENT_NAME_BYTES, "%s", name);
-	path = xasprintf("%s/pg_wal/archive_status/%s.ready", in->data_dir, ret);
-	return *ret && stat(path, &st) == 0 ? realtime_ms() / 1000 - st.st_mtime : 0;
+	pg_list_segments(in, ".ready", &waiting);
+	text_printf(ret, SEGMENT_NAME_BYTES, "%s", waiting.n ? waiting.v[0] : "");
+	return waiting.n ? pg_segment_waited_s(in, ret) : 0;
 }
 
 static int check_last_push(const struct instance *in, struct err *err)
@@ -127,21 +119,25 @@ static int check_settings(struct instance *in, struct err *err)
 	return 0;
 }
 
+static void read_own_lineage(const struct instance *in, uint32_t timeline, struct lineage *ret)
+{
+	AS_USER(in);
+	_cleanup_free_ char *history = history_read(in->data_dir, timeline);
+
+	lineage_parse(history ?: "", timeline, ret);
+}
+
 int pg_open_archive(struct repository *repo, struct source *ret, struct err *err)
 {
 	struct instance *in = repo->in;
-	_cleanup_free_ char *history = NULL, *work = repository_work_dir(in),
-			    *error = xasprintf("%s/push.error", work);
-	uint32_t timeline;
+	_cleanup_free_ char *work = repository_work_dir(in), *error = xasprintf("%s/push.error", work);
 	int r = check_settings(in, err) ?: pgbackrest_open_stanza(repo, ret->series, err);
 	AS_USER(in);
 
 	if (r < 0)
 		return r;
 	(void)unlink(error);
-	timeline = wal_newest_timeline(in->data_dir) ?: 1;
-	history = history_read(in->data_dir, timeline);
-	lineage_parse(history ?: "", timeline, &ret->lineage);
+	read_own_lineage(in, wal_newest_timeline(in->data_dir) ?: 1, &ret->lineage);
 	return 0;
 }
 
@@ -203,6 +199,8 @@ static int follow_archive_of_primary(struct instance *in, uint32_t primary, stru
 	present = xasprintf("%s%s", PQgetvalue(at, 0, 0), segment);
 	r = pg_query(in, &pg.remote, backlog, PG_ANSWER_MS, &oldest, err);
 	r = r ?: pg_read_primary_lineage(in, strtoull(PQgetvalue(at, 0, 0), NULL, 16), &lineage, err);
+	if (r == 0)
+		lineage.n--;
 	return r
 		       ?: write_gate(in, *PQgetvalue(oldest, 0, 0) ? PQgetvalue(oldest, 0, 0) : present,
 				     &lineage, err);
@@ -219,6 +217,36 @@ int pg_stand_by(struct repository *repo, uint32_t primary, struct err *err)
 		return r;
 	(void)follow_archive_of_primary(repo->in, primary, NULL);
 	return check_last_push(repo->in, err);
+}
+
+/* The newest segment may be one that a replica has received only in part.  Those before it are whole, so
+ * their primary could have archived them. */
+static int open_gate_before(struct repository *repo, const char *newest, struct err *err)
+{
+	_cleanup_free_ char *timeline = xstrndup(newest, 8);
+	struct source source = { 0 };
+	int r;
+
+	read_own_lineage(repo->in, (uint32_t)strtoul(timeline, NULL, 16), &source.lineage);
+	r = pg_backups.write_history(repo, &source, err)
+		    ?: write_gate(repo->in, newest, &source.lineage, err);
+	lineage_done(&source.lineage);
+	return r;
+}
+
+/* Two nodes must not write one segment at the same time, so the others wait for the next primary. */
+int pg_archive_without_server(struct repository *repo, uint32_t writer, struct err *err)
+{
+	struct instance *in = repo->in;
+	_cleanup_free_ char *script = xasprintf("%s/postgresql_pgbackrest", in->m->bin_dir);
+	const char *const argv[] = { script, "drain", in->run_dir, in->m->rs, in->data_dir, NULL };
+	_cleanup_(strlist_done) struct strlist waiting = { 0 };
+
+	pg_list_segments(in, ".ready", &waiting);
+	if (!waiting.n || (writer != in->self && follow_archive_of_primary(in, writer, NULL) < 0))
+		return 0;
+	return (writer == in->self ? open_gate_before(repo, waiting.v[waiting.n - 1], err) : 0)
+		       ?: repository_run(repo, argv, NULL, err);
 }
 
 /* The server is asked before the archive, which only grows meanwhile. */

@@ -23,11 +23,6 @@ static char *path_beside(const char *file, const char *name)
 			    : xasprintf("%.*s/%s", (int)(strrchr(file, '/') - file), file, name);
 }
 
-static int by_name(const void *a, const void *b)
-{
-	return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 static void list_included(const char *path, const char *line, struct strlist *ret)
 {
 	_cleanup_free_ char *file =
@@ -42,8 +37,7 @@ static void list_included(const char *path, const char *line, struct strlist *re
 	FOR_NAMES(name, "%s", dir)
 		if (text_ends_with(name, ".conf"))
 			strlist_take(ret, xasprintf("%s/%s", dir, name));
-	if (ret->n)
-		qsort(ret->v, ret->n, sizeof *ret->v, by_name);
+	strlist_sort(ret);
 }
 
 /* False: the files include each other. */

@@ -324,6 +324,7 @@ int pgbackrest_unpack(struct repository *repo, const struct backup *backup, cons
 
 const struct backup_engine pg_backups = {
 	.has_differential = true,
+	.log = &pg_log_keeper,
 	.validate = validate,
 	.add_config = add_config,
 	.list = list,

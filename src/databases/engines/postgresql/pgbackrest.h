@@ -50,9 +50,17 @@ int pg_archive(struct repository *repo, const struct source *source, struct err 
 void pg_drop_log(const struct instance *in);
 int pg_finish_segment(struct instance *in, struct err *err);
 int pg_stand_by(struct repository *repo, uint32_t primary, struct err *err);
+int pg_archive_without_server(struct repository *repo, uint32_t writer, struct err *err);
 int pg_has_log_since(struct repository *repo, const struct source *source, const struct backup *backup,
 		     struct err *err);
 int pg_read_primary_lineage(struct instance *in, uint64_t timeline, struct lineage *ret, struct err *err);
+
+/* ---- backlog.c ---- */
+
+extern const struct log_keeper pg_log_keeper;
+/* state: ".ready" or ".done".  The oldest comes first. */
+void pg_list_segments(const struct instance *in, const char *state, struct strlist *ret);
+int64_t pg_segment_waited_s(const struct instance *in, const char *segment);
 
 /* ---- recovery.c ---- */
 
