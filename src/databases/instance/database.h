@@ -48,6 +48,7 @@ struct instance {
 	uint32_t rest;	    /* while it is the same and not 0, the server has shown no sign of work */
 	enum access access; /* only a start changes it to or from ACCESS_OWNER */
 	bool is_superseded; /* a primary that must not write */
+	char copy_problem[FINDING_BYTES]; /* for the status, also while no server runs */
 	bool needs_restart;
 	bool to_promote; /* the server is started only to be promoted */
 };

@@ -195,6 +195,7 @@ static int act_on_server(struct shell *s, const struct keeper_action *a, struct 
 		return r == 0 && in->db->keep_slots ? in->db->keep_slots(in, a->scene, &e->found, &e->err)
 						    : r;
 	case DO_READ_DETAILS:
+		finding_add(e->details.problem, "%s", in->copy_problem);
 		backup_add_status(s, a, e->details.problem);
 		e->details.report = &in->report;
 		return 0;

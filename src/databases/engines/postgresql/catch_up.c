@@ -163,9 +163,15 @@ pid_t pg_begin_copy(struct instance *in, uint32_t primary, const struct comparis
 {
 	static uint64_t tried_from;
 	bool lacks_log = with->fit == FIT_TOO_OLD && with->own.minor && with->own.minor != tried_from;
+	bool uses_archive =
+		backup_is_active(in) && primary != PEER && (with->own.minor ? lacks_log : is_empty(in));
 	pid_t keeper = getpid(), pid;
 
-	if (!backup_is_active(in) || primary == PEER || !(with->own.minor ? lacks_log : is_empty(in)))
+	if (with->fit == FIT_TOO_OLD && !uses_archive)
+		wal_hold_note_loss(in, primary);
+	if (!uses_archive || !wal_hold_is_on(primary)) /* the archive must reach the WAL that is held */
+		wal_hold_begin(in, primary);
+	if (!uses_archive)
 		return instance_spawn(in, copy, NULL, SIGKILL, err);
 	tried_from = with->own.minor;
 	pid = fork();

@@ -44,6 +44,8 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 		r = r ?: pg_end_adoption(in, err) ?: MIN(pg_write_settings(in, true, err), 0);
 		r = r ?: pg_write_password(in, PG_JOB_PASSWORD, primary, err);
 	}
+	if (r >= 0 && job == JOB_REWIND)
+		wal_hold_begin(in, primary);
 	if (r >= 0 && job == JOB_COPY)
 		return pg_begin_copy(in, primary, with, (const char *const *)argv.v, err);
 	return r < 0 ? r : instance_spawn(in, (const char *const *)argv.v, NULL, SIGKILL, err);
@@ -51,13 +53,16 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 
 int pg_copied_percent(struct instance *in, uint32_t primary)
 {
+	_cleanup_free_ char *application =
+		xasprintf("%s%s:copy", primary == PEER ? "peer:" : "", in->names[in->self]);
 	_cleanup_free_ char *sql =
 		xasprintf("select 100 * backup_streamed / backup_total"
 			  " from pg_stat_progress_basebackup join pg_stat_activity using (pid)"
-			  " where backup_total > 0 and application_name = '%s%s:copy'",
-			  primary == PEER ? "peer:" : "", in->names[in->self]);
+			  " where backup_total > 0 and application_name = '%s'",
+			  application);
 	_cleanup_rows_ PGresult *row = NULL;
 
+	wal_hold_follow_copy(application);
 	if (pg_connect_remote(in, primary, NULL) < 0 ||
 	    pg_query(in, &pg.remote, sql, PG_ANSWER_MS, &row, NULL) < 0 || !PQntuples(row))
 		return -1;

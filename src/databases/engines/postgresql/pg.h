@@ -159,6 +159,20 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 int pg_copied_percent(struct instance *in, uint32_t primary);
 void pg_check_unused(const struct instance *in, struct findings *ret); /* names what a copy has put aside */
 
+/* ---- wal_hold.c ---- */
+
+void wal_hold_begin(struct instance *in, uint32_t primary); /* anew */
+void wal_hold_end(struct instance *in);
+bool wal_hold_is_on(uint32_t primary);
+void wal_hold_note_loss(struct instance *in, uint32_t primary); /* it lacks WAL that this node needs */
+void wal_hold_follow_copy(const char *application);		/* of pg_basebackup */
+void wal_hold_follow_replica(struct instance *in, const struct upstream *look);
+
+/* ---- limits.c ---- */
+
+void pg_raise_limits(const struct instance *in, struct strlist *argv); /* of a server that is to start */
+int pg_check_limits(struct instance *in, struct findings *ret, struct err *err); /* of a replica */
+
 /* ---- server.c ---- */
 
 int pg_inspect(struct instance *in, struct data_facts *ret, struct err *err);

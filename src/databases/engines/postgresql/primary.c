@@ -104,6 +104,7 @@ static int promote_server(struct instance *in, const struct log_position *from, 
 {
 	int r;
 
+	wal_hold_end(in);
 	pg.waited = set;
 	r = pg_reload(in, err) ?: await(in, reads_its_log, from, end_ms, err);
 	r = r ?: reserve_timelines(in, (uint32_t)from->major, timeline, err);

@@ -219,7 +219,7 @@ void pg_end_delays(struct instance *in)
 }
 
 /* The log that has arrived may end within a record.  Then the server waits for the rest, and has no lag. */
-int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
+static int look_upstream(struct instance *in, struct upstream *ret, struct err *err)
 {
 	static const char sql[] =
 		"select received_tli, flushed_lsn, greatest(latest_end_lsn, flushed_lsn), replayed,"
@@ -256,4 +256,12 @@ int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
 	ret->received = *PQgetvalue(row, 0, 5) == 't' ? ret->flushed : ret->applied;
 	ret->lag = sent - MIN(sent, ret->applied);
 	return 0;
+}
+
+int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
+{
+	int r = look_upstream(in, ret, err);
+
+	wal_hold_follow_replica(in, ret);
+	return r;
 }

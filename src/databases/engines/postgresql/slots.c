@@ -24,6 +24,7 @@ int pg_keep_slots(struct instance *in, const struct slot_scene *scene, struct fi
 		*in->report.slot_copies = '\0';
 	r = scene->primary ? slots_keep_primary(in, scene, &own, ret)
 			   : slots_keep_replica(in, scene, &own, ret);
+	r = r ?: wal_hold_limit(in, &own, ret);
 	return r < 0 ? err_set(err, r, "interrupted") : 0;
 }
 

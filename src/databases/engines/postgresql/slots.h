@@ -46,7 +46,13 @@ int slots_keep_primary(struct instance *in, const struct slot_scene *scene, cons
 		       struct findings *ret);
 int slots_keep_replica(struct instance *in, const struct slot_scene *scene, const struct slots *own,
 		       struct findings *ret);
+bool slot_outgrows_disk(const struct instance *in, const struct slots *own, const struct slot *slot);
 /* Names a slot that has used half of its bound or of the disk.  False: it has not. */
 bool slot_check_room(const struct instance *in, const struct slots *own, const struct slot *slot,
 		     struct findings *ret);
 void slot_name_unused(const struct slot *slot, struct findings *ret);
+
+/* ---- wal_hold.c ---- */
+
+/* Ends the slot of a copy that would fill the disk. */
+int wal_hold_limit(struct instance *in, const struct slots *own, struct findings *ret);

@@ -19,12 +19,19 @@ static uint64_t free_bytes(const struct instance *in)
 }
 
 /* The texts have no figure that changes, for the same reason. */
+bool slot_outgrows_disk(const struct instance *in, const struct slots *own, const struct slot *slot)
+{
+	uint64_t kept = slot_kept_bytes(own, slot);
+
+	return kept > own->keep_bytes && kept > free_bytes(in);
+}
+
 bool slot_check_room(const struct instance *in, const struct slots *own, const struct slot *slot,
 		     struct findings *ret)
 {
 	uint64_t kept = slot_kept_bytes(own, slot);
 
-	if (kept > own->keep_bytes && kept > free_bytes(in))
+	if (slot_outgrows_disk(in, own, slot))
 		finding_add(ret->problem,
 			    "the replication slot %s keeps more WAL than the disk has room left; let its "
 			    "consumer "
