@@ -1,4 +1,6 @@
 """A replicated PostgreSQL that subscribes to a server outside the cluster."""
+import time
+
 import pytest
 from database_lab import until
 from streams_lab import AS_POSTGRES, Streams
@@ -58,3 +60,16 @@ def test_a_choice_of_the_user_stays_and_is_named(db):
     assert db.sql(primary, SETTING) == "local"
     db.sql(primary, f"alter subscription {FEED} set (synchronous_commit = off)")
     until(lambda: db.sql(primary, SETTING) == "on", db.story)
+
+
+def test_the_keeper_does_not_wait_for_its_chores_to_see_one(db):
+    """After a repair, the next chores would be 1.8 s away."""
+    primary = db.settle()
+    seconds = []
+    for _ in range(4):
+        db.sql(primary, f"select pg_sleep(0.6); alter subscription {FEED} set (synchronous_commit = off)")
+        began = time.monotonic()
+        until(lambda: db.sql(primary, SETTING) == "on", db.story)
+        seconds.append(time.monotonic() - began)
+    print(f"FIGURE at most {max(seconds):.2f} s")
+    assert min(seconds[1:]) < 0.8

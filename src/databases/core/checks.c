@@ -96,6 +96,16 @@ void checks_maintain_early(struct keeper *k)
 		checks_maintain(k);
 }
 
+/* The forecast must not say "safe" until the next chores.  A risk that has gone can wait for them. */
+void checks_notice_risks(struct keeper *k)
+{
+	bool is_new = k->holder.look.risks && k->holder.look.risks != k->checks.risks;
+
+	k->checks.risks = k->holder.look.risks;
+	if (is_new && is_promoted(k))
+		checks_maintain(k);
+}
+
 /* ---- the verdict ---- */
 
 static void add_findings(struct findings *to, const struct findings *from)

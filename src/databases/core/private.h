@@ -63,6 +63,7 @@ struct server {
 };
 
 struct checks {
+	uint64_t risks; /* of the last look at the replicas */
 	struct keeper_report pulse;
 	struct probe_report probe;
 	int64_t probe_read_ms;
@@ -220,6 +221,7 @@ void server_order_stop(struct keeper *k, int64_t end_ms);
 /* checks.c.  doing: what may keep the keeper silent until due_ms, and the server from its clients. */
 void checks_announce(struct keeper *k, const char *doing, int64_t due_ms);
 duty checks_pulse, checks_take_probe, checks_maintain, checks_maintain_early;
+void checks_notice_risks(struct keeper *k);
 enum said checks_readiness(const struct keeper *k, struct findings *ret);
 
 /* answer.c */

@@ -92,6 +92,7 @@ static const struct routine_row tick[] = {
 	{ server_retry_with_space },
 	{ server_keep_running },
 	{ tend },
+	{ checks_notice_risks },
 	{ checks_pulse },
 	{ publish, ALWAYS },
 	{ 0 },

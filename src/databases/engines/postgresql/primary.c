@@ -280,11 +280,14 @@ static int look_as_leader(struct instance *in, struct replicas *ret, struct err 
 
 static int look_as_primary(struct instance *in, struct replicas *ret, struct err *err)
 {
-	static const char sql[] = "select substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8), "
-				  "pg_current_wal_flush_lsn(),"
-				  " current_setting('synchronous_standby_names'), application_name, flush_lsn"
-				  " from (select) as server left join pg_stat_replication"
-				  " on state = 'streaming' and usename = '" REPLICATION_USER "'";
+	static const char sql[] =
+		"select substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8), "
+		"pg_current_wal_flush_lsn(),"
+		" current_setting('synchronous_standby_names'),"
+		" (select sum(oid::int8) from pg_subscription where " PG_SUBSCRIPTION_AT_RISK "),"
+		" application_name, flush_lsn"
+		" from (select) as server left join pg_stat_replication"
+		" on state = 'streaming' and usename = '" REPLICATION_USER "'";
 	_cleanup_free_ char *names = pg_standby_names(in, pg.waited);
 	_cleanup_rows_ PGresult *rows = NULL;
 	int r = pg_recall(in, sql, &rows, err);
@@ -299,6 +302,7 @@ static int look_as_primary(struct instance *in, struct replicas *ret, struct err
 		return r;
 	*ret = (struct replicas){ .major = strtoull(PQgetvalue(rows, 0, 0), NULL, 16),
 				  .flushed = lsn_parse(PQgetvalue(rows, 0, 1)),
+				  .risks = strtoull(PQgetvalue(rows, 0, 3), NULL, 10),
 				  .waits_as_told = streq(PQgetvalue(rows, 0, 2), names) };
 	if (!ret->waits_as_told)
 		pg.waited = one_of(0); /* so the next set comes into force with all precautions */

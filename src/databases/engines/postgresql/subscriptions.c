@@ -49,7 +49,7 @@ int pg_check_subscriptions(struct instance *in, struct findings *ret, struct err
 	static const char sql[] =
 		"select quote_ident(subname), datname, subsynccommit = 'off' from pg_subscription"
 		" join pg_database on pg_database.oid = subdbid"
-		" where subenabled and lower(subsynccommit) " PG_NOT_DURABLE " order by pg_subscription.oid";
+		" where " PG_SUBSCRIPTION_AT_RISK " order by pg_subscription.oid";
 	bool repairs = !strieq(method_str(in->m, "Durability", ""), "ASYNC");
 	_cleanup_rows_ PGresult *rows = NULL;
 	int r = pg_recall(in, sql, &rows, err);
