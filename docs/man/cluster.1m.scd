@@ -270,6 +270,7 @@ Restarts the replicas one by one. Then one of them becomes the primary. The prim
 what a switch would lose.
 @more database switch@
 First warns of what is not replicated, such as the rows of unlogged tables; *--dry-run* does so, too. Refuses a replica that is not ready, and says why.
+A node that *check* has found unfit needs *--force*, unless the primary is unfit, too.
 @more operation wait@
 *database create*, *add-node*, *remove-node*, *recopy*, *restart*, *encrypt-replication*, *restore*, *upgrade*, *follow*, *promote* and *handover* begin an operation, which the cluster carries out, and watch it.
 It goes on without them. They and this subcommand have no time limit unless *--deadline* is given. A database has one operation at a time.

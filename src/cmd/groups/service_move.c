@@ -3,14 +3,7 @@
 #include "cmd/common/client.h"
 #include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
-
-static bool is_unfit(const struct group_status *group, const char *node)
-{
-	FOR_ALL(finding, group->findings)
-		if (finding->unfit && streq(finding->node, node))
-			return true;
-	return false;
-}
+#include "observe/events/status.h"
 
 /* NULL: there is none. */
 static const char *next_node(const struct objects *objects, const struct group_status *group)
@@ -19,7 +12,7 @@ static const char *next_node(const struct objects *objects, const struct group_s
 		const struct node_status *node = FIND(objects->status->nodes, name, on->node);
 
 		if (node && node->member && !*node->standby && streq(on->state, "OFFLINE") &&
-		    !is_unfit(group, on->node))
+		    !group_is_unfit_on(group, on->node))
 			return on->node;
 	}
 	return NULL;

@@ -5,6 +5,7 @@
 #include "base/feature.h"
 #include "core/ops/op.h"
 #include "core/ops/survey.h"
+#include "core/rgm/copies.h"
 #include "core/rgm/files.h"
 #include "core/rgm/moves.h"
 #include "core/rgm/obstacles.h"
@@ -29,6 +30,17 @@ static bool is_suspect(const struct rgm_rg *rg, nodeset nodes)
 		if (nodeset_has(rg->all.unfit, id) || rg->all.on[id].failures[0])
 			return true;
 	return false;
+}
+
+/* The checks of a database are those of its instances.  If the primary fails them, too, as in an outage of
+ * the repository, a switch makes nothing worse. */
+static nodeset unfit_replicas(const struct rgm_rg *role, nodeset nodes)
+{
+	const struct rgm_rg *instances = rg_instances_group(role);
+
+	return !instances || (instances->all.unfit & rg_nodes_in(role, IN(RG_ONLINE)))
+		       ? 0
+		       : instances->all.unfit & nodes;
 }
 
 static int refuse(struct op *op, const struct rgm_rg *rg, uint32_t id)
@@ -75,16 +87,23 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 		return 0;
 	/* A simulated check would always pass. */
 	if (!op->survey && level_has(rg->rgm->level, FEATURE_GROUP_CHECKS) && !rg->rgm->is_forecast) {
-		FOR_ALL(group, groups)
+		FOR_ALL(group, groups) {
 			if (is_suspect(group, new_nodes(group, rg, nodes)))
 				survey_add(op, group);
+			if (unfit_replicas(group, new_nodes(group, rg, nodes)))
+				survey_add(op, rg_instances_group(group));
+		}
 		if (op->survey)
 			return OP_LATER;
 	}
-	FOR_ALL(group, groups)
+	FOR_ALL(group, groups) {
 		FOR_EACH_NODE(id, new_nodes(group, rg, nodes) & group->all.unfit)
 			if (refuse(op, group, id) < 0)
 				return -EINVAL;
+		FOR_EACH_NODE(id, unfit_replicas(group, new_nodes(group, rg, nodes)))
+			if (refuse(op, rg_instances_group(group), id) < 0)
+				return -EINVAL;
+	}
 	FOR_ALL(group, groups) {
 		warn_of_obstacle(op, group, new_nodes(group, rg, nodes));
 		warn_of_files(op, group, new_nodes(group, rg, nodes));

@@ -38,6 +38,13 @@ static const struct rgm_rs *instances_of(const struct rgm_rg *rg)
 	return NULL;
 }
 
+const struct rgm_rg *rg_instances_group(const struct rgm_rg *rg)
+{
+	const struct rgm_rs *instances = instances_of(rg);
+
+	return instances ? instances->rg : NULL;
+}
+
 bool rg_lacks_replica(const struct rgm_rg *rg, uint32_t id)
 {
 	const struct rgm_rs *instances = instances_of(rg);

@@ -5,6 +5,7 @@
 
 /* Is the group the primary role of a database whose instance on this node reports that it is not ready? */
 bool rg_lacks_replica(const struct rgm_rg *rg, uint32_t id);
+const struct rgm_rg *rg_instances_group(const struct rgm_rg *rg); /* of such a role; else NULL */
 /* values: those of the status of a database instance, or NULL. */
 bool instance_is_ready(const json_t *values);
 /* For the primary role of a database with Durability=ALWAYS: its nodes with a ready instance.  Else none. */

@@ -146,7 +146,9 @@ const char *database_best_replica(const struct database_view *db, const struct e
 	FOR_ALL(on, db->instances->nodes) {
 		const struct instance_report report = report_read(on->values);
 		bool is_spare = !(FIND(told->nodes, node, on->node) ?: &no_node_verdict)->has.no_takeover;
-		int rank = 2 * (report.ready != SAID_NO) + is_spare;
+		bool is_fit = !group_is_unfit_on(database_group(db, db->config->group), on->node) &&
+			      report.certificate != EXPIRY_PAST;
+		int rank = 4 * (report.ready != SAID_NO) + 2 * is_spare + is_fit;
 
 		if (report.role != INSTANCE_REPLICA || *status_machine(db->cluster, on->node)->standby ||
 		    !FIND(db->role->nodes, node, on->node) || rank < best_rank ||

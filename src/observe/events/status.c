@@ -139,3 +139,11 @@ const struct node_status *status_other_alerts(const struct status_reply *status,
 	return node->member && !streq(node->alerts_digest, first->alerts_digest) &&
 	       strncmp(node->alerts_digest, first->alerts_digest, strcspn(first->alerts_digest, ":")) == 0 ? first : NULL;
 }
+
+bool group_is_unfit_on(const struct group_status *group, const char *node)
+{
+	FOR_ALL(finding, group->findings)
+		if (finding->unfit && streq(finding->node, node))
+			return true;
+	return false;
+}
