@@ -26,6 +26,19 @@ def sites(lab_name):
         lab.down()
 
 
+def test_the_follower_takes_a_higher_limit_from_its_peer(sites):
+    east, west = sites
+    west.settle_following()
+    east.command("set", "-s", "max_connections=150")
+    east.command("restart")
+    east.sql(east.settle(), "create table later ()")
+    until(lambda: west.story().count("has taken max_connections=150 from its peer") == 2, west.story)
+    west.settle_following()
+    until(lambda: all(west.sql(node, "select to_regclass('later')") for node in WEST), west.story)
+    west.command("set", "-s", "max_connections=150")
+    until(lambda: "has taken" not in west.story(), west.story)
+
+
 def lose_the_peer_during_a_copy(east, west, begin_copy):
     lab, leader = east.lab, west.settle_following()
     lab.sh(east.settle(), "tc qdisc add dev eth0 root tbf rate 2mbit burst 64k latency 200ms")

@@ -23,7 +23,7 @@ engine_profiles_dep = declare_dependency(link_with: engine_profiles, dependencie
 foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls, operations_dep],
-    ['access', 'adoption', 'adoption_plan', 'config', 'drain', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica',
+    ['access', 'adoption', 'adoption_plan', 'config', 'drain', 'jobs', 'limits', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica',
      'rest', 'rules', 'scram', 'certificate', 'peer_compare', 'peer_fitness', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'pgbouncer', 'pgbouncer_files', 'pool_share', 'pooler_methods', 'pooler_primary', 'pooler_probe', 'pooler_rules', 'pooler_supervisor',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions', 'superseded',

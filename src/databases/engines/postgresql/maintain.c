@@ -96,7 +96,7 @@ int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct 
 	pg_check_access(in, ret);
 	pg_check_unused(in, ret);
 	r = primary ? check_user(in, ret, err) ?: pg_check_subscriptions(in, ret, err) : 0;
-	r = r ?: primary ? pooler_maintain(in, ret, err) : 0;
+	r = r ?: primary ? pooler_maintain(in, ret, err) : pg_check_limits(in, ret, err);
 	r = r ?: peer_maintain(in, primary, ret, err);
 	r = r ?: check_commits(in, ret, err) ?: pg_maintain_tls(in, ret, err);
 	r = r ?: pg_watch_certificate(in, ret, err);

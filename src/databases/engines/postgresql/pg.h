@@ -43,7 +43,7 @@ extern struct pg {
 	/* After `acks` has risen: a sender that has sent beyond this position counts anew.  0: all do. */
 	uint64_t recounted;
 	uint64_t replayed;   /* the replay LSN that this server has last reported; 0: unknown */
-	bool raised;	     /* some limits are above their settings, as a replica needs them */
+	char raised[64];     /* NAME=VALUE of a limit that a replica needs above its setting; "": none */
 	bool archives;	     /* it may have archive_mode from the property Backup */
 	bool cold;	     /* it has started without hot_standby */
 	bool empty_timeline; /* at the last position, the server had the history of a later timeline */

@@ -19,6 +19,7 @@ int pgbackrest_run(struct repository *repo, const char *const arguments[], char 
 {
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
 
+	pg_add_session_environment(repo->in, &argv);
 	strlist_add(&argv, PROGRAM);
 	strlist_take(&argv, xasprintf("--config=%s", repo->config));
 	if (!text_after(arguments[0], "repo-"))

@@ -120,7 +120,7 @@ static int promote_server(struct instance *in, const struct log_position *from, 
 int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, struct ack_set set,
 	       int64_t end_ms, struct err *err)
 {
-	int r = pg.raised ? -ECHILD : promote_server(in, from, (uint32_t)major, set, end_ms, err);
+	int r = *pg.raised ? -ECHILD : promote_server(in, from, (uint32_t)major, set, end_ms, err);
 	_cleanup_free_ char *begun = NULL;
 
 	{

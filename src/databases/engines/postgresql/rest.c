@@ -2,7 +2,7 @@
 #include "base/scan.h"
 #include "databases/engines/postgresql/pg.h"
 
-#define ANSWERS_MAX 8
+#define ANSWERS_MAX 12
 
 static struct answer {
 	const char *sql;

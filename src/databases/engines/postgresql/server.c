@@ -121,42 +121,6 @@ static int remove_old_lock(const struct instance *in, struct err *err)
 	return 0;
 }
 
-static long number_after(const char *text, const char *label)
-{
-	const char *at = text ? strstr(text, label) : NULL;
-
-	return at ? strtol(at + strlen(label), NULL, 10) : 0;
-}
-
-/* A replica that answers clients does not start with lower limits than its primary had. */
-static void raise_limits(const struct instance *in, struct strlist *argv)
-{
-	static const char *const limits[][2] = {
-		{ "max_connections", "max_connections setting:" },
-		{ "max_worker_processes", "max_worker_processes setting:" },
-		{ "max_wal_senders", "max_wal_senders setting:" },
-		{ "max_prepared_transactions", "max_prepared_xacts setting:" },
-		{ "max_locks_per_transaction", "max_locks_per_xact setting:" },
-	};
-	_cleanup_free_ char *program = pg_program(in, "pg_controldata"), *control = NULL;
-	_cleanup_free_ char *file = xasprintf("--config_file=%s/postgresql.conf", in->run_dir);
-
-	(void)instance_run(in, (const char *const[]){ program, "-D", in->data_dir, NULL }, &control, NULL);
-	for (size_t i = 0; i < ARRAY_SIZE(limits); i++) {
-		long needed = number_after(control, limits[i][1]);
-		_cleanup_free_ char *value = NULL;
-
-		if (instance_run(in,
-				 (const char *const[]){ argv->v[0], "-C", limits[i][0], "-D", in->data_dir,
-							file, NULL },
-				 &value, NULL) != 0 ||
-		    strtol(value, NULL, 10) >= needed)
-			continue;
-		strlist_take(argv, xasprintf("--%s=%ld", limits[i][0], needed));
-		pg.raised = true;
-	}
-}
-
 static int prepare_data(const struct instance *in, struct err *err)
 {
 	int r = remove_old_lock(in, err) ?: pg_install_adoption(in, err);
@@ -195,8 +159,8 @@ pid_t pg_start(struct instance *in, bool failed, struct err *err)
 		strlist_add(&argv, "--unix_socket_permissions=0700");
 	}
 	if (failed && !pg.cold)
-		raise_limits(in, &argv);
-	in->needs_restart = pg.raised;
+		pg_raise_limits(in, &argv);
+	in->needs_restart = *pg.raised != '\0';
 	return instance_spawn(in, (const char *const *)argv.v, NULL, SIGQUIT, err);
 }
 
@@ -271,6 +235,6 @@ int pg_configure(struct instance *in, struct err *err)
 	r = pg_recall(in, sql, &row, NULL);
 	if (r < 0)
 		return r == -EINTR ? err_set(err, r, "interrupted") : 0;
-	in->needs_restart = pg.raised || *PQgetvalue(row, 0, 0) == 't' || program_is_replaced(in);
+	in->needs_restart = *pg.raised || *PQgetvalue(row, 0, 0) == 't' || program_is_replaced(in);
 	return PQgetisnull(row, 0, 1) ? 0 : err_set(err, -EINVAL, "correct %s", PQgetvalue(row, 0, 1));
 }
