@@ -137,6 +137,19 @@ static void explain_start(const struct rgm *rgm, const struct rgm_rg *rg, nodese
 /* The nodes that may still run the group, or hold its data. */
 static nodeset unsure_nodes(const struct rgm_rg *rg) { return rg_might_run(rg) | rg_data_holders(rg); }
 
+/* Does the group wait for an election that needs a person, also through the groups that it needs? */
+static bool awaits_stuck_election(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
+{
+	_cleanup_(buf_done) struct buf stuck = { 0 };
+	struct rg_action unused = { 0 };
+
+	for (size_t depth = 0; rg && !elects(rg) && depth < rgm->rg_count; depth++)
+		rg = not_yet_there(rgm, rg, id);
+	if (rg && elects(rg) && !rg_nodes_in(rg, RG_MASK_ONLINE | RG_MASK_PENDING))
+		(void)election_next(rg_elected_resource(rg), &unused, &stuck);
+	return stuck.len;
+}
+
 static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset want, nodeset online, struct rg_action *a)
 {
 	nodeset unsure = unsure_nodes(rg);
@@ -171,6 +184,8 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 	other = not_yet_there(rgm, rg, id);
 	if (other) {
 		wait_for(rgm, other, id, "online", a);
+		if (awaits_stuck_election(rgm, other, id))
+			act(a, ACTION_NONE, 0);         /* so no request waits for it */
 		return;
 	}
 	if (load_exceeds(rgm, rg, id, false, limit)) {
