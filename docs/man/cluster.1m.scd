@@ -253,6 +253,9 @@ Creates the groups _DATABASE_-instances-rg and _DATABASE_-rg, and waits until th
 
 With *--follow* the database is a read-only copy of a PostgreSQL outside the cluster, and needs *--peer-password-file*.
 
+With *--from-backups* it gets the properties that its repository has, but no data; *database restore --to* brings those. It must have its old name.
+If the repository cannot be read or has no backup, nothing is created.
+
 Without *--address* it prints the connection strings for the clients, and so does *database status*. *--health-port* and *--routed* are as for *service add*.
 *--pooler* is as for *database set*.
 @more database set@

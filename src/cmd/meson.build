@@ -24,7 +24,7 @@ foreach room, names : {
   'databases': ['database', 'database_backup', 'database_recover', 'database_settings', 'database_tls', 'database_verify', 'moment',
     'database_change', 'database_commit', 'database_compare', 'database_connect', 'database_nodes', 'database_tool', 'database_create', 'database_restore',
     'operation_begin', 'operation_commands', 'operation_watch', 'upgrade', 'upgrade_check', 'upgrade_status',
-    'database_peer', 'database_secret', 'database_slots', 'database_status', 'pooler'],
+    'database_from_backups', 'database_peer', 'database_secret', 'database_slots', 'database_status', 'pooler'],
   'disks': ['automatic_groups', 'device_add', 'device_groups', 'disk_pair', 'disks', 'global_devices'],
   'forecast': ['check_removal', 'check_stop', 'cluster_simulate', 'foretell', 'remove_device', 'simulate', 'site_loss'],
   'groups': ['address_check', 'client_steps', 'clrg_config', 'clrg_explain', 'clrg_switch', 'clrs_accept_loss', 'clrs_change', 'clrs_list', 'filesystem', 'filesystem_space', 'filesystem_tables',

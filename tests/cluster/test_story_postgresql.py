@@ -137,3 +137,15 @@ def test_the_loss_of_a_site_loses_no_commit(db, writer):
     writer.commit_after(time.monotonic(), writer.timeline)
     db.cluster.mend(60)
     assert db.settle(timeout=180) in db.replicas        # and the old primary follows
+
+
+def test_the_repository_alone_brings_the_database_back(db):
+    await_sound(db)
+    db.sql(db.primary, "insert into rows values (-3)")
+    db.command("backup")
+    db.command("remove")
+    for node in NODES:
+        db.lab.sh(node, f"rm -rf {db.data_dir}* /var/cluster/replicas/*")
+    db.command("create", "--from-backups", "/shared/backups")
+    db.command("restore", "--to", "latest", "-y")
+    assert db.sql(db.settle(), "select current_setting('wal_level') from rows where n = -3") == "logical"

@@ -199,6 +199,9 @@ static const struct form service_log_forms[] = {
 #define OF_INSTANCES   { 'p', "property", "NAME=VALUE", "a property of the instances, such as Durability=ALWAYS", true }
 #define ACCESS         { 'a', "access", "FILE", "access rules of all PostgreSQL servers, in the format of pg_hba.conf" }
 #define POOLER         { OPT_POOLER, "pooler", "HOST", "host name for a PgBouncer, whose clients keep their sessions in a switchover" }
+#define BACKUP_SECRETS \
+	{ OPT_BACKUP_KEY, "backup-key", "FILE", "a file with the line KEY_ID:SECRET for the S3 store of the backups" }, \
+	{ OPT_BACKUP_PASSPHRASE, "backup-passphrase", "FILE", "a file with the passphrase that encrypts the backups" }
 #define PEER_LOGIN \
 	{ 'G', "peer-user", "USER", "user for the replication from a peer that is no cluster of this kind" }, \
 	{ 'P', "peer-password-file", "FILE", "file with the password for the replication between the database and its peer" }
@@ -209,20 +212,19 @@ static const struct option_info database_create_options[] = {
 	{ '8', "adopt", "NODE", "take over the database that this node has; its server must be stopped" },
 	{ 'U', "empty-unlogged", NULL, "adopt it even if that empties its unlogged tables" },
 	{ 'F', "follow", "HOST[,..]", "make a read-only copy of the primary among these hosts" }, PEER_LOGIN,
+	{ OPT_FROM_BACKUPS, "from-backups", "PLACE", "configure it as this repository says, without data; then use restore --to" }, BACKUP_SECRETS,
 	{ 'd', "data-dir", "DIRECTORY", "directory of the data on each node" },
 	{ 't', "type", "KIND", "postgresql (the default) or mariadb" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	POOLER, CLIENT_OPTIONS, SETTING, SECRET_SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_create_forms[] = {
-	{ "", "36ORCH48UFGPdtnsSap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs",
+	{ "", "36ORCH48UFGPBKEdtnsSap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs",
 	  cluster_database_create, NULL, DATABASE, .plans = true },
 };
 static const struct option_info database_set_options[] = {
 	SETTING, SECRET_SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, PEER_LOGIN, OF_INSTANCES, ONLY_CHECK,
-	{ OPT_BACKUP_KEY, "backup-key", "FILE", "a file with the line KEY_ID:SECRET for the S3 store of the backups" },
-	{ OPT_BACKUP_PASSPHRASE, "backup-passphrase", "FILE", "a file with the passphrase that encrypts the backups" },
-	POOLER, { OPT_NO_POOLER, "no-pooler", NULL, "remove the pooler; its clients lose their connections" },
+	BACKUP_SECRETS, POOLER, { OPT_NO_POOLER, "no-pooler", NULL, "remove the pooler; its clients lose their connections" },
 };
 static const struct form database_set_forms[] = {
 	{ "", "sSuapGPKEO52", "sSuapGPKEO", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },

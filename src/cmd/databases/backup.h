@@ -5,6 +5,7 @@
 #define OPT_BACKUP	      'B'
 #define OPT_BACKUP_KEY	      'K'
 #define OPT_BACKUP_PASSPHRASE 'E'
+#define OPT_FROM_BACKUPS      'B'
 
 /* ---- database_backup.c ---- */
 
@@ -25,6 +26,13 @@ void backup_print_status(const struct database_view *db);
 int cluster_database_backup(const struct cmdline *line);
 int cluster_database_take_over(const struct cmdline *line);
 int cluster_database_list_backups(const struct cmdline *line);
+
+/* ---- database_from_backups.c ---- */
+
+/* Fails unless the repository has a backup.  *ret_stored: its properties; caller decrefs. */
+int from_backups_read(const struct cmdline *line, const struct database_view *db, const char *node,
+		      json_t **ret_stored);
+int from_backups_configure(const struct cmdline *line, const struct database_view *db, json_t *stored);
 
 /* ---- database_recover.c ---- */
 

@@ -5,6 +5,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/common/view.h"
+#include "cmd/databases/backup.h"
 #include "cmd/databases/operation.h"
 #include "cmd/databases/pooler.h"
 #include "cmd/groups/address_check.h"
@@ -23,7 +24,7 @@ struct plan {
 	const char *name, *first;
 	char *group, *instances_group, *readers_group, *pooler_group, *role, *address, *readers_address;
 	char *nodes, *settings, *setting_files, *access;
-	struct strlist peer_login; /* options of clresource */
+	struct strlist secrets; /* options of clresource */
 	size_t node_count;
 	bool knows_sites; /* the types of the cluster have the property Wait_for */
 };
@@ -58,7 +59,7 @@ static void plan_done(struct plan *p)
 	free(p->settings);
 	free(p->setting_files);
 	free(p->access);
-	strlist_done(&p->peer_login);
+	strlist_done(&p->secrets);
 }
 
 /* ---- checks before the first step ---- */
@@ -101,6 +102,26 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 		return EXIT_OK;
 	text_printf(err.text, sizeof err.text, "--adopt %s is none of its nodes: %s", adopted, p->nodes);
 	return command_failed(p->line, EXIT_INVALID, what, err.text);
+}
+
+static int check_backups(struct plan *p, const char *what)
+{
+	const struct cmdline *line = p->line;
+	_cleanup_free_ char *key_file = NULL;
+	int r = EXIT_OK;
+
+	if (cmdline_has(line, OPT_FROM_BACKUPS)) {
+		if (cmdline_has(line, OPT_ADOPT) || cmdline_has(line, OPT_PEER) ||
+		    database_line_sets(line, "Backup="))
+			return command_usage(line,
+					     "--from-backups names the source of the data and the place of "
+					     "the backups; leave out --adopt, --follow and -p Backup");
+		r = client_require(line, what, p->objects->status, FEATURE_STORED_PROPERTIES);
+	}
+	r = r ?: backup_prepare_set(line, p->objects, &key_file) ?: backup_add_passphrase(line, p->objects, &p->secrets);
+	if (key_file)
+		step_property(&p->secrets, "Backup_key_file", key_file);
+	return r;
 }
 
 static int check_plan(struct plan *p, const struct objects *objects)
@@ -147,7 +168,7 @@ static int check_plan(struct plan *p, const struct objects *objects)
 	r = pooler_check(p->line, objects, p->engine) ?: choose_nodes(p, objects->status, what);
 	r = r ?: database_settings(p->line, objects, &no_resource_config, &p->settings, &p->setting_files);
 	r = r ?: database_access(p->line, p->engine, &p->access);
-	return r ?: database_add_peer_login(p->line, objects, p->engine, &p->peer_login);
+	return r ?: database_add_peer_login(p->line, objects, p->engine, &p->secrets) ?: check_backups(p, what);
 }
 
 /* ---- the steps; each returns the exit code of its command ---- */
@@ -205,19 +226,11 @@ static int make_instances_group(struct plan *p)
 	return make_group(p, &words, p->instances_group);
 }
 
-static bool has_property(const struct cmdline *line, const char *beginning)
-{
-	FOR_ALL(property, line->values['p'])
-		if (strncasecmp(property, beginning, strlen(beginning)) == 0)
-			return true;
-	return false;
-}
-
-/* An adopted pg_hba.conf says who may log in. */
+/* An adopted or restored pg_hba.conf says who may log in. */
 static bool leaves_clients_to_data(const struct plan *p)
 {
-	return cmdline_has(p->line, OPT_ADOPT) && !p->engine->lacks.access_rules && !p->access &&
-	       !has_property(p->line, "Clients=");
+	return (cmdline_has(p->line, OPT_ADOPT) || cmdline_has(p->line, OPT_FROM_BACKUPS)) &&
+	       !p->engine->lacks.access_rules && !p->access && !database_line_sets(p->line, "Clients=");
 }
 
 /* Caller frees. */
@@ -245,21 +258,24 @@ static int make_instances(struct plan *p)
 	add_option(&words, "-t", p->engine->type);
 	step_property(&words, "Role", p->role);
 	step_property(&words, "Data_dir", dir);
-	step_property(&words, "First_node", p->first);
+	if (cmdline_has(line, OPT_FROM_BACKUPS))
+		step_property(&words, "Backup", cmdline_get(line, OPT_FROM_BACKUPS));
+	else
+		step_property(&words, "First_node", p->first);
 	if (cmdline_has(line, OPT_ADOPT))
 		step_property(&words, "Adopt", "TRUE");
 	if (cmdline_has(line, OPT_PEER))
 		database_add_following(&words, cmdline_get(line, OPT_PEER));
-	FOR_ALL(word, p->peer_login)
+	FOR_ALL(word, p->secrets)
 		strlist_add(&words, word);
-	if (p->knows_sites && !has_property(line, "Wait_for="))
+	if (p->knows_sites && !database_line_sets(line, "Wait_for="))
 		step_property(&words, "Wait_for", "ENOUGH_REPLICAS");
 	if (level_has(p->objects->status->level, FEATURE_REPLICATION_TLS) &&
-	    !has_property(line, "Replication_tls="))
+	    !database_line_sets(line, "Replication_tls="))
 		database_add_default_tls(line, p->engine, p->settings, &words);
 	if (cmdline_has(line, OPT_EMPTY_UNLOGGED))
 		step_property(&words, "Empty_unlogged", "TRUE");
-	if (leaves_clients_to_data(p) || (p->access && !has_property(line, "Clients=")))
+	if (leaves_clients_to_data(p) || (p->access && !database_line_sets(line, "Clients=")))
 		step_property(&words, "Clients", "");
 	if (p->access)
 		step_property(&words, "Access_rules", p->access);
@@ -329,7 +345,8 @@ static int collect_steps(struct plan *p, const struct objects *objects)
 /* The steps of the operation see no database in a dry run. */
 static void print_start(const struct plan *p)
 {
-	bool empties = cmdline_has(p->line, OPT_EMPTY_UNLOGGED) || has_property(p->line, "Empty_unlogged=");
+	bool empties =
+		cmdline_has(p->line, OPT_EMPTY_UNLOGGED) || database_line_sets(p->line, "Empty_unlogged=");
 	_cleanup_free_ char *reset = xasprintf("clresource set -p First_node= -p Adopt=FALSE%s",
 					       empties ? " -p Empty_unlogged=FALSE" : "");
 
@@ -346,6 +363,17 @@ static void remove_again(const struct plan *p, const char *const *groups)
 	if (objects_read(p->line, &objects) != EXIT_OK ||
 	    steps_delete_groups(p->line, &objects, groups) != EXIT_OK)
 		command_note(p->line, "To remove the rest: cluster database remove %s", p->name);
+}
+
+static int take_stored_properties(const struct plan *p, const struct database_view *db,
+				  const char *const *groups)
+{
+	_cleanup_json_ json_t *stored = NULL;
+	int r = from_backups_read(p->line, db, p->first, &stored);
+
+	if (r != EXIT_OK)
+		remove_again(p, groups);
+	return r ?: from_backups_configure(p->line, db, stored);
 }
 
 /* Signals wait from the change until the operation has begun. */
@@ -367,7 +395,10 @@ static int configure_and_start(struct plan *p, const struct cmdline *patient)
 	r = steps_end(p->line, r);
 	if (r != EXIT_OK && p->line->batch->changed && !exit_is_hopeless(r))
 		remove_again(p, groups);
-	r = r ?: database_read(patient, "create", &objects, &db) ?: operation_run(patient, &db, &order);
+	r = r ?: database_read(patient, "create", &objects, &db);
+	if (cmdline_has(p->line, OPT_FROM_BACKUPS))
+		return r ?: take_stored_properties(p, &db, groups);
+	r = r ?: operation_run(patient, &db, &order);
 	if (r != EXIT_OK && p->line->batch->changed &&
 	    (exit_is_hopeless(r) ||
 	     (r == EXIT_TIMEOUT && !level_has(p->objects->status->level, FEATURE_OPERATIONS))))
@@ -420,11 +451,14 @@ int cluster_database_create(const struct cmdline *line)
 		return EXIT_NUMBER + collect_steps(&p, &objects);
 	if (cmdline_has(line, OPT_ONLY_PRINT)) {
 		r = steps_end(line, collect_steps(&p, &objects));
-		if (r == EXIT_OK)
+		if (r == EXIT_OK && !cmdline_has(line, OPT_FROM_BACKUPS))
 			print_start(&p);
 		return r;
 	}
-	r = configure_and_start(&p, &patient) ?: database_read(&patient, "create", &now, &db);
+	r = configure_and_start(&p, &patient);
+	if (cmdline_has(line, OPT_FROM_BACKUPS))
+		return r;
+	r = r ?: database_read(&patient, "create", &now, &db);
 	if (r == EXIT_OK)
 		print_ready(&p, &now, &db);
 	return r ?: pooler_await(&patient);

@@ -32,6 +32,12 @@ struct schedule {
 	bool covered;	      /* the archive has all log since `newest` */
 	bool needs_full;
 	struct trials trials;
+	int64_t dropped_ms; /* when log was last given up */
+	bool has_gap;	    /* from then until it is covered again */
+
+	json_t *properties;  /* that the repository has */
+	struct err unstored; /* why it lacks the present ones */
+	int64_t store_ms;    /* of the next try */
 
 	pid_t backup;
 	int64_t retry_ms;
@@ -98,6 +104,7 @@ static void close_archive(struct schedule *s)
 	s->listed = s->covered = false;
 	s->list_ms = s->retry_ms = 0;
 	*s->failure = '\0';
+	json_decref(TAKE_PTR(s->properties));
 }
 
 /* The commit of an upgrade gives the cluster its identity. */
@@ -180,6 +187,26 @@ static int read_list(struct schedule *s, struct err *err)
 	s->listed = true;
 	s->list_ms = monotonic_ms() + LIST_MS;
 	return 0;
+}
+
+static void notice_dropped_log(struct schedule *s)
+{
+	_cleanup_json_ json_t *backlog = run_file_read(s->in, "backlog", "report");
+
+	if (!is_primary(s) || ju_int(backlog, "dropped_ms", 0) <= s->dropped_ms)
+		return;
+	s->dropped_ms = ju_int(backlog, "dropped_ms", 0);
+	s->has_gap = true;
+	s->covered = false;
+	s->list_ms = 0;
+}
+
+static void store_properties(struct schedule *s)
+{
+	if (monotonic_ms() < s->store_ms)
+		return;
+	s->unstored.code = properties_store(&s->repo, &s->properties, &s->unstored);
+	s->store_ms = s->unstored.code ? monotonic_ms() + OPEN_MS : 0;
 }
 
 /* ---- backups ---- */
@@ -306,6 +333,8 @@ static void write_report(const struct schedule *s)
 		finding_add(problem, "there is no backup yet");
 	else if (s->listed && !s->covered)
 		finding_add(problem, "the archive has a gap since the last backup");
+	else if (s->unstored.code)
+		finding_add(problem, "the repository lacks the present properties: %s", s->unstored.text);
 	trials_add_problems(&s->trials, s->in, problem);
 	finding_add(problem, "%s", s->newest.has_bad_pages ? "" : s->failure);
 	restore_find_remains(s->in, problem);
@@ -341,7 +370,8 @@ static void run_round(struct schedule *s)
 		task_answer(s->in, "flush", s->flush, &s->trouble);
 		json_decref(TAKE_PTR(s->flush));
 	}
-	if (r >= 0 && is_primary(s))
+	if (r >= 0 && is_primary(s)) {
+		store_properties(s);
 		trials_begin_if_due(&s->trials, s->in);
 	}
 	write_report(s);

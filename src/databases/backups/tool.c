@@ -50,6 +50,7 @@ int backup_tool_run(struct instance *in, struct err *err)
 	} steps[] = {
 		{ "list", list },
 		{ "offer", owner_offer },
+		{ "properties", properties_fetch },
 		{ "plan", restore_plan },
 		{ "state", restore_state },
 		{ "commit", restore_commit },
