@@ -29,6 +29,7 @@ from databases.engines import ENGINES, Engine  # noqa: E402
 from databases.machines import Machines  # noqa: E402
 from databases.operations import Operations  # noqa: E402
 from databases.sites import Sites  # noqa: E402
+from databases.surroundings import Surroundings  # noqa: E402
 from databases.users import USERS  # noqa: E402
 from proving_lab import NoEffect, ProvingLab, prove  # noqa: E402
 
@@ -66,6 +67,7 @@ class Run:
         self.operations, self.missed = Operations(self.machines, self.rng), 0
         self.outcomes: collections.Counter[str] = collections.Counter()
         self.set_up()
+        self.surroundings = Surroundings(self.machines, self.rng)
         self.primary = self.mend()
         self.sample = self.db.sql(self.primary, engine.sample)
         self.writers = engine.writers()
@@ -98,6 +100,12 @@ class Run:
         for kind, replica in zip(chosen, self.rng.sample(self.replicas(), 2)):
             self.users.kinds[kind](self.primary, replica)
             self.count(kind, replica)
+
+    def disturb_surroundings(self) -> None:
+        kinds = self.allowed(list(self.surroundings.kinds))
+        if kinds and self.rng.random() < 0.6:
+            kind = self.rng.choice(kinds)
+            self.count(kind, self.primary, self.surroundings.kinds[kind](self.primary))
 
     def fill_pools(self) -> None:
         for node in self.db.cluster.nodes():
@@ -220,8 +228,9 @@ class Run:
         return self.db.settled_primary(self.db.cluster.nodes()) if green else None
 
     def mend(self) -> str:
-        """Machines, cables and disks only.  A server that stays stopped is the cluster's business."""
+        """Machines, cables, disks and the repository.  A stopped server is the cluster's business."""
         self.users.end()
+        self.surroundings.mend()
         self.disks.mend()
         self.db.cluster.mend(timeout=90)
         self.disks.mend()
@@ -239,11 +248,12 @@ class Run:
         return primary if primary and not any(self.machines.sh(node, stopped) for node in nodes) else None
 
     def strike(self) -> None:
-        before = self.counts.total()
         operates = self.allowed(list(Operations.KINDS)) and (self.args.only or self.rng.random() < 0.3)
         if operates:
             self.test_operation()
             return
+        self.disturb_surroundings()
+        before = self.counts.total()
         self.let_users_in()
         if self.args.sites and self.rng.random() < 0.5:
             self.test_large_loss()
@@ -260,7 +270,8 @@ class Run:
         self.strike()
         struck = time.monotonic()
         self.primary = self.mend()
-        self.writers[0].commit_after(time.monotonic())
+        for writer in self.writers[:1] + self.writers[1 + len(self.db.cluster.nodes()):]:
+            writer.commit_after(time.monotonic())
         print(f"{struck - began:.1f} s; whole after {time.monotonic() - struck:.1f} s", flush=True)
         self.engine.rotate_log(self.primary)
         prove(all(writer.process.poll() is None for writer in self.writers), "a client has ended")
@@ -294,6 +305,7 @@ class Run:
                 self.check()
         commits = self.check()
         self.db.command("compare")
+        self.db.command("verify")
         print(", ".join(f"{n} {kind}" for kind, n in sorted(self.counts.items())))
         print(f"{self.missed} more hit nothing, and do not count")
         print("operations:", dict(self.outcomes))

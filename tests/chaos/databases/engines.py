@@ -1,6 +1,7 @@
 """What differs between the databases: the set-up, the processes, and how copies are read."""
 import abc
 
+import pooler_lab
 from cluster_lab import Cluster
 from clusterlab_lib import LabError
 from database_lab import Database, Writer, until
@@ -22,7 +23,7 @@ class Engine(abc.ABC):
 
     @abc.abstractmethod
     def writers(self) -> list[Writer]:
-        """Through the address, and then to each node directly."""
+        """Through the address, then to each node directly, then through the pooler."""
 
     @abc.abstractmethod
     def await_replay(self, primary: str, node: str) -> None: ...
@@ -63,13 +64,15 @@ class Postgresql(Engine):
         self.pid_file = f"{self.db.data_dir}/postmaster.pid"
 
     def create(self, *options: str) -> None:
-        self.db.create(*options, *(word for s in self.SETTINGS for word in ("-s", s)))
+        pooler = () if self.db.lab.sites() else ("--pooler", "app2")
+        self.db.create(*options, *pooler, *(word for s in self.SETTINGS for word in ("-s", s)))
         self.db.sql(self.db.settle(), "create extension amcheck; create table side (n int);"
                                       "create table sample as select 1234567::real as f")
 
     def writers(self) -> list[Writer]:
         lab, nodes = self.db.lab, self.db.cluster.nodes()
-        return [Writer(lab, self.db.address, 200, 40)] + [Writer(lab, node, 1000, 80) for node in nodes]
+        direct = [Writer(lab, self.db.address, 200, 40)] + [Writer(lab, node, 1000, 80) for node in nodes]
+        return direct + ([] if lab.sites() else [Writer(lab, "app2", 2000, 80, pooler_lab.PORT)])
 
     def await_replay(self, primary: str, node: str) -> None:
         lsn = self.db.sql(primary, "select pg_current_wal_flush_lsn()")
