@@ -14,6 +14,20 @@ After=multi-user.target
 [Service]
 ExecStart=/usr/local/sbin/agent
 """
+# With the default timers, the real-time daemons can take all of an emulated processor.  "cluster create" has
+# no option for timers, so this unit changes them before the first start of the node.
+TAKEOVER_MS = 10000
+SET = "ExecStart=/usr/cluster/lib/sc/ccradm changekey -k cluster.properties.{} -v {} infrastructure"
+LONG_TIMERS = f"""[Unit]
+Before=parhelion-corosync.service
+ConditionPathExists=/etc/cluster/nodeid
+ConditionPathExists=!/var/lib/has-long-timers
+[Service]
+Type=oneshot
+{SET.format("takeover_time", TAKEOVER_MS)}
+{SET.format("transport_heartbeat_timeout", 60000)}
+ExecStart=touch /var/lib/has-long-timers
+"""
 
 
 def netdev(name, kind, more=""):
@@ -64,6 +78,9 @@ def prepare(root, profile, packages):
         "/etc/apt/sources.list": "",
         "/etc/sysctl.d/all-denials.conf": "kernel.printk_ratelimit = 0\n",
         "/etc/systemd/system/agent.service": AGENT,
+        "/etc/systemd/system/long-timers.service": LONG_TIMERS,
+        "/etc/systemd/system/parhelion-corosync.service.d/long-timers.conf":
+            "[Unit]\nRequires=long-timers.service\n",
         "/root/.ssh/known_hosts": "* " + (root / "etc/ssh/ssh_host_ed25519_key.pub").read_text()})
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", root / "root/.ssh/id_ed25519")
     shutil.copy(root / "root/.ssh/id_ed25519.pub", root / "root/.ssh/authorized_keys")

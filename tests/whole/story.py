@@ -13,8 +13,6 @@ from machines import Failure, each, wait
 from manual import expect, sections, type_blocks, wait_members, wait_online
 from rack import LIMIT_S, NETWORKS, NODES
 
-# The emulated machines are too slow for the default timers.
-TIMERS = "cluster set -p takeover_time=10000 -p heartbeat_timeout=60000\n"
 NGINX = """daemon off; pid /run/{0}.pid; events {{}}
 http {{ server {{ listen {1}; return 200 $hostname; }} }}
 """
@@ -113,8 +111,8 @@ def quickstart(site):
         expect("/usr/sbin/chronyd (enforce)\nmariadbd (enforce)",
                node.sh("cat /sys/kernel/security/apparmor/profiles"))
     for blocks in sections("docs/quickstart.md").values():
-        type_blocks(site, [(kind, where, text + TIMERS * text.startswith("cluster create"))
-                           for kind, where, text in blocks])
+        type_blocks(site, blocks)
+    expect(f"takeover_time {image.TAKEOVER_MS}", site["node1"].sh("cluster timers"))
 
 
 def time_peers(site):
