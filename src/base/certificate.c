@@ -53,6 +53,18 @@ int certificate_read(const char *path, struct certificate *ret)
 	return file_read(path, CERTIFICATE_FILE_MAX, &pem, &len, NULL) ?: certificate_parse(pem, ret);
 }
 
+bool certificate_has_other_key(const char *path, const char *key_path)
+{
+	gnutls_certificate_credentials_t pair;
+	int r;
+
+	if (gnutls_certificate_allocate_credentials(&pair) < 0)
+		return false;
+	r = gnutls_certificate_set_x509_key_file(pair, path, key_path, GNUTLS_X509_FMT_PEM);
+	gnutls_certificate_free_credentials(pair);
+	return r == GNUTLS_E_CERTIFICATE_KEY_MISMATCH;
+}
+
 uint64_t certificate_files_stamp(const struct strlist *paths)
 {
 	uint64_t stamp = HASH_START;
@@ -167,8 +179,8 @@ char *certificate_watch_problem(const struct certificate_watch *watch, const cha
 	_cleanup_free_ char *ends = expiry_text(watch->expiry.at, state);
 
 	if (watch->mismatches >= RELOADS)
-		return xasprintf(
-			"it cannot load the certificate %s or its key, and keeps one that %s; see its log",
-			path, ends);
+		return xasprintf("it cannot load the certificate %s or its key, so a restart would fail; it "
+				 "keeps one that %s",
+				 path, ends);
 	return state ? xasprintf("its certificate %s; renew %s", ends, path) : xstrdup("");
 }

@@ -13,6 +13,7 @@ struct certificate {
 
 int certificate_parse(const char *pem, struct certificate *ret);
 int certificate_read(const char *path, struct certificate *ret);
+bool certificate_has_other_key(const char *path, const char *key_path); /* false: also if unknown */
 /* Changes with the content, the owner or the mode of one of the files, and with the target of a link. */
 uint64_t certificate_files_stamp(const struct strlist *paths);
 

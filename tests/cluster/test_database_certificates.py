@@ -83,9 +83,12 @@ def test_each_change_is_loaded_and_the_status_knows_the_end(db, name):
         assert session.ask("select 2") == "2"
 
 
-def test_a_spare_node_of_the_pooler_with_an_expired_certificate_is_unfit(db):
-    issue(db.lab, "node3", "pool", -1)
-    assert "node3 is not fit for db-pooler-rg" in db.lab.sh("node1", "cluster check 2>&1; true")
+@pytest.mark.parametrize("days_left, with_key, cause", [(-1, True, "expired"), (80, False, "is not the key")])
+def test_a_spare_node_of_the_pooler_with_a_bad_certificate_is_unfit(db, days_left, with_key, cause):
+    issue(db.lab, "node3", "pool", days_left, with_key)
+    said = " ".join(db.lab.sh("node1", "cluster check 2>&1; true").split())
+    issue(db.lab, "node3", "pool", 80)
+    assert "node3 is not fit for db-pooler-rg" in said and cause in said
 
 
 def test_the_pooler_admits_a_client_with_a_password_and_a_certificate(db):

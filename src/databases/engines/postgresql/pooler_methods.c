@@ -78,6 +78,10 @@ static int check_certificate(const struct pgbouncer *b, struct err *err)
 				       "Tls_cert_file and Tls_key_file must both be full paths of files that "
 				       "the user %s can read",
 				       b->in.user);
+	if (*files[0] && certificate_has_other_key(files[0], files[1]))
+		return err_set(err, -EINVAL,
+			       "%s is not the key of the certificate %s, so PgBouncer would not start",
+			       files[1], files[0]);
 	return 0;
 }
 
