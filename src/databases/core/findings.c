@@ -4,6 +4,15 @@
 #include "base/plain.h"
 #include "databases/core/facts.h"
 
+/* Half of a word may read as another name. */
+static void cut_at_word(char finding[static FINDING_BYTES])
+{
+	char *blank = memrchr(finding, ' ', MIN(strlen(finding), FINDING_BYTES - sizeof " ..."));
+
+	if (blank)
+		memcpy(blank, " ...", sizeof " ...");
+}
+
 /* Names in a database may have any bytes, and the cluster takes only plain text. */
 void finding_add(char finding[static FINDING_BYTES], const char *fmt, ...)
 {
@@ -18,4 +27,6 @@ void finding_add(char finding[static FINDING_BYTES], const char *fmt, ...)
 		return;
 	all = xasprintf("%s%s%s", finding, *finding ? "; " : "", added);
 	plain_copy(finding, FINDING_BYTES, all);
+	if (strlen(all) >= FINDING_BYTES)
+		cut_at_word(finding);
 }
