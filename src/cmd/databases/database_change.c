@@ -137,6 +137,10 @@ static int switch_to(const struct cmdline *line, const struct database_view *db,
 			     "Warning: the certificate of %s has expired, so clients that verify it cannot "
 			     "connect",
 			     node);
+	if (db->primary && group_is_unfit_on(database_group(db, db->config->group), db->primary))
+		command_note(line,
+			     "Warning: cluster check has found %s unfit, so its server may not start again",
+			     db->primary);
 	if (guests)
 		command_note(line, "Warning: %s", guests);
 	command = xasprintf("clresourcegroup switch%s -n %s", force ? " --force" : "", node);
