@@ -69,7 +69,7 @@ def an_outage_and_a_switch_leave_no_gap(db):
     mark(db, 2)
     until(lambda: "NOT archived" in db.story(), db.story)
     assert "is not fit" in db.lab.sh("node1", "cluster check 2>&1; true")       # all nodes alike
-    command(db, "switch")
+    assert "its server may not start again" in command(db, "switch")
     mark(db, 3)
     db.lab.sh("node1", "chmod 755 /shared/backups")
     await_sound(db)
@@ -108,7 +108,10 @@ def the_repository_and_its_passphrase_suffice(db):
     found = rows(db)
     assert "max_connections" not in db.lab.sh("node1", "cat /shared/locked/parhelion/db/properties")
     lose_all_copies(db)
-    create = ("create", "-t", db.engine, "--address", "app1", "--from-backups", "/shared/locked")
+    create = ("create", "-t", db.engine, "--address", "app1", "--from-backups", "/shared/locked/")
+    for place, name, cause in ("/shared", "db", "is no repository"), ("/shared/locked/", "bd", "only db"):
+        done = db.cluster.cmd("node1", "cluster", "database", "create", "--from-backups", place, name)
+        assert done.returncode and cause in done.stderr and not done.stdout
     for wrong in (), ("--backup-passphrase", "/root/bad"):
         assert "--backup-passphrase" in command(db, *create, *wrong, ok=False)
         assert not db.lab.sh("node1", "clrg list")

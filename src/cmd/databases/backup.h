@@ -29,6 +29,9 @@ int cluster_database_list_backups(const struct cmdline *line);
 
 /* ---- database_from_backups.c ---- */
 
+char *from_backups_place(const struct cmdline *line); /* caller frees */
+/* Before anything is written; it can only look into a directory. */
+int from_backups_check(const struct cmdline *line, const char *what, const char *name);
 /* Fails unless the repository has a backup.  *ret_stored: its properties; caller decrefs. */
 int from_backups_read(const struct cmdline *line, const struct database_view *db, const char *node,
 		      json_t **ret_stored);

@@ -117,6 +117,7 @@ static int check_backups(struct plan *p, const char *what)
 					     "--from-backups names the source of the data and the place of "
 					     "the backups; leave out --adopt, --follow and -p Backup");
 		r = client_require(line, what, p->objects->status, FEATURE_STORED_PROPERTIES);
+		r = r ?: from_backups_check(line, what, p->name);
 	}
 	r = r ?: backup_prepare_set(line, p->objects, &key_file) ?: backup_add_passphrase(line, p->objects, &p->secrets);
 	if (key_file)
@@ -258,10 +259,13 @@ static int make_instances(struct plan *p)
 	add_option(&words, "-t", p->engine->type);
 	step_property(&words, "Role", p->role);
 	step_property(&words, "Data_dir", dir);
-	if (cmdline_has(line, OPT_FROM_BACKUPS))
-		step_property(&words, "Backup", cmdline_get(line, OPT_FROM_BACKUPS));
-	else
+	if (cmdline_has(line, OPT_FROM_BACKUPS)) {
+		_cleanup_free_ char *place = from_backups_place(line);
+
+		step_property(&words, "Backup", place);
+	} else {
 		step_property(&words, "First_node", p->first);
+	}
 	if (cmdline_has(line, OPT_ADOPT))
 		step_property(&words, "Adopt", "TRUE");
 	if (cmdline_has(line, OPT_PEER))

@@ -1,11 +1,46 @@
-/* The end of cluster database create --from-backups: the database has no data yet, and gets the properties
- * that its repository has. */
+/* cluster database create --from-backups: the database has no data yet, and gets the properties that its
+ * repository has. */
 #include <stdio.h>
+#include <unistd.h>
 
+#include "base/scan.h"
 #include "cmd/common/view.h"
 #include "cmd/databases/backup.h"
 #include "cmd/groups/steps.h"
+#include "databases/backups/catalog.h"
 #include "databases/core/settings.h"
+
+char *from_backups_place(const struct cmdline *line)
+{
+	const char *place = cmdline_get(line, OPT_FROM_BACKUPS);
+	size_t len = strlen(place);
+
+	return xstrndup(place, len - (len > 1 && place[len - 1] == '/'));
+}
+
+/* Validate would make a repository of any directory.  One of release 0.3.0 has no list of names. */
+int from_backups_check(const struct cmdline *line, const char *what, const char *name)
+{
+	_cleanup_free_ char *place = from_backups_place(line), *mark = xasprintf("%s/" MARK_FILE, place);
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	_cleanup_free_ char *list = NULL, *why = NULL;
+
+	if (text_after(place, "s3://"))
+		return EXIT_OK;
+	FOR_NAMES(other, "%s/parhelion", place)
+		strlist_add(&names, other);
+	strlist_sort(&names);
+	list = strlist_join(&names, ", ");
+	if (*place != '/')
+		why = xstrdup("--from-backups takes s3://BUCKET/PATH, or the full path of a directory");
+	else if (access(mark, F_OK) < 0)
+		why = xasprintf("%s is no repository, because it has no file " MARK_FILE
+				"; check the path, and mount it on all nodes",
+				place);
+	else if (names.n && !strlist_has(&names, name))
+		why = xasprintf("%s has no database of that name, only %s; use the old name", place, list);
+	return why ? command_failed(line, EXIT_NO_OBJECT, what, why) : EXIT_OK;
+}
 
 int from_backups_read(const struct cmdline *line, const struct database_view *db, const char *node,
 		      json_t **ret_stored)
@@ -17,14 +52,15 @@ int from_backups_read(const struct cmdline *line, const struct database_view *db
 	size_t count = json_array_size(ju_arr(list, "backups"));
 
 	if (r != EXIT_OK) {
-		command_note(line,
-			     "An encrypted repository needs its own passphrase: --backup-passphrase FILE");
+		command_note(line, cmdline_has(line, OPT_BACKUP_PASSPHRASE)
+					   ? "The file of --backup-passphrase may have another passphrase "
+					     "than the repository, or that may not be encrypted"
+					   : "If the repository is encrypted, give --backup-passphrase FILE");
 		return r;
 	}
 	if (!count) {
-		text = xasprintf("%1$s has no %2$s backup of that name; the names are in %1$s/parhelion, and "
-				 "-t chooses the kind",
-				 place, database_engine(db)->title);
+		text = xasprintf("%s has no %s backup of that name; check the name, and the option -t", place,
+				 database_engine(db)->title);
 		return command_failed(line, EXIT_NO_OBJECT, what, text);
 	}
 	text = backup_time_text(ju_int(json_array_get(ju_arr(list, "backups"), count - 1), "ended", 0));

@@ -7,7 +7,6 @@
 #include "databases/instance/database.h"
 
 #define RESTORE_TO_END INT64_MAX
-#define MARK_FILE      "parhelion-repository"
 #define NOT_OWNER      (-EREMCHG) /* this cluster may only read the repository */
 
 /* The place that the property Backup names. */

@@ -4,6 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#define MARK_FILE "parhelion-repository" /* in a directory for backups */
+
 #define INTERVALS_PER_FULL 7
 
 enum verdict {

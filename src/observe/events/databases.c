@@ -228,7 +228,8 @@ json_t *database_forecast(const struct status_reply *status, const struct explai
 		if (text_after(on->state, "ONLINE"))
 			s.primary = resource_on(instances, on->node);
 	if (!s.primary)
-		return answer("no_primary", "No primary: %s", s.group->why);
+		return answer("no_primary", "No primary: %s",
+			      *s.group->why ? s.group->why : "it has not been started");
 	s.report = report_read(s.primary->values);
 	if (status_machine(status, s.primary->node)->member && s.report.peer)
 		return of_follower(&s);
