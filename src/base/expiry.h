@@ -1,4 +1,4 @@
-/* The end of a certificate.  Times are seconds since 1970.  Pure. */
+/* The end of a certificate.  Times are seconds since 1970. */
 #pragma once
 #include <stdint.h>
 

@@ -87,10 +87,10 @@ def test_the_rules_of_the_database_decide(db):
     db.command("set", "-p", "Access_rules=", "-p", "Clients=samenet")
 
 
-@pytest.mark.parametrize("n, change", enumerate([
+@pytest.mark.parametrize("n, change", list(enumerate([
     "alter role {} nologin", "alter role {} valid until '2000-01-01'", "alter role {} password 'other'",
     "alter role {} password null", "revoke connect on database {} from public", "drop role {}",
-    "alter database {} allow_connections false"]))
+    "alter database {} allow_connections false"])))
 def test_a_connection_in_the_pool_admits_no_user_who_was_locked_out(db, n, change):
     name = f"user{n}"
     db.sql("node1", f"create role {name} login password 'secret'")

@@ -87,6 +87,7 @@ MAY_BLOCK = {
                                 'work() runs on a worker; reading is before the loop'),
     'src/node/clusterd/disk/quarantine_file.c': ('open fsync rename unlink file_read file_write', 'on a worker, or this node is not a member then'),
     'src/node/clusterd/rejoin.c': ('open execv log_flush json_loadfd', 'after the loop, and before the next one'),
+    'src/node/clusterd/network/netstate.c': ('json_load_file', 'on /run, which is in memory'),
     'src/node/clusterd/network/scaler.c': ('poll', 'when the node leaves, after its services have stopped'),
     'src/node/clusterd/jobs/shipped_types.c': ('file_read', 'before the loop'),
     'src/node/clusterd/disk/space_watch.c': ('stat', 'on a worker'),
