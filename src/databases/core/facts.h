@@ -42,7 +42,7 @@ struct memory {
 
 /* What a check of a running server has found.  An empty text: nothing.  Each becomes a value of the instance.
  */
-#define FINDING_BYTES 256
+#define FINDING_BYTES 512
 struct findings {
 	/* Why this replica could not answer in an election or take over; it then leaves the record.  Of a
 	 * primary: why no replica could. */
