@@ -68,7 +68,7 @@ def test_each_works_at_the_first_try(cluster, kind, fill):
         cluster.cmd("node1", *line.split(), check=True, timeout=LIMIT_S)
 
     def count_in_logs(node, text):
-        return int(db.lab.sh(node, f"cat /var/log/cluster/* /var/log/messages | grep -ac '{text}'; true"))
+        return int(db.lab.sh(node, f"cat /var/cluster/logs/DS/*/*/output.txt | grep -ac '{text}'; true"))
     db, s3 = kind(cluster), S3Server(cluster.lab)
     s3.start()
     db.create(*s3.options(db, "empty"))       # so the servers start with archive_mode
