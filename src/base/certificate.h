@@ -1,4 +1,4 @@
-/* When a certificate expires, and whether a server presents the one of its files. */
+/* When a certificate expires, and whether a server presents the certificate that is in its files. */
 #pragma once
 #include "base/buf.h"
 #include "base/err.h"

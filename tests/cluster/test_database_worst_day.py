@@ -1,4 +1,4 @@
-"""Backups under the settings and triggers of users, and a database of which only the repository is left."""
+"""Backups in spite of users' settings and triggers, and a restore from the repository alone."""
 import pytest
 from backup_lab import shared_directory
 from backup_suite import (await_sound, backups, command, flush, mark, restore_aside, rows, suite, verdicts)

@@ -5,7 +5,7 @@
 #include "base/macros.h"
 
 #define RESERVE_MAX_BYTES (UINT64_C(256) << 20)
-#define PLENTY_BYTES	  (UINT64_C(4) << 30) /* no server fills that between two looks */
+#define PLENTY_BYTES	  (UINT64_C(4) << 30) /* a disk with so much room needs no reserve yet */
 #define PROMOTION_FILES	  4
 #define STUCK_S		  5
 

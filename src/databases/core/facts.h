@@ -69,7 +69,7 @@ struct replicas {
 	uint64_t major, flushed; /* its own log */
 	nodeset streaming;	 /* complete, and able to acknowledge */
 	uint64_t has[NODE_ID_MAX + 1];
-	uint64_t risks;	    /* changes when maintain() would find other commits at risk */
+	uint64_t risks;	    /* changes with the subscriptions that could lose commits */
 	bool waits_as_told; /* false: somebody has changed that setting, and it is being put back */
 };
 

@@ -53,7 +53,7 @@ int pgbouncer_find_addresses(struct pgbouncer *b, struct err *err); /* fails if 
  */
 int pgbouncer_configure(struct pgbouncer *b, const char *host, const struct pooler_access *access,
 			struct strlist *ret_unsupported, struct err *err);
-int pgbouncer_reload(struct pgbouncer *b, struct err *err);	/* leaves it paused */
+int pgbouncer_reload(struct pgbouncer *b, struct err *err);	/* leaves PgBouncer paused */
 int pgbouncer_size_pools(struct pgbouncer *b, struct err *err); /* called each second */
 int pgbouncer_check(struct pgbouncer *b, struct err *err);	/* fails if it hangs */
 /* From then on no transaction begins; those that run go on.  Both can be repeated. */
@@ -79,7 +79,7 @@ struct pooler_probe {
 	short events; /* that it waits for */
 	int64_t due_ms;
 	unsigned failures; /* in a row */
-	char why[200];	   /* of the last one */
+	char why[200];	   /* of the last failure */
 };
 
 void pooler_probe_step(struct pooler_probe *probe, const struct pgbouncer *b);
