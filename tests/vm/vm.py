@@ -215,7 +215,7 @@ class Machines:
 class Machine:
     processors, memory_mb, kernel_options = 2, MEMORY_MB, KERNEL_OPTIONS
 
-    def __init__(self, machines, name, number, network, disks):
+    def __init__(self, machines, name, number, network, disks, environment=()):
         self.name, self.number = name, number
         self.console = machines.directory / f"{len(machines.boots) + 1}-{name}.console"     # the messages of the kernel in this boot
         self.log = self.console.with_suffix(".log")                                         # and those of the cluster, after follow_logs()
@@ -228,7 +228,8 @@ class Machine:
             storage += ["-drive", f"file={file},format=raw,if=none,id=disk{index},cache=unsafe,file.locking=off",
                         "-device", f"{device},drive=disk{index}"]
         self.process = subprocess.Popen(
-            ["ip", "netns", "exec", machines.netns, "qemu-system-x86_64", "-name", name, "-nodefaults", "-no-user-config", "-display", "none",
+            ["ip", "netns", "exec", machines.netns, "env", *environment, "qemu-system-x86_64",
+             "-name", name, "-nodefaults", "-no-user-config", "-display", "none",
              "-M", "q35", "-accel", "tcg,thread=multi", "-cpu", PROCESSOR, "-smp", str(self.processors),
              "-m", str(self.memory_mb), "-no-reboot",
              "-kernel", machines.directory / "vmlinux", "-initrd", machines.directory / "initrd",

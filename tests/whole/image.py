@@ -16,7 +16,7 @@ ExecStart=/usr/local/sbin/agent
 """
 # With the default timers, the real-time daemons can take all of an emulated processor.  "cluster create" has
 # no option for timers, so this unit changes them before the first start of the node.
-TAKEOVER_MS = 10000
+TAKEOVER_MS = 4000
 SET = "ExecStart=/usr/cluster/lib/sc/ccradm changekey -k cluster.properties.{} -v {} infrastructure"
 LONG_TIMERS = f"""[Unit]
 Before=parhelion-corosync.service
@@ -25,7 +25,7 @@ ConditionPathExists=!/var/lib/has-long-timers
 [Service]
 Type=oneshot
 {SET.format("takeover_time", TAKEOVER_MS)}
-{SET.format("transport_heartbeat_timeout", 60000)}
+{SET.format("transport_heartbeat_timeout", 30000)}
 ExecStart=touch /var/lib/has-long-timers
 """
 

@@ -5,10 +5,11 @@ The switches and the client are a network namespace, so no packet leaves it.
 import re
 import subprocess
 import sys
+import time
 
 import image
 import vm
-from machines import APT, HOSTS, PATH, ROOT, Shell, each, run, wait
+from machines import APT, HOSTS, PATH, ROOT, Failure, Shell, each, run, wait
 
 NODES = "node1", "node2", "node3"
 SWITCH_OF = {**dict.fromkeys(image.BOND_PORTS, "public"), **dict(zip(image.INTERCONNECT, ("link1", "link2")))}
@@ -16,11 +17,21 @@ SWITCH_OF = {**dict.fromkeys(image.BOND_PORTS, "public"), **dict(zip(image.INTER
 NETWORKS = {"vlan": ("10.88.0", "vlan10"), "bond": ("10.88.9", "public"), "bridge": ("10.88.8", "vlan20")}
 SHARE = "/run/share"        # /mnt/backups of all nodes
 LIMIT_S = 600
+# An emulated processor can be too slow for a login within the time limits of a database.  So the clocks of
+# the machines run slower, too.
+SLOWDOWN = 4
+BEGAN = time.time()
 
 
 def typed(script):
     return ["env", "-C", "/root", f"PATH={PATH}", *(f"{name}={value}" for name, value in APT.items()),
             "bash", "-ec", f"exec 2>&1\n{script}"]
+
+
+def slow_clock():
+    """The environment of a qemu that starts now."""
+    now = time.strftime("%F %T", time.gmtime(BEGAN + (time.time() - BEGAN) / SLOWDOWN))
+    return ["LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1", "TZ=UTC", f"FAKETIME=@{now} x{1 / SLOWDOWN}"]
 
 
 class Boot(vm.Machine):
@@ -42,13 +53,17 @@ class Node(Shell):
             devices += ["-netdev", f"tap,id={adapter},ifname={self.name}-{adapter},script=no,downscript=no",
                         "-device", f"virtio-net-pci,netdev={adapter},mac={mac},romfile="]
         disk = f"virtio-blk-pci:{self.site.directory}/{self.name}.disk"
-        self.now = Boot(self.site, self.name, self.number, devices, [disk])
+        self.now = Boot(self.site, self.name, self.number, devices, [disk], slow_clock())
         self.site.boots.append(self.now)
 
     def boot(self):
         self.switch_on()
         wait(lambda: self.now.ready or not self.is_up(), f"{self.name} has booted", LIMIT_S)
         self.sh("aa-enabled")
+        began = time.monotonic()
+        self.sh("sleep 0.5")
+        if time.monotonic() - began < 0.5 * SLOWDOWN:
+            raise Failure(f"the clock of {self.name} is not slowed down")
 
     def is_up(self):
         return self.now is not None and self.now.is_up()

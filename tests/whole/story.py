@@ -11,7 +11,7 @@ import time
 import image
 from machines import Failure, each, wait
 from manual import expect, sections, type_blocks, wait_members, wait_online
-from rack import LIMIT_S, NETWORKS, NODES
+from rack import LIMIT_S, NETWORKS, NODES, SLOWDOWN
 
 NGINX = """daemon off; pid /run/{0}.pid; events {{}}
 http {{ server {{ listen {1}; return 200 $hostname; }} }}
@@ -27,7 +27,7 @@ FORBIDDEN = "/srv/forbidden"
 
 def ask(service):
     """The node that has answered, or the error."""
-    with contextlib.closing(http.client.HTTPConnection(*service, timeout=30)) as connection:
+    with contextlib.closing(http.client.HTTPConnection(*service, timeout=15 * SLOWDOWN)) as connection:
         try:
             connection.request("GET", "/")
             return connection.getresponse().read().decode()
