@@ -66,7 +66,8 @@ def test_nothing_is_done_when_nothing_is_missing(tmp_path):
 def test_without_apt_the_first_message_says_what_to_install(tmp_path):
     for name in "make", "dirname", "sed", "paste":
         (tmp_path / name).symlink_to(shutil.which(name))
-    first, second = (subprocess.run(["make", *words], cwd=SOURCE, capture_output=True, text=True, check=False, env={"PATH": str(tmp_path)})
-                     for words in (["demo"], ["deps", "DEPS=installed"]))
-    assert first.returncode and all(word in first.stderr.splitlines()[0] for word in ("no apt", "DEPS=installed", " libuv1-dev ")), first
+    first, second, deb = (subprocess.run(["make", *words], cwd=SOURCE, capture_output=True, text=True, check=False, env={"PATH": str(tmp_path)})
+                          for words in (["demo"], ["deps", "DEPS=installed"], ["deb", "DEPS=installed"]))
+    assert first.returncode and all(word in first.stderr.splitlines()[0] for word in ("no apt", "DEPS=installed", " libuv1-dev ", " libpam0g-dev")), first
     assert (second.returncode, second.stderr) == (0, "")
+    assert deb.returncode and "make-rpm" in first.stderr and "make-rpm" in deb.stderr
