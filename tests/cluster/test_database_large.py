@@ -8,7 +8,7 @@ import time
 
 import pytest
 from backup_lab import S3Server
-from backup_suite import command, verdicts
+from backup_suite import command, flush, verdicts
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
 from conftest import BUILD
@@ -85,6 +85,8 @@ def test_each_works_at_the_first_try(cluster, kind, fill):
         until(lambda: db.status()["backup"]["last_backup_at"], db.story, LIMIT_S)
     with step(db, "its trial"):
         run("cluster database verify db")
+    with step(db, "the rest of the log"):
+        flush(db)
     assert load.poll() is None and db.settle() == "node1" and verdicts(db) == ["proved"]
     assert count_in_logs("node2", "copying the data of the primary") == copies + 1
     assert not count_in_logs("node1", " backup: ") and not count_in_logs("node2", "is tried again")

@@ -1,6 +1,6 @@
 """Backups in spite of users' settings and triggers, and a restore from the repository alone."""
 import pytest
-from backup_lab import shared_directory
+from backup_lab import SECRET, shared_directory
 from backup_suite import (await_sound, backups, command, flush, mark, restore_aside, rows, suite, verdicts)
 from database_lab import HOST_VERSION, client_sql, until
 
@@ -122,6 +122,21 @@ def the_repository_and_its_passphrase_suffice(db):
                      db.sql(db.settle(), "select @@max_connections"))
 
 
+def a_bucket_and_its_key_suffice_on_any_node(db):
+    def create(secret):
+        options = db.s3.options(db, "a/b")[2:-1] + [db.s3.key_file("node2", secret)]
+        return db.cluster.cmd("node2", "cluster", "database", "create", "--address", "app1", *options,
+                              "--from-backups", "s3://backups/a/b", "db", timeout=120)
+    mark(db, 5)
+    flush(db)
+    lose_all_copies(db)
+    assert create("wrong").returncode and not db.lab.sh("node1", "clrg list")
+    assert "restore --to latest db" in create(SECRET).stdout
+    command(db, "restore", "--to", "latest", "-y")
+    assert rows(db) == {5}
+
+
+TestS3 = suite(f"pg{HOST_VERSION}", True, a_bucket_and_its_key_suffice_on_any_node, nodes=2)
 TestPg = suite(f"pg{HOST_VERSION}", False, strict_settings_and_triggers_stop_nothing,
                a_check_that_cannot_run_calls_no_backup_damaged, a_damaged_index_with_right_checksums_is_found,
                an_outage_and_a_switch_leave_no_gap, a_switch_refuses_a_node_that_cannot_write_backups,
