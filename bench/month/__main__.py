@@ -12,7 +12,7 @@ from collections.abc import Collection
 from proving_lab import ProvingLab
 
 from .events import KINDS, MONTH, SERVER
-from .losses import Loss, total
+from .losses import Loss, ratio, total
 from .play import PERSON_S, Player
 from .services import SERVICES, Service
 from .systems import SYSTEMS
@@ -52,10 +52,6 @@ def play_month(service: Service, system: str, kinds: list[str], options: argpars
     spent = [now - then for now, then in zip(processor_ticks(), before)]
     print(f"  steal time of this host: {spent[-1] / sum(spent):.0%}; its own stalls count as outages")
     return month
-
-
-def ratio(ours: float, theirs: float) -> str:
-    return f"{ours / theirs:.2f} x" if theirs else f"{ours:.3g} against 0 for"
 
 
 def print_ratios(ours: Loss, peers: list[Loss]) -> None:

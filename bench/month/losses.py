@@ -26,9 +26,13 @@ def total(losses: list[Loss]) -> Loss:
     return Loss(*map(sum, zip(*losses)))
 
 
+def ratio(ours: float, theirs: float) -> str:
+    return f"{ours / theirs:.2f} x" if theirs else f"{ours:.3g} against 0 for"
+
+
 class Users:
     def __init__(self, lab: Lab, protocol: str, host: str, port: int) -> None:
-        self.times: dict[str, list[float]] = {"ok": [], "failed": [], "broken": []}
+        self.times: dict[str, list[float]] = {"asked": [], "ok": [], "failed": [], "broken": []}
         program = pathlib.Path(__file__).with_name("users.py").read_text()
         self.process = lab.popen("client1", "/usr/bin/python3", "-c", program, protocol, host, str(port),
                                  stdout=subprocess.PIPE, text=True)

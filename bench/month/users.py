@@ -1,8 +1,9 @@
-"""The users of a service.  Runs on the client of a lab:  users.py http|sql|mariadb HOST PORT
+"""The users of a service.  Runs on the client of a lab:  users.py http|visits|sql|mariadb HOST PORT
 
 Visitors make one request on a new connection, and come at a fixed rate, however many others still wait.
 Regulars keep their connections.  No request is repeated.
 Prints a line for each outcome: TIME ok|failed|broken.
+"visits" is HTTP without regulars.  It also prints TIME asked, so the reader knows how many visitors wait.
 """
 import asyncio
 import base64
@@ -18,7 +19,7 @@ import psycopg2  # type: ignore[import]
 import pymysql  # type: ignore[import]
 
 REGULARS, REGULAR_S = 10, 0.1
-VISITOR_S = {"http": 0.02, "sql": 0.1, "mariadb": 0.1}
+VISITOR_S = {"http": 0.02, "visits": 0.1, "sql": 0.1, "mariadb": 0.1}
 GIVE_UP_S = 30
 FAILURES = (OSError, EOFError, asyncio.TimeoutError, psycopg2.Error, pymysql.Error)
 protocol, host, port = sys.argv[1:]
@@ -125,7 +126,7 @@ class Maria:
 
 
 def new_session() -> Http | Sql | Maria:
-    return Http() if protocol == "http" else Sql() if protocol == "sql" else Maria()
+    return Http() if protocol in ("http", "visits") else Sql() if protocol == "sql" else Maria()
 
 
 async def ask(session: Http | Sql | Maria) -> None:
@@ -150,6 +151,8 @@ async def regular(number: int) -> None:
 
 
 async def visitor() -> None:
+    if protocol == "visits":
+        say("asked")
     session = new_session()
     await ask(session)
     session.close()
@@ -160,7 +163,7 @@ async def main() -> None:
     if protocol == "sql":
         make_logins_cheap()
     async with asyncio.TaskGroup() as users:
-        for number in range(REGULARS):
+        for number in range(0 if protocol == "visits" else REGULARS):
             users.create_task(regular(number))
         while True:
             await next_turn(VISITOR_S[protocol])
