@@ -1,6 +1,8 @@
 """What the users of a service lose in a month, under Parhelion and under its peers.
 
-A ROW selects a service, a system or a kind of event.  Where none of a sort is given, all of it run.
+The table "month" has the events of a month.  The table "health" has servers that are ill or only busy.
+A ROW selects a table, a system, a service or a kind of event of the month, or a case of health.
+Where none of a sort is given, all of it run.  A service, a kind or a case also selects its table.
 """
 import argparse
 import collections
@@ -12,11 +14,15 @@ from collections.abc import Collection
 from proving_lab import ProvingLab
 
 from .events import KINDS, MONTH, SERVER
+from .health import table as health
+from .health.cases import CASES
+from .health.systems import SYSTEMS as HEALTH_SYSTEMS
 from .losses import Loss, ratio, total
 from .play import PERSON_S, Player
 from .services import SERVICES, Service
 from .systems import SYSTEMS
 
+TABLES = {"month": {"month", *SERVICES, *KINDS}, "health": {"health", *CASES}}
 LINE = "  {:<28}{:>10}{:>10}{:>17}{:>17}{:>16}{}".format
 
 
@@ -71,14 +77,19 @@ def main() -> None:
     parser.add_argument("--each", action="store_true", help="also print each pause and blip")
     parser.add_argument("stage")
     parser.add_argument("rows", metavar="ROW", nargs="*")
-    options, known = parser.parse_args(), [*SERVICES, *SYSTEMS, *KINDS]
+    options, all_systems = parser.parse_args(), list(dict.fromkeys([*SYSTEMS, *HEALTH_SYSTEMS]))
+    known = [*TABLES, *SERVICES, *all_systems, *KINDS, *CASES]
     for row in set(options.rows) - set(known):
         sys.exit(f"There is no row {row}; choose from {', '.join(known)}.")
-    plan = {name: [s for s in chosen(SYSTEMS, options.rows) if s in ("parhelion", *SERVICES[name].peers)]
-            for name in chosen(SERVICES, options.rows)}
-    if not any(plan.values()):
+    tables = [table for table, rows in TABLES.items() if rows & set(options.rows)] or list(TABLES)
+    wanted = chosen(all_systems, options.rows)
+    plan = {name: [s for s in wanted if s in ("parhelion", *SERVICES[name].peers)]
+            for name in chosen(SERVICES, options.rows) if "month" in tables}
+    columns = health.plan(wanted, chosen(CASES, options.rows)) if "health" in tables else {}
+    if not any(plan.values()) and not columns:
         sys.exit("That system does not run that service; leave one of the two out.")
-    for program in {p for systems in plan.values() for s in systems for p in SYSTEMS[s].programs}:
+    programs = {p for systems in plan.values() for s in systems for p in SYSTEMS[s].programs}
+    for program in programs | {p for s in columns for p in HEALTH_SYSTEMS[s].programs}:
         if not shutil.which(program):
             sys.exit(f"{program} is missing; run apt-get install --no-install-recommends pacemaker "
                      "pacemaker-cli-utils keepalived patroni etcd-server python3-etcd haproxy")
@@ -86,6 +97,7 @@ def main() -> None:
         months = {s: play_month(SERVICES[name], s, chosen(KINDS, options.rows), options) for s in systems}
         if ours := months.pop("parhelion", None):
             print_ratios(ours, list(months.values()))
+    health.print_table(columns, os.path.abspath(options.stage))
 
 
 main()
