@@ -20,9 +20,9 @@ import pymysql  # type: ignore[import]
 
 REGULARS, REGULAR_S = 10, 0.1
 VISITOR_S = {"http": 0.02, "visits": 0.1, "sql": 0.1, "mariadb": 0.1}
-GIVE_UP_S = 30
 FAILURES = (OSError, EOFError, asyncio.TimeoutError, psycopg2.Error, pymysql.Error)
 protocol, host, port = sys.argv[1:]
+GIVE_UP_S = 35 if protocol == "visits" else 30      # visits outlast a backend that hangs for 30 s
 row_numbers = itertools.count(time.time_ns())
 
 

@@ -73,20 +73,24 @@ class Player:
         if case.fault == "one-probe":
             until(lambda: self.exists("client1", "/shared/failed-probe"), lambda: "a probe")
 
-    def repair(self) -> None:
-        self.web.signal("CONT")
-        self.backend.signal("CONT")
-        self.lab.sh("client1", "rm -f /shared/backend-away")
-        for node in NODES:      # the cache stays, because the backend may not listen yet
-            self.lab.sh(node, "find /run/faults -type f ! -name cache -delete")
+    def repair(self, case: Case) -> None:
+        """A cache stays, because the backend may not listen yet."""
+        if case.backend == "away":
+            self.lab.sh("client1", "rm /shared/backend-away")
+        elif case.fault:
+            for node in NODES:
+                self.lab.sh(node, f"rm -f /run/faults/{case.fault}")
+        else:
+            (self.backend if case.backend else self.web).signal("CONT")
 
     def watch(self, case: Case, visitors: Visitors, began: float) -> int:
         """Ends the fault in time, and waits for calm.  Returns how many visitors still wait."""
-        while time.monotonic() < began + case.seconds:
+        end = time.monotonic() + case.seconds
+        while time.monotonic() < end:
             visitors.count_waiting()
             time.sleep(0.05)
         if case.seconds:
-            self.repair()
+            self.repair(case)
         earliest = time.monotonic() + CALM_S
         while True:
             waiting, now = visitors.count_waiting(), time.monotonic()
