@@ -143,7 +143,7 @@ static void test_a_type_is_refreshed_only_at_level_2(void **state)
 /* Release 0.3.0 cannot load such types. */
 #define SHIPPED "RESOURCE_TYPE = shipped; VENDOR_ID = T; RT_BASEDIR = /opt/t;" METHODS
 
-static void test_shipped_types_are_refreshed_from_level_4_on(void **state)
+static void test_shipped_types_are_refreshed_after_the_commit(void **state)
 {
 	static struct shipped_types *volatile types; /* lasts as long as the process, as in clusterd */
 	char directory[] = "/tmp/rtreg-XXXXXX";
@@ -154,7 +154,7 @@ static void test_shipped_types_are_refreshed_from_level_4_on(void **state)
 	assert_int_equal(file_write(path, SHIPPED MONITOR, strlen(SHIPPED MONITOR), 0600, true, NULL), 0);
 	types = shipped_types_new(directory);
 	assert_true(unlink(path) == 0 && rmdir(directory) == 0);
-	for (uint32_t level = 3; level <= 4; level++) {
+	for (uint32_t level = CMM_LEVEL - 1; level <= CMM_LEVEL; level++) {
 		_cleanup_json_ json_t *asked = NULL;
 
 		world_done(state);
@@ -165,7 +165,7 @@ static void test_shipped_types_are_refreshed_from_level_4_on(void **state)
 		assert_int_equal(cmm_level(engine_cmm(w.engine[1])), level);
 		expect_text(ask(ju_pack("{ss,ss,ss}", "op", "type_add", "rtr", SHIPPED, "path", path)), "");
 		asked = shipped_types_request(types, w.engine[1]);
-		assert_string_equal(ju_str(asked, "op", ""), level == 4 ? "type_refresh" : "");
+		assert_string_equal(ju_str(asked, "op", ""), level == CMM_LEVEL ? "type_refresh" : "");
 	}
 }
 
@@ -362,7 +362,7 @@ int main(void)
 						world_done),
 		cmocka_unit_test_setup_teardown(test_a_short_takeover_time_needs_level_2, world_of_three,
 						world_done),
-		cmocka_unit_test_setup_teardown(test_shipped_types_are_refreshed_from_level_4_on,
+		cmocka_unit_test_setup_teardown(test_shipped_types_are_refreshed_after_the_commit,
 						world_of_three, world_done),
 		cmocka_unit_test_setup_teardown(test_utf8_needs_level_2, world_of_three, world_done),
 		cmocka_unit_test_setup_teardown(test_the_wider_rtr_syntax_needs_level_4, world_of_three,

@@ -52,26 +52,19 @@ struct shipped_types *shipped_types_new(const char *directory)
 	return types;
 }
 
-/* A president of release 0.4.0 would take the new property away again. */
-static bool is_held_back(const struct shipped_type *type, uint32_t level)
-{
-	return text_after(type->table, "rgm_rt_PARHELION.postgresql_replica") &&
-	       !level_has(level, FEATURE_BACKLOG_LIMIT);
-}
-
 json_t *shipped_types_request(struct shipped_types *types, const struct engine *engine)
 {
 	const struct ccr *ccr = engine_ccr(engine);
 	const struct cmm *cmm = engine_cmm(engine);
 
-	if (!engine_is_ready(engine) || !cmm_is_president(cmm) ||
-	    !level_has(cmm_level(cmm), FEATURE_SHIPPED_TYPES) || types->done_commit == ccr_last_commit(ccr))
+	if (!engine_is_ready(engine) || !cmm_is_president(cmm) || !level_has_all(cmm_level(cmm)) ||
+	    types->done_commit == ccr_last_commit(ccr))
 		return NULL;
 	for (size_t i = 0; i < types->count; i++) {
 		struct shipped_type *type = &types->type[i];
 		const json_t *table = ccr_table(ccr, type->table);
 
-		if (is_held_back(type, cmm_level(cmm)) || !streq(ju_str(table, "path", ""), type->path) ||
+		if (!streq(ju_str(table, "path", ""), type->path) ||
 		    streq(ju_str(table, "rtr", ""), type->text) ||
 		    type->asked_gen == ccr_table_gen(ccr, type->table))
 			continue;

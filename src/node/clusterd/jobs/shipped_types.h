@@ -1,7 +1,7 @@
 /* Keeps the registered copies of the resource types that come with the software up to date.
  *
- * The president asks for it when the level of the cluster has FEATURE_SHIPPED_TYPES.  Until then a node
- * may run an older release, which lacks the new methods. */
+ * The president asks for it when the cluster has the level of this software.  Until then a node may run an
+ * older release, which lacks the new methods, and as president would take new properties away. */
 #pragma once
 #include "node/clusterd/engine/engine.h"
 
