@@ -22,7 +22,7 @@ add_project_arguments(
 # The least versions; docs/systems.md lists them.  "make check-oldest" compiles with them.
 foreach name, least : {
   'blkid': '2.36', 'cmocka': '1.1.5', 'fuse3': '3.10', 'gmp': '6.2', 'gnutls': '3.7', 'hogweed': '3.7', 'jansson': '2.14', 'libbpf': '1.1',
-  'libcpg': '3.1', 'libiscsi': '1.19', 'libmariadb': '3.1', 'libmicrohttpd': '0.9.72', 'libnl-3.0': '3.7', 'libpq': '13', 'libqb': '2.0',
+  'libcpg': '3.1', 'libcurl': '7.74', 'libiscsi': '1.19', 'libmariadb': '3.1', 'libmicrohttpd': '0.9.72', 'libnl-3.0': '3.7', 'libpq': '13', 'libqb': '2.0',
   'libsystemd': '247', 'libuv': '1.40', 'libxml-2.0': '2.9.10', 'mount': '2.36', 'nettle': '3.7', 'zlib': '1.2.11',
 }
   dependency(name, version: '>=' + least, method: 'pkg-config')
@@ -55,11 +55,11 @@ types_dir = prefix / 'lib/rgm/types'
 
 # The layers: a folder may include only from those before it.  tests/tidy/tidy.py checks that.
 layers = [
-  'base', 'databases/core',
+  'base', 'core/health', 'databases/core',
   'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/patience', 'core/ops',
   'storage/mount', 'storage/devd', 'storage/cfs', 'storage/globald',
   'network/gate', 'network/net', 'network/pnm', 'network/wake', 'network/drain',
-  'api/hads', 'api/lib', 'api/dsdl',
+  'api/hads', 'api/lib', 'api/dsdl', 'api/monitor',
   'compat/foreign', 'compat/pacemaker',
   'observe/events', 'observe/web',
   'databases/operations', 'databases/instance', 'databases/backups', 'databases/shell', 'databases/engines',

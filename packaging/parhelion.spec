@@ -11,7 +11,7 @@ BuildRequires:  binutils, clang, gcc, gcc-c++, meson >= 1.0, python3, scdoc, /us
 BuildRequires:  pkgconfig(blkid), pkgconfig(cmocka), pkgconfig(fuse3), pkgconfig(gmp), pkgconfig(gnutls), pkgconfig(hogweed), pkgconfig(jansson)
 BuildRequires:  pkgconfig(libbpf), pkgconfig(libcfg), pkgconfig(libcmap), pkgconfig(libcorosync_common), pkgconfig(libcpg), pkgconfig(libiscsi)
 BuildRequires:  pkgconfig(libmariadb), pkgconfig(libmicrohttpd), pkgconfig(libnl-3.0), pkgconfig(libnl-route-3.0), pkgconfig(libpq), pkgconfig(libqb)
-BuildRequires:  pkgconfig(libsystemd), pkgconfig(libuv), pkgconfig(libxml-2.0), pkgconfig(mount), pkgconfig(nettle), pkgconfig(zlib)
+BuildRequires:  pkgconfig(libcurl), pkgconfig(libsystemd), pkgconfig(libuv), pkgconfig(libxml-2.0), pkgconfig(mount), pkgconfig(nettle), pkgconfig(zlib)
 Requires:       corosync >= 3.1, curl, e2fsprogs, (iproute or iproute2), pam, /usr/bin/setpriv, /usr/bin/ssh
 Requires(pre):  /usr/sbin/groupadd, /usr/sbin/useradd
 Recommends:     %{name}-agents

@@ -88,6 +88,7 @@ REASON(WAITS_ELECTION, "waits_election", "{detail}",
 REASON(UNMANAGED, "unmanaged", "the group is unmanaged", .step = "clresourcegroup online -eM {group}")
 REASON(NOT_MEMBER, "not_member", "this node is not a member of the cluster, so it cannot say more",
        .step = "run clnode status to see what the node waits for")
+REASON(WAITS_HEALTH, "waits_health", "{resource} is not well on {node}. {detail}", .step = "look at the output of {resource}, and at what it waits for")
 REASON(WAITS_TURN, "waits_turn", "{detail}", .step = JUST_WAIT)
 REASON(WAITS_LOST_NODE, "waits_lost_node", "{detail}", .step = IF_ASKED)
 REASON(USER_STUCK, "user_stuck", "resource group {other} failed to stop, so its disks do not move", .step = "clear the error of that group")

@@ -17,6 +17,7 @@ import sys
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 OF_DEBIAN_11 = """libblkid-dev libcfg-dev libcmap-dev libcorosync-common-dev libcpg-dev libfuse3-dev
+    libcurl4-gnutls-dev
     libgmp-dev libgnutls28-dev libiscsi-dev libmariadb-dev libmicrohttpd-dev libmount-dev libpam0g-dev
     libpq-dev libqb-dev libsystemd-dev libuv1-dev libxml2-dev nettle-dev zlib1g-dev""".split()
 PROOF = """#include <uv.h>

@@ -1,6 +1,6 @@
 /* SUNW.gds: makes any application highly available.  The properties of the resource contain the commands to start, stop and check it.
  *
-  * This agent includes only public headers.  The application runs under the process monitor with the tag "group,resource,N.svc", N from 0.
+  * Only monitor.c includes other headers than the public ones.  The application runs under the process monitor with the tag "group,resource,N.svc", N from 0.
   * After a crash or a failed probe, the fault monitor (gds_probe) decides whether to restart the application, and on which node.
  *
   * Functions that return int: 0, or 1 after the reason was logged. */
@@ -55,15 +55,19 @@ struct probe {
 	char                *command;           /* Probe_command; "": connect to the addresses */
 	scds_netaddr_list_t *addresses;         /* NULL: no address to connect to */
 	int                  timeout_s;
-	bool                 is_blind;          /* the status says that it cannot run */
+	bool                 is_late;           /* the last one has timed out */
 };
 int  probe_init(scds_handle_t h, struct probe *probe);
 void probe_done(struct probe *probe);
 bool probe_possible(const struct probe *probe);
-int  probe_run(scds_handle_t h, const struct probe *probe);     /* 0 (good) to 100 (failed), or 201 (fail over at once) */
+int  probe_run(scds_handle_t h, struct probe *probe);           /* 0 (good) to 100 (failed), or 201 (fail over at once) */
 void probe_tell_waiting(scds_handle_t h, const struct probe *probe);    /* in the status */
 /* True: a port answers on one address but not on another.  The status and the log then say so. */
 bool probe_explain(scds_handle_t h, const struct probe *probe);
+
+/* monitor.c, for Start.  True: the probe fails as it did before a move, so the application should stay. */
+bool gds_accept_failing_start(scds_handle_t h);
+int  gds_start_probe_timeout(scds_handle_t h, const struct probe *probe);
 
 /* log.c: writes to the log files of the resource, depending on Log_level, and to the system log. */
 enum gds_log_class { GDS_LOG_START, GDS_LOG_STOP, GDS_LOG_PROBE, GDS_LOG_VALIDATE, GDS_LOG_CLASS_COUNT };

@@ -1,5 +1,4 @@
-/* A probe of the application: runs Probe_command, or connects to each address and port.  The fault monitor repeats it.  The library
- * decides what to do after each result. */
+/* A probe of the application: runs Probe_command, or connects to each address and port. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,9 +6,6 @@
 #include "gds/gds.h"
 
 #define TIMED_OUT   (SCDS_PROBE_COMPLETE_FAILURE / 2)   /* two of them within the interval count as a complete failure */
-#define RETRY_S     1                   /* after a refused restart or failover; doubles up to the probe interval */
-
-/* ---- a single probe ---- */
 
 int probe_init(scds_handle_t h, struct probe *probe)
 {
@@ -44,12 +40,13 @@ bool probe_possible(const struct probe *probe)
 	return *probe->command != '\0';
 }
 
-static int run_command(scds_handle_t h, const struct probe *probe)
+static int run_command(scds_handle_t h, struct probe *probe)
 {
 	int code = 0;
 	scha_err_t e = gds_run(h, probe->command, probe->timeout_s, &code);
 
-	if (e == SCHA_ERR_TIMEOUT)
+	probe->is_late = e == SCHA_ERR_TIMEOUT;
+	if (probe->is_late)
 		return TIMED_OUT;
 	if (e != SCHA_ERR_NOERR)
 		return SCDS_PROBE_COMPLETE_FAILURE;
@@ -107,9 +104,13 @@ static int run_connect(scds_handle_t h, const struct probe *probe)
 	return status;
 }
 
-int probe_run(scds_handle_t h, const struct probe *probe)
+int probe_run(scds_handle_t h, struct probe *probe)
 {
-	return *probe->command ? run_command(h, probe) : run_connect(h, probe);
+	int status = *probe->command ? run_command(h, probe) : run_connect(h, probe);
+
+	if (!*probe->command)
+		probe->is_late = status == TIMED_OUT;
+	return status;
 }
 
 void probe_tell_waiting(scds_handle_t h, const struct probe *probe)
@@ -146,96 +147,4 @@ bool probe_explain(scds_handle_t h, const struct probe *probe)
 			return true;
 		}
 	return false;
-}
-
-/* ---- the fault monitor ---- */
-
-static bool is_running(scds_handle_t h)
-{
-	scds_pmf_status_t status;
-
-	return scds_pmf_get_status(h, SCDS_PMF_TYPE_SVC, SCDS_PMF_SINGLE_INSTANCE, &status) == SCHA_ERR_NOERR &&
-	       status == SCDS_PMF_MONITORED;
-}
-
-/* A probe that cannot run says nothing about the application, and a restart would fail for the same reason. */
-static bool cannot_tell(scds_handle_t h, struct probe *probe, int status)
-{
-	bool is_blind = status == SCDS_PROBE_COMPLETE_FAILURE && *probe->command && gds_cannot_run(h, probe->command) && is_running(h);
-
-	if (is_blind != probe->is_blind && (is_blind || status == 0))
-		(void)scha_resource_setstatus(scds_get_resource_name(h), scds_get_resource_group_name(h),
-					      is_blind ? SCHA_RSSTATUS_UNKNOWN : SCHA_RSSTATUS_OK,
-					      is_blind ? "The probe cannot run; cluster check says why." : "Service is online.");
-	probe->is_blind = is_blind || (probe->is_blind && status != 0);
-	return is_blind;
-}
-
-static scha_err_t look(scds_handle_t h, struct probe *probe)
-{
-	hrtime_t began = gethrtime();
-	int status = probe_run(h, probe);
-
-	gds_log(h, GDS_LOG_PROBE, status != 0, "The probe result is %d", status);
-	return cannot_tell(h, probe, status) ? SCHA_ERR_NOERR : scds_fm_action(h, status, (long)((gethrtime() - began) / 1000000));
-}
-
-/* After a refused restart or failover, the pause before the next try is short at first. */
-static int next_pause(scha_err_t e, int *retry, int interval)
-{
-	int pause = *retry < interval ? *retry : interval;
-
-	if (e == SCHA_ERR_NOERR) {
-		*retry = RETRY_S;
-		return interval;
-	}
-	*retry = 2 * pause;
-	return pause;
-}
-
-int gds_probe(scds_handle_t h)
-{
-	int interval = scds_get_rs_thorough_probe_interval(h), retry = RETRY_S, pause;
-	struct probe probe;
-	scha_err_t e;
-
-	if (probe_init(h, &probe))
-		return 1;
-	interval = interval > 0 ? interval : 60;
-	gds_log(h, GDS_LOG_PROBE, false, "The GDS monitor (gds_probe) has been started");
-	(void)scds_fm_sleep(h, 0);              /* begins to monitor the process trees */
-	/* Start has just probed the application successfully.  But if no process runs, no event would end the sleep, so probe now. */
-	e = is_running(h) ? scds_fm_action(h, 0, 0) : look(h, &probe);
-	pause = next_pause(e, &retry, interval);
-	for (;;) {
-		hrtime_t began = gethrtime();
-
-		e = scds_fm_sleep(h, pause);
-		if (e == SCHA_ERR_NOERR && gethrtime() - began >= pause * 1000000000LL)
-			e = look(h, &probe);    /* otherwise a process tree has ended, and scds_fm_sleep() has handled that */
-		pause = next_pause(e, &retry, interval);
-	}
-}
-
-/* ---- the methods that start and stop the fault monitor ---- */
-
-int gds_monitor_start(scds_handle_t h)
-{
-	scds_pmf_status_t status;
-
-	if (scds_pmf_get_status(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, &status) == SCHA_ERR_NOERR && status == SCDS_PMF_MONITORED)
-		return 0;
-	return scds_pmf_start(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, "gds_probe", -1) != SCHA_ERR_NOERR;
-}
-
-int gds_monitor_stop(scds_handle_t h)
-{
-	int timeout = scds_get_rs_monitor_stop_timeout(h);
-
-	return scds_pmf_stop(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, SIGKILL, timeout > 0 ? timeout : 300) != SCHA_ERR_NOERR;
-}
-
-int gds_update(scds_handle_t h)
-{
-	return scds_pmf_restart_fm(h, SCDS_PMF_SINGLE_INSTANCE) != SCHA_ERR_NOERR;
 }

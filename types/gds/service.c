@@ -57,7 +57,7 @@ static void pause_after_look(hrtime_t began, hrtime_t looked)
 	pause_for(pause < LOOK_MIN ? LOOK_MIN : pause > LOOK_MAX ? LOOK_MAX : pause);
 }
 
-static bool answers(scds_handle_t h, const struct probe *probe)
+static bool answers(scds_handle_t h, struct probe *probe)
 {
 	if (probe_possible(probe))
 		return probe_run(h, probe) == 0;
@@ -66,7 +66,7 @@ static bool answers(scds_handle_t h, const struct probe *probe)
 }
 
 /* Waits until the application answers and its processes run.  The timeout of the method limits the wait. */
-static int wait_up(scds_handle_t h, const struct probe *probe)
+static int wait_up(scds_handle_t h, struct probe *probe)
 {
 	hrtime_t began = gethrtime(), explain_at = began + 10 * MS * EXPLAIN_PCT * scds_get_rs_start_timeout(h);
 	bool explained = false, told = false;
@@ -77,7 +77,7 @@ static int wait_up(scds_handle_t h, const struct probe *probe)
 
 		if (up && (explained || told))
 			(void)scha_resource_setstatus(scds_get_resource_name(h), scds_get_resource_group_name(h), SCHA_RSSTATUS_OK, "");
-		if (up && scds_svc_check_trees(h) == SCHA_ERR_NOERR)
+		if ((up || gds_accept_failing_start(h)) && scds_svc_check_trees(h) == SCHA_ERR_NOERR)
 			return 0;
 		if (!up && !told && !explained && looked > began + TELL_AFTER) {
 			probe_tell_waiting(h, probe);
@@ -105,6 +105,7 @@ int gds_svc_start(scds_handle_t h)
 	if (gds_check_config(h) || gds_start_commands(h, &commands))
 		return 1;
 	if (probe_init(h, &probe) == 0) {
+		probe.timeout_s = gds_start_probe_timeout(h, &probe);
 		rc = gds_is_true(h, "Network_aware", true) && scds_svc_check_ports(h) != SCHA_ERR_NOERR;
 		if (!rc)
 			rc = start_trees(h, &commands);

@@ -87,7 +87,7 @@ static int begin_stop(struct agent *a, int timeout_s)
 }
 
 const struct server mariadb_server = {
-	.name = "mariadb", .tcp = PROTOCOL_MARIADB, .one_port = true, .error_marks = { "[ERROR]", "error:" },
+	.name = "mariadb", .has_data = true, .tcp = PROTOCOL_MARIADB, .one_port = true, .error_marks = { "[ERROR]", "error:" },
 	.check_node = check_node, .check_files = check_files, .prepare = prepare, .finish_start = remove_mark,
 	.begin_stop = begin_stop, .clean_up = remove_mark,
 };

@@ -16,7 +16,7 @@ foreach name, row : {
   configure_file(input: 'rtr/common.in', output: row[0] + '.' + name, install: true, install_dir: rtreg_dir, configuration: {
     'NAME': name, 'VENDOR': row[0], 'VERSION': row[1], 'PORTS': row[2], 'FAILOVER': row[3] ? 'FALSE' : 'TRUE', 'DESCRIPTION': row[4], 'DIR': dir,
     'HOLDS': name == 'nfs' ? 'only server' : 'nothing',
-    'PROPERTIES': fs.read('rtr' / name) + (row[3] ? fs.read('rtr/web') : '') + (row[0] == 'PARHELION' ? fs.read('rtr/outage') : ''),
+    'PROPERTIES': fs.read('rtr' / name) + (row[3] ? fs.read('rtr/web') : ''),
   })
   foreach method : ['svc_start', 'svc_stop', 'validate', 'update', 'monitor_start', 'monitor_stop', 'monitor_check', 'probe']
     install_symlink(name + '_' + method, install_dir: dir, pointing_to: 'server_agent')
@@ -24,6 +24,6 @@ foreach name, row : {
 endforeach
 install_symlink('nginx_drain', install_dir: dir, pointing_to: 'server_agent')
 
-executable('server_agent', sources, server_parsers, include_directories: [inc, types_inc, public_inc], dependencies: [dsdl_static_dep],
+executable('server_agent', sources, server_parsers, include_directories: [inc, types_inc, public_inc], dependencies: [monitor_dep],
   install: true, install_dir: dir)
 install_data('nfs_kernel', 'nfs_locks', install_dir: dir, install_mode: 'rwxr-xr-x')

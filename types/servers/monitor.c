@@ -1,72 +1,74 @@
-/* The fault monitor.  It weighs the result of each probe; the DSDL decides about restarts and failovers. */
+/* The fault monitor: the probe and its weights, for the loop of api/monitor. */
 #include <errno.h>
 
+#include "api/monitor/monitor.h"
 #include "servers/server.h"
 
-static const int weights[HEALTH_COUNT] = {
-	[HEALTH_SILENT] = SCDS_PROBE_COMPLETE_FAILURE / 2,
-	[HEALTH_WRONG]  = SCDS_PROBE_COMPLETE_FAILURE,
-	[HEALTH_ABSENT] = SCDS_PROBE_COMPLETE_FAILURE,
+static const struct { enum probe_outcome outcome; int weight; } results[HEALTH_COUNT] = {
+	[HEALTH_BUSY]       = { PROBE_REFUSED },
+	[HEALTH_RECOVERING] = { PROBE_REFUSED },
+	[HEALTH_SILENT]     = { PROBE_SILENT, SCDS_PROBE_COMPLETE_FAILURE / 2 },
+	[HEALTH_WRONG]      = { PROBE_FAILED, SCDS_PROBE_COMPLETE_FAILURE },
+	[HEALTH_ABSENT]     = { PROBE_FAILED, SCDS_PROBE_COMPLETE_FAILURE },
 };
 
-struct monitor {
+struct watch {
+	struct agent  *a;
 	struct strlist uris;
-	enum health    last;
-	int64_t        since_ms;                /* the probes have had the result `last` since then, without progress */
+	int64_t        recovers_since_ms;       /* without progress; 0: it does not recover */
+	int            shown;                   /* the enum health of the status */
 };
 
-static void probe_and_act(struct agent *a, struct monitor *m)
+static void run_probe(void *ctx, int64_t timeout_ms, struct probe_result *ret)
 {
-	int64_t now_ms = agent_now_ms(), end_ms = now_ms + scds_get_ext_probe_timeout(a->h) * INT64_C(1000);
+	struct watch *w = ctx;
+	int64_t now_ms = agent_now_ms();
 	struct err why = { 0 };
-	enum health health = probe_server(a, end_ms, &why);
-	int weight;
+	enum health health = probe_server(w->a, now_ms + timeout_ms, &why);
 
 	if (health == HEALTH_GOOD)
-		health = probe_pages(&m->uris, end_ms, &why);
-	if (health != m->last) {
-		const char *text = health == HEALTH_GOOD ? "Service is online." : why.text;
-
-		scds_syslog(health == HEALTH_GOOD ? LOG_NOTICE : LOG_WARNING, "Probe: %s", text);
-		agent_set_status(a, health == HEALTH_GOOD ? SCHA_RSSTATUS_OK : SCHA_RSSTATUS_DEGRADED, text);
-		m->last = health;
-		m->since_ms = now_ms;
+		health = probe_pages(&w->uris, now_ms + timeout_ms, &why);
+	*ret = (struct probe_result) { results[health].outcome, results[health].weight, health };
+	text_printf(ret->cause, sizeof ret->cause, "%s", health == HEALTH_GOOD ? "" : why.text);
+	if (health != HEALTH_RECOVERING)
+		w->recovers_since_ms = 0;
+	else if (agent_recovery_advances(w->a) || !w->recovers_since_ms)
+		w->recovers_since_ms = now_ms;
+	if (w->recovers_since_ms && (now_ms - w->recovers_since_ms) / 1000 > scds_get_rs_start_timeout(w->a->h)) {
+		ret->outcome = PROBE_FAILED;
+		ret->weight = SCDS_PROBE_COMPLETE_FAILURE;
 	}
-	if (health == HEALTH_RECOVERING && agent_recovery_advances(a))
-		m->since_ms = now_ms;
-	weight = weights[health];
-	if (health == HEALTH_RECOVERING && (now_ms - m->since_ms) / 1000 > scds_get_rs_start_timeout(a->h))
-		weight = SCDS_PROBE_COMPLETE_FAILURE;
-	if (weight > 0 || health == HEALTH_GOOD)
-		(void)scds_fm_action(a->h, weight, (long)(agent_now_ms() - now_ms));    /* the next probe repeats a refused request */
+}
+
+static scha_err_t count(void *ctx, const struct probe_result *result, bool is_anew)
+{
+	struct watch *w = ctx;
+	bool is_good = result->outcome == PROBE_PASSED;
+	int health = is_good ? HEALTH_GOOD : result->detail;
+
+	if (health != w->shown || (is_anew && !is_good)) {
+		const char *text = is_good ? "Service is online." : *result->cause ? result->cause : PROBE_BLIND_TEXT;
+
+		scds_syslog(is_good ? LOG_NOTICE : LOG_WARNING, "Probe: %s", text);
+		agent_set_status(w->a, is_good ? SCHA_RSSTATUS_OK : SCHA_RSSTATUS_DEGRADED, text);
+		w->shown = health;
+	}
+	output_limit(w->a);
+	return is_good || result->weight ? scds_fm_action(w->a->h, result->weight, 0) : SCHA_ERR_NOERR;
 }
 
 int monitor_run(struct agent *a, struct err *err)
 {
-	int interval_s = scds_get_rs_thorough_probe_interval(a->h), pause_s = 0, r = agent_load_addresses(a, err);
-	struct monitor m = { .last = HEALTH_GOOD };
+	struct watch w = { .a = a, .shown = HEALTH_GOOD };
+	int r = agent_load_addresses(a, err);
 
 	if (r < 0)
 		return r;
-	strlist_split(&m.uris, agent_property(a, "Monitor_Uri_List"), ",");
-	if (agent_server_runs(a)) {             /* Start has just probed it */
-		(void)scds_fm_action(a->h, 0, 0);       /* only sets the status */
-		pause_s = interval_s;
-	}
-	for (int retry_s = 1;;) {
-		int64_t due_ms = agent_now_ms() + pause_s * INT64_C(1000);
-
-		/* The sleep ends early when the server dies, and has then requested the restart. */
-		if (scds_fm_sleep(a->h, pause_s) != SCHA_ERR_NOERR) {
-			pause_s = retry_s;
-			retry_s = MIN(2 * retry_s, interval_s);
-			continue;
-		}
-		if (agent_now_ms() >= due_ms)
-			probe_and_act(a, &m);
-		output_limit(a);
-		pause_s = interval_s;
-	}
+	strlist_split(&w.uris, agent_property(a, "Monitor_Uri_List"), ",");
+	r = monitor_loop(&(struct monitored) { .s = scds_of(a->h), .ctx = &w, .kind = PROBE_REQUEST, .has_data = a->server->has_data,
+					       .is_well = agent_server_runs(a), .probe = run_probe, .count = count }, err);
+	strlist_done(&w.uris);
+	return r;
 }
 
 static int result(scha_err_t e, const char *verb, struct err *err)

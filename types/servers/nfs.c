@@ -216,7 +216,7 @@ static int clean_up(struct agent *a, struct err *err)
 }
 
 const struct server nfs_server = {
-	.name = "nfs", .tcp = PROTOCOL_NFS, .one_port = true, .error_marks = { "CONFIG :CRIT", "FATAL :" },
+	.name = "nfs", .has_data = true, .tcp = PROTOCOL_NFS, .one_port = true, .error_marks = { "CONFIG :CRIT", "FATAL :" },
 	.check_node = check_node, .check_files = check_files, .prepare = prepare, .finish_start = check_output,
 	.begin_stop = begin_stop, .clean_up = clean_up,
 };

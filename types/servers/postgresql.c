@@ -151,7 +151,7 @@ static bool hurry_stop(struct agent *a)
 }
 
 const struct server postgresql_server = {
-	.name = "postgresql", .tcp = PROTOCOL_POSTGRESQL, .one_port = true, .error_marks = { "FATAL:", "PANIC:" },
+	.name = "postgresql", .has_data = true, .tcp = PROTOCOL_POSTGRESQL, .one_port = true, .error_marks = { "FATAL:", "PANIC:" },
 	.check_node = check_node, .check_files = check_files, .prepare = prepare, .adopt = adopt, .recovery_work = recovery_work,
 	.begin_stop = begin_stop, .hurry_stop = hurry_stop,
 };

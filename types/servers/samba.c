@@ -78,6 +78,6 @@ static int clean_up(struct agent *a, struct err *err)
 }
 
 const struct server samba_server = {
-	.name = "samba", .tcp = PROTOCOL_SMB, .error_marks = { "ERROR" },
+	.name = "samba", .has_data = true, .tcp = PROTOCOL_SMB, .error_marks = { "ERROR" },
 	.check_node = check_node, .check_files = check_files, .prepare = prepare, .clean_up = clean_up,
 };

@@ -20,6 +20,7 @@ struct server {
 	const char      *name;                  /* the names of its methods begin with this */
 	enum protocol_id tcp, udp;
 	bool             one_port;
+	bool             has_data;              /* its clients write through it */
 	const char      *error_marks[3];        /* a line of its output with one of these explains a failed start */
 	/* Checks what every node needs: programs, users, values.  Changes nothing. */
 	int (*check_node)(struct agent *a, struct err *err);

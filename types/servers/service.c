@@ -103,6 +103,10 @@ static int wait_serving(struct agent *a, int64_t began_ms, struct err *err)
 		outage_note(&s->m, true);       /* until it serves */
 		if (health != HEALTH_RECOVERING && outage_start_stalls(&s->m, "", &s->progress))
 			return err_set(err, -ETIMEDOUT, "the " OUTAGE_STALL_TEXT);
+		if (health > HEALTH_RECOVERING && scds_accept_failing_start(s)) {
+			a->status_set = false;
+			return a->server->finish_start ? a->server->finish_start(a, err) : 0;
+		}
 		pause_ms = MIN(pause_ms, (int64_t)PAUSE_MAX_MS);
 		if (agent_now_ms() + 2 * pause_ms >= end_ms)
 			return err_prefix(err, -ETIMEDOUT, "the server runs, but %s within Start_timeout",

@@ -1,6 +1,6 @@
 /* Code that all fault monitors share: the configuration for fm_action.h, and setting the status. */
 #pragma once
-#include "api/dsdl/fm_action.h"
+#include "core/health/fm_action.h"
 #include "api/dsdl/inspect.h"
 
 struct vl_conn;

@@ -1,4 +1,4 @@
-/* The fault monitor, and the wait in Start.  fm_action.c makes the decisions; this file carries them out. */
+/* The fault monitor, and the wait in Start.  core/health/fm_action.c makes the decisions; this file carries them out. */
 #include <errno.h>
 #include <poll.h>
 #include <scha.h>
@@ -172,15 +172,18 @@ static scha_err_t restart_alone(struct scds *s)
 	return do_restart(s);
 }
 
-/* With Outage_limit there is no time for a second probe, or for a restart on a node that may be the cause. */
+scha_err_t scds_cure(struct scds *s)
+{
+	scha_err_t e = act(s, FM_IMMEDIATE, NULL);
+
+	return e == SCHA_ERR_FAIL ? restart_alone(s) : e;
+}
+
 static scha_err_t act_on_probe(struct scds *s, int status)
 {
-	scha_err_t e;
-
-	if (!outage_is_limited(&s->m) || s->has_ended || status < FM_COMPLETE / 2)
+	if (!outage_is_limited(&s->m) || s->has_ended || status < outage_policy(&s->m)->moves_at)
 		return act(s, status, NULL);
-	e = act(s, FM_IMMEDIATE, NULL);
-	return e == SCHA_ERR_FAIL ? restart_alone(s) : e;
+	return scds_cure(s);
 }
 
 /* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure does not count. */
@@ -220,23 +223,31 @@ static scha_err_t act_on_death(struct scds *s, struct tree *tree)
 	return e == SCHA_ERR_FAIL ? restart_alone(s) : e;
 }
 
+bool scds_await_death(struct scds *s, bool refreshes, int fd, int64_t end_ms, scha_err_t *ret)
+{
+	struct err err = { 0 };
+	int r = refreshes ? trees_refresh(s, &err) : 0;
+	struct tree *tree;
+
+	if (r < 0)
+		log_err("Cannot monitor the application: %s", err.text);
+	tree = trees_wait(s, fd, end_ms - clock_ms());
+	if (!tree)                              /* a tree whose restart was refused: retry only after the timeout */
+		tree = trees_dead(s);
+	*ret = tree ? act_on_death(s, tree) : scds_code(r);
+	return tree;
+}
+
 scha_err_t scds_fm_sleep(scds_handle_t handle, time_t timeout)
 {
 	struct scds *s = scds_of(handle);
-	struct tree *tree;
-	struct err err = { 0 };
-	int r;
+	scha_err_t e;
 
 	if (!s || timeout < 0)
 		return SCHA_ERR_INVAL;
-	r = trees_refresh(s, &err);
-	if (r < 0)
-		log_err("Cannot monitor the application: %s", err.text);
-	tree = trees_wait(s, (int64_t)timeout * 1000);
+	(void)scds_await_death(s, true, -1, clock_ms() + (int64_t)timeout * 1000, &e);
 	s->parked_ns = service_clock_parked_ns();
-	if (!tree)                              /* a tree whose restart was refused: retry only after the timeout */
-		tree = trees_dead(s);
-	return tree ? act_on_death(s, tree) : scds_code(r);
+	return e;
 }
 
 static bool too_many_deaths(struct scds *s)
@@ -270,7 +281,7 @@ static scha_err_t wait_and_respawn(struct scds *s, time_t timeout)
 			break;
 		tree = trees_dead(s);
 		if (!tree)
-			tree = trees_wait(s, (int64_t)timeout * 1000);
+			tree = trees_wait(s, -1, (int64_t)timeout * 1000);
 		if (!tree)
 			return outage_start_stalls(&s->m, "", &s->progress) ? give_up_start(s) : SCHA_ERR_NOERR;
 		_cleanup_free_ char *words = tree_last_words(tree);

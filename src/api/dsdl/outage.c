@@ -1,21 +1,24 @@
 #include "api/dsdl/outage.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
-#include "api/dsdl/pmf_client.h"
 #include "api/lib/ask.h"
 #include "base/clock.h"
+#include "base/json.h"
 #include "base/paths.h"
-#include "base/scan.h"
 #include "base/service_clock.h"
 
-#define FAILED_DIR "/run/cluster/failed-services"
-#define STOP_SHARE 15
-#define IDLE_MS	   8000 /* without work, before a start counts as stalled */
-/* Less than this is only the answers to the probes. */
-#define WORK_CPU_PERCENT  5
-#define WORK_BYTES_PER_MS 200
+#define FAILED_DIR    "/run/cluster/failed-services"
+#define HUNG_DIR      "/run/cluster/hung-services"
+#define STOP_SHARE    15
+#define HUNG_GRACE_MS INT64_C(300)
+#define IDLE_MS	      8000 /* without work, before a start counts as stalled */
+#define AUTOMATIC_S   10   /* counts for a time of the probes that the judge chooses */
+#define SAME_MS \
+	2000 /* the least that a start waits beyond its usual time, before it accepts a failing probe */
+#define CURE_HOLDS_MS 600000 /* a later start has another cause */
 
 static int64_t limit_ms(const struct method *m)
 {
@@ -27,9 +30,24 @@ bool outage_is_limited(const struct method *m)
 	return limit_ms(m) > 0;
 }
 
+const struct health_policy *outage_policy(const struct method *m)
+{
+	return health_policy_for(outage_is_limited(m), m->resource->level);
+}
+
+int64_t outage_decision_ms(const struct method *m)
+{
+	return limit_ms(m) - limit_ms(m) / STOP_SHARE;
+}
+
+static int64_t probe_time_s(const struct method *m, const char *name)
+{
+	return outage_policy(m)->judges && !method_has_chosen(m, name) ? AUTOMATIC_S : method_int(m, name, 0);
+}
+
 static int64_t probes_ms(const struct method *m)
 {
-	return (method_int(m, "Thorough_probe_interval", 0) + method_int(m, "Probe_timeout", 0)) * 1000;
+	return (probe_time_s(m, "Thorough_probe_interval") + probe_time_s(m, "Probe_timeout")) * 1000;
 }
 
 void outage_check_limit(const struct method *m)
@@ -40,74 +58,91 @@ void outage_check_limit(const struct method *m)
 			     (int)(probes_ms(m) / 1000));
 }
 
-static char *mark_of(const struct method *m)
+static void set_mark(const struct method *m, const char *dir, bool is_set)
 {
-	return xasprintf("%s/%s", path_state(FAILED_DIR), m->rs);
-}
-
-void outage_note(const struct method *m, bool has_failed)
-{
-	_cleanup_free_ char *mark = outage_is_limited(m) ? mark_of(m) : NULL;
+	_cleanup_free_ char *mark = outage_is_limited(m) ? xasprintf("%s/%s", path_state(dir), m->rs) : NULL;
 
 	if (mark)
-		(void)(has_failed ? path_mkdirs(mark, 0755) : rmdir(mark));
+		(void)(is_set ? path_mkdirs(mark, 0755) : rmdir(mark));
 }
 
-bool outage_has_failed(const struct method *m)
+static bool has_mark(const struct method *m, const char *dir)
 {
-	_cleanup_free_ char *mark = outage_is_limited(m) ? mark_of(m) : NULL;
+	_cleanup_free_ char *mark = outage_is_limited(m) ? xasprintf("%s/%s", path_state(dir), m->rs) : NULL;
 
 	return mark && access(mark, F_OK) == 0;
 }
 
+void outage_note(const struct method *m, bool has_failed)
+{
+	set_mark(m, FAILED_DIR, has_failed);
+}
+
+void outage_note_hang(const struct method *m, bool hangs)
+{
+	set_mark(m, HUNG_DIR, hangs);
+}
+
+bool outage_has_failed(const struct method *m)
+{
+	return has_mark(m, FAILED_DIR);
+}
+
 int outage_grace_ms(const struct method *m, int usual_ms)
 {
-	return outage_has_failed(m) ? (int)MIN(limit_ms(m) / STOP_SHARE, (int64_t)usual_ms) : usual_ms;
+	int64_t ms = has_mark(m, HUNG_DIR) ? HUNG_GRACE_MS : limit_ms(m) / STOP_SHARE;
+
+	return outage_has_failed(m) ? (int)MIN(ms, (int64_t)usual_ms) : usual_ms;
 }
 
-/* True: the process waits for a disk. */
-static bool add_work(pid_t pid, struct start_progress *sum)
+static int64_t published(const struct method *m, const char *name)
 {
-	struct process_stat process;
-	clockid_t clock;
-
-	if (clock_getcpuclockid(pid, &clock) == 0)
-		sum->cpu_ms += (int64_t)clock_ms(clock);
-	FOR_LINES(line, "/proc/%d/io", (int)pid)
-		sum->bytes += strtoll(text_after(line, "rchar:") ?: text_after(line, "wchar:") ?: "0", NULL, 10);
-	return scan_process(pid, &process) && process.state == 'D';
+	return strtoll(ju_str(m->resource->values, name, "0"), NULL, 10);
 }
 
-/* cpu.stat also counts the cgroups below it, and processes that have ended. */
-static bool add_work_of_cgroup(const char *cgroup, struct start_progress *sum)
+static void put_number(json_t *values, const char *name, int64_t number)
 {
-	bool waits = false;
-
-	FOR_LINES(pid, "/sys/fs/cgroup%s/cgroup.procs", cgroup)
-		waits |= add_work((pid_t)strtol(pid, NULL, 10), sum);
-	FOR_LINES(line, "/sys/fs/cgroup%s/cpu.stat", cgroup)
-		if (text_after(line, "usage_usec "))
-			sum->cpu_ms = strtoll(text_after(line, "usage_usec "), NULL, 10) / 1000;
-	return waits;
+	if (number)
+		ju_set_new(values, name, json_sprintf("%" PRId64, number));
+	else
+		(void)json_object_del(values, name);
 }
 
-/* The sums fall when a process ends that has worked, and that is progress, too. */
+void outage_publish(const struct method *m, scha_rsstatus_t status, const char *text,
+		    const struct outage_report *report)
+{
+	_cleanup_json_ json_t *values = json_deep_copy(m->resource->values) ?: json_object();
+	int64_t now_ms = realtime_ms();
+
+	(void)json_object_del(values, HEALTH_VALUE_FINDING);
+	(void)json_object_del(values, "serves");
+	if (report)
+		ju_set_str(values, HEALTH_VALUE_FINDING, report->finding);
+	if (report && status == SCHA_RSSTATUS_FAULTED && method_bool(m, "Scalable", false))
+		ju_set_str(values, "serves", "last"); /* new clients go to the other instances */
+	put_number(values, HEALTH_VALUE_UNTIL,
+		   report && report->left_ms != HEALTH_NEVER ? now_ms + report->left_ms : 0);
+	put_number(values, HEALTH_VALUE_CURES, report ? report->cures : 0);
+	put_number(values, HEALTH_VALUE_CURED, report && report->is_cure ? now_ms : 0);
+	method_publish(m, status, text, NULL, values);
+}
+
+unsigned outage_vain_cures(const struct method *m)
+{
+	return published(m, HEALTH_VALUE_CURED) ? 0 : (unsigned)published(m, HEALTH_VALUE_CURES);
+}
+
 static void look_at_work(const struct method *m, const char *cgroup, struct start_progress *progress,
 			 int64_t now_ms)
 {
-	_cleanup_free_ char *prefix = xasprintf("%s,%s,", m->rg, m->rs);
-	_cleanup_shape_ const struct pmf_status_reply *status = NULL;
-	struct start_progress now = { progress->began_ms, now_ms, progress->worked_ms };
-	int64_t passed_ms = now_ms - progress->looked_ms;
-	bool works = *cgroup ? add_work_of_cgroup(cgroup, &now) : pmf_list(prefix, false, &status, NULL) < 0;
+	_cleanup_(processes_done) struct processes list = { 0 };
+	bool is_known = processes_of_resource(m, cgroup, &list) && progress->meter.at_ms;
+	enum work work = work_measure(&progress->meter, &list, now_ms);
 
-	FOR_ALL(tag, (status ?: &no_pmf_status_reply)->tags)
-		for (size_t i = 0; i < tag->pids.n; i++)
-			works |= add_work((pid_t)tag->pids.v[i], &now);
-	if (works || llabs(now.cpu_ms - progress->cpu_ms) * 100 >= passed_ms * WORK_CPU_PERCENT ||
-	    llabs(now.bytes - progress->bytes) >= passed_ms * WORK_BYTES_PER_MS)
-		now.worked_ms = now_ms;
-	*progress = now;
+	progress->looked_ms = now_ms;
+	progress->is_occupied = !is_known || work == WORK_FULL;
+	if (!is_known || work >= WORK_SOME)
+		progress->worked_ms = now_ms;
 }
 
 /* If all nodes have failed, the cause is most likely outside the cluster.  So a second round is slower. */
@@ -133,7 +168,7 @@ static bool has_other_node(const struct method *m, bool may_have_failed)
 bool outage_start_stalls(const struct method *m, const char *cgroup, struct start_progress *progress)
 {
 	int64_t now_ms = service_clock_ms(), usual_ms = m->resource->start_ms;
-	int64_t spare_ms = limit_ms(m) - limit_ms(m) / STOP_SHARE - probes_ms(m) - OUTAGE_LOOK_MS;
+	int64_t spare_ms = outage_decision_ms(m) - probes_ms(m) - OUTAGE_LOOK_MS;
 
 	if (!progress->began_ms)
 		*progress = (struct start_progress){ now_ms, now_ms, now_ms };
@@ -143,4 +178,20 @@ bool outage_start_stalls(const struct method *m, const char *cgroup, struct star
 	return now_ms >= progress->began_ms + usual_ms + MAX(spare_ms, (int64_t)IDLE_MS) &&
 	       now_ms >= progress->worked_ms + IDLE_MS &&
 	       has_other_node(m, now_ms >= progress->began_ms + usual_ms + limit_ms(m));
+}
+
+bool outage_cure_is_vain(const struct method *m, const struct start_progress *progress)
+{
+	int64_t usual_ms = m->resource->start_ms;
+
+	return outage_policy(m)->judges && realtime_ms() < published(m, HEALTH_VALUE_CURED) + CURE_HOLDS_MS &&
+	       progress->meter.at_ms && !progress->is_occupied &&
+	       service_clock_ms() >= progress->began_ms + usual_ms + MAX(usual_ms / 2, (int64_t)SAME_MS);
+}
+
+void outage_accept_start(const struct method *m)
+{
+	outage_publish(m, SCHA_RSSTATUS_DEGRADED, "The probe fails. " OUTAGE_SAME_TEXT,
+		       &(struct outage_report){ health_finding_names[FINDING_BROKEN], HEALTH_NEVER,
+						(unsigned)published(m, HEALTH_VALUE_CURES) });
 }

@@ -110,3 +110,23 @@ scha_err_t scds_svc_check_trees(scds_handle_t handle)
 	outage_note(&s->m, trees_dead(s));
 	return trees_dead(s) ? SCHA_ERR_STATE : SCHA_ERR_NOERR;
 }
+
+bool scds_accept_failing_start(struct scds *s)
+{
+	scds_netaddr_list_t *list = NULL;
+	bool has_tcp = false, listens = false;
+
+	if (!outage_cure_is_vain(&s->m, &s->progress))
+		return false;
+	if (*method_str(&s->m, "Port_list", ""))
+		(void)scds_get_netaddr_list(s, &list);          /* on an error the list is empty */
+	for (int i = 0; list && i < list->num_netaddrs && !listens; i++) {
+		has_tcp |= list->netaddrs[i].port_proto.proto == SCDS_IPPROTO_TCP || list->netaddrs[i].port_proto.proto == SCDS_IPPROTO_TCP6;
+		listens = is_taken(s, &list->netaddrs[i]);
+	}
+	scds_free_netaddr_list(list);
+	if (has_tcp && !listens)
+		return false;
+	outage_accept_start(&s->m);
+	return true;
+}

@@ -156,7 +156,7 @@ static struct tree *died_meanwhile(struct scds *s)
 	return NULL;
 }
 
-struct tree *trees_wait(struct scds *s, int64_t timeout_ms)
+struct tree *trees_wait(struct scds *s, int fd, int64_t timeout_ms)
 {
 	_cleanup_free_ struct pollfd *fds = xcalloc(s->tree_count + 1, sizeof *fds);
 	int64_t end = clock_ms() + timeout_ms;
@@ -167,9 +167,10 @@ struct tree *trees_wait(struct scds *s, int64_t timeout_ms)
 
 		for (size_t i = 0; i < s->tree_count; i++)
 			fds[i] = (struct pollfd) { .fd = s->trees[i].watch ? vl_conn_fd(s->trees[i].watch) : -1, .events = POLLIN };
-		if (poll(fds, s->tree_count, (int)MIN(left, (int64_t)INT32_MAX)) > 0)
+		fds[s->tree_count] = (struct pollfd) { .fd = fd, .events = POLLIN };
+		if (poll(fds, s->tree_count + 1, (int)MIN(left, (int64_t)INT32_MAX)) > 0)
 			tree = died_meanwhile(s);
-		if (left == 0)
+		if (left == 0 || fds[s->tree_count].revents)
 			break;
 	}
 	return tree;

@@ -22,8 +22,8 @@ int  trees_refresh(struct scds *s, struct err *err);
 /* The same, but the tags of type OTHER count as trees, too, until trees_forget_others(). */
 int  trees_refresh_with_others(struct scds *s, struct err *err);
 void trees_forget_others(struct scds *s);
-/* Waits for a dead tree that it has not returned before.  NULL: timeout. */
-struct tree *trees_wait(struct scds *s, int64_t timeout_ms);
+/* Waits for a dead tree that it has not returned before.  NULL: timeout, or fd (may be -1) is readable. */
+struct tree *trees_wait(struct scds *s, int fd, int64_t timeout_ms);
 struct tree *trees_dead(struct scds *s);                /* any dead tree; NULL: none */
 bool trees_alive(const struct scds *s);                 /* is any tree alive? */
 int  tree_start_again(struct tree *tree, struct err *err);

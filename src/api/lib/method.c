@@ -146,6 +146,11 @@ bool method_given(const struct method *m, const char *name)
 	return ju_str_nocase(m->given, name) != NULL;
 }
 
+bool method_has_chosen(const struct method *m, const char *name)
+{
+	return !streq(method_str(m, name, ""), ju_str(m->resource->probe_defaults, name, ""));
+}
+
 bool method_is_check(const struct method *m) { return m->update && !json_object_size(m->given) && !json_object_size(m->given_group); }
 
 const char *method_prop(const struct method *m, const char *name)

@@ -33,6 +33,8 @@ void        method_list(const struct method *m, const char *name, struct strlist
 /* Appends the names of the resources in a dependency list (a property) that this resource depends on while it runs on this node. */
 void        method_dependencies(const struct method *m, const char *prop, struct strlist *ret);
 bool        method_given(const struct method *m, const char *name);     /* on the command line of Validate */
+/* Of Thorough_probe_interval and Probe_timeout: is the value another one than the default of the type? */
+bool        method_has_chosen(const struct method *m, const char *name);
 bool        method_is_check(const struct method *m);                    /* Validate without a change, for cluster check */
 /* In Validate: the value before the change; "" if the resource does not exist yet. */
 const char *method_old(const struct method *m, const char *name);

@@ -127,12 +127,13 @@ static const struct option_info service_options[] = {
 	{ 'd', "dir", "DIRECTORY", "with --run: its working directory" },
 	{ 'e', "env-file", "FILE", "with --run: a file on each node, with its variables as NAME=VALUE" },
 	{ 'r', "reload", "SIGNAL|COMMAND", "with --run: what makes it read its configuration again, such as HUP" },
-	{ 'P', "probe", "URL|COMMAND", "with --run or a unit: checks every 10 s that it works" },
+	{ 'P', "probe", "URL|COMMAND", "with --run or a unit: checks that it works" },
 	{ 'D', "data", "DIRECTORY", "its files, which must move with it" },
 	{ 'k', "disk", "DISK", "with --data: an empty shared disk such as d1, or NODE:DISK,NODE:DISK for DRBD; it gets a copy of the files" },
 	{ OPT_FILES, "files", "PATH[,..]", "further files and directories that must be the same on all its nodes", true },
 	{ OPT_EXCLUDE, "exclude", "PATH[,..]", "those that are meant to differ; * is allowed", true },
 	{ OPT_WITH, "with", "SERVICE", "join the group and the address of this service" },
+	{ OPT_NEEDS, "needs", "NAME[,..]", "a database or service that it uses: it starts after it, and is not blamed while that is away", true },
 	{ OPT_RESTART, "restart", NULL, "restart it, because the new port or probe works only then" },
 	{ 'S', "scalable", NULL, "run on all nodes at once; the cluster distributes the clients" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
@@ -140,15 +141,15 @@ static const struct option_info service_options[] = {
 	CLIENT_OPTIONS, ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
-	{ "6", "34uderPDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add,
+	{ "6", "34uderPDkfxwNRCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add,
 	  NULL, { "SERVICE", 1, 1 }, .plans = true },
-	{ "t", "34PDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
+	{ "t", "34PDkfxwNRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
-	{ "c", "34PDkfxwRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 },
+	{ "c", "34PDkfxwNRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 },
 	  .plans = true },
 };
 static const struct form service_set_forms[] = {
-	{ "", "346cuderPDkfxRCHnpa5", "346cuderPDfxHnp", PRIVILEGE_CHANGE,
+	{ "", "346cuderPDkfxNRCHnpa5", "346cuderPDfxNHnp", PRIVILEGE_CHANGE,
 	  "change a service; an empty argument removes a setting.  Restarts it only if it must", cluster_service_set, NULL, { "SERVICE", 1, 1 } },
 };
 static const struct form service_list_forms[] = { { "", "2", NULL, PRIVILEGE_NONE, "list the services, and where they run", cluster_service_list } };

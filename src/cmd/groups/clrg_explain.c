@@ -2,6 +2,7 @@
  * of this node goes back. */
 #include <stdio.h>
 
+#include "base/clock.h"
 #include "base/shapes/commands.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
@@ -128,7 +129,11 @@ static void print_explanation(const json_t *json)
 		print_line("others", text);
 	}
 	FOR_ALL(v, e->waits) {
-		print_line("waits", v->what);
+		int64_t left_s = (v->until - realtime_ms() + 999) / 1000;
+		_cleanup_free_ char *what = left_s > 0 ? xasprintf("%s It is moved or restarted in %lld s, unless that changes.", v->what, (long long)left_s)
+						       : xstrdup(v->what);
+
+		print_line("waits", what);
 		print_line("cure", v->cure);
 	}
 	FOR_ALL(v, e->vital_nodes) {

@@ -8,6 +8,7 @@
 #include "cmd/databases/database.h"
 #include "cmd/groups/removal.h"
 #include "cmd/groups/rtr_file.h"
+#include "cmd/groups/service.h"
 
 /* ---- creating ---- */
 
@@ -130,8 +131,9 @@ int clrs_set(const struct cmdline *line)
 		return r;
 	resources = resources_picked(line, &objects, &missing);
 	FOR_ALL(rs, resources) {
-		int one = set_one(line, rs);
+		int one = service_sets_property(line, "Outage_limit") ? service_refresh_type(line, &objects, rs->type) : EXIT_OK;
 
+		one = one ?: set_one(line, rs);
 		first = first ? first : one;
 		if (exit_is_hopeless(one) || one == EXIT_USAGE)
 			break;

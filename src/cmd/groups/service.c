@@ -109,6 +109,7 @@ static int make_application(const struct cmdline *line, const struct objects *ob
 	const char *ip = s->host ? service_address(objects, s->host)->name : s->address ? s->ip : "";
 	_cleanup_free_ char *ports = cmdline_has(line, OPT_PORT) ? service_port_list(line, *ip) : NULL;
 	_cleanup_free_ char *mark = s->host ? xasprintf(JOINED_MARK "%s", s->host->name) : NULL;
+	_cleanup_free_ char *needed = service_dependencies(line, objects, s->scalable ? "" : ip);
 	const struct strlist *more = &line->values['p'];
 	struct strlist words = { 0 };
 
@@ -122,8 +123,10 @@ static int make_application(const struct cmdline *line, const struct objects *ob
 		step_property(&words, "R_description", mark);
 	if (is_on_trial(line, s))
 		step_property(&words, "Failover_mode", "LOG_ONLY");
-	if (*ip)
-		step_property(&words, s->scalable ? "Network_resources_used" : "Resource_dependencies", ip);
+	if (*ip && s->scalable)
+		step_property(&words, "Network_resources_used", ip);
+	if (*needed)
+		step_property(&words, "Resource_dependencies", needed);
 	if (ports)
 		step_property(&words, "Port_list", ports);
 	else if (!cmdline_has(line, 't'))
@@ -133,7 +136,7 @@ static int make_application(const struct cmdline *line, const struct objects *ob
 	else if (s->data.directory && is_unit(s))
 		step_property(&words, "Local_files", s->data.directory);
 	service_program_words(line, s->is_trial ? s->data.directory : NULL, &words);
-	service_outage_words(line, objects, s->type, &words);
+	service_health_words(line, objects, s->type, &words);
 	for (size_t i = 0; i < more->n; i++) {
 		strlist_add(&words, "-p");
 		strlist_add(&words, more->v[i]);
@@ -181,9 +184,13 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 {
 	_cleanup_free_ char *what = xasprintf("%s service %s", adding ? "add" : "remove", s->name);
 	_cleanup_free_ char *why = xasprintf("%s resource group %s", adding ? "there is already a" : "there is no", s->group);
+	int r;
 
 	if (client_need_current(line, what, objects->status) != EXIT_OK)
 		return EXIT_NOT_MEMBER;
+	r = service_needs_check(line, objects, what);
+	if (r != EXIT_OK)
+		return r;
 	if (s->host)
 		return cmdline_has(line, '5') && adding ? check_dry_run(line, objects->status->self, what) : EXIT_OK;
 	if ((FIND(objects->config->groups, name, s->group) != NULL) == adding)
@@ -310,7 +317,7 @@ static int add(const struct cmdline *line, const struct objects *objects, struct
 	int code = service_program_check(line, objects, type) ?: service_data_plan(line, objects, &s->data);
 
 	code = code ?: service_container_check(line) ?: s->host ? EXIT_OK : service_forget_sync(line, objects, s->group);
-	code = code ?: service_refresh_unit_type(line, objects, type) ?: s->data.disks ? make_storage(line, objects, s) : EXIT_OK;
+	code = code ?: service_refresh_type(line, objects, type) ?: s->data.disks ? make_storage(line, objects, s) : EXIT_OK;
 	if (code)
 		return code;
 	code = collect_steps(line, objects, s);

@@ -16,6 +16,7 @@
 #define OPT_FILES     'f'
 #define OPT_EXCLUDE   'x'
 #define OPT_WITH      'w'
+#define OPT_NEEDS     'N'
 #define OPT_RESTART   'a'
 
 #define JOINED_MARK "service-with:" /* begins the R_description of a service that has joined another */
@@ -84,13 +85,21 @@ char *service_port_list(const struct cmdline *line, bool has_address);
 /* Appends the properties to the words of "clresource create".  absent: a directory that the nodes do not have
  * yet, so what needs it is left out; NULL: none. */
 void service_program_words(const struct cmdline *line, const char *absent, struct strlist *words);
-/* The same for Outage_limit, if a probe asks the service for an answer.  given: its type. */
-void service_outage_words(const struct cmdline *line, const struct objects *objects, const char *given,
-			  struct strlist *words);
 /* Has the user given -p NAME=...? */
 bool service_sets_property(const struct cmdline *line, const char *name);
-/* Gives the type of a unit the properties that an earlier release has not declared. */
-int service_refresh_unit_type(const struct cmdline *line, const struct objects *objects, const char *type);
+
+/* ---- service_health.c: how its health is judged ---- */
+
+/* Appends Outage_limit and the times of the probes to the words of a command.  given: its type. */
+void service_health_words(const struct cmdline *line, const struct objects *objects, const char *given,
+			  struct strlist *words);
+/* Gives the type of a unit or an OCF agent the properties that an earlier release has not declared. */
+int service_refresh_type(const struct cmdline *line, const struct objects *objects, const char *type);
+/* EXIT_OK, or the exit code after an error message. */
+int service_needs_check(const struct cmdline *line, const struct objects *objects, const char *what);
+/* The value of Resource_dependencies: those of --needs, and those of `others` that it has not made.  Caller
+ * frees. */
+char *service_dependencies(const struct cmdline *line, const struct objects *objects, const char *others);
 
 /* ---- service_data.c: the option --data ---- */
 

@@ -2,19 +2,15 @@
 #include <signal.h>
 
 #include "base/feature.h"
-#include "base/json.h"
 #include "base/type_name.h"
+#include "base/url_probe.h"
 #include "cmd/agents/signame.h"
 #include "cmd/agents/template.h"
 #include "cmd/common/client.h"
-#include "cmd/groups/rtr_file.h"
 #include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/files.h"
 #include "storage/mount/table.h"
-
-#define PROBE_S	       "10" /* interval and timeout of --probe */
-#define OUTAGE_LIMIT_S "45"
 
 static bool is_url(const char *probe)
 {
@@ -65,21 +61,20 @@ int service_program_check(const struct cmdline *line, const struct objects *obje
 	return EXIT_OK;
 }
 
-/* Exit status 1 of a Probe_command is only a hundredth of a failure.  curl does not check the certificate,
- * because a restart does not mend it.  Caller frees. */
+/* Caller frees. */
 static char *probe_command(const char *probe)
 {
 	struct buf command = { 0 };
 
 	if (is_url(probe))
-		buf_puts(&command, "curl -qfgksS --noproxy '*' -o /dev/null ");
+		buf_puts(&command, URL_PROBE_BEGIN);
 	else if (strpbrk(probe, ";&#\n") || text_after(probe, "exec ") || text_after(probe, "exit "))
 		buf_puts(&command, "sh -c ");
 	if (command.len)
 		template_shell_argument(&command, probe);
 	else
 		buf_puts(&command, probe);
-	buf_puts(&command, " || exit 100");
+	buf_puts(&command, PROBE_END);
 	return buf_take(&command);
 }
 
@@ -130,13 +125,6 @@ bool service_sets_property(const struct cmdline *line, const char *name)
 	return false;
 }
 
-static void add_default(const struct cmdline *line, struct strlist *words, const char *name,
-			const char *value)
-{
-	if (!service_sets_property(line, name))
-		step_property(words, name, value);
-}
-
 void service_program_words(const struct cmdline *line, const char *absent, struct strlist *words)
 {
 	static const struct {
@@ -158,76 +146,6 @@ void service_program_words(const struct cmdline *line, const char *absent, struc
 			step_property(words, plain[i].property, cmdline_get(line, plain[i].option));
 	if (reload && !needs(line, reload, absent))
 		step_property(words, "Reload_command", reloading);
-	if (!probe || needs(line, probe, absent))
-		return;
-	step_property(words, "Probe_command", probing ?: "");
-	if (!probing)
-		return;
-	add_default(line, words, "Thorough_probe_interval", PROBE_S);
-	add_default(line, words, "Probe_timeout", PROBE_S);
-}
-
-static const struct type_config *registered_type(const struct objects *objects, const char *type)
-{
-	const struct type_config *registered = NULL;
-
-	FOR_ALL(each, objects->config->types)
-		registered = type_fits(each->name, type) ? each : registered;
-	return registered;
-}
-
-/* A type that was registered from a user's file, or by an earlier release, may lack the property. */
-static bool can_limit_outage(const struct cmdline *line, const struct objects *objects, const char *type)
-{
-	const struct type_config *registered = registered_type(objects, type);
-	_cleanup_shape_ const struct get_type_reply *declared = NULL;
-
-	if (!level_has(objects->status->level, FEATURE_OUTAGE_LIMIT))
-		return false;
-	return !registered ||
-	       (CLIENT_READ(line, "read the resource type", "GetType",
-			    ju_pack("{ss,sb,sb}", "type", registered->name, "params", true, "brief", true),
-			    get_type_reply, &declared) == EXIT_OK &&
-		FIND(declared->params, name, "Outage_limit"));
-}
-
-void service_outage_words(const struct cmdline *line, const struct objects *objects, const char *given,
-			  struct strlist *words)
-{
-	/* These have their own probes.  A busy database answers slowly, so it keeps its Probe_timeout. */
-	static const struct {
-		const char *type;
-		bool is_database;
-	} servers[] = { { "PARHELION.nginx:1" },
-			{ "PARHELION.samba:1" },
-			{ "PARHELION.mariadb:1", true },
-			{ "PARHELION.postgresql:1", true } };
-	_cleanup_free_ char *type = type_name_canonical(given);
-	bool is_probed = cmdline_has(line, OPT_PROBE) &&
-			 (!cmdline_has(line, 't') || type_name_after(type, VENDOR_SYSTEMD));
-	size_t i = 0;
-
-	while (i < ARRAY_SIZE(servers) && !type_fits(servers[i].type, type))
-		i++;
-	if ((!is_probed && i == ARRAY_SIZE(servers)) || !can_limit_outage(line, objects, type))
-		return;
-	if (!is_probed)
-		add_default(line, words, "Thorough_probe_interval", PROBE_S);
-	if (!is_probed && !servers[i].is_database)
-		add_default(line, words, "Probe_timeout", PROBE_S);
-	add_default(line, words, "Outage_limit", OUTAGE_LIMIT_S);
-}
-
-int service_refresh_unit_type(const struct cmdline *line, const struct objects *objects, const char *type)
-{
-	const struct type_config *registered = registered_type(objects, type);
-	_cleanup_free_ char *table = NULL;
-	_cleanup_json_ json_t *data = NULL;
-
-	if (!type_name_after(type, VENDOR_SYSTEMD) || !registered || *registered->path ||
-	    !level_has(objects->status->level, FEATURE_SERVICE_OPTIONS) || cmdline_has(line, OPT_SHOW_ONLY) ||
-	    rtr_table(type, &table, &data, &(struct err){ 0 }) < 0)
-		return EXIT_OK;
-	return request_run(line, ju_pack("{ss,ss}", "op", "type_refresh", "rtr", ju_str(data, "rtr", "")),
-			   "renew resource type %s", registered->name);
+	if (probe && !needs(line, probe, absent))
+		step_property(words, "Probe_command", probing ?: "");
 }

@@ -38,24 +38,30 @@ static void wanted_properties(const struct cmdline *line, const struct change *c
 		step_property(ret, "Stop_command", "");
 		step_property(ret, "Validate_command", "");
 	}
+	if (cmdline_has(line, OPT_NEEDS)) {
+		_cleanup_free_ char *needed = service_dependencies(
+			line, c->objects, resource_prop(c->service, "Resource_dependencies")->value);
+
+		step_property(ret, "Resource_dependencies", needed);
+	}
 	if (c->adds_address) {
 		strlist_add(ret, "-p");
 		strlist_take(ret, xasprintf("Resource_dependencies+=%s-ip", c->service->name));
 	}
 	service_program_words(line, NULL, ret);
 	if (*(cmdline_get(line, OPT_PROBE) ?: "") && !*resource_prop(c->service, "Probe_command")->value)
-		service_outage_words(line, c->objects, c->service->type, ret);
+		service_health_words(line, c->objects, c->service->type, ret);
 	FOR_ALL(given, line->values['p']) {
 		strlist_add(ret, "-p");
 		strlist_add(ret, given);
 	}
 }
 
-/* A new probe leaves the times of the old one as they are. */
+/* A first probe leaves a limit that the service has. */
 static bool is_unasked(const struct cmdline *line, const struct change *c, const char *name, const char *word)
 {
-	return text_has_word("Thorough_probe_interval Probe_timeout", " ", name) &&
-	       *resource_prop(c->service, "Probe_command")->value && !strlist_has(&line->values['p'], word);
+	return streq(name, "Outage_limit") && strtol(resource_prop(c->service, name)->value, NULL, 10) &&
+	       !strlist_has(&line->values['p'], word);
 }
 
 static void plan(const struct cmdline *line, struct change *c)
@@ -358,7 +364,7 @@ static int check(const struct cmdline *line, const char *what, const struct chan
 	if (why)
 		return command_failed(line, EXIT_STATE, what, why);
 	return client_options_check(line) ?: client_require(line, what, c->objects->status, FEATURE_SERVICE_SET)
-	       ?: service_program_check(line, c->objects, c->service->type) ?: service_container_check(line);
+	       ?: service_needs_check(line, c->objects, what) ?: service_program_check(line, c->objects, c->service->type) ?: service_container_check(line);
 }
 
 int cluster_service_set(const struct cmdline *line)

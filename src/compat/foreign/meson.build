@@ -8,7 +8,7 @@ foreign_dep = declare_dependency(link_with: foreign, dependencies: foreign_deps)
 
 dir = types_dir / 'foreign'
 executable('ocf', 'ocf_main.c', 'ocf_address.c', 'ocf_offline.c', 'ocf_probe.c', 'ocf_resource.c', 'clone_instance.c', 'clone_notify.c', 'promoted.c',
-  include_directories: inc, link_with: foreign_methods, dependencies: [dsdl_static_dep, net_guard_dep, wake_notify_dep],
+  include_directories: inc, link_with: foreign_methods, dependencies: [monitor_dep, net_guard_dep, wake_notify_dep],
   install: true, install_dir: dir)
 executable('crm', 'crm_main.c', 'crm_attribute.c', 'crm_status.c', include_directories: inc, link_with: foreign_methods,
   dependencies: [dsdl_static_dep], install: true, install_dir: dir)
@@ -17,8 +17,8 @@ foreach name : ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_master', 'crm
                 'crm_failcount', 'crm_resource', 'crm_standby', 'crm_ticket', 'crmadmin', 'stonith_admin']
   install_symlink(name, install_dir: dir / 'pacemaker', pointing_to: '../crm')
 endforeach
-executable('unit', 'unit.c', 'unit_health.c', 'unit_main.c', 'unit_parking.c', include_directories: inc, link_with: foreign_methods,
-  dependencies: [dsdl_static_dep, gate_cover_dep, dependency('libsystemd')], install: true, install_dir: dir)
+executable('unit', 'unit.c', 'unit_health.c', 'unit_main.c', 'unit_monitor.c', 'unit_parking.c', include_directories: inc, link_with: foreign_methods,
+  dependencies: [monitor_dep, gate_cover_dep, dependency('libsystemd')], install: true, install_dir: dir)
 foreach program, own : {'ocf': ['boot', 'launch', 'listen', 'fini', 'promote', 'demote', 'position', 'check_role'], 'unit': ['fini']}
   foreach name : own + ['start', 'stop', 'validate', 'update', 'monitor_start', 'monitor_stop', 'probe']
     install_symlink(program + '_' + name, install_dir: dir, pointing_to: program)

@@ -51,6 +51,8 @@ static int init_checked(struct ocf_resource *rs, const struct scds *s, struct er
 		r = refuse_address_in_container(&rs->agent, err);
 	if (r == 0)
 		r = ocf_agent_check_roles(&rs->agent, rs->promoted_by, err);
+	if (r == 0 && rs->promoted_by && outage_is_limited(&s->m))
+		r = err_set(err, -EINVAL, "a promotable clone cannot have an Outage_limit, because its agent judges the roles; set it to 0");
 	if (r == 0 && rs->promoted_by)
 		r = clone_check(s, err);
 	if (r == 0)
@@ -126,7 +128,8 @@ static bool has_stopped(const struct ocf_resource *rs, const struct ocf_result *
 int ocf_stop_service(const struct ocf_resource *rs, int64_t end, struct err *err)
 {
 	bool can_kill = has_processes(rs);
-	struct ocf_result result = run_until(rs, "stop", can_kill ? clock_ms() + (int64_t)ocf_left_ms(end) * ORDERLY_PCT / OCF_ACTION_PCT : end);
+	int orderly_ms = outage_grace_ms(rs->m, (int)((int64_t)ocf_left_ms(end) * ORDERLY_PCT / OCF_ACTION_PCT));
+	struct ocf_result result = run_until(rs, "stop", can_kill ? clock_ms() + orderly_ms : end);
 	int r = kill_processes(rs, has_stopped(rs, &result), end, err);
 
 	if (r < 0)
@@ -264,8 +267,10 @@ static int ocf_start(struct scds *s, struct err *err)
 		r = clone_before_start(&rs, end, err);
 	if (r == 0)
 		r = ocf_address_guard(&rs, err) ?: start_service(&rs, s, end, err);
-	if (r == 0)
+	if (r == 0) {
 		ocf_address_started(&rs);
+		outage_note(&s->m, false);
+	}
 	return r == 0 && rs.promoted_by ? clone_after_start(&rs, end, err) : r;
 }
 

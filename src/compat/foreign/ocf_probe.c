@@ -6,21 +6,23 @@
 #include "base/portable.h"
 #include "base/scan.h"
 #include "base/varlink.h"
+#include "api/dsdl/command.h"
 #include "api/dsdl/pmf_client.h"
+#include "api/monitor/monitor.h"
 #include "compat/foreign/clone_instance.h"
 
 #define DAEMONS_MAX 64                  /* the end of further ones is noticed by the next regular probe */
 
-static const struct { scha_rsstatus_t status; int failure; } verdicts[OCF_STATE_COUNT] = {
+static const struct { scha_rsstatus_t status; int failure; enum probe_outcome outcome; } verdicts[OCF_STATE_COUNT] = {
 	[OCF_IS_RUNNING]  = { SCHA_RSSTATUS_OK },
 	[OCF_IS_DEGRADED] = { SCHA_RSSTATUS_DEGRADED },
-	[OCF_IS_STOPPED]  = { SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE },
-	[OCF_IS_FAILED]   = { SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE },
-	[OCF_IS_UNUSABLE] = { SCHA_RSSTATUS_FAULTED, SCDS_PROBE_IMMEDIATE_FAILOVER },
+	[OCF_IS_STOPPED]  = { SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE, PROBE_GONE },
+	[OCF_IS_FAILED]   = { SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE, PROBE_FAILED },
+	[OCF_IS_UNUSABLE] = { SCHA_RSSTATUS_FAULTED, SCDS_PROBE_IMMEDIATE_FAILOVER, PROBE_FAILED },
 };
 
-/* fds[0] reports the end of the whole tag; the others are pidfds.  There is room for one more. */
-struct daemons { struct vl_conn *tag; struct pollfd fds[2 + DAEMONS_MAX]; size_t n; };
+/* fds[0] reports the end of the whole tag; the others are pidfds.  There is room for two more. */
+struct daemons { struct vl_conn *tag; struct pollfd fds[3 + DAEMONS_MAX]; size_t n; };
 
 /* Workers come and go, and their parent takes care of them. */
 static bool is_worker(pid_t pid, const struct intlist *pids)
@@ -56,27 +58,63 @@ static void daemons_done(struct daemons *daemons)
 		closep(&daemons->fds[i].fd);
 }
 
+struct watch { struct scds *s; struct ocf_resource rs; struct verdict verdict; struct daemons daemons; };
+
+/* The daemons are listed anew before a probe, so that no death falls between the two. */
+static int await_daemons(void *ctx, int fd, int64_t end_ms, struct err *err)
+{
+	struct watch *w = ctx;
+	struct daemons *d = &w->daemons;
+	int64_t left_ms = MAX(end_ms - clock_ms(), INT64_C(0));
+	bool has_news;
+
+	d->fds[d->n] = (struct pollfd) { fd, POLLIN };
+	has_news = poll(d->fds, d->n + 1, (int)MIN(left_ms, (int64_t)INT32_MAX)) > (d->fds[d->n].revents ? 1 : 0);
+	if (has_news || fd < 0) {
+		daemons_done(d);
+		daemons_watch(d, w->rs.tag);
+		if (w->rs.promoted_by)
+			d->fds[d->n++] = (struct pollfd) { clone_open_wakeup(&w->rs), POLLIN };
+	}
+	return has_news ? WAKE_PROBE : WAKE_DUE;
+}
+
+static void run_probe(void *ctx, int64_t timeout_ms, struct probe_result *ret)
+{
+	struct watch *w = ctx;
+	struct ocf_call call = ocf_monitor_call(w->s);
+	struct ocf_result result;
+
+	call.timeout_ms = timeout_ms;
+	result = w->rs.promoted_by ? clone_probe(&w->rs, &call, &w->verdict) : ocf_agent_run(&w->rs.agent, &call);
+	*ret = (struct probe_result) { result.code == OCF_TIMED_OUT ? PROBE_SILENT : verdicts[result.state].outcome, verdicts[result.state].failure,
+				       verdicts[result.state].status, .next_ms = w->rs.promoted_by ? call.interval_ms : 0 };
+	text_printf(ret->cause, sizeof ret->cause, "%s", result.state == OCF_IS_RUNNING && !w->rs.promoted_by ? "Service is online." : result.text);
+}
+
+static scha_err_t count(void *ctx, const struct probe_result *result, bool is_anew)
+{
+	struct watch *w = ctx;
+	bool is_blind = result->outcome == PROBE_BLIND;
+
+	if (is_anew)
+		*w->verdict.text = '\0';
+	if (result->outcome == PROBE_PASSED)
+		outage_note(&w->s->m, false);
+	verdict_report(&w->verdict, w->s, is_blind ? SCHA_RSSTATUS_UNKNOWN : (scha_rsstatus_t)result->detail, result->weight,
+		       is_blind ? PROBE_BLIND_TEXT : result->cause);
+	return w->verdict.retry_ms ? SCHA_ERR_FAIL : SCHA_ERR_NOERR;
+}
+
 int ocf_probe(struct scds *s, struct err *err)
 {
-	_cleanup_(ocf_resource_done) struct ocf_resource rs;
-	struct verdict verdict = { 0 };
-	int r = ocf_resource_init(&rs, s, err);
+	struct watch w = { .s = s };
+	int r = ocf_resource_init(&w.rs, s, err);
 
-	while (r == 0) {
-		_cleanup_(daemons_done) struct daemons daemons;
-		struct ocf_call call = ocf_monitor_call(s);
-		struct ocf_result result;
-		int64_t pause_ms;
-
-		daemons_watch(&daemons, rs.tag);        /* before the probe, so that no death falls between the two */
-		if (rs.promoted_by)
-			daemons.fds[daemons.n++] = (struct pollfd) { clone_open_wakeup(&rs), POLLIN };
-		verdict_begin(s);
-		result = rs.promoted_by ? clone_probe(&rs, &call, &verdict) : ocf_agent_run(&rs.agent, &call);
-		verdict_report(&verdict, s, verdicts[result.state].status, verdicts[result.state].failure,
-			       result.state == OCF_IS_RUNNING && !rs.promoted_by ? "Service is online." : result.text);
-		pause_ms = MIN(call.interval_ms, verdict.retry_ms ? verdict.retry_ms : INT32_MAX);
-		(void)poll(daemons.fds, daemons.n, (int)pause_ms);
-	}
+	if (r == 0)
+		r = monitor_loop(&(struct monitored) { .s = s, .ctx = &w, .kind = PROBE_COMMAND, .probe = run_probe, .count = count,
+						       .wait = await_daemons }, err);
+	daemons_done(&w.daemons);
+	ocf_resource_done(&w.rs);
 	return r;
 }

@@ -221,6 +221,7 @@ static void print_rtr(struct buf *out, const char *type, xmlXPathContext *xml)
 		   can_validate(type, xml) ? "TRUE" : "FALSE");
 	buf_puts(out, "{ PROPERTY = " OCF_PASS_DEFAULTS "; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = WHEN_DISABLED; "
 		      "DESCRIPTION = \"Parameters that the agent gets although they have their default value\"; }\n");
+	buf_puts(out, RTR_OUTAGE_LIMIT);
 	if (has_action(xml, "promote"))
 		print_roles(out, xml, interval_s);
 	print_parameters(out, xml);

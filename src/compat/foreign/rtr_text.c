@@ -67,8 +67,7 @@ static int unit_rtr(const char *unit, struct buf *out, struct err *err)
 		      "  DESCRIPTION = \"Command line that checks the service, as for SUNW.gds\"; }\n"
 		      "{ PROPERTY = Probe_timeout; EXTENSION; INT; MIN = 2; DEFAULT = 30; TUNABLE = ANYTIME;\n"
 		      "  DESCRIPTION = \"Timeout of a probe, in seconds\"; }\n"
-		      "{ PROPERTY = Outage_limit; EXTENSION; INT; MIN = 0; MAX = 3600; DEFAULT = 0; TUNABLE = ANYTIME;\n"
-		      "  DESCRIPTION = \"Seconds within which a service that does not answer leaves its node, as for SUNW.gds\"; }\n"
+		      RTR_OUTAGE_LIMIT
 		      "{ PROPERTY = Local_files; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = ANYTIME;\n"
 		      "  DESCRIPTION = \"Files and directories that the service writes, and that need not move with it\"; }\n");
 	return 0;

@@ -3,6 +3,9 @@
 #include "base/buf.h"
 #include "base/err.h"
 
+#define RTR_OUTAGE_LIMIT "{ PROPERTY = Outage_limit; EXTENSION; INT; MIN = 0; MAX = 3600; DEFAULT = 0; TUNABLE = ANYTIME;\n" \
+			 "  DESCRIPTION = \"Seconds within which a service that does not answer leaves its node, as for SUNW.gds\"; }\n"
+
 struct rtr_head {
 	const char *vendor, *base, *description, *version;
 	const char *program;            /* the methods are PROGRAM_start and so on */

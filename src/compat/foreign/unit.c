@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <poll.h>
 #include <systemd/sd-daemon.h>
 
 #include "base/buf.h"
@@ -200,16 +201,20 @@ static int on_message(sd_bus_message *message, void *ctx, sd_bus_error *error)
 	return 0;
 }
 
-int unit_wait(struct unit *unit, int64_t end_ms, struct err *err)
+int unit_wait(struct unit *unit, int fd, int64_t end_ms, struct err *err)
 {
+	struct pollfd fds[] = { { sd_bus_get_fd(unit->bus) }, { fd, POLLIN } };
+
 	while (!unit->changed) {
 		int64_t left_ms = end_ms - clock_ms();
 		int r = sd_bus_process(unit->bus, NULL);
 
-		if (r == 0 && left_ms <= 0)
+		if (r == 0 && (left_ms <= 0 || fds[1].revents))
 			return err_set(err, -ETIMEDOUT, "systemd has not finished with unit %s in time", unit->name);
-		if (r == 0)
-			r = sd_bus_wait(unit->bus, end_ms == UNIT_NO_END ? UINT64_MAX : (uint64_t)left_ms * 1000);
+		if (r == 0 && (r = sd_bus_get_events(unit->bus)) >= 0) {
+			fds[0].events = (short)r;
+			r = poll(fds, ARRAY_SIZE(fds), (int)MIN(left_ms, (int64_t)INT32_MAX)) < 0 ? -errno : 0;
+		}
 		if (r < 0 && r != -EINTR)
 			return bus_failed(unit, r, NULL, err);
 	}
@@ -239,7 +244,7 @@ int unit_await_job(struct unit *unit, int64_t end_ms, struct err *err)
 	int r = 0;
 
 	while (r >= 0 && !unit->job_result)
-		r = unit_wait(unit, end_ms, err);
+		r = unit_wait(unit, -1, end_ms, err);
 	return r;
 }
 

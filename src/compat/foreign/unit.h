@@ -38,8 +38,8 @@ char *unit_describe(struct unit *unit);
 /* -EBUSY: systemd starts the unit at boot. */
 int unit_check_not_enabled(struct unit *unit, struct err *err);
 
-/* Waits for an event about the unit. */
-int unit_wait(struct unit *unit, int64_t end_ms, struct err *err);
+/* Waits for an event about the unit.  It is also -ETIMEDOUT when fd (may be -1) is readable. */
+int unit_wait(struct unit *unit, int fd, int64_t end_ms, struct err *err);
 /* Calls StartUnit or StopUnit, and waits for the end of the job.  Its result is then in job_result. */
 int unit_run_job(struct unit *unit, const char *method, const char *mode, int64_t end_ms, struct err *err);
 /* Goes on waiting for that job after -ETIMEDOUT. */

@@ -50,17 +50,16 @@ static int connect_all(struct scds *s, int timeout_s, struct err *why)
 		if (at->port_proto.proto == SCDS_IPPROTO_TCP || at->port_proto.proto == SCDS_IPPROTO_TCP6)
 			e = scds_simple_probe((scds_handle_t)s, host, at->port_proto.port, timeout_s);
 		if (e != SCHA_ERR_NOERR)
-			(void)err_set(why, -EIO, "port %d of %s is not open", at->port_proto.port,
-				      at->hostname);
+			(void)err_set(why, e == SCHA_ERR_TIMEOUT ? -ETIMEDOUT : -EIO,
+				      "port %d of %s is not open", at->port_proto.port, at->hostname);
 	}
 	scds_free_netaddr_list(list);
 	return weight(e);
 }
 
-int unit_probe_once(struct scds *s, struct err *why)
+int unit_probe_once(struct scds *s, int timeout_s, struct err *why)
 {
 	const char *command = method_str(&s->m, "Probe_command", "");
-	int timeout_s = (int)method_int(&s->m, "Probe_timeout", 30);
 
 	if (*command)
 		return run_command(s, command, timeout_s, why);

@@ -7,8 +7,8 @@
 /* False for a type that a release before 0.3.0 has registered. */
 bool unit_has_probes(const struct scds *s);
 /* Runs Probe_command; without one, connects to each port.  Returns the result for scds_fm_action(), and
- * unless that is 0 the reason in why. */
-int unit_probe_once(struct scds *s, struct err *why);
+ * unless that is 0 the reason in why; its code is -ETIMEDOUT if the time was over. */
+int unit_probe_once(struct scds *s, int timeout_s, struct err *why);
 /* With Outage_limit, a probe whose program is missing does not count as a failure. */
 bool unit_probe_is_blind(const struct scds *s);
 /* As outage_start_stalls(). */

@@ -13,6 +13,7 @@
 #include "compat/foreign/methods.h"
 #include "compat/foreign/unit.h"
 #include "compat/foreign/unit_health.h"
+#include "compat/foreign/unit_monitor.h"
 #include "compat/foreign/unit_parking.h"
 
 #define CLUSTER_UNIT  "parhelion-clusterd.service"
@@ -123,7 +124,7 @@ static int wait_serving(struct unit *unit, const struct task *task, struct err *
 		int64_t pause_ms;
 		int state;
 
-		if (unit_probe_once(task->s, &why) == 0) {
+		if (unit_probe_once(task->s, (int)method_int(&task->s->m, "Probe_timeout", 30), &why) == 0) {
 			if (told)
 				method_status(&task->s->m, SCHA_RSSTATUS_OK, "");
 			outage_note(&task->s->m, false);
@@ -131,6 +132,8 @@ static int wait_serving(struct unit *unit, const struct task *task, struct err *
 		}
 		if (unit_start_stalls(unit, task->s))
 			return fail_with_state(unit, "the " OUTAGE_STALL_TEXT, err);
+		if (scds_accept_failing_start(task->s))
+			return 0;
 		if (!told && (told = clock_ms() > began_ms + TELL_AFTER_MS))
 			method_status(&task->s->m, SCHA_RSSTATUS_DEGRADED, why.text);
 		state = unit_state(unit, err);
@@ -207,81 +210,9 @@ static int stop_and_uncover(struct unit *unit, const struct task *task, struct e
 	return r;
 }
 
-/* ---- the fault monitor ---- */
-
-struct watch { struct verdict verdict; struct inspection found; };
-
-static void report_online(struct watch *w, struct scds *s, struct unit *unit)
-{
-	_cleanup_json_ json_t *values = NULL;
-	_cleanup_free_ char *text = NULL;
-
-	outage_note(&s->m, false);
-	unit_inspect(unit, &s->m, &w->found);
-	text = inspection_text(&w->found);
-	values = inspection_values(&w->found, &s->m);
-	if (!streq(text, w->verdict.text))
-		method_publish(&s->m, SCHA_RSSTATUS_OK, text, NULL, values);
-	w->verdict = (struct verdict) { 0 };
-	text_printf(w->verdict.text, sizeof w->verdict.text, "%s", text);
-}
-
-/* A probe that meets "systemctl restart" does not count. */
-static void probe_and_report(struct watch *w, struct scds *s, struct unit *unit)
-{
-	struct err why = { 0 };
-	int result = unit_probe_once(s, &why);
-
-	if (result == 0)
-		report_online(w, s, unit);
-	else if (unit_probe_is_blind(s))
-		verdict_report(&w->verdict, s, SCHA_RSSTATUS_UNKNOWN, 0, "The probe cannot run; cluster check says why.");
-	else if (unit_state(unit, NULL) == UNIT_UP)
-		verdict_report(&w->verdict, s, result < SCDS_PROBE_COMPLETE_FAILURE ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_FAULTED, result,
-			       why.text);
-}
-
-/* is_due: the state is the same as before, and its time is over. */
-static void report_state(struct watch *w, struct scds *s, struct unit *unit, enum unit_state state, bool is_due)
-{
-	_cleanup_free_ char *text = NULL;
-
-	verdict_begin(s);
-	s->has_ended = state == UNIT_DOWN;
-	if (state == UNIT_UP) {
-		(is_due ? probe_and_report : report_online)(w, s, unit);
-	} else if (state == UNIT_CHANGING && !is_due) {
-		verdict_report(&w->verdict, s, SCHA_RSSTATUS_DEGRADED, 0, "systemd stops or restarts the unit.");
-	} else {
-		text = unit_describe(unit);
-		verdict_report(&w->verdict, s, SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE, text);
-	}
-}
-
-/* "systemctl restart" is not a failure, unless it takes longer than Start_timeout. */
 static int watch_unit(struct unit *unit, const struct task *task, struct err *err)
 {
-	struct watch w = { 0 };
-	int64_t due_ms = UNIT_NO_END;
-
-	for (int last = -1;;) {
-		int state = unit_state(unit, err), r;
-
-		if (state < 0)
-			return state;
-		if (state == UNIT_UP && unit_cover(unit, err) < 0)
-			log_warn("%s", err->text);
-		if (state != last || clock_ms() >= due_ms) {
-			report_state(&w, task->s, unit, state, state == last);
-			due_ms = w.verdict.retry_ms ? clock_ms() + w.verdict.retry_ms :
-				 state == UNIT_UP ? foreign_deadline(task->s, "Thorough_probe_interval", 100) :
-				 state == UNIT_CHANGING ? foreign_deadline(task->s, "Start_timeout", 100) : UNIT_NO_END;
-		}
-		last = state;
-		r = unit_wait(unit, due_ms, err);
-		if (r < 0 && r != -ETIMEDOUT)
-			return r;
-	}
+	return unit_monitor(unit, task->s, err);
 }
 
 static int unit_start(struct scds *s, struct err *err)    { return run_step(s, "Start_timeout", start_unit, err); }

@@ -1,5 +1,6 @@
 /* Why a group is where it is, why not elsewhere, what it waits for, and the cure.  The functions that decide (placement.c, decide.c) give
  * the answers, so the explanation always matches what the cluster does. */
+#include "core/health/health.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
@@ -139,6 +140,22 @@ static void dependency_waits(const struct rgm_rs *rs, const struct rs_dep *dep, 
 	      .detail = how);
 }
 
+static const json_t *values_on(const struct rgm_rs *rs, uint32_t id)
+{
+	return rg_is_scalable(rs->rg) ? rs->all.on[id].values : rs->all.values;
+}
+
+static void health_waits(const struct rgm_rs *rs, uint32_t id, json_t *list)
+{
+	const struct rs_node *on = &rs->all.on[id];
+	const char *until = ju_str(values_on(rs, id), HEALTH_VALUE_UNTIL, NULL);
+	json_t *wait = reason_wait(REASON_WAITS_HEALTH, FIELDS(.resource = rs->name, .node = rgm_node_name(rs->rg->rgm, id), .detail = on->message ?: ""));
+
+	if (until)
+		ju_set_int(wait, "until", strtoll(until, NULL, 10));
+	ju_push(list, wait);
+}
+
 static void resource_waits(const struct rgm *rgm, const struct rgm_rs *rs, uint32_t id, json_t *list)
 {
 	static const enum reason_kind of_state[RS_STATE_COUNT] = {
@@ -160,6 +177,8 @@ static void resource_waits(const struct rgm *rgm, const struct rgm_rs *rs, uint3
 		      .detail = state == RS_STARTING ? "starting" : "stopping");
 	else if (dep)
 		dependency_waits(rs, dep, id, list);
+	else if (state == RS_ONLINE && rs->all.on[id].status != STATUS_OK && json_object_get(values_on(rs, id), HEALTH_VALUE_FINDING))
+		health_waits(rs, id, list);
 }
 
 static bool failed_too_often(const struct rgm *rgm, const struct rgm_rg *rg)

@@ -550,6 +550,20 @@ static unsigned counted(const struct rgm_rs *rs, const json_t *times, int64_t no
 	return restarts_after(times, interval && *interval ? now_ms - strtoll(interval, NULL, 10) * 1000 : 0);
 }
 
+static json_t *probe_defaults(const struct rt *rt)
+{
+	static const char *const names[] = { "Thorough_probe_interval", "Probe_timeout" };
+	json_t *json = json_object();
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		const struct rt_param *p = rt_param_find(rt, names[i]);
+
+		if (p && p->has_default)
+			ju_set_str(json, names[i], p->dflt);
+	}
+	return json;
+}
+
 json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *group, int64_t now_ms)
 {
 	const struct rgm_rs *rs = rs_find(rgm, name);
@@ -585,6 +599,10 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 		ju_set_bool(o, "no_monitor", true);
 	if (rg_is_as_0_3(rs->rg))
 		ju_set_bool(o, "as_0_3", true);
+	if (level_has(rgm->level, FEATURE_HEALTH)) {
+		ju_set_int(o, "level", rgm->level);
+		ju_set_new(o, "probe_defaults", probe_defaults(rs->rt));
+	}
 	if (rs_is_elected(rs))
 		ju_set_new(o, "election", election_status(rs));
 	ju_set_str(o, "self", rgm_node_name(rgm, rgm->self));

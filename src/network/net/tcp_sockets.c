@@ -2,6 +2,7 @@
 #include "network/net/tcp_sockets.h"
 
 #include <errno.h>
+#include <linux/filter.h>
 #include <linux/inet_diag.h>
 #include <linux/sock_diag.h>
 #include <netinet/tcp.h>
@@ -10,6 +11,8 @@
 
 #include "base/macros.h"
 #include "network/net/netlink.h"
+
+#define ENDS_MAX 1000 /* of one read; more may keep coming */
 
 struct caller {
 	tcp_socket_fn *fn;
@@ -65,6 +68,7 @@ static int on_socket(struct nl_msg *message, void *ctx)
 				      .local_port = sock->id.idiag_sport,
 				      .remote_port = sock->id.idiag_dport,
 				      .state = sock->idiag_state,
+				      .inode = sock->idiag_inode,
 				      .traffic = traffic_of(header) };
 	memcpy(socket.local.bytes, sock->id.idiag_src, net_ip_size(&socket.local));
 	memcpy(socket.remote.bytes, sock->id.idiag_dst, net_ip_size(&socket.remote));
@@ -73,10 +77,11 @@ static int on_socket(struct nl_msg *message, void *ctx)
 }
 
 /* Returns 0, or a negative error of libnl. */
-static int list_family(struct nl_sock *netlink, uint8_t family, uint32_t states, uint8_t extensions)
+static int list_family(struct nl_sock *netlink, uint8_t family, uint8_t protocol, uint32_t states,
+		       uint8_t extensions)
 {
 	struct inet_diag_req_v2 request = { .sdiag_family = family,
-					    .sdiag_protocol = IPPROTO_TCP,
+					    .sdiag_protocol = protocol,
 					    .idiag_ext = extensions,
 					    .idiag_states = states };
 	int r = nl_send_simple(netlink, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &request, sizeof request);
@@ -84,7 +89,7 @@ static int list_family(struct nl_sock *netlink, uint8_t family, uint32_t states,
 	return r < 0 ? r : nl_recvmsgs_default(netlink);
 }
 
-static int list(uint32_t states, uint8_t extensions, tcp_socket_fn *fn, void *ctx)
+static int list(uint8_t protocol, uint32_t states, uint8_t extensions, tcp_socket_fn *fn, void *ctx)
 {
 	_cleanup_(nl_socket_freep) struct nl_sock *netlink = nl_socket_alloc();
 	struct caller caller = { fn, ctx };
@@ -95,17 +100,79 @@ static int list(uint32_t states, uint8_t extensions, tcp_socket_fn *fn, void *ct
 	nl_socket_disable_auto_ack(netlink);
 	r = nl_socket_modify_cb(netlink, NL_CB_VALID, NL_CB_CUSTOM, on_socket, &caller)
 		    ?: nl_connect(netlink, NETLINK_SOCK_DIAG)
-		    ?: list_family(netlink, AF_INET, states, extensions)
-		    ?: list_family(netlink, AF_INET6, states, extensions);
+		    ?: list_family(netlink, AF_INET, protocol, states, extensions)
+		    ?: list_family(netlink, AF_INET6, protocol, states, extensions);
 	return r < 0 ? -EIO : 0;
 }
 
 int tcp_sockets_list(uint32_t states, tcp_socket_fn *fn, void *ctx)
 {
-	return list(states, 0, fn, ctx);
+	return list(IPPROTO_TCP, states, 0, fn, ctx);
 }
 
 int tcp_sockets_list_traffic(uint32_t states, tcp_socket_fn *fn, void *ctx)
 {
-	return list(states, 1 << (INET_DIAG_INFO - 1), fn, ctx);
+	return list(IPPROTO_TCP, states, 1 << (INET_DIAG_INFO - 1), fn, ctx);
+}
+
+int udp_sockets_list(tcp_socket_fn *fn, void *ctx)
+{
+	return list(IPPROTO_UDP, UINT32_MAX, 0, fn, ctx);
+}
+
+struct tcp_ends {
+	struct nl_sock *netlink;
+	struct caller caller;
+};
+
+/* Else the connections of another service could fill the buffer. */
+static int keep_only(int fd, const uint16_t *ports, size_t count)
+{
+	_cleanup_free_ struct sock_filter *code = xcalloc(count + 3, sizeof *code);
+	const struct sock_fprog program = { (unsigned short)(count + 3), code };
+
+	assert(count <= UINT8_MAX);
+	code[0] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_H | BPF_ABS,
+					       NLMSG_HDRLEN + offsetof(struct inet_diag_msg, id.idiag_sport));
+	for (size_t i = 0; i < count; i++)
+		code[1 + i] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ntohs(ports[i]),
+							   (uint8_t)(count - i), 0);
+	code[count + 1] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, 0);
+	code[count + 2] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, UINT32_MAX);
+	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program);
+}
+
+struct tcp_ends *tcp_ends_open(const uint16_t *ports, size_t count)
+{
+	struct tcp_ends *ends = xcalloc(1, sizeof *ends);
+	struct nl_sock *netlink = ends->netlink = nl_socket_alloc();
+
+	if (!netlink)
+		return tcp_ends_close(ends);
+	nl_socket_disable_seq_check(netlink);
+	if (nl_socket_modify_cb(netlink, NL_CB_VALID, NL_CB_CUSTOM, on_socket, &ends->caller) ||
+	    nl_connect(netlink, NETLINK_SOCK_DIAG) || nl_socket_set_nonblocking(netlink) ||
+	    keep_only(nl_socket_get_fd(netlink), ports, count) ||
+	    nl_socket_add_memberships(netlink, SKNLGRP_INET_TCP_DESTROY, SKNLGRP_INET6_TCP_DESTROY, 0))
+		return tcp_ends_close(ends);
+	return ends;
+}
+
+void tcp_ends_read(struct tcp_ends *ends, tcp_socket_fn *fn, void *ctx)
+{
+	int r = 0;
+
+	if (ends)
+		ends->caller = (struct caller){ fn, ctx };
+	/* NLE_NOMEM: the buffer was full. */
+	for (int i = 0; ends && i < ENDS_MAX && (r == 0 || r == -NLE_NOMEM); i++)
+		r = nl_recvmsgs_default(ends->netlink);
+}
+
+struct tcp_ends *tcp_ends_close(struct tcp_ends *ends)
+{
+	if (ends)
+		nl_socket_free(ends->netlink);
+	free(ends);
+	return NULL;
 }

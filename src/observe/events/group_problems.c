@@ -1,6 +1,7 @@
 /* The problems of a group and its resources.  Pure. */
 #include "base/feature.h"
 #include "base/type_name.h"
+#include "core/health/health.h"
 #include "observe/events/checks.h"
 #include "observe/events/problem_search.h"
 #include "observe/events/routine.h"
@@ -122,6 +123,11 @@ static bool check_resource(struct search *s, const struct group_status *group,
 		p.cure =
 			text(s, "If it does not recover by itself, look at the log of the application on %s.",
 			     node);
+		const char *until = ju_str(on->values ?: resource->values, HEALTH_VALUE_UNTIL, "0");
+
+		p.until = group->suspended ? 0 : strtoll(until, NULL, 10);
+		if (p.until)
+			p.detail = join(s, p.detail, "The cluster waits before it moves or restarts it.");
 		if (group->suspended) {
 			p.detail = join(s, p.detail,
 					text(s,

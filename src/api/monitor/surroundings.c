@@ -1,0 +1,56 @@
+#include "api/monitor/surroundings.h"
+
+#include "api/lib/ask.h"
+#include "base/json.h"
+
+/* A weak dependency only orders the starts. */
+static const char *const needs[] = { "Resource_dependencies", "Resource_dependencies_restart",
+				     "Resource_dependencies_offline_restart" };
+
+static bool storage_fails_over(const struct method *m)
+{
+	_cleanup_shape_ const struct get_group_reply *group = NULL;
+
+	return ASK_READ("GetGroup", ju_pack("{ss}", "group", m->rg), get_group_reply, &group, NULL) ==
+		       SCHA_ERR_NOERR &&
+	       streq(ju_str(group->properties, "RG_is_frozen", ""), "TRUE");
+}
+
+static void look_at_needed(const char *name, bool *ret_serves, bool *ret_is_well)
+{
+	_cleanup_(method_done) struct method other = { .rs = name };
+
+	*ret_serves = *ret_is_well = method_load(&other, NULL) < 0;
+	if (*ret_serves)
+		return;
+	FOR_ALL(on, other.resource->nodes)
+		if (serving_of(on->state, on->status) != SERVING_NO) {
+			*ret_serves = true;
+			*ret_is_well |= streq(on->status, "OK") ||
+					!json_object_get(other.resource->values, HEALTH_VALUE_FINDING);
+		}
+}
+
+void surroundings_look(const struct method *m, struct health_evidence *e, char *ret_needed, size_t size)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+
+	FOR_ALL(on, m->resource->nodes)
+		e->has_well_instance |= !streq(on->node, m->resource->self) && streq(on->state, "ONLINE") &&
+					streq(on->status, "OK");
+	for (size_t i = 0; i < ARRAY_SIZE(needs); i++)
+		method_dependencies(m, needs[i], &names);
+	for (size_t i = 0; i < names.n && !e->needed_is_away; i++) {
+		bool serves, is_well;
+
+		look_at_needed(names.v[i], &serves, &is_well);
+		if (!is_well)
+			text_printf(ret_needed, size, "%s", names.v[i]);
+		e->needed_is_away = !serves;
+		e->needed_ails |= !is_well;
+	}
+	if (!e->needed_is_away && storage_fails_over(m)) {
+		text_printf(ret_needed, size, "its storage");
+		e->needed_is_away = true;
+	}
+}

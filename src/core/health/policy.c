@@ -1,0 +1,30 @@
+#include "core/health/policy.h"
+
+#include "base/feature.h"
+#include "core/health/fm_action.h"
+
+const struct health_policy policy_of_sun = { .moves_at = FM_IMMEDIATE };
+
+/* Outage_limit until the upgrade from release 0.4.0 is committed. */
+const struct health_policy policy_of_0_4 = { .moves_at = FM_COMPLETE / 2 };
+
+const struct health_policy policy_of_evidence = {
+	.moves_at = FM_COMPLETE / 2,
+	.judges = true,
+	.patience_ms = 3000,
+	.patience_with_data_ms = 10000,
+	.excuse_lasts_ms = 10000,
+	.excuse_limit_ms = 300000,
+	.longest_pause_ms = 3600000,
+	.least_interval_ms = 1000,
+	.longest_interval_ms = 10000,
+	.request_share = 100,
+	.command_share = 1000,
+};
+
+const struct health_policy *health_policy_for(bool has_outage_limit, int64_t level)
+{
+	if (!has_outage_limit)
+		return &policy_of_sun;
+	return level_has(level, FEATURE_HEALTH) ? &policy_of_evidence : &policy_of_0_4;
+}
