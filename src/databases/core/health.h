@@ -3,6 +3,10 @@
 #include "databases/core/facts.h"
 
 #define HEALTH_FRESH_MS 5000 /* an older check says nothing about now */
+/* Commits hang if some wait for the log, and nothing is written for so long. */
+#define COMMITS_HANG_MS	  2000
+#define COMMITS_LOOK_MS	  100
+#define COMMITS_HANG_TEXT "commits hang, because the server does not write its log"
 
 struct keeper_report {
 	int64_t at_ms, due_ms; /* of this report, and of the next one at the latest */

@@ -7,4 +7,4 @@ endforeach
 
 database_shell = static_library('database_shell', 'actions.c', 'backup_status.c', 'compare.c', 'drain.c', 'instance_methods.c', 'log_tail.c', 'loop.c',
   'probe.c', 'rest.c', 'role.c', 'shared_data.c', 'slots_tool.c', 'watchdog.c',
-  include_directories: inc, link_with: database_backups, dependencies: [method_dep, pmf_wire_dep, events_dep, tcp_sockets_dep])
+  include_directories: inc, link_with: database_backups, dependencies: [method_dep, pmf_wire_dep, events_dep, witness_dep])

@@ -1,4 +1,5 @@
 /* The watchdog of the probe.  It speaks for a keeper that is silent, and ends an instance that stays sick. */
+#include <arpa/inet.h>
 #include <errno.h>
 #include <signal.h>
 #include <sys/wait.h>
@@ -6,6 +7,7 @@
 #include "api/dsdl/pmf_client.h"
 #include "api/lib/ask.h"
 #include "api/lib/scha_act.h"
+#include "api/monitor/witness.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/portable.h"
@@ -26,12 +28,20 @@ struct stopwatch {
 	int64_t key, ms;
 };
 
+/* The judge of one ailment.  Its clock is a stopwatch. */
+struct case_file {
+	int64_t key;
+	struct health_state health;
+};
+
 struct watchdog {
 	struct instance *in;
 	const char *role;
 	struct keeper_report keeper;
 	struct probe_report probe;
 	struct stopwatch silence, overdue, disk, server, stopped;
+	struct case_file disk_case, server_case, stopped_case;
+	struct witness witness;
 	pid_t asker;
 	int64_t paused_ms; /* before this look */
 	int64_t ask_after_ms;
@@ -78,12 +88,12 @@ static void speak_for_keeper(const struct watchdog *w)
 }
 
 /* Processes that wait for a disk end only later.  But they never run again, so the role may move at once. */
-static void kill_instance(const struct watchdog *w, const char *why)
+static void kill_instance(const struct watchdog *w, const char *why, const char *cause)
 {
 	_cleanup_free_ char *tag = pmf_tag_of(w->in->m->rg, w->in->m->rs, 0, "svc");
 	_cleanup_free_ char *text = xasprintf("Sick: %s", why);
 
-	log_err("the instance is killed: %s", why);
+	log_err("the instance is killed: %s", cause);
 	control_unlink(w->role);
 	keeper_report_write(w->role, &(struct keeper_report){ 0 });
 	(void)pmf_kill(tag, SIGKILL, 0, NULL);
@@ -91,38 +101,117 @@ static void kill_instance(const struct watchdog *w, const char *why)
 			 text);
 }
 
-static void replace(struct watchdog *w, const char *why, bool kills, bool restart_may_help)
+/* threads: for the incident; may be NULL. */
+static void replace(struct watchdog *w, const char *why, const char *threads, bool kills,
+		    bool restart_may_help)
 {
+	_cleanup_free_ char *cause = threads ? xasprintf("%s; its threads: %s", why, threads) : xstrdup(why);
 	_cleanup_shape_ const struct get_resource_reply *role = NULL;
 	bool async = strieq(method_str(w->in->m, "Durability", ""), "ASYNC");
 
 	w->disk = w->server = w->stopped = w->overdue = (struct stopwatch){ 0 };
+	w->disk_case.key = w->server_case.key = w->stopped_case.key = 0;
 	if (ASK_READ("GetResource", ju_pack("{ss}", "resource", w->role), get_resource_reply, &role, NULL) !=
 	    SCHA_ERR_NOERR)
 		return;
 	if (w->keeper.primary && !role_may_recover(role))
 		return;
 	if (kills)
-		kill_instance(w, why);
+		kill_instance(w, why, cause);
 	if (w->keeper.primary && !w->asker)
-		w->asker = role_ask_to_move(role, why, async && restart_may_help);
+		w->asker = role_ask_to_move(role, cause, async && restart_may_help);
+}
+
+/* Probe_timeout bounds each excuse.  One that the user has chosen is also the patience. */
+static struct health_config config_of(const struct method *m)
+{
+	int64_t timeout_ms = method_int(m, "Probe_timeout", 0) * 1000;
+	bool is_fixed =
+		method_has_chosen(m, "Probe_timeout") || !health_policy_for(true, m->resource->level)->judges;
+
+	return (struct health_config){ &policy_of_evidence,
+				       PROBE_REQUEST,
+				       .limit_ms = timeout_ms,
+				       .excuse_limit_ms = timeout_ms,
+				       .start_ms = is_fixed ? timeout_ms : 0,
+				       .timeout_ms = timeout_ms,
+				       .has_data = true };
+}
+
+static void list_server(void *ctx, struct processes *ret)
+{
+	const struct watchdog *w = ctx;
+
+	processes_add(ret, w->keeper.process);
+	FOR_WORDS(child, "/proc/%1$d/task/%1$d/children", w->keeper.process)
+		processes_add(ret, (pid_t)strtol(child, NULL, 10));
+}
+
+/* Tells the judge what the worker has reported.  code: as in struct ailment.  Returns the time. */
+static int64_t update_case(struct case_file *file, const struct health_config *c,
+			   const struct stopwatch *watch, int code)
+{
+	int64_t now_ms = 1 + watch->ms;
+
+	if (file->key != watch->key) {
+		health_init(&file->health, 1, 0);
+		health_probe_began(&file->health, 1);
+		file->key = watch->key;
+	}
+	health_probe_ended(&file->health, c, now_ms,
+			   code && code != -ETIMEDOUT ? PROBE_FAILED : PROBE_SILENT);
+	return now_ms;
+}
+
+static bool needs_cure(struct watchdog *w, struct case_file *file, const struct stopwatch *watch, int code,
+		       enum work work)
+{
+	const struct health_config config = config_of(w->in->m);
+	struct health_evidence e = { .work = work };
+	struct health_verdict v;
+	int64_t now_ms;
+
+	if (watch->ms < LEAST_TIMEOUT_MS)
+		return false;
+	if (watch == &w->server && file->key != watch->key) {
+		witness_done(&w->witness);
+		w->witness = (struct witness){ list_server, w };
+		port_set_add(&w->witness.tcp, htons((uint16_t)w->in->port));
+	}
+	now_ms = update_case(file, &config, watch, code);
+	if (watch == &w->server)
+		witness_look(&w->witness, &file->health, now_ms, true, &e);
+	v = health_judge(&file->health, &config, now_ms, &e);
+	w->ask_after_ms = MIN(w->ask_after_ms - monotonic_ms(), v.left_ms) + monotonic_ms();
+	return v.action == HEALTH_CURE;
+}
+
+static void replace_server(struct watchdog *w, const char *why)
+{
+	_cleanup_(processes_done) struct processes list = { 0 };
+	_cleanup_free_ char *threads = NULL;
+
+	list_server(w, &list);
+	threads = threads_describe(&list);
+	replace(w, why, threads, true, true);
 }
 
 /* A new server cannot mend a disk.  So a bad disk ends only a primary that another node may replace. */
 static void act(struct watchdog *w)
 {
 	int64_t timeout_ms = method_int(w->in->m, "Probe_timeout", 0) * 1000;
-	bool full = w->probe.disk.code == -ENOSPC;
+	int disk_code = w->probe.disk.code;
+	bool full = disk_code == -ENOSPC, disk_is_well = w->disk.ms < LEAST_TIMEOUT_MS;
 
-	if (w->disk.ms >= timeout_ms && w->keeper.primary &&
-	    (full ? w->keeper.members_are_fit : w->keeper.has_members))
-		replace(w, w->probe.disk.text, !full || w->silence.ms >= HEALTH_FRESH_MS, false);
-	else if (w->server.ms >= timeout_ms && w->disk.ms < LEAST_TIMEOUT_MS)
-		replace(w, w->probe.server.text, true, true);
-	else if (w->stopped.ms >= timeout_ms)
-		replace(w, "the process of the server is stopped", true, true);
-	else if (w->overdue.ms >= timeout_ms + KEEPER_GRACE_MS && w->disk.ms < LEAST_TIMEOUT_MS)
-		replace(w, "its keeper does not answer", true, true);
+	if (needs_cure(w, &w->disk_case, &w->disk, disk_code, disk_code ? WORK_NONE : WORK_FULL) &&
+	    w->keeper.primary && (full ? w->keeper.members_are_fit : w->keeper.has_members))
+		replace(w, w->probe.disk.text, NULL, !full || w->silence.ms >= HEALTH_FRESH_MS, false);
+	else if (needs_cure(w, &w->server_case, &w->server, w->probe.server.code, WORK_NONE) && disk_is_well)
+		replace_server(w, w->probe.server.text);
+	else if (needs_cure(w, &w->stopped_case, &w->stopped, 0, WORK_STOPPED))
+		replace_server(w, "the process of the server is stopped");
+	else if (w->overdue.ms >= timeout_ms + KEEPER_GRACE_MS && disk_is_well)
+		replace(w, "its keeper does not answer", NULL, true, true);
 }
 
 /* A server that starts or stops may take any time.  But not if a signal has stopped it. */
@@ -153,6 +242,8 @@ static int64_t look(struct watchdog *w)
 	longest_ms = MAX(w->disk.ms, w->server.ms);
 	longest_ms = MAX(longest_ms, w->stopped.ms);
 	longest_ms = MAX(longest_ms, w->silence.ms);
+	if (w->server.key != w->server_case.key)
+		witness_done(&w->witness);
 	if (longest_ms < LEAST_TIMEOUT_MS)
 		return w->keeper.server ? LEAST_TIMEOUT_MS - longest_ms : TICK_MS;
 	if (now_ms < w->ask_after_ms || method_load(w->in->m, NULL) < 0)

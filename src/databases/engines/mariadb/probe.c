@@ -1,11 +1,15 @@
 /* The probe: a new login, and the tables whose rows a failover may lose. */
 #include <errno.h>
+#include <poll.h>
 
+#include "api/dsdl/work.h"
 #include "base/clock.h"
+#include "databases/core/health.h"
 #include "databases/engines/mariadb/maria.h"
 
 #define SURVEY_SHARE 50 /* the survey takes at most this part of the time */
 #define SURVEY_S     "10"
+#define IDLE_BYTES   (1 << 20)
 
 /* The survey reads the definition of each table.  So it runs only after a definition has changed. */
 static struct {
@@ -68,6 +72,33 @@ static void run_survey(MYSQL **conn, int64_t end_ms)
 		strlist_add(&survey.dirs, row[0]);
 }
 
+/* A wait for a replica does not count; the keeper sees to that.  The commits behind it have the same state.
+ */
+static bool commits_wait(MYSQL **conn, int64_t end_ms)
+{
+	static const char sql[] =
+		"select max(state in ('Commit', 'Writing to binlog') and time >= 2) and"
+		" not max(state like 'Waiting for semi-sync%') as n from information_schema.processlist";
+	_cleanup_rows_ MYSQL_RES *row = NULL;
+
+	return *conn && maria_query_until(conn, sql, end_ms, &row, NULL) == 0 && maria_number(row, "n");
+}
+
+/* The commit of a large transaction writes for a long time, and no counter of the server shows that. */
+static bool commits_hang(struct instance *in, MYSQL **conn, int64_t end_ms)
+{
+	const struct processes server = { &in->server, 1 };
+	struct work_meter meter = { 0 };
+	int64_t began_ms = monotonic_ms(), written;
+
+	if (!commits_wait(conn, end_ms) || work_measure(&meter, &server, began_ms) == WORK_FULL)
+		return false;
+	written = meter.bytes;
+	(void)poll(NULL, 0, COMMITS_HANG_MS);
+	return work_measure(&meter, &server, monotonic_ms()) < WORK_FULL &&
+	       meter.bytes - written < IDLE_BYTES && commits_wait(conn, end_ms);
+}
+
 /* A server that refuses the login, or lacks the table, works.  The keeper repairs both. */
 int maria_probe(struct instance *in, bool primary, int64_t end_ms, struct findings *ret, struct err *err)
 {
@@ -89,6 +120,8 @@ int maria_probe(struct instance *in, bool primary, int64_t end_ms, struct findin
 		r = maria_query_until(&conn, "select max(major) from " MARIA_TERMS, end_ms, NULL, &why);
 	if (r == -ENOENT)
 		r = 0;
+	if (r == 0 && primary && commits_hang(in, &conn, end_ms))
+		r = err_set(&why, -EDEADLK, COMMITS_HANG_TEXT);
 	if (r == 0)
 		run_survey(&conn, monotonic_ms() + (end_ms - monotonic_ms()) / 2);
 	if (primary)

@@ -1,13 +1,18 @@
 /* What the probe asks of PostgreSQL. */
 #include <errno.h>
+#include <poll.h>
 #include <sys/stat.h>
 
 #include "base/clock.h"
 #include "base/scan.h"
+#include "databases/core/health.h"
 #include "databases/engines/postgresql/pg.h"
 
 #define DATABASES_NAMED 3
 #define RENAME_MS	60000 /* no file shows that a table has a new name */
+#define WAITS_FOR_LOG                                                                                   \
+	"lower(wait_event) in ('walwrite', 'walsync', 'walinsert', 'walbufmapping') and query_start < " \
+	"now() - interval '1 s'"
 
 void pg_list_dirs(struct instance *in, struct strlist *dirs)
 {
@@ -98,10 +103,31 @@ static void find_unlogged(struct instance *in, PGconn **conn, struct findings *r
 	*ret = last;
 }
 
+/* A wait for a replica is no such wait; the keeper sees to that. */
+static bool commits_hang(struct instance *in, PGconn **conn)
+{
+	static const char sql[] =
+		"select pg_current_wal_flush_lsn() from pg_stat_get_activity(null) where " WAITS_FOR_LOG
+		" limit 1";
+	_cleanup_rows_ PGresult *first = NULL;
+
+	if (pg_query(in, conn, sql, PG_ANSWER_MS, &first, NULL) < 0 || !PQntuples(first))
+		return false;
+	for (int64_t end_ms = monotonic_ms() + COMMITS_HANG_MS; monotonic_ms() < end_ms;) {
+		_cleanup_rows_ PGresult *next = NULL;
+
+		(void)poll(NULL, 0, COMMITS_LOOK_MS);
+		if (pg_query(in, conn, sql, PG_ANSWER_MS, &next, NULL) < 0 || !PQntuples(next) ||
+		    !streq(PQgetvalue(next, 0, 0), PQgetvalue(first, 0, 0)))
+			return false;
+	}
+	return true;
+}
+
 int pg_probe(struct instance *in, bool primary, int64_t end_ms, struct findings *ret, struct err *err)
 {
 	static const char sql[] = "select current_setting('synchronous_commit') " PG_NOT_DURABLE
-				  ", count(*) > " PG_CLIENT_CONNECTIONS
+				  ", count(*) > " PG_CLIENT_CONNECTIONS ", bool_or(" WAITS_FOR_LOG ")"
 				  " from pg_stat_get_activity(null) where backend_type = 'client backend'";
 	static const char source[] =
 		"select from pg_settings where name = 'synchronous_commit' and source = 'configuration file'";
@@ -115,6 +141,8 @@ int pg_probe(struct instance *in, bool primary, int64_t end_ms, struct findings 
 	if (r == -EMFILE || (r == 0 && *PQgetvalue(row, 0, 1) == 't')) /* the last ones are for superusers */
 		r = err_set(err, -EBUSY,
 			    "it has no free connection; end idle sessions, or raise max_connections");
+	if (primary && conn && row && *PQgetvalue(row, 0, 2) == 't' && commits_hang(in, &conn))
+		return err_set(err, -EDEADLK, COMMITS_HANG_TEXT);
 	if (primary && (r == 0 || r == -EBUSY))
 		find_unlogged(in, &conn, ret);
 	/* The server may still have a value that its files do not have any more. */
