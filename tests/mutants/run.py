@@ -39,6 +39,7 @@ UNIT_TESTS = {
             'core/test_rgm_policy', 'core/test_rgm_scalable', 'core/test_rgm_api', '../scenarios/scenarios', 'clusterd/test_engine'],
     'clusterd': ['clusterd/test_engine', 'clusterd/test_parking', 'ops/test_ops_cluster', 'ops/test_ops_table_change'],
     'core': [],         # of the databases
+    'health': ['core/test_health'],
     'failfastd': ['pmf/test_failfast_core'],
     'cfs': ['cfs/test_cfs_' + name for name in ('locks', 'answers', 'commits', 'settle', 'server', 'inflight', 'stream')],
     'net': ['net/test_dispatch_ring', 'net/test_dispatch_plan'],

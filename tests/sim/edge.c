@@ -337,6 +337,7 @@ void initial_disk(json_t *disk)
 	put_database(disk);
 	put_slow_plans(disk);
 	put_job(disk);
+	put_patient(disk);
 	put_table(disk, "infrastructure", infra);
 	if (w.disk)
 		put_shared_disk(disk);

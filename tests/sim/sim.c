@@ -178,7 +178,7 @@ static void world_done(void)
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
 	     CHANGES, PLANS_UNDONE, STARTS_AHEAD, DROPS, HINTS, LONG_TOKENS, PAUSES, OPERATIONS_DONE, OPERATIONS_UNDONE,
-	     DRAINS, JOB_RUNS, JOB_REPEATS, TOTALS };
+	     DRAINS, JOB_RUNS, JOB_REPEATS, AILMENTS, CURES, TOTALS };
 
 static void choose_timers(void)
 {
@@ -299,6 +299,7 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	}
 	if (await_recovery()) {
 		check_dropped_node();
+		try_ailment();
 		try_pauses();
 		if (!options.sweeps_roll)
 			try_operations(options.sweeps);
@@ -325,6 +326,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	totals[DRAINS] += w.drains;
 	totals[JOB_RUNS] += w.job_runs;
 	totals[JOB_REPEATS] += w.job_repeats;
+	totals[AILMENTS] += w.ailments;
+	totals[CURES] += w.cures;
 	totals[THINGS] += w.things_taken;
 	totals[COMMITS] += w.commits;
 	totals[PROMOTIONS] += w.promotions;
@@ -448,6 +451,7 @@ int main(int argc, char **argv)
 	       " nodes dropped\n", totals[CHANGES], totals[PLANS_UNDONE], totals[STARTS_AHEAD], totals[DROPS]);
 	printf("calm rings: %" PRIu64 " hints, %" PRIu64 " waits for the long token\n", totals[HINTS], totals[LONG_TOKENS]);
 	printf("draining: %" PRIu64 " planned stops have drained\n", totals[DRAINS]);
+	printf("health: %" PRIu64 " conditions, %" PRIu64 " cures\n", totals[AILMENTS], totals[CURES]);
 	printf("jobs: %" PRIu64 " runs, %" PRIu64 " of them repeated on request\n", totals[JOB_RUNS], totals[JOB_REPEATS]);
 	printf("patience: %" PRIu64 " pauses have cost nothing\n", totals[PAUSES]);
 	printf("kernels: %" PRIu64 " undeclared disks and addresses taken, %" PRIu64 " rejoins with data\n", totals[THINGS], totals[UNDOS]);

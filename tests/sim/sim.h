@@ -206,7 +206,7 @@ struct world {
 	int64_t  newest_epoch;          /* the highest number in epochs */
 	uint64_t cable_struck_at;       /* when cable_struck was last set: the faults have stopped only then */
 	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone, starts_ahead, drops, drains;
-	uint64_t job_runs, job_repeats;
+	uint64_t job_runs, job_repeats, ailments, cures;
 	uint64_t runs, pauses;          /* of methods; pauses that patience had to cover */
 	uint64_t hints, long_tokens;    /* how many gathers a hint has started; how many the end of the long token has */
 	uint64_t commits, promotions, records, losses, operations_done, operations_undone;  /* of the database */
@@ -281,6 +281,10 @@ void schedule_job(void);
 void job_step(void);
 void job_method_begins(uint32_t id, const char *rs, const char *method);        /* any method */
 void job_answered(uint32_t id, uint64_t request, int64_t code);                 /* any request */
+
+/* ailments.c */
+void put_patient(json_t *disk);
+void try_ailment(void);
 
 /* kernel.c: what the kernels really hold */
 void kernel_method_begins(uint32_t id, const char *rs, const char *method);
