@@ -63,6 +63,9 @@ You can change these properties at any time:
 *Start_timeout*, *Stop_timeout*, *Thorough_probe_interval*, *Probe_timeout*
 	In seconds. The defaults are the timeouts of start and stop, and the interval and timeout of monitor, in the metadata.
 
+*Outage_limit* (0)
+	As for *SUNW.gds*(5), but not for a promotable clone. With 0, one failed monitor is a failure. After a failure, stop gets a fifteenth of the limit before the processes are killed.
+
 *Check_level* (0)
 	The depth of monitor, OCF_CHECK_LEVEL.
 

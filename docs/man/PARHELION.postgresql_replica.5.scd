@@ -70,6 +70,7 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 
 *Probe_timeout*
 	Seconds after which a server that does not answer is killed, and after which a primary with a hung or full disk is replaced. Default: 30.
+	With the default, 10 s are enough if the server does no work and answers no client, or if the disk gives errors.
 
 *Network*
 	INTERCONNECT, the default, or PUBLIC: the network of the replication. A change counts from the next connection.

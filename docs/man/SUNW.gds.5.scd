@@ -132,9 +132,10 @@ After each property, the parentheses show its default and when you can change it
 	For *cluster service reload*. The variable MAINPID has the topmost process of the first start command, apart from a shell that only waits for it.
 
 *Outage_limit* (0; anytime)
-	Seconds within which an application that does not answer leaves its node; at most 3600, and no less than Thorough_probe_interval plus Probe_timeout.
-	If it is not 0, a probe that times out or gives 50 or more causes a failover at once,
-	or a restart if that is refused. After a failure, SIGKILL follows Stop_signal within a fifteenth of the limit. A start may take longer than the last ones by what
+	Seconds within which an application that does not answer leaves its node, unless it is busy or waits for another server; at most 3600.
+	If it is not 0, results of 50 or more do not add up. They and the time-outs go to the judge of health, which also asks the kernel about clients and processes; see docs/health.md.
+	It causes a failover, or a restart if that is refused. If Thorough_probe_interval and Probe_timeout have their defaults, the judge chooses these times, and they count as 10 s each below.
+	After a failure, SIGKILL follows Stop_signal within a fifteenth of the limit. A start may take longer than the last ones by what
 	one probe interval and Probe_timeout leave of the limit, but at least 8 s. Then it fails, if another node has no failed start, and the application has for
 	8 s used less than 5 % of a processor, moved less than 200 kB/s, and not waited for a disk. After the whole limit, a node with one failed start counts, too.
 

@@ -290,8 +290,8 @@ Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg w
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can
 fix the cause.
 
-*--user*, *--dir*, *--env-file* and *--reload* set the properties User, Working\_directory, Environment\_file and Reload\_command. *--probe* sets Probe\_command, and
-Thorough\_probe\_interval and Probe\_timeout to 10. *--address* needs *--port*, except for a unit and with *--probe*.
+*--user*, *--dir*, *--env-file* and *--reload* set the properties User, Working\_directory, Environment\_file and Reload\_command. *--probe* sets Probe\_command.
+Each type that has Outage\_limit gets 45. *--needs* sets Resource\_dependencies with the scope ANY\_NODE; for a database it names the role of the primary. *--address* needs *--port*, except for a unit and with *--probe*.
 
 *--container* sets Start\_command, Stop\_command and Validate\_command for a container with the name parhelion-_SERVICE_. It uses the network of its node and the
 cgroup of its resource, so *-p*, *--network*, *--memory* and *--cpus* of podman are refused. No image is pulled.

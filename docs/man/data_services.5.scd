@@ -37,7 +37,7 @@ the group fails over. A server that answers that it has too many connections get
 	Seconds for one probe of all addresses and ports. Default: 30.
 
 *Outage_limit*
-	Only for the types of the vendor PARHELION: seconds within which a server that does not answer leaves its node; see *SUNW.gds*(5).
+	Seconds within which a server that does not answer leaves its node; see *SUNW.gds*(5).
 	Default: 0, no limit. *cluster service add* sets 45.
 
 *Monitor_retry_count*, *Monitor_retry_interval*
