@@ -115,7 +115,7 @@ def test_the_group_leaves_the_last_node_when_the_others_may_have_recovered(clust
 
 
 def test_a_limit_that_the_probes_cannot_keep_gets_a_warning(cluster):
-    assert "unnoticed for 11 s" in sh(cluster, "clrs set -p Outage_limit=5 app")
+    assert "unnoticed for 11 s" in sh(cluster, "clrs set -p Outage_limit=5 -p Probe_timeout=10 app")
     assert "unnoticed" not in sh(cluster, "clrs set -p Outage_limit=45 app")
 
 

@@ -1,6 +1,7 @@
 /* SUNW.gds: makes any application highly available.  The properties of the resource contain the commands to start, stop and check it.
  *
-  * Only monitor.c includes other headers than the public ones.  The application runs under the process monitor with the tag "group,resource,N.svc", N from 0.
+  * Only monitor.c includes other headers than the public ones.
+  * The application runs under the process monitor with the tag "group,resource,N.svc", N from 0.
   * After a crash or a failed probe, the fault monitor (gds_probe) decides whether to restart the application, and on which node.
  *
   * Functions that return int: 0, or 1 after the reason was logged. */

@@ -38,7 +38,8 @@ bool         scds_is_as_0_3(const struct scds *s);
 scha_err_t   scds_act_on_result(struct scds *s, int probe_status);
 /* Moves the service, as far as Failover_mode allows.  If no other node can take it, restarts it. */
 scha_err_t   scds_cure(struct scds *s);
-/* scds_fm_sleep() until end_ms, or until fd is readable.  refreshes: first ask for the trees.  True: one has died.  *ret: as that function returns. */
+/* scds_fm_sleep() until end_ms, or until fd is readable.  refreshes: first ask for the trees.  True: one has died.
+ * *ret: as that function returns. */
 bool         scds_await_death(struct scds *s, bool refreshes, int fd, int64_t end_ms, scha_err_t *ret);
 /* For Start, after a failed probe: as outage_cure_is_vain(), for a service whose ports are open.  True: Start should succeed. */
 bool         scds_accept_failing_start(struct scds *s);

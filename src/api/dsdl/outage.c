@@ -15,7 +15,7 @@
 #define STOP_SHARE    15
 #define HUNG_GRACE_MS INT64_C(300)
 #define IDLE_MS	      8000 /* without work, before a start counts as stalled */
-#define AUTOMATIC_S   10   /* counts for a time of the probes that the judge chooses */
+#define AUTOMATIC_S   10   /* for each time of the probes, in the allowance of a start */
 #define SAME_MS \
 	2000 /* the least that a start waits beyond its usual time, before it accepts a failing probe */
 #define CURE_HOLDS_MS 600000 /* a later start has another cause */
@@ -40,22 +40,30 @@ int64_t outage_decision_ms(const struct method *m)
 	return limit_ms(m) - limit_ms(m) / STOP_SHARE;
 }
 
-static int64_t probe_time_s(const struct method *m, const char *name)
+/* A new resource does not know the level of the cluster. */
+static int64_t probe_time_s(const struct method *m, const char *name, int64_t automatic_s)
 {
-	return outage_policy(m)->judges && !method_has_chosen(m, name) ? AUTOMATIC_S : method_int(m, name, 0);
+	return (m->create || outage_policy(m)->judges) && !method_has_chosen(m, name)
+		       ? automatic_s
+		       : method_int(m, name, 0);
 }
 
-static int64_t probes_ms(const struct method *m)
+/* automatic_s: counts for a time that the judge chooses. */
+static int64_t probes_ms(const struct method *m, int64_t automatic_s)
 {
-	return (probe_time_s(m, "Thorough_probe_interval") + probe_time_s(m, "Probe_timeout")) * 1000;
+	return (probe_time_s(m, "Thorough_probe_interval", automatic_s) +
+		probe_time_s(m, "Probe_timeout", automatic_s)) *
+	       1000;
 }
 
 void outage_check_limit(const struct method *m)
 {
-	if (outage_is_limited(m) && probes_ms(m) > limit_ms(m))
+	int64_t ms = outage_is_limited(m) ? probes_ms(m, 0) : 0;
+
+	if (ms > limit_ms(m))
 		(void)printf("caution: a hang may go unnoticed for %d s, which is more than Outage_limit; "
 			     "lower Thorough_probe_interval or Probe_timeout\n",
-			     (int)(probes_ms(m) / 1000));
+			     (int)(ms / 1000));
 }
 
 static void set_mark(const struct method *m, const char *dir, bool is_set)
@@ -168,7 +176,7 @@ static bool has_other_node(const struct method *m, bool may_have_failed)
 bool outage_start_stalls(const struct method *m, const char *cgroup, struct start_progress *progress)
 {
 	int64_t now_ms = service_clock_ms(), usual_ms = m->resource->start_ms;
-	int64_t spare_ms = outage_decision_ms(m) - probes_ms(m) - OUTAGE_LOOK_MS;
+	int64_t spare_ms = outage_decision_ms(m) - probes_ms(m, AUTOMATIC_S) - OUTAGE_LOOK_MS;
 
 	if (!progress->began_ms)
 		*progress = (struct start_progress){ now_ms, now_ms, now_ms };

@@ -148,7 +148,13 @@ bool method_given(const struct method *m, const char *name)
 
 bool method_has_chosen(const struct method *m, const char *name)
 {
-	return !streq(method_str(m, name, ""), ju_str(m->resource->probe_defaults, name, ""));
+	_cleanup_shape_ const struct get_type_reply *type = NULL;
+	const char *dflt = ju_str(m->resource->probe_defaults, name, "");
+
+	if (m->create && ASK_READ("GetType", ju_pack("{ss,sb,sb}", "type", m->rt, "params", true, "brief", true), get_type_reply, &type,
+				  NULL) == SCHA_ERR_NOERR)
+		dflt = (FIND(type->params, name, name) ?: &no_type_param)->value;
+	return !streq(method_str(m, name, ""), dflt);
 }
 
 bool method_is_check(const struct method *m) { return m->update && !json_object_size(m->given) && !json_object_size(m->given_group); }

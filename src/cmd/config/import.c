@@ -175,7 +175,8 @@ static int carry_out(const struct import *im)
 	if (r == EXIT_OK && refused)
 		return refuse(im, EXIT_REFUSED, "the parts under \"Left out\" have no counterpart; edit the file, or import the rest with --partial");
 	if (r == EXIT_OK && !dry && *groups)
-		(void)printf("\nAs in Pacemaker, one failed monitor is a failure.  To cure a hung server in seconds and leave a busy one alone, run:\n"
+		(void)printf("\nAs in Pacemaker, one failed monitor is a failure.  "
+			     "To cure a hung server in seconds and leave a busy one alone, run:\n"
 			     "  clresource set -p Outage_limit=45 RESOURCE\n");
 	if (r == EXIT_OK && !dry && *groups)
 		(void)printf("\nNothing was started.  When Pacemaker has stopped these services, run:\n" START_COMMAND "%s\n", groups);

@@ -130,8 +130,8 @@ static void print_explanation(const json_t *json)
 	}
 	FOR_ALL(v, e->waits) {
 		int64_t left_s = (v->until - realtime_ms() + 999) / 1000;
-		_cleanup_free_ char *what = left_s > 0 ? xasprintf("%s It is moved or restarted in %lld s, unless that changes.", v->what, (long long)left_s)
-						       : xstrdup(v->what);
+		_cleanup_free_ char *what = xasprintf(left_s > 0 ? "%s It is moved or restarted in %d s, unless that changes." : "%s", v->what,
+						      (int)left_s);
 
 		print_line("waits", what);
 		print_line("cure", v->cure);

@@ -364,7 +364,8 @@ static int check(const struct cmdline *line, const char *what, const struct chan
 	if (why)
 		return command_failed(line, EXIT_STATE, what, why);
 	return client_options_check(line) ?: client_require(line, what, c->objects->status, FEATURE_SERVICE_SET)
-	       ?: service_needs_check(line, c->objects, what) ?: service_program_check(line, c->objects, c->service->type) ?: service_container_check(line);
+	       ?: service_needs_check(line, c->objects, what)
+	       ?: service_program_check(line, c->objects, c->service->type) ?: service_container_check(line);
 }
 
 int cluster_service_set(const struct cmdline *line)

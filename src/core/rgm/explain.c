@@ -149,7 +149,8 @@ static void health_waits(const struct rgm_rs *rs, uint32_t id, json_t *list)
 {
 	const struct rs_node *on = &rs->all.on[id];
 	const char *until = ju_str(values_on(rs, id), HEALTH_VALUE_UNTIL, NULL);
-	json_t *wait = reason_wait(REASON_WAITS_HEALTH, FIELDS(.resource = rs->name, .node = rgm_node_name(rs->rg->rgm, id), .detail = on->message ?: ""));
+	json_t *wait = reason_wait(REASON_WAITS_HEALTH,
+				   FIELDS(.resource = rs->name, .node = rgm_node_name(rs->rg->rgm, id), .detail = on->message ?: ""));
 
 	if (until)
 		ju_set_int(wait, "until", strtoll(until, NULL, 10));
