@@ -186,9 +186,10 @@ bench-peers: stage
 bench-agents: stage
 	@$(PYTHON) bench/agents.py $(STAGE) $(RUNS)
 
-# The processor time of an idle node, relative to corosync alone; then with a database, and with the short token: bench-idle [SECONDS=60].
+# The processor time of an idle node, relative to corosync alone; then with a database, the short token, and ten services: bench-idle [SECONDS=60].
 bench-idle: stage
 	@$(PYTHON) bench/idle.py $(STAGE) $(SECONDS)
+	@$(PYTHON) -B bench/idle_services.py $(STAGE) $(SECONDS)
 
 # What 200 browsers that watch the manager cost clusterd: bench-manager [SECONDS=20].
 bench-manager: stage
