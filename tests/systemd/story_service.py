@@ -72,7 +72,8 @@ def outage(site):
     holder = wait_online(site, "counter-rg")
     await_restart(holder, "KILL")
     until(holder, "clrs status counter", "Service is online.")
-    holder.sh("mv /usr/bin/curl /usr/bin/curl.away")
+    holder.sh("clrs set -p Probe_command='curl -sf http://localhost:8000/health || exit 100' counter; "
+              "mv /usr/bin/curl /usr/bin/curl.away")
     until(holder, "cluster status --short", "It is not known whether counter")
     holder.sh(f"mv /usr/bin/curl.away /usr/bin/curl; printf '[Service]\\nKillSignal=SIGCHLD' >{DROP_IN}; "
               "systemctl daemon-reload; systemctl kill -s STOP counter")
