@@ -114,6 +114,14 @@ def test_a_server_that_is_broken_on_its_node_moves(cluster):
     assert "The probe fails: the status is 503." in moves(cluster)
 
 
+def test_tls_without_a_last_alert_is_no_failure(cluster):
+    """GnuTLS takes that for an error, and the program curl does not."""
+    sh(cluster, "openssl req -x509 -nodes -subj /CN=app1 -keyout /shared/tls.pem -out /shared/tls.pem")
+    add(cluster, "--probe https://localhost:80/", "--run 'exec python3 /opt/moody.py 80 /shared/tls.pem'")
+    is_spared(cluster)
+    assert finding(cluster) is None
+
+
 def test_a_url_is_probed_each_second_without_a_process(cluster):
     add(cluster)
     await_probes(cluster)
@@ -196,7 +204,9 @@ def test_a_declared_backend_excuses(cluster):
     assert starts(cluster) == ["node1"]
     sh(cluster, "clrg online api-rg")
     until(cluster, ASK, "node1")
-    assert "there is no service nosuch" in sh(cluster, "! cluster service set web --needs nosuch")
+    assert "no database or service" in sh(cluster, "! cluster service set web --needs nosuch")
+    assert "Needs api" in " ".join(sh(cluster, "cluster service status web").split())
+    assert "web needs api, and will fail" in sh(cluster, "cluster service remove --dry-run api")
     sh(cluster, "cluster service set web --needs ''")
     assert sh(cluster, "scha_resource_get -O Resource_dependencies -R web").split() == ["web-ip"]
 

@@ -5,6 +5,7 @@ from polling import poll
 from test_compatibility import RELEASE_0_4
 
 SERVER = pathlib.Path(__file__).parent.parent / "cluster/agent/moody.py"
+APACHE_TYPE = "/etc/cluster/ccr/global/rgm_rt_SUNW.apache*"
 
 
 def test_the_commit_brings_the_judge(start):
@@ -27,7 +28,7 @@ def test_the_commit_brings_the_judge(start):
         cluster.reboot_with(node, "new")
     assert fail_one_probe()
     cluster.do("node1", "scversions -c")
-    cluster.wait_for(lambda _: "Outage_limit" in cluster.do("node1", "clrt show -v SUNW.apache"))
+    cluster.wait_for(lambda _: "Outage_limit" in cluster.lab.sh("node1", f"cat {APACHE_TYPE}"))
     assert not fail_one_probe()
     cluster.do("node1", "clrs set -p Outage_limit=45 dummy")
     before = starts()

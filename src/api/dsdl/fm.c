@@ -176,7 +176,9 @@ scha_err_t scds_cure(struct scds *s)
 {
 	scha_err_t e = act(s, FM_IMMEDIATE, NULL);
 
-	return e == SCHA_ERR_FAIL ? restart_alone(s) : e;
+	if (e != SCHA_ERR_FAIL)
+		return e;
+	return outage_policy(&s->m)->judges ? do_restart(s) : restart_alone(s);         /* the judge has its own pauses */
 }
 
 static scha_err_t act_on_probe(struct scds *s, int status)

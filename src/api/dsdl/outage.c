@@ -137,7 +137,7 @@ void outage_publish(const struct method *m, scha_rsstatus_t status, const char *
 
 unsigned outage_vain_cures(const struct method *m)
 {
-	return published(m, HEALTH_VALUE_CURED) ? 0 : (unsigned)published(m, HEALTH_VALUE_CURES);
+	return (unsigned)published(m, HEALTH_VALUE_CURES);
 }
 
 static void look_at_work(const struct method *m, const char *cgroup, struct start_progress *progress,

@@ -49,5 +49,5 @@ void outage_accept_start(const struct method *m);
 /* Sets the status.  report NULL: the service is well. */
 void outage_publish(const struct method *m, scha_rsstatus_t status, const char *text,
 		    const struct outage_report *report);
-/* For a monitor that begins: the cures in a row that have not helped. */
+/* For a monitor that begins: the cures since the last good probe of a monitor. */
 unsigned outage_vain_cures(const struct method *m);

@@ -88,7 +88,7 @@ static void add_process(struct tally *t, pid_t pid)
 enum work work_measure(struct work_meter *meter, const struct processes *list, int64_t now_ms)
 {
 	const struct work_meter last = *meter;
-	struct tally t = { .sum.at_ms = now_ms };
+	struct tally t = { .sum = { now_ms, .counts_waits = last.counts_waits } };
 	int64_t ms = MAX(now_ms - last.at_ms, INT64_C(1)), cpu_ms;
 
 	for (size_t i = 0; i < list->n; i++)
@@ -102,6 +102,8 @@ enum work work_measure(struct work_meter *meter, const struct processes *list, i
 		return WORK_FULL;
 	if (t.is_stopped)
 		return WORK_STOPPED;
+	if (last.counts_waits)
+		cpu_ms = MAX(cpu_ms, t.sum.runnable_ms - last.runnable_ms);
 	if (last.at_ms && (cpu_ms * 100 >= ms * SOME_CPU_PERCENT ||
 			   llabs(t.sum.bytes - last.bytes) >= ms * SOME_BYTES_PER_MS))
 		return WORK_SOME;

@@ -19,6 +19,7 @@ void processes_done(struct processes *list);
 /* It begins as { 0 }. */
 struct work_meter {
 	int64_t at_ms, cpu_ms, runnable_ms, bytes;
+	bool counts_waits; /* for a processor, also as some work: the node may be loaded */
 };
 
 /* Since the last call.  The first one sees only stopped processes, and those that wait for a disk. */

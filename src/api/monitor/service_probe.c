@@ -10,6 +10,7 @@
 #include "base/buf.h"
 #include "base/log.h"
 #include "base/plain.h"
+#include "base/program.h"
 #include "core/health/fm_action.h"
 
 static size_t discard(char *data, size_t size, size_t count, void *ctx)
@@ -41,12 +42,30 @@ static bool prepare(CURL *curl, const char *url, char *error)
 	       !curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, discard);
 }
 
-static void ask(CURL *curl, int64_t limit_ms, const char *error, struct probe_result *ret)
+/* The program curl may have another TLS library, which is more tolerant.  Start has trusted that one. */
+static bool passes_with_program(const char *url, int64_t limit_ms)
+{
+	_cleanup_free_ char *limit = xasprintf("-m%.3f", (double)limit_ms / 1000);
+	const char *const argv[] = {
+		"curl", "-qfgks", "--noproxy", "*", "-o", "/dev/null", limit, url, NULL
+	};
+	int status;
+
+	return program_run_on(argv, -1, -1, -1, &status, NULL) == 0 && status == 0;
+}
+
+static bool may_be_of_tls(const char *url, CURLcode code)
+{
+	return strncasecmp(url, "https", strlen("https")) == 0 && code != CURLE_OPERATION_TIMEDOUT &&
+	       code != CURLE_HTTP_RETURNED_ERROR && code != CURLE_COULDNT_CONNECT;
+}
+
+static void ask(CURL *curl, const char *url, int64_t limit_ms, const char *error, struct probe_result *ret)
 {
 	CURLcode code = curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)limit_ms) ?: curl_easy_perform(curl);
 	long status = 0;
 
-	if (code == CURLE_OK)
+	if (code == CURLE_OK || (may_be_of_tls(url, code) && passes_with_program(url, limit_ms)))
 		return;
 	ret->outcome = code == CURLE_OPERATION_TIMEDOUT ? PROBE_SILENT : PROBE_FAILED;
 	ret->weight = FM_COMPLETE;
@@ -60,18 +79,19 @@ static void ask(CURL *curl, int64_t limit_ms, const char *error, struct probe_re
 
 int main(int argc, char **argv)
 {
+	const char *url = getenv("PROBE_URL") ?: "";
 	char error[CURL_ERROR_SIZE] = "";
 	CURL *curl = argc == 2 && become(argv[1]) ? curl_easy_init() : NULL;
 	int64_t limit_ms;
 
-	if (!curl || !prepare(curl, getenv("PROBE_URL") ?: "", error)) {
+	if (!curl || !prepare(curl, url, error)) {
 		log_err("the probe cannot change its user, or cannot set up libcurl");
 		return 1;
 	}
 	while (recv(PROBER_FD, &limit_ms, sizeof limit_ms, 0) == sizeof limit_ms) {
 		struct probe_result result = { PROBE_PASSED };
 
-		ask(curl, limit_ms, error, &result);
+		ask(curl, url, limit_ms, error, &result);
 		(void)send(PROBER_FD, &result, sizeof result, MSG_NOSIGNAL);
 	}
 	curl_easy_cleanup(curl);

@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
+#include <sys/xattr.h>
 
 #include "base/clock.h"
 #include "base/scan.h"
@@ -43,31 +44,63 @@ static int by_number(const void *a, const void *b)
 	return (*(const uint32_t *)a > *(const uint32_t *)b) - (*(const uint32_t *)a < *(const uint32_t *)b);
 }
 
+static void inodes_add(struct inodes *set, uint32_t inode)
+{
+	if (set->n == set->room)
+		set->v = xrealloc(set->v, (set->room = 2 * set->room + 64) * sizeof *set->v);
+	set->v[set->n++] = inode;
+}
+
+static void inodes_sort(struct inodes *set)
+{
+	if (set->n)
+		qsort(set->v, set->n, sizeof *set->v, by_number);
+}
+
+static bool inodes_have(const struct inodes *set, uint32_t inode)
+{
+	return set->n && bsearch(&inode, set->v, set->n, sizeof *set->v, by_number);
+}
+
+static bool is_unix_socket(pid_t pid, const char *fd)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/fd/%s", (int)pid, fd);
+	char protocol[32] = "";
+
+	return getxattr(path, "system.sockprotoname", protocol, sizeof protocol - 1) > 0 &&
+	       text_after(protocol, "UNIX");
+}
+
+/* Unix sockets have no counters.  But a server that closes one has finished something. */
 static void list_inodes(struct witness *w, const struct processes *list)
 {
-	size_t room = 0;
+	struct inodes before = w->unix_sockets;
 
-	w->inode_count = 0;
+	w->unix_sockets = (struct inodes){ 0 };
+	w->sockets.n = 0;
 	for (size_t i = 0; i < list->n; i++)
 		FOR_NAMES(fd, "/proc/%d/fd", (int)list->v[i]) {
 			char link[32] = "";
+			uint32_t inode;
 
 			if (readlinkat(dirfd(fd_loop.dir), fd, link, sizeof link - 1) < 0 ||
 			    !text_after(link, "socket:["))
 				continue;
-			if (w->inode_count == room)
-				w->inodes = xrealloc(w->inodes, (room = 2 * room + 64) * sizeof *w->inodes);
-			w->inodes[w->inode_count++] =
-				(uint32_t)strtoul(text_after(link, "socket:["), NULL, 10);
+			inode = (uint32_t)strtoul(text_after(link, "socket:["), NULL, 10);
+			inodes_add(&w->sockets, inode);
+			if (is_unix_socket(list->v[i], fd))
+				inodes_add(&w->unix_sockets, inode);
 		}
-	if (w->inode_count)
-		qsort(w->inodes, w->inode_count, sizeof *w->inodes, by_number);
+	inodes_sort(&w->sockets);
+	w->has_closed_unix = false;
+	for (size_t i = 0; i < before.n; i++)
+		w->has_closed_unix |= !inodes_have(&w->sockets, before.v[i]);
+	free(before.v);
 }
 
 static bool owns(const struct witness *w, const struct tcp_socket *socket)
 {
-	return w->inode_count &&
-	       bsearch(&socket->inode, w->inodes, w->inode_count, sizeof *w->inodes, by_number);
+	return inodes_have(&w->sockets, socket->inode);
 }
 
 static bool is_to_listener(const struct witness *w, const struct net_ip *ip, uint16_t port)
@@ -224,12 +257,12 @@ static void look_closely(struct look *l, const struct processes *list, int64_t n
 	e->is_close = true;
 	e->is_first = !w->was_close;
 	if (e->is_first)
-		w->meter = (struct work_meter){ 0 };
+		w->meter = (struct work_meter){ .counts_waits = true };
 	count_sockets(l, 1 << TCP_LISTEN | 1 << TCP_SYN_SENT | OPEN | CLOSING);
 	tcp_ends_read(w->ends, count_answer, l);
 	watch_ends(w, true);
 	e->work = work_measure(&w->meter, list, now_ms);
-	e->answers &= !e->is_first;
+	e->answers = !e->is_first && (e->answers || w->has_closed_unix);
 	e->reads = !e->is_first && (l->read_bytes > w->read_bytes || l->unaccepted < w->unaccepted ||
 				    l->udp_bytes < w->udp_bytes);
 	w->read_bytes = l->read_bytes;
@@ -274,6 +307,7 @@ void witness_relax(struct witness *w)
 void witness_done(struct witness *w)
 {
 	w->ends = tcp_ends_close(w->ends);
-	free(TAKE_PTR(w->inodes));
-	w->inode_count = 0;
+	free(w->sockets.v);
+	free(w->unix_sockets.v);
+	w->sockets = w->unix_sockets = (struct inodes){ 0 };
 }

@@ -12,6 +12,11 @@ struct port_set {
 	size_t n;
 };
 
+struct inodes {
+	uint32_t *v;
+	size_t n, room;
+};
+
 /* The caller sets the first part, and zeroes the rest. */
 struct witness {
 	void (*list)(void *ctx, struct processes *ret);
@@ -22,10 +27,9 @@ struct witness {
 	char awaited[WITNESS_PEER_TEXT]; /* with awaits_server: "10.0.0.5:5432" */
 	struct tcp_socket listeners[WITNESS_PORTS_MAX];
 	size_t listener_count;
-	uint32_t *inodes; /* of its sockets, sorted */
-	size_t inode_count;
+	struct inodes sockets, unix_sockets; /* of its processes; the first are sorted */
 	int64_t began_ms, listed_ms, looked_ms, next_dump_ms;
-	bool listens_itself, was_close, has_answered;
+	bool listens_itself, was_close, has_answered, has_closed_unix;
 	struct tcp_ends *ends;
 	uint64_t read_bytes;
 	uint32_t unaccepted, udp_bytes;

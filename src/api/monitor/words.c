@@ -5,7 +5,7 @@
 static char *symptom(const struct health_evidence *e, const char *error)
 {
 	if (*error)
-		return xasprintf("The probe fails: %s.", error);
+		return xasprintf("The probe fails: %s%s", error, text_ends_with(error, ".") ? "" : ".");
 	if (e->unread >= UNREAD_CLIENTS)
 		return xstrdup("Clients wait, and the server does not read their requests.");
 	return xstrdup("The probe gets no answer.");

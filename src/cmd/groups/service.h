@@ -97,6 +97,11 @@ void service_health_words(const struct cmdline *line, const struct objects *obje
 int service_refresh_type(const struct cmdline *line, const struct objects *objects, const char *type);
 /* EXIT_OK, or the exit code after an error message. */
 int service_needs_check(const struct cmdline *line, const struct objects *objects, const char *what);
+/* The resources, with commas.  Caller frees. */
+char *service_needs(const struct resource_config *service);
+/* Before the removal of a group. */
+void service_warn_of_users(const struct cmdline *line, const struct objects *objects,
+			   const struct group_config *group);
 /* The value of Resource_dependencies: those of --needs, and those of `others` that it has not made.  Caller
  * frees. */
 char *service_dependencies(const struct cmdline *line, const struct objects *objects, const char *others);

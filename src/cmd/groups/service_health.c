@@ -137,10 +137,41 @@ int service_needs_check(const struct cmdline *line, const struct objects *object
 	needed_names(line, &names);
 	if (names.n)
 		r = client_require(line, what, objects->status, FEATURE_HEALTH);
-	for (size_t i = 0; i < names.n && r == EXIT_OK; i++)
-		if (!database_find(objects, names.v[i], &db))
+	for (size_t i = 0; i < names.n && r == EXIT_OK; i++) {
+		_cleanup_free_ char *why =
+			xasprintf("--needs: there is no database or service \"%s\"", names.v[i]);
+
+		if (!resource_config(objects, names.v[i])->json)
+			r = command_failed(line, EXIT_NO_OBJECT, what, why);
+		else if (!database_find(objects, names.v[i], &db))
 			r = service_find(line, what, objects, names.v[i], &service);
+	}
 	return r;
+}
+
+char *service_needs(const struct resource_config *service)
+{
+	_cleanup_(strlist_done) struct strlist all = { 0 }, names = { 0 };
+
+	strlist_split(&all, resource_prop(service, "Resource_dependencies")->value, ",");
+	FOR_ALL(name, all)
+		if (text_ends_with(name, NEEDS_SCOPE))
+			strlist_take(&names, xstrndup(name, strlen(name) - strlen(NEEDS_SCOPE)));
+	return strlist_join(&names, ",");
+}
+
+void service_warn_of_users(const struct cmdline *line, const struct objects *objects,
+			   const struct group_config *group)
+{
+	FOR_ALL(other, objects->config->groups)
+		FOR_ALL(user, other->resources) {
+			_cleanup_free_ char *needs = service_needs(user);
+
+			FOR_ALL(rs, group->resources)
+				if (other != group && text_has_word(needs, ",", rs->name))
+					command_note(line, "%s needs %s, and will fail without it",
+						     user->name, rs->name);
+		}
 }
 
 char *service_dependencies(const struct cmdline *line, const struct objects *objects, const char *others)

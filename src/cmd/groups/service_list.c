@@ -99,6 +99,7 @@ static const char *state_of(const struct resource_status *status)
 static json_t *describe(const struct objects *objects, const struct resource_config *rs)
 {
 	const struct resource_status *status = resource_status(objects, rs->name);
+	_cleanup_free_ char *needs = service_needs(rs);
 	json_t *nodes = json_array(), *notes = json_array();
 	json_t *json = ju_pack("{ss,ss,ss,ss,ss,ss,so,so}", "name", rs->name, "group", rs->group, "type",
 			       rs->type, "state", state_of(status), "address",
@@ -113,6 +114,7 @@ static json_t *describe(const struct objects *objects, const struct resource_con
 	}
 	FOR_ALL(finding, group_status(objects, rs->group)->findings)
 		ju_push(notes, ju_pack("{ss,ss}", "node", finding->node, "text", finding->text));
+	ju_set_str(json, "needs", needs);
 	for (size_t i = 0; i < ARRAY_SIZE(settings); i++)
 		ju_set_str(json, settings[i].key,
 			   settings[i].of_group
@@ -173,6 +175,7 @@ static void print_blocks(const json_t *services)
 		json_array_foreach(json_object_get(service, "notes"), k, note)
 			print_row(ju_str(note, "node", ""), ju_str(note, "text", ""));
 		print_row("Group", ju_str(service, "group", ""));
+		print_row("Needs", ju_str(service, "needs", ""));
 		print_row("Type", ju_str(service, "type", ""));
 		print_row("Address", ju_str(service, "address", ""));
 		for (k = 0; k < ARRAY_SIZE(settings); k++)

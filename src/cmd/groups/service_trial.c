@@ -10,6 +10,7 @@
 #include "observe/events/status.h"
 
 #define WAIT_S		3
+#define CURL_BAD_URL	3
 #define CURL_HTTP_ERROR 22
 
 static bool is_refused(const char *host, const char *port)
@@ -60,7 +61,7 @@ static bool gives_error(const char *host, const char *url)
 
 	return (text_after(url, "http://") || text_after(url, "https://")) &&
 	       program_run_on(argv, -1, -1, -1, &status, NULL) == 0 && WIFEXITED(status) &&
-	       WEXITSTATUS(status) == CURL_HTTP_ERROR;
+	       (WEXITSTATUS(status) == CURL_HTTP_ERROR || WEXITSTATUS(status) == CURL_BAD_URL);
 }
 
 int service_try_checks(const struct cmdline *line, const char *what, const struct objects *objects,

@@ -6,6 +6,7 @@
 #include "cmd/cmd.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/groups/removal.h"
+#include "cmd/groups/service.h"
 
 void steps_begin(const struct cmdline *line)
 {
@@ -98,6 +99,7 @@ int steps_delete_groups(const struct cmdline *line, const struct objects *object
 		strlist_add(&words, *names);
 		print_step(line, &words);
 		LIST_ADD(groups, group_config(objects, *names));
+		service_warn_of_users(line, objects, group_config(objects, *names));
 	}
 	steps_begin(line);
 	return groups_remove_forced(line, objects, &groups);

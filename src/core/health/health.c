@@ -2,10 +2,11 @@
 
 #include "base/macros.h"
 
-#define LONGEST_STEP_MS                                                                           \
-	INT64_C(2000)	    /* of a longer time between two looks, this node may have stood still \
-			     */
-#define WORK_WEIGHT	  4 /* a service that works a fifth of the time is not hung */
+#define LONGEST_STEP_MS                                                                             \
+	INT64_C(2000)	      /* of a longer time between two looks, this node may have stood still \
+			       */
+#define WORK_WEIGHT	  4   /* a service that works a fifth of the time is not hung */
+#define QUICK_MS	  250 /* a quick probe may become so slow without a suspicion */
 #define REPORT_ERRORS_MS  1000
 #define REPORT_SILENCE_MS 2000
 #define REPORT_UNREAD_MS  4000
@@ -51,6 +52,7 @@ static bool is_recent(const struct health_config *c, int64_t at_ms, int64_t now_
 
 static void end_trouble(struct health_state *h)
 {
+	h->finding = FINDING_WELL;
 	h->trouble_ms = h->doubted_ms = h->mute_ms = h->ill_ms = 0;
 	h->cure_after_ms = h->cure_retry_ms = 0;
 }
@@ -64,14 +66,29 @@ void health_probe_began(struct health_state *h, int64_t now_ms)
 	h->probe.is_urgent = false;
 }
 
+/* The times of an overload must not become the usual ones, or the hang after it would be found late. */
+static void learn_times(struct health_state *h, int64_t took_ms)
+{
+	int64_t usual_ms = h->probe.usual_ms;
+
+	if (usual_ms < 0 || h->finding == FINDING_SLOW_PROBE) {
+		h->probe.usual_ms = h->probe.cost_ms = took_ms;
+		return;
+	}
+	took_ms = MIN(took_ms, usual_ms > QUICK_MS ? usual_ms : QUICK_MS);
+	h->probe.usual_ms = MAX(took_ms, usual_ms / 2);
+	if (h->finding == FINDING_WELL)
+		h->probe.cost_ms = MIN(took_ms, 2 * h->probe.cost_ms + 1);
+}
+
 static void pass(struct health_state *h, const struct health_config *c, int64_t now_ms, int64_t took_ms)
 {
 	if (h->probe.bad) {
 		h->unsteady_ms = is_recent(c, h->healed_ms, now_ms) ? now_ms : h->unsteady_ms;
 		h->healed_ms = now_ms;
 	}
-	h->probe.cost_ms = h->probe.usual_ms < 0 ? took_ms : MIN(took_ms, h->probe.took_ms);
-	h->probe.usual_ms = MAX(took_ms, h->probe.usual_ms / 2);
+	learn_times(h, took_ms);
+	h->probe.good_ms = took_ms;
 	h->cures = 0;
 	if (c->kind != PROBE_CONNECT || !h->clients_wait) {
 		h->probe.passed_ms = h->probe.began_ms;
@@ -197,6 +214,7 @@ static void charge_time(struct health_state *h, enum health_finding finding, int
 {
 	enum charge charge = charges[finding];
 
+	h->finding = finding;
 	h->trouble_ms += ms;
 	h->doubted_ms = charge == CHARGE_NOTHING ? 0 : h->doubted_ms + ms;
 	h->mute_ms = charge < CHARGE_LIMIT ? 0 : h->mute_ms + ms;
@@ -217,7 +235,7 @@ static int64_t patience_ms(const struct health_state *h, const struct health_con
 		ms = MAX(ms, c->start_ms);
 	if (lacks_probe(h, c) && e->work != WORK_STOPPED)
 		ms = MAX(ms, c->limit_ms - c->start_ms - NOTICE_MS);
-	return ms + 2 * MAX(h->probe.usual_ms, INT64_C(0));
+	return ms + (e->work == WORK_STOPPED ? 0 : 2 * MAX(h->probe.usual_ms, INT64_C(0)));
 }
 
 static int64_t left_ms(const struct health_state *h, const struct health_config *c, int64_t now_ms,
@@ -275,6 +293,10 @@ struct health_verdict health_judge(struct health_state *h, const struct health_c
 					   ? HEALTH_WITHDRAW
 					   : HEALTH_REPORT;
 	}
+	if (v.finding == FINDING_BUSY && (v.action == HEALTH_REPORT || is_recent(c, h->busy_ms, now_ms)))
+		h->busy_ms = now_ms;
+	if (v.action == HEALTH_WAIT && is_recent(c, h->busy_ms, now_ms)) /* also just after a good probe */
+		return (struct health_verdict){ HEALTH_REPORT, FINDING_BUSY, HEALTH_NEVER };
 	if (v.action == HEALTH_WAIT && is_recent(c, h->unsteady_ms, now_ms))
 		return (struct health_verdict){ HEALTH_REPORT, FINDING_UNSTEADY, HEALTH_NEVER };
 	return v;

@@ -89,7 +89,8 @@ struct health_verdict {
 struct health_state {
 	struct {
 		int64_t began_ms, ended_ms; /* of the last one; it runs while ended_ms is 0 */
-		int64_t took_ms, cost_ms;
+		int64_t took_ms, good_ms;   /* the last one; the last good one */
+		int64_t cost_ms;
 		int64_t usual_ms;  /* of a good one; -1: none has passed */
 		int64_t passed_ms; /* when the last good one began */
 		int64_t bad_since_ms;
@@ -106,7 +107,8 @@ struct health_state {
 	int64_t mute_ms, ill_ms; /* the part without an excuse; the part without work, too */
 	int64_t healed_ms;	 /* the last good probe after a bad one */
 	int64_t unsteady_ms;	 /* the last one that came soon after another */
-	enum health_finding excuse;
+	int64_t busy_ms;	 /* the last report of that */
+	enum health_finding finding, excuse;
 	int64_t excused_ms;
 	unsigned cures; /* that have not helped */
 	int64_t cure_after_ms, cure_retry_ms;

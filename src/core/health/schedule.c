@@ -49,7 +49,9 @@ int64_t health_probe_due(const struct health_state *h, const struct health_confi
 /* It doubles, so that a probe passes at last if the server is only slow. */
 int64_t health_probe_limit_ms(const struct health_state *h, const struct health_config *c)
 {
-	int64_t ms = (late_ms(h, c) + GIVE_UP_MS) << MIN(h->probe.silent, DOUBLINGS_MAX);
+	int64_t ms = MAX(late_ms(h, c) + GIVE_UP_MS, 2 * h->probe.good_ms);
+
+	ms <<= MIN(h->probe.silent, DOUBLINGS_MAX);
 
 	return c->timeout_is_chosen ? c->timeout_ms : MIN(ms, c->timeout_ms);
 }

@@ -4,6 +4,7 @@ import os
 import pathlib
 import random
 import socket
+import ssl
 import sys
 import threading
 import time
@@ -61,6 +62,10 @@ with open(f"/shared/starts-{sys.argv[1]}", "a") as starts:
     print(socket.gethostname(), file=starts)
 os.chdir("/")
 server = Server(("", int(sys.argv[1])), Handler)
+if sys.argv[2:]:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(sys.argv[2])
+    server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
 for _ in range(3):
     threading.Thread(target=work, daemon=True).start()
 work()

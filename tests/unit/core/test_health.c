@@ -92,6 +92,25 @@ static void test_rows(void **state)
 			try_row(&rows[i], seed);
 }
 
+static void test_an_overload_stays_reported_and_a_hang_after_it_is_cured(void **state)
+{
+	for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+		struct patient p = patient_new(PROBE_REQUEST, 0, seed);
+		int64_t now_ms = 1;
+
+		patient_start(&p, now_ms, 0);
+		for (; now_ms < 200000; now_ms += PATIENT_STEP_MS) {
+			if (now_ms == 5001)
+				patient_fall(&p, now_ms, IS_OVERLOADED);
+			assert_false(patient_step(&p, now_ms));
+			assert_true(now_ms < 15000 || p.verdict.action == HEALTH_REPORT);
+		}
+		patient_fall(&p, now_ms, IS_STOPPED);
+		for (; !patient_step(&p, now_ms); now_ms += PATIENT_STEP_MS)
+			assert_in_range(now_ms, 0, 205000);
+	}
+}
+
 static void test_probes_take_their_share(void **state)
 {
 	static const struct {
@@ -168,6 +187,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_rows),
+		cmocka_unit_test(test_an_overload_stays_reported_and_a_hang_after_it_is_cured),
 		cmocka_unit_test(test_probes_take_their_share),
 		cmocka_unit_test(test_a_well_instance_makes_the_cure_cheap),
 		cmocka_unit_test(test_a_pause_of_the_node_is_no_hang),
