@@ -1,4 +1,6 @@
 """Builds the cluster of services.py in a lab."""
+import pathlib
+
 import stranger
 import test_containers
 import workload
@@ -81,6 +83,17 @@ def add_ledger(cluster):
                     hook.format(services.STOP_HOOK) + stop)
 
 
+def add_shop(lab):
+    port, program = services.SHOP_PORT, (pathlib.Path(__file__).parent / "shop_program.py").read_text()
+    run = f"python3 {services.SHOP.word} {port} {services.SHOP_CONDITION} http://client1:{port}/"
+    for machine in (*services.NODES, "client1"):
+        lab.exec(machine, "install", "/dev/stdin", services.SHOP.word, input=program)
+    lab.spawn("client1", *run.split())
+    lab.sh("node1", f"cluster service add shop --address {services.SHOP_ADDRESS} --port {port} --run '{run}' "
+                    f"--probe http://localhost:{port}/health -p Retry_interval={services.MEMORY_S}",
+           timeout=300)
+
+
 def build(cluster):
     lab = cluster.lab
     lab.variables["LAB_TAKEOVER_TIME"] = str(services.TAKEOVER_MS)
@@ -94,5 +107,6 @@ def build(cluster):
     for container in services.CONTAINERS:
         start_container(cluster, container)
     add_ledger(cluster)
+    add_shop(lab)
     lab.sh("node1", COMMANDS, timeout=300)
     lab.sh("node1", job.COMMAND, timeout=300)

@@ -59,7 +59,8 @@ SESSIONS = {"web": (lambda: lines(("10.88.0.201", 7000)), 0.1),
             "ledger": (lambda: lines(("10.88.0.207", 7007)), 0.2),
             "database": (database, 0.2), "files": (files, 0.3),
             "container": (lambda: page(("10.88.0.203", 80)), 0.3),
-            "ocf": (lambda: page(("10.88.0.204", 8080)), 0.3)}
+            "ocf": (lambda: page(("10.88.0.204", 8080)), 0.3),
+            "shop": (lambda: page(("10.88.0.205", 8100)), 0.3)}
 
 
 def main():

@@ -43,12 +43,16 @@ def firewall(group, port, scene, rng):
     scene.hold(OUTAGE_S[1])
 
 
+def main_process(scene, node, application):
+    return next(pid for pid in scene.lab.pids(node, application.program)
+                if application.word in pathlib.Path(f"/proc/{pid}/cmdline").read_text())
+
+
 def signal_application(scene, rng, application, number):
     """SIGSTOP goes to the main process and its children, SIGKILL only to the main process."""
     node = rng.choice(scene.where(application.group)).partition(":")[0]
     scene.say(f"{number.name} to {application.resource} on {node}")
-    main = next(pid for pid in scene.lab.pids(node, application.program)
-                if application.word in pathlib.Path(f"/proc/{pid}/cmdline").read_text())
+    main = main_process(scene, node, application)
     signal_process(scene, main, number)
     if number == signal.SIGSTOP:
         for child in pathlib.Path(f"/proc/{main}/task/{main}/children").read_text().split():

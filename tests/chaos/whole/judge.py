@@ -15,9 +15,10 @@ NO_PROBLEM = "no problem in the status while clients fail"
 FOREIGN = "things of other software removed"
 FORECAST = "wrong forecasts"
 TWICE = "runs of a job that started twice"
+NEEDLESS_KILL = "busy servers killed"
 OTHER = "crashed daemons, errors of the test"
 COUNTS = (LOST_ROWS, LOST_LINES, DOUBLE, ENDED, PERSON, FALSE_ONLINE, NO_PROBLEM, FOREIGN, FORECAST, TWICE,
-          OTHER)
+          NEEDLESS_KILL, OTHER)
 
 PATIENCE_S = 2.0        # a slower request counts as failed
 CALM_S = 1.5            # a client is served after this time without a failure; one broken instance of three

@@ -8,14 +8,14 @@ import traceback
 from clusterlab_lib import LabError
 
 import verdict
-from whole import build, faults_of_agents, faults_of_nodes, faults_of_people, faults_of_software
-from whole import job, judge, services, view
+from whole import build, faults_of_agents, faults_of_health, faults_of_nodes, faults_of_people
+from whole import faults_of_software, job, judge, services, view
 from whole.clients import Client
 from whole.scene import NeedsPerson, Scene
 from whole.watcher import Watcher
 
 FAULTS = {**faults_of_nodes.FAULTS, **faults_of_software.FAULTS, **faults_of_people.FAULTS,
-          **faults_of_agents.FAULTS}
+          **faults_of_agents.FAULTS, **faults_of_health.FAULTS}
 FILES = {"web": "/global/web/lines", "files": "/global/web/log"}
 
 

@@ -4,7 +4,7 @@ from typing import NamedTuple
 NODES = ("node1", "node2", "node3")
 CONTAINERS = ("node1:one", "node2:three")       # the first has its own network, the second does not
 DISKS = {"files": "global-web-rg", "tables": "db-rg"}
-FAILOVER_GROUPS = ("db-rg", "web-sa-rg", "global-web-rg", "ocf-rg", "ledger-rg")
+FAILOVER_GROUPS = ("db-rg", "web-sa-rg", "global-web-rg", "ocf-rg", "ledger-rg", "shop-rg")
 SCALABLE_GROUP, CONTAINER_GROUP = "web-rg", "box-rg"
 GROUPS = (*FAILOVER_GROUPS, SCALABLE_GROUP, CONTAINER_GROUP)
 
@@ -22,10 +22,13 @@ EXCLUSIVE = {"the disk of the database": ("mountinfo", " /ha "),
              "the disk of the ledger": ("mountinfo", f" {LEDGER_POINT} "),
              "the address of the ledger": ("net/fib_trie", f"-- {LEDGER_ADDRESS}\n")}
 
+# The shop has the defaults of "cluster service add".  The same program on the client is its backend.
+SHOP_ADDRESS, SHOP_PORT, SHOP_CONDITION = "10.88.0.205", 8100, "/run/shop-condition"
+
 # The groups that each client needs.  The writer on node1 is the client "files@node1".
 FILES = ("global-web-rg", "disk-d1")
 NEEDS = {"database": ("db-rg",), "web": ("web-rg", "web-sa-rg", *FILES), "container": ("box-rg",),
-         "ocf": ("ocf-rg",), "ledger": ("ledger-rg",),
+         "ocf": ("ocf-rg",), "ledger": ("ledger-rg",), "shop": ("shop-rg",),
          **{f"files@{node}": FILES for node in NODES}}
 
 
@@ -36,7 +39,8 @@ class Application(NamedTuple):
     word: str           # in the command line of that process
 
 
+SHOP = Application("shop-rg", "shop", "python3", "/opt/shop.py")
 APPLICATIONS = (Application("db-rg", "postgresql", "postgres", "/ha/pg"),
                 Application("web-rg", "web", "python3", "/opt/server.py"),
                 Application("box-rg", "box", "nginx", "/tmp/nginx.conf"),
-                Application("ocf-rg", "www", "nginx", "/etc/nginx-ocf.conf"))
+                Application("ocf-rg", "www", "nginx", "/etc/nginx-ocf.conf"), SHOP)
