@@ -25,8 +25,9 @@ from service_tools import each, sh
 
 BUSY_S = 60 * float(os.environ.get("BUSY_MINUTES", "1"))
 pytestmark = [pytest.mark.long, pytest.mark.timeout(BUSY_S + 600)]
-OUTAGE_LIMIT_S, PROBE_TIMEOUT_S = 45, 10        # the defaults
-CURE_S = 2 * OUTAGE_LIMIT_S                     # not the goal: bench-month measures that on a quiet host
+OUTAGE_LIMIT_S = 45                             # the default
+QUEUE_S = 10                                    # the least wait of a request in an overload
+CURE_S = 2 * OUTAGE_LIMIT_S                     # so that a late cure is measured, too
 SCRIPT_S, POLL_S, COLLECTION_S, DISK_S = 20, OUTAGE_LIMIT_S + 5, 5, 4
 
 WSGI = """import time
@@ -175,7 +176,9 @@ class Scene:
         self.lab.exec(self.node, "pkill", "-STOP", "-x", self.programs[0])
         began = time.monotonic()
         assert poll(is_served, CURE_S), self.story()
-        print(f"served again {time.monotonic() - began:.1f} s after SIGSTOP")
+        seconds = time.monotonic() - began
+        print(f"served again {seconds:.1f} s after SIGSTOP")
+        assert seconds < OUTAGE_LIMIT_S, self.story()
         main = self.node, self.programs[0]
         assert poll(lambda: self.main_processes()[main] != self.processes[main], CURE_S), self.story()
 
@@ -229,7 +232,7 @@ def test_gunicorn_under_overload(scene):
     scene.watch("shop-rg", "gunicorn")
     requests = scene.clients(30, "curl -fsS http://app1:8000/slow")
     scene.endure()
-    prove_slow(requests, PROBE_TIMEOUT_S)
+    prove_slow(requests, QUEUE_S)
     scene.cure_for("curl -fsSm2 http://app1:8000/")
 
 
@@ -246,7 +249,7 @@ def test_php_fpm_under_overload(scene):
     scene.watch("web-rg", f"php-fpm{version}", "nginx")
     requests = scene.clients(30, "curl -fsS http://app1/slow.php")
     scene.endure()
-    prove_slow(requests, PROBE_TIMEOUT_S)
+    prove_slow(requests, QUEUE_S)
     assert "reached pm.max_children" in sh(scene.cluster, f"cat /var/log/php{version}-fpm.log", scene.node)
     scene.cure_for("curl -fsSm2 http://app1/health.php")
 
