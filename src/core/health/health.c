@@ -72,12 +72,12 @@ static void learn_times(struct health_state *h, int64_t took_ms)
 	int64_t usual_ms = h->probe.usual_ms;
 
 	if (usual_ms < 0 || h->finding == FINDING_SLOW_PROBE) {
-		h->probe.usual_ms = h->probe.cost_ms = took_ms;
+		h->probe.usual_ms = took_ms;
 		return;
 	}
 	took_ms = MIN(took_ms, usual_ms > QUICK_MS ? usual_ms : QUICK_MS);
 	h->probe.usual_ms = MAX(took_ms, usual_ms / 2);
-	if (h->finding == FINDING_WELL)
+	if (h->finding == FINDING_WELL) /* slowly, so that one slow answer does not make the probes rare */
 		h->probe.cost_ms = MIN(took_ms, 2 * h->probe.cost_ms + 1);
 }
 
@@ -205,6 +205,11 @@ static enum health_finding find(struct health_state *h, const struct health_conf
 	if (!lacks_probe(h, c) && health_probe_is_bad(h, c, now_ms))
 		return find_in_trouble(h, c, now_ms, e);
 	watch_clients(h, c, e);
+	if (!lacks_probe(h, c) && !h->probe.ended_ms && e->work == WORK_STOPPED && e->unread) {
+		h->clients_wait =
+			true; /* the first probe gets the whole timeout, but this one will not end */
+		return find_in_trouble(h, c, now_ms, e);
+	}
 	return lacks_probe(h, c) ? find_without_probe(h, c, now_ms, e) : FINDING_WELL;
 }
 

@@ -22,7 +22,7 @@ struct row {
 	int reported_s, cured_from_s, cured_by_s;
 	int start_s, timeout_s, interval_s;
 	unsigned cures;
-	bool has_data;
+	bool has_data, is_at_once;
 };
 
 static const struct row rows[] = {
@@ -44,6 +44,7 @@ static const struct row rows[] = {
 	{ "with data", PROBE_REQUEST, IS_STOPPED, 0, 4, 10, 12, .has_data = true },
 	{ "a chosen timeout", PROBE_REQUEST, IS_DEADLOCKED, 0, 22, 20, 22, .timeout_s = 20 },
 	{ "clients hurry a rare probe", PROBE_REQUEST, IS_DEADLOCKED, 0, 6, 3, 7, .interval_s = 600 },
+	{ "before the first probe", PROBE_REQUEST, IS_STOPPED, 0, 4, 3, 5, .is_at_once = true },
 	{ "a cure has not helped", PROBE_REQUEST, IS_BROKEN, 0, 3, 84, 85, .cures = 1 },
 	{ "nor has the second", PROBE_REQUEST, IS_BROKEN, 0, 3, 168, 169, .cures = 2 },
 	{ "no probe: a deadlock", PROBE_CONNECT, IS_DEADLOCKED, 0, 10, 30, 42 },
@@ -57,7 +58,7 @@ static const struct row rows[] = {
 static void try_row(const struct row *row, uint64_t seed)
 {
 	struct patient p = patient_new(row->kind, row->start_s * INT64_C(1000), seed);
-	int64_t began_ms = row->cures ? 1 : 5001 + (int64_t)(seed % 40) * PATIENT_STEP_MS;
+	int64_t began_ms = row->cures || row->is_at_once ? 1 : 5001 + (int64_t)(seed % 40) * PATIENT_STEP_MS;
 	int64_t reported_ms = -1, cured_ms = -1;
 
 	p.config.has_data = row->has_data;
@@ -125,8 +126,10 @@ static void test_probes_take_their_share(void **state)
 
 		p.config.interval_ms = cases[i].chosen_ms;
 		patient_start(&p, 1, 0);
-		health_probe_began(&p.health, 1);
-		health_probe_ended(&p.health, &p.config, 1 + cases[i].took_ms, PROBE_PASSED);
+		for (int k = 0; k < 10; k++) {
+			health_probe_began(&p.health, 1);
+			health_probe_ended(&p.health, &p.config, 1 + cases[i].took_ms, PROBE_PASSED);
+		}
 		assert_int_equal(health_probe_due(&p.health, &p.config),
 				 1 + cases[i].took_ms + cases[i].pause_ms);
 	}
