@@ -1,6 +1,7 @@
 /* After the calm phase: pauses that must cost nothing, and then a crash that must cost no more than the
  * status has said. */
 #include "base/shapes/cluster.h"
+#include "core/rgm/model.h"
 #include "sim.h"
 
 #define SLACK_MS 500 /* for slow disks and deliveries */
@@ -97,12 +98,19 @@ static bool runs_a_method(void)
 	return false;
 }
 
+/* A group may start when the hold after an evacuation ends, with or without a pause. */
+static bool awaits_end_of_hold(uint32_t id)
+{
+	return engine_rgm(w.node[id].engine)->hold_ends_ms;
+}
+
 static void pause_one(uint32_t id)
 {
 	uint64_t takeover_ms = cmm_timers(cmm_of(id))->takeover_ms, deaths = w.deaths, rejoins = w.rejoins;
 	uint64_t ms = rnd_range(takeover_ms, cmm_heartbeat_ms(cmm_of(id)) / 2), runs = w.runs;
 	struct known before = known_of(id);
-	bool is_covered = ms + takeover_ms / 2 < before.patience_ms && !runs_a_method();
+	bool is_covered =
+		ms + takeover_ms / 2 < before.patience_ms && !runs_a_method() && !awaits_end_of_hold(id);
 
 	trace("node%u pauses for %" PRIu64 " ms; its patience is %" PRIu64, id, ms, before.patience_ms);
 	silence(id, ms);
