@@ -103,7 +103,7 @@ def test_two_broken_nodes_are_tried_once_each(cluster):
     sh(cluster, "touch /run/broken")
     cluster.wait_online("app-rg", "node3")
     nodes = json.loads(sh(cluster, "clrg explain --json app-rg"))[0]["nodes"]
-    assert [node["failed_starts"] for node in nodes] == [0, 1, 0]
+    assert [node["gave_over"] for node in nodes] == [True, True, False]
 
 
 def test_the_group_leaves_the_last_node_when_the_others_may_have_recovered(cluster):
