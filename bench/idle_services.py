@@ -10,7 +10,11 @@ import os
 import sys
 import time
 
-from idle import ALL, NODES, Cluster, Lab, cpu_ns, prove  # type: ignore[import]
+from idle import ALL, NODES, cpu_ns     # it also finds the modules of the lab
+
+from cluster_lab import Cluster
+from clusterlab_lib import Lab
+from proving_lab import prove
 
 SERVICES, SETTLE_S = 10, 10
 NGINX = "pid /run/%d.pid; events {} http { access_log off; server { listen %d; return 200; } }"
@@ -34,7 +38,8 @@ def compare(clusters: list[Cluster], seconds: int, has_probe: bool) -> None:
     print(f"{'with URL probes' if has_probe else 'without probes'}: {ours:.2f} % of a core, and {suns:.2f} % "
           f"under Sun's policy = {ours / suns:.2f} x", flush=True)
     for cluster in clusters:
-        prove(cluster.lab.sh("node1", "pgrep -cf '^nginx: master'").strip() == str(SERVICES), "a server has ended")
+        running = int(cluster.lab.sh("node1", "pgrep -cf '^nginx: master'"))
+        prove(running == SERVICES, "a server has ended")
         cluster.lab.sh("node1", "clrg delete -F +")
 
 

@@ -184,8 +184,8 @@ def test_a_server_that_works_gets_the_outage_limit(cluster):
 def test_a_backend_that_hangs_is_named(cluster):
     add(cluster)
     await_probes(cluster)
-    cluster.clients.append(cluster.lab.popen(
-        "client1", "python3", "-c", "import socket, time; s = socket.create_server(('', 81)); time.sleep(999)"))
+    mute = "import socket, time; s = socket.create_server(('', 81)); time.sleep(999)"
+    cluster.clients.append(cluster.lab.popen("client1", "python3", "-c", mute))
     assert poll(lambda: ":81" in sh(cluster, "ss -Hltn", "client1"), 10)
     address = cluster.lab.address("client1", "pub0")
     sh(cluster, f"echo backend http://{address}:81/ >/run/mood")
@@ -195,7 +195,8 @@ def test_a_backend_that_hangs_is_named(cluster):
 
 
 def test_a_declared_backend_excuses(cluster):
-    sh(cluster, "cluster service add api -n node3 --address app2 --port 81 --run 'cd /; python3 -m http.server 81'")
+    sh(cluster, "cluster service add api -n node3 --address app2 --port 81 "
+                "--run 'cd /; python3 -m http.server 81'")
     add(cluster, f"{URL} --needs api")
     sh(cluster, "echo backend http://app2:81/ >/run/mood; clrg offline api-rg; echo broken >/run/mood")
     until(cluster, STATUS, "It needs api, which does not serve")

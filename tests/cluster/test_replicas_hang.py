@@ -56,7 +56,7 @@ def test_commits_of_postgresql_hang(postgresql, writers):
         """Stops the sessions but one, until one of them holds the lock of the log."""
         pids = " ".join(db.sql(node, WRITERS).split()[1:])
         db.lab.sh(node, f"kill -STOP {pids}; sleep 0.1")
-        if db.sql(node, WAITERS) != "0" and db.sql(node, f"select pg_sleep(0.3); {WAITERS}").split()[-1] != "0":
+        if all(db.sql(node, WAITERS) != "0" for _ in range(4)):
             return True
         db.lab.sh(node, f"kill -CONT {pids}")
 
@@ -64,7 +64,8 @@ def test_commits_of_postgresql_hang(postgresql, writers):
     writers += [Writer(db.lab, db.address, retry_ms=100, pause_ms=0) for _ in range(4)]
     for writer in writers:
         writer.commit_after(time.monotonic())
-    assert "commits hang" in replaced(db, writers[0], lambda node: until(lambda: stop_in_write(node), db.story, 200))
+    log = replaced(db, writers[0], lambda node: until(lambda: stop_in_write(node), db.story, 200))
+    assert "commits hang" in log
 
 
 def test_commits_of_mariadb_hang(cluster, writers):

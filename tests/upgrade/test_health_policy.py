@@ -19,8 +19,8 @@ def test_the_commit_brings_the_judge(start):
         return poll(lambda: starts() != before, 6)
 
     cluster = start(RELEASE_0_4, 3)
-    cluster.lab.sh("node1", "cat >/shared/moody.py; clrt register SUNW.apache; clrt register ocf:heartbeat:Dummy",
-                   input=SERVER.read_text())
+    cluster.lab.sh("node1", "cat >/shared/moody.py", input=SERVER.read_text())
+    cluster.lab.sh("node1", "clrt register SUNW.apache; clrt register ocf:heartbeat:Dummy")
     cluster.lab.sh("node1", """set -e; clrg create old; clrs create -g old -t ocf:heartbeat:Dummy dummy
         cluster service add web --address app1 --port 80 --run 'python3 /shared/moody.py 80' \\
             --probe http://localhost/ -p Thorough_probe_interval=1""")
