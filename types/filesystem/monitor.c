@@ -1,9 +1,12 @@
 #include "filesystem/monitor.h"
 
 #include <errno.h>
+#include <poll.h>
 
 #include "HAStoragePlus/probe.h"
 #include "base/log.h"
+#include "base/service_clock.h"
+#include "api/lib/group_watch.h"
 #include "api/lib/scha_act.h"
 
 /* 0, or an errno.  A read that still hangs from the last call is not repeated. */
@@ -38,8 +41,23 @@ static char *act(const struct method *m, struct probe *failed, bool is_new)
 	return *refusal.text ? xasprintf("%s; %s", why, refusal.text) : TAKE_PTR(why);
 }
 
+/* The type has no Update method, so the pause itself must notice a new interval. */
+static void await_next_probe(struct method *m, struct group_watch *watch)
+{
+	for (int64_t began_ms = service_clock_ms();;) {
+		struct pollfd news;
+
+		if (group_watch_changed(watch, m->rg, NULL))
+			(void)method_load(m, NULL);     /* after an error the last interval will do */
+		news = (struct pollfd) { group_watch_fd(watch), POLLIN };
+		if (service_clock_poll(&news, 1, began_ms + method_int(m, "Thorough_probe_interval", 60) * 1000) <= 0)
+			return;
+	}
+}
+
 int monitor_run(scds_handle_t h, struct method *m)
 {
+	struct group_watch watch = { 0 };
 	struct probes probes = { 0 };
 	char *told = xstrdup("");
 
@@ -48,7 +66,7 @@ int monitor_run(scds_handle_t h, struct method *m)
 		char *text;
 		int result;
 
-		(void)scds_fm_sleep(h, method_int(m, "Thorough_probe_interval", scds_get_rs_thorough_probe_interval(h)));
+		await_next_probe(m, &watch);
 		if (method_load(m, &err) < 0) {
 			log_err("%s", err.text);
 			continue;
