@@ -14,10 +14,9 @@
 #define HUNG_DIR      "/run/cluster/hung-services"
 #define STOP_SHARE    15
 #define HUNG_GRACE_MS INT64_C(300)
-#define IDLE_MS	      8000 /* without work, before a start counts as stalled */
-#define AUTOMATIC_S   10   /* for each time of the probes, in the allowance of a start */
-#define SAME_MS \
-	2000 /* the least that a start waits beyond its usual time, before it accepts a failing probe */
+#define IDLE_MS	      8000   /* without work, before a start counts as stalled */
+#define AUTOMATIC_S   10     /* for each time of the probes, in the allowance of a start */
+#define SAME_MS	      2000   /* the least wait beyond the usual start, before a failing probe is accepted */
 #define CURE_HOLDS_MS 600000 /* a later start has another cause */
 
 static int64_t limit_ms(const struct method *m)

@@ -2,9 +2,9 @@
 
 #include "base/macros.h"
 
-#define LONGEST_STEP_MS                                                                             \
-	INT64_C(2000)	      /* of a longer time between two looks, this node may have stood still \
-			       */
+/* Of a longer time between two looks, this node may have stood still. */
+#define LONGEST_STEP_MS INT64_C(2000)
+
 #define WORK_WEIGHT	  4   /* a service that works a fifth of the time is not hung */
 #define QUICK_MS	  250 /* a quick probe may become so slow without a suspicion */
 #define REPORT_ERRORS_MS  1000
