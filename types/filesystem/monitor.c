@@ -1,11 +1,11 @@
 #include "filesystem/monitor.h"
 
 #include <errno.h>
-#include <poll.h>
 
 #include "HAStoragePlus/probe.h"
 #include "base/log.h"
 #include "base/service_clock.h"
+#include "api/dsdl/handle.h"
 #include "api/lib/group_watch.h"
 #include "api/lib/scha_act.h"
 
@@ -41,18 +41,17 @@ static char *act(const struct method *m, struct probe *failed, bool is_new)
 	return *refusal.text ? xasprintf("%s; %s", why, refusal.text) : TAKE_PTR(why);
 }
 
-/* The type has no Update method, so the pause itself must notice a new interval. */
-static void await_next_probe(struct method *m, struct group_watch *watch)
+/* Also restarts a server that dies.  The type has no Update method, so the pause itself must notice a new interval. */
+static void await_next_probe(scds_handle_t h, struct method *m, struct group_watch *watch)
 {
-	for (int64_t began_ms = service_clock_ms();;) {
-		struct pollfd news;
+	int64_t began_ms = service_clock_ms(), end_ms;
+	scha_err_t refusal;
 
+	do {
 		if (group_watch_changed(watch, m->rg, NULL))
 			(void)method_load(m, NULL);     /* after an error the last interval will do */
-		news = (struct pollfd) { group_watch_fd(watch), POLLIN };
-		if (service_clock_poll(&news, 1, began_ms + method_int(m, "Thorough_probe_interval", 60) * 1000) <= 0)
-			return;
-	}
+		end_ms = began_ms + method_int(m, "Thorough_probe_interval", 60) * 1000;
+	} while (!scds_await_death(scds_of(h), true, group_watch_fd(watch), end_ms, &refusal) && service_clock_ms() < end_ms);
 }
 
 int monitor_run(scds_handle_t h, struct method *m)
@@ -66,7 +65,7 @@ int monitor_run(scds_handle_t h, struct method *m)
 		char *text;
 		int result;
 
-		await_next_probe(m, &watch);
+		await_next_probe(h, m, &watch);
 		if (method_load(m, &err) < 0) {
 			log_err("%s", err.text);
 			continue;

@@ -234,7 +234,7 @@ bool scds_await_death(struct scds *s, bool refreshes, int fd, int64_t end_ms, sc
 	if (r < 0)
 		log_err("Cannot monitor the application: %s", err.text);
 	tree = trees_wait(s, fd, end_ms - clock_ms());
-	if (!tree)                              /* a tree whose restart was refused: retry only after the timeout */
+	if (!tree && clock_ms() >= end_ms)      /* a tree whose restart was refused: retry only after the timeout */
 		tree = trees_dead(s);
 	*ret = tree ? act_on_death(s, tree) : scds_code(r);
 	return tree;
