@@ -48,6 +48,9 @@ int gds_monitor_start(scds_handle_t h);
 int gds_monitor_stop(scds_handle_t h);
 int gds_probe(scds_handle_t h);                 /* returns only after an error */
 
+/* service.c: whether the process monitor has this tag of the resource. */
+bool gds_is_monitored(scds_handle_t h, scds_pmf_type_t type, int instance);
+
 /* validate.c: all checks except Validate_command. */
 int gds_check_config(scds_handle_t h);
 

@@ -12,15 +12,6 @@ struct watch {
 	bool is_blind; /* the status says that the probe cannot run */
 };
 
-static bool is_running(scds_handle_t h)
-{
-	scds_pmf_status_t status;
-
-	return scds_pmf_get_status(h, SCDS_PMF_TYPE_SVC, SCDS_PMF_SINGLE_INSTANCE, &status) ==
-		       SCHA_ERR_NOERR &&
-	       status == SCDS_PMF_MONITORED;
-}
-
 /* A probe that cannot run says nothing about the application, and a restart would fail for the same reason.
  */
 static void run_probe(void *ctx, int64_t timeout_ms, struct probe_result *ret)
@@ -33,7 +24,7 @@ static void run_probe(void *ctx, int64_t timeout_ms, struct probe_result *ret)
 	ret->outcome = probe_outcome_of(ret->weight, w->probe.is_late);
 	gds_log(w->h, GDS_LOG_PROBE, ret->weight != 0, "The probe result is %d", ret->weight);
 	if (ret->weight == SCDS_PROBE_COMPLETE_FAILURE && *command && gds_cannot_run(w->h, command) &&
-	    is_running(w->h))
+	    gds_is_monitored(w->h, SCDS_PMF_TYPE_SVC, 0))
 		*ret = (struct probe_result){ PROBE_BLIND };
 	else if (ret->outcome == PROBE_FAILED)
 		text_printf(ret->cause, sizeof ret->cause,
@@ -67,7 +58,7 @@ int gds_probe(scds_handle_t h)
 						.ctx = &w,
 						.kind = *w.probe.command ? PROBE_COMMAND : PROBE_CONNECT,
 						.command = w.probe.command,
-						.is_well = is_running(h),
+						.is_well = gds_is_monitored(h, SCDS_PMF_TYPE_SVC, 0),
 						.probe = run_probe,
 						.count = count },
 			   NULL);
@@ -91,10 +82,7 @@ int gds_start_probe_timeout(scds_handle_t h, const struct probe *probe)
 
 int gds_monitor_start(scds_handle_t h)
 {
-	scds_pmf_status_t status;
-
-	if (scds_pmf_get_status(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, &status) == SCHA_ERR_NOERR &&
-	    status == SCDS_PMF_MONITORED)
+	if (gds_is_monitored(h, SCDS_PMF_TYPE_MON, 0))
 		return 0;
 	return scds_pmf_start(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, "gds_probe", -1) !=
 	       SCHA_ERR_NOERR;

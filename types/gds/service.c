@@ -28,11 +28,11 @@ static void pause_for(hrtime_t ns)
 	(void)nanosleep(&t, NULL);              /* if a signal interrupts this, the next probe is earlier */
 }
 
-static bool is_monitored(scds_handle_t h, int instance)
+bool gds_is_monitored(scds_handle_t h, scds_pmf_type_t type, int instance)
 {
 	scds_pmf_status_t status;
 
-	return scds_pmf_get_status(h, SCDS_PMF_TYPE_SVC, instance, &status) == SCHA_ERR_NOERR && status == SCDS_PMF_MONITORED;
+	return scds_pmf_get_status(h, type, instance, &status) == SCHA_ERR_NOERR && status == SCDS_PMF_MONITORED;
 }
 
 /* ---- start ---- */
@@ -42,7 +42,7 @@ static int start_trees(scds_handle_t h, const struct gds_commands *commands)
 	int level = gds_number(h, "Child_mon_level", -1);
 
 	for (int i = 0; i < commands->n; i++)
-		if (!is_monitored(h, i) && gds_start_tree(h, i, commands->v[i], level) != SCHA_ERR_NOERR) {
+		if (!gds_is_monitored(h, SCDS_PMF_TYPE_SVC, i) && gds_start_tree(h, i, commands->v[i], level) != SCHA_ERR_NOERR) {
 			gds_log(h, GDS_LOG_START, true, "Start failed. [%s]", commands->v[i]);
 			return 1;
 		}
@@ -139,7 +139,7 @@ static int stop_trees(scds_handle_t h, int n, int signal, int timeout)
 	for (int i = 0; i < n; i++) {
 		pid_t pid;
 
-		if (!is_monitored(h, i))
+		if (!gds_is_monitored(h, SCDS_PMF_TYPE_SVC, i))
 			continue;
 		pid = fork();
 		if (pid == 0)
