@@ -14,7 +14,7 @@ Column = dict[str, Cost]    # by case
 
 
 def plan(systems: list[str], cases: list[str]) -> dict[str, list[str]]:
-    """The cases of each system that plays any."""
+    """Maps each system to its cases.  A system without cases is left out."""
     columns = {system: [name for name in cases if system == "parhelion" or not CASES[name].is_declared]
                for system in SYSTEMS if system in systems}
     return {system: names for system, names in columns.items() if names}

@@ -15,20 +15,20 @@ struct monitored {
 	struct scds *s;
 	void *ctx;
 	enum probe_kind kind;
-	const char
-		*command; /* its Probe_command; NULL: none.  One that only asks for a URL needs no process */
-	bool has_data;	  /* also if it depends on no storage */
-	bool is_well;	  /* Start has just probed it */
+	/* Probe_command; NULL: the type has none.  A command that only fetches a URL is run by libcurl. */
+	const char *command;
+	bool has_data; /* the service has data, even without a storage resource */
+	bool is_well;  /* Start has just probed the service */
 
-	/* Only reports.  It may run in a child process. */
+	/* Fills in the result and changes nothing else, because it may run in a child process. */
 	void (*probe)(void *ctx, int64_t timeout_ms, struct probe_result *ret);
-	/* Sets the status, and gives the weight to the DSDL; returns its error.  is_anew: the status is not
-	 * the one that it has set last. */
+	/* Sets the status, passes the weight to the DSDL, and returns the error of the DSDL.
+	 * is_anew: the judge has overwritten the status that this function set last. */
 	scha_err_t (*count)(void *ctx, const struct probe_result *result, bool is_anew);
-	/* Returns an enum wake, or an error that ends the loop.  fd may be -1.  NULL: pmfd runs the service.
-	 */
+	/* Waits for the end of the service, for fd (may be -1) or until end_ms.  Returns an enum wake, or an
+	 * error that ends the loop.  NULL: the loop waits for the process trees of pmfd. */
 	int (*wait)(void *ctx, int fd, int64_t end_ms, struct err *err);
-	/* Of a service that pmfd does not run; else NULL.  Caller frees. */
+	/* Returns the cgroup of the service; the caller frees it.  NULL: pmfd runs the service. */
 	char *(*cgroup)(void *ctx);
 };
 

@@ -101,7 +101,7 @@ static void kill_instance(const struct watchdog *w, const char *why, const char 
 			 text);
 }
 
-/* threads: for the incident; may be NULL. */
+/* threads: the states of the server's threads, which are added to the cause of the incident; may be NULL. */
 static void replace(struct watchdog *w, const char *why, const char *threads, bool kills,
 		    bool restart_may_help)
 {
