@@ -19,6 +19,21 @@
 
 #define HEAD_BEATS 4u           /* head start; the other side may notice the silence up to three beats later */
 
+static unsigned count(nodeset set) { return (unsigned)__builtin_popcountll(set); }
+
+/* The side with the head start in a race for a device: a public network, then more nodes with services, then more votes, then the lowest node id. */
+bool cmm_favours(const struct cmm *cmm, nodeset here, nodeset there)
+{
+	unsigned serve_here = count(here & cmm->serving), serve_there = count(there & cmm->serving);
+	uint32_t votes_here = cmm_node_votes(cmm, here), votes_there = cmm_node_votes(cmm, there);
+
+	if (there && !(here & ~cmm->unable) != !(there & ~cmm->unable))
+		return here & ~cmm->unable;
+	if (!there || serve_here != serve_there)
+		return !there || serve_here > serve_there;
+	return votes_here != votes_there ? votes_here > votes_there : nodeset_next(here, 0) < nodeset_next(there, 0);
+}
+
 /* When this node sent the last beat that a majority has confirmed. */
 static uint64_t confirmed_ms(const struct cmm *cmm) { return cmm->lease.until_ms - cmm->config.timers.lease_ms; }
 

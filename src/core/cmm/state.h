@@ -173,7 +173,6 @@ void cmm_begin_view(struct cmm *cmm, nodeset view, struct cmm_update *u);       
 uint32_t cmm_node_votes(const struct cmm *cmm, nodeset set);
 bool cmm_is_quorate(const struct cmm *cmm, nodeset set);        /* with the devices that this view holds */
 bool cmm_may_be_quorate(const struct cmm *cmm, nodeset set);    /* with every device that can be reached */
-bool cmm_favours(const struct cmm *cmm, nodeset here, nodeset there);
 static inline void sooner(uint64_t *due, uint64_t other)        /* 0: never */
 {
 	if (other && (!*due || other < *due))
@@ -242,6 +241,7 @@ char *unfence_waiting_for(const struct cmm *cmm);               /* as cmm_waitin
 struct cmm_meeting meet(const struct cmm *cmm);                 /* call it when all hellos are in; all nodes get the same result */
 
 /* race.c */
+bool cmm_favours(const struct cmm *cmm, nodeset here, nodeset there);
 uint64_t race_last_turn_ms(const struct cmm *cmm, nodeset side, bool favoured);        /* when it may begin; 0: the side can serve */
 void race_begin(struct cmm *cmm, nodeset near, struct cmm_update *u);   /* near: nodes that confirm this node, itself included; no majority */
 bool race_is_needed(const struct cmm *cmm);                     /* no majority has confirmed the last beats */
