@@ -65,7 +65,7 @@ def remains(name):
     return {
         "processes": [p for p in _processes() if p[1].startswith(name)],
         "loops": loops_of(name),
-        "mounts": [m for m in pathlib.Path("/proc/self/mounts").read_text().splitlines() if "clusterlab" in m],
+        "mounts": [m for m in pathlib.Path("/proc/self/mounts").read_text().splitlines() if f"clusterlab/{name}" in m or m.startswith("clusterlab")],
         "directories": [str(p) for parent in paths for p in parent.glob(name + "*")],
         "interfaces": sorted(link["ifname"] for link in json.loads(words("ip", "-j", "link"))),
         "namespaces": words("ip", "netns"),

@@ -15,11 +15,13 @@
  *     rename, and the keeper exits only after that.  So to wait for the end of a node, wait for the end of its keeper. */
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fs.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -46,6 +48,7 @@ struct boot {
 	const char *keeper_cgroup;
 	const char *switch_pid;
 	const char *sync;     /* "no": the overlays ignore syncs */
+	const char *system_disk, *power_line; /* see clusterlab_system_disk.py; "-": none */
 	struct list overlays; /* LOWER:BASE, the root file system first; BASE contains upper and work */
 	struct list binds;    /* SOURCE:DIRECTORY */
 	struct list readonly_binds;
@@ -88,6 +91,8 @@ static void parse(struct boot *boot, int argc, char **argv)
 		{"keeper-cgroup", &boot->keeper_cgroup, NULL},
 		{"switch", &boot->switch_pid, NULL},
 		{"sync", &boot->sync, NULL},
+		{"system-disk", &boot->system_disk, NULL},
+		{"power-line", &boot->power_line, NULL},
 		{"port", NULL, &boot->port_indices},
 		{"overlay", NULL, &boot->overlays},
 		{"bind", NULL, &boot->binds},
@@ -305,7 +310,7 @@ static bool reap(void)
 
 /* An orderly power-off: sends SIGTERM to all processes, repeatedly, and SIGKILL to those that do not end.  Then it unmounts all file
  * systems: their data must be on the shared disks before this process ends, because disk.c takes its end for a power cut. */
-static _Noreturn void power_off(const sigset_t *signals)
+static _Noreturn void power_off(const sigset_t *signals, int system_disk)
 {
 	const struct timespec again = {.tv_nsec = OFF_AGAIN_MS * 1000000L};
 	bool alone = false;
@@ -319,12 +324,14 @@ static _Noreturn void power_off(const sigset_t *signals)
 	(void)kill(-1, SIGKILL);
 	while (wait(NULL) > 0)
 		;
+	if (system_disk >= 0)
+		(void)syncfs(system_disk);
 	(void)umount2("/", MNT_DETACH);
 	_exit(0);
 }
 
 /* SIGTERM is the power button.  It must be blocked, otherwise the kernel drops SIGTERM from processes of the node to pid 1. */
-static _Noreturn void reap_forever(void)
+static _Noreturn void reap_forever(int system_disk)
 {
 	sigset_t signals;
 
@@ -335,7 +342,7 @@ static _Noreturn void reap_forever(void)
 	for (;;) {
 		(void)reap();
 		if (sigwaitinfo(&signals, NULL) == SIGTERM)
-			power_off(&signals);
+			power_off(&signals, system_disk);
 	}
 }
 
@@ -345,15 +352,17 @@ static void hide_arguments(const struct boot *boot)
 	memset(boot->arguments, 0, boot->arguments_size);
 }
 
-static _Noreturn void be_pid_1(struct boot *boot, int life_line)
+static _Noreturn void be_pid_1(struct boot *boot, int life_line, int system_disk)
 {
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	if (system_disk >= 0 && open(boot->power_line, O_WRONLY | O_NONBLOCK | O_CLOEXEC) < 0) /* stays open */
+		die_errno("%s", boot->power_line);
 	make_machine(boot);
 	hide_arguments(boot);
 	stdio_to_null();
 	if (write(life_line, "R", 1) != 1)
 		_exit(1);
-	reap_forever();
+	reap_forever(system_disk);
 }
 
 /* ---- the keeper ---- */
@@ -412,6 +421,7 @@ static int open_mounts(pid_t pid)
 static _Noreturn void keep(struct boot *boot, int ready)
 {
 	_cleanup_close_ int cgroup = cgroup_open(boot->keeper_cgroup);
+	int system_disk = streq(boot->system_disk, "-") ? -1 : open(boot->system_disk, O_RDONLY | O_CLOEXEC);
 	int life_line[2], mounts, status = 0;
 	pid_t pid;
 	char byte;
@@ -427,7 +437,7 @@ static _Noreturn void keep(struct boot *boot, int ready)
 	if (pid == 0) {
 		close(life_line[0]);
 		close(ready);
-		be_pid_1(boot, life_line[1]);
+		be_pid_1(boot, life_line[1], system_disk);
 	}
 	close(life_line[1]);
 	boot->life_line = life_line[0];
@@ -445,6 +455,10 @@ static _Noreturn void keep(struct boot *boot, int ready)
 	while (read(life_line[0], &byte, 1) < 0 && errno == EINTR)
 		;
 	ports_disable(&boot->ports);
+	if (system_disk >= 0) { /* a process that waits for a frozen file system cannot die */
+		cgroup_kill(boot->cgroup);
+		(void)ioctl(system_disk, FITHAW, 0);
+	}
 	close(mounts);
 	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
 		;

@@ -84,16 +84,16 @@ class Cluster:
     def __init__(self, lab, stage):
         self.lab, self.stage = lab, stage
 
-    def up(self, nodes=3, clients=1, timeout=60, setup=None, heartbeat_ms=None, takeover_ms=None, **sites):
+    def up(self, nodes=3, clients=1, timeout=60, setup=None, heartbeat_ms=None, takeover_ms=None, **options):
         """setup: a script that each node runs before its cluster software starts.  It has to call /usr/cluster/lib/sc/lab-setup.
-        heartbeat_ms: heartbeat_timeout; NO_PARKING: nodes panic at the end of their lease.  sites: sites and round_trip_ms of Lab.up()."""
+        heartbeat_ms: heartbeat_timeout; NO_PARKING: nodes panic at the end of their lease.  options: of Lab.up(), such as sites or system_disks."""
         if takeover_ms:
             self.lab.variables["LAB_TAKEOVER_TIME"] = str(takeover_ms)
         if heartbeat_ms is NO_PARKING:
             forbid_parking(self.lab, nodes)
         elif heartbeat_ms:
             self.lab.variables["LAB_HEARTBEAT_TIMEOUT"] = str(heartbeat_ms)
-        self.lab.up(nodes=nodes, clients=clients, stage=self.stage, **sites,
+        self.lab.up(nodes=nodes, clients=clients, stage=self.stage, **options,
                     setup=setup or os.path.join(self.stage, "usr/cluster/lib/sc/lab-setup"))
         for node in self.nodes():       # a test may ask any of them next
             self.wait_members(node=node, timeout=timeout)

@@ -37,6 +37,7 @@ import time
 import clusterlab_disks
 import clusterlab_sites
 import clusterlab_switch as switch
+from clusterlab_system_disk import SystemDisk
 
 RUN = pathlib.Path("/run/clusterlab")
 DISKS = pathlib.Path("/var/lib/clusterlab")
@@ -110,6 +111,13 @@ def _is_inside(pid):
             if line.startswith("NSpid:"):
                 return len(line.split()) > 2
     return False
+
+
+def _pids_in(namespace):
+    for entry in filter(str.isdigit, os.listdir("/proc")):
+        with contextlib.suppress(OSError):
+            if os.readlink(f"/proc/{entry}/ns/pid") == namespace:
+                yield int(entry)
 
 
 def _wait_death(pid, timeout=DEATH_TIMEOUT_S):
@@ -276,7 +284,8 @@ class Lab:
         return f"labnode: {self.name} {name}"
 
     def _disk(self, name, mount):
-        return self.disks / name / ("root" if mount == "/" else mount.strip("/").replace("/", "-"))
+        top = self._system_disk(name).top if self._has_system_disk(name) else self.disks / name
+        return top / ("root" if mount == "/" else mount.strip("/").replace("/", "-"))
 
     def _node_cgroup(self, name):
         return self.cgroup / name if self.cgroup else None
@@ -345,12 +354,14 @@ class Lab:
 
     # ---- life of a lab ----
 
-    def up(self, nodes=3, clients=1, boot_hook=None, stage=None, setup=None, progress=lambda text: None, sites=(), round_trip_ms=0):
+    def up(self, nodes=3, clients=1, boot_hook=None, stage=None, setup=None, progress=lambda text: None, sites=(), round_trip_ms=0,
+           system_disks=False, programs=False):
         """Creates the lab and boots all its machines.
 
         boot_hook: shell command to run in each node after boot; "": none; default: DEFAULT_HOOK if it exists in the node.
         stage: staged installation (DESTDIR) with the /usr/cluster for the nodes.  setup: program to run once in each node as
         `SETUP NODE` before the boot hook.  sites: how many of the nodes are in each site.  round_trip_ms: through the router.
+        system_disks: each node writes to a disk of its own, for system_disk().  programs: /usr/cluster is on that disk, too.
         """
         _check_request(nodes, clients, stage, setup)
         _check_sites(nodes, sites, round_trip_ms)
@@ -359,7 +370,8 @@ class Lab:
                 raise LabError(f"lab {self.name} already exists; clusterlab --lab {self.name} down")
             try:
                 self._wipe()        # files that a lab with this name left after a crash of the host
-                self._create(nodes, clients, boot_hook, stage, sites, round_trip_ms)
+                self._create(nodes, clients, boot_hook, stage, sites, round_trip_ms,
+                             {"system_disks": system_disks or programs, "programs": programs})
                 for observer in self.observers:
                     observer.lab_begins(self)
                 self._boot_all(setup, progress)
@@ -376,14 +388,15 @@ class Lab:
             self._wipe()
             self._remove_run()
 
-    def _create(self, nodes, clients, boot_hook, stage, sites, round_trip_ms):
+    def _create(self, nodes, clients, boot_hook, stage, sites, round_trip_ms, disk_options):
         _mkdir(self.disks)
         self.disks.chmod(0o755)
         (self.disks / "shared").mkdir()
         if self.cgroup:
             _mkdir(self.cgroup / "keepers")
         config = {"nodes": nodes, "clients": clients, "hook": boot_hook, "switch": 0, "mounts": ["/", *_disk_mounts()],
-                  "stage": str(pathlib.Path(stage).resolve()) if stage else None, "sites": list(sites), "round_trip_ms": round_trip_ms}
+                  "stage": str(pathlib.Path(stage).resolve()) if stage else None, "sites": list(sites), "round_trip_ms": round_trip_ms,
+                  **disk_options}
         _write_json(self.run / "lab.json", config)
         config["switch"] = int(self._labnode("switch", "switch", self._keeper_cgroup(), int(round_trip_ms * 500000)))
         _write_json(self.run / "lab.json", config)
@@ -411,6 +424,9 @@ class Lab:
 
     def _wipe(self):
         """Removes everything except the lock."""
+        system_disks = [SystemDisk(directory) for directory in self.disks.glob("node*")]
+        for disk in system_disks:
+            disk.release()
         for observer in self.observers:
             observer.lab_ends(self)
         self._kill_nodes()
@@ -421,6 +437,8 @@ class Lab:
                 if not _wait_death(pid):
                     raise LabError(f"process {pid} of lab {self.name} does not die; see /proc/{pid}/stack")
         with _disk_errors():
+            for disk in system_disks:
+                disk.unmount()
             clusterlab_disks.detach_loops(self.name)
         if self.cgroup:
             _remove_cgroup(self.cgroup)
@@ -495,6 +513,8 @@ class Lab:
             raise LabError(f"{name} does not die (pid {pid}); see /proc/{pid}/stack")
         with self._shared_disks() as shared:
             shared.power_off(name)
+        if self._has_system_disk(name):     # disk_path() shows what the crash has left
+            self._mount_system_disk(name)
         return instant
 
     def wait_end(self, name, timeout=DEATH_TIMEOUT_S):
@@ -507,7 +527,13 @@ class Lab:
 
     def _boot(self, name, setup=None):
         config = self.config()
-        self._make_disk(name)
+        is_new = not (self.disks / name).exists()
+        if self._has_system_disk(name):
+            self._mount_system_disk(name)
+        if is_new:
+            self._make_disk(name)
+        if self._has_system_disk(name):
+            self._fill_system_disk(name, config)
         for mount in config["mounts"]:          # an overlay without syncs leaves a mark, which forbids the next mount
             shutil.rmtree(self._disk(name, mount) / "work" / "work" / "incompat", ignore_errors=True)
         self._make_cgroup(name)
@@ -522,20 +548,24 @@ class Lab:
             shared.boot(name, pid)
         if setup:
             self._run_setup(name, setup)
+            if self._has_system_disk(name):
+                self._system_disk(name).flush()
         if name.startswith("node"):
             self._run_hook(name, config["hook"])
 
     def _boot_options(self, name, config):
+        disk = self._system_disk(name) if self._has_system_disk(name) else None
         options = ["host", name, "state", self.run / f"{name}.json", "switch", config["switch"],
                    "cgroup", self._node_cgroup(name) or "-", "keeper-cgroup", self._keeper_cgroup(),
-                   "bind", f"{self.disks}/shared:/shared", "sync", "yes" if self.syncs_disks else "no"]
+                   "bind", f"{self.disks}/shared:/shared", "sync", "yes" if self.syncs_disks or disk else "no",
+                   "system-disk", disk.top if disk else "-", "power-line", disk.power_line if disk else "-"]
         for link in switch.links_of(name):
             options += ["port", switch.port_index(name, link)]
         for mount in config["mounts"]:
             options += ["overlay", f"{mount}:{self._disk(name, mount)}"]
         stage = config.get("stages", {}).get(name, config["stage"])
         if stage:
-            options += ["bind-ro", f"{stage}{PREFIX}:{PREFIX}"]
+            options += ["bind-ro", f"{disk.programs if disk and config['programs'] else stage + PREFIX}:{PREFIX}"]
         options += ["bind-ro", f"{pathlib.Path(self.helper).parent}:{TOOLS}"]
         if (counters := pathlib.Path(self.helper).parents[2] / "counters").is_dir():        # of "make coverage"
             options += ["bind", f"{counters}:{counters}"]
@@ -549,8 +579,6 @@ class Lab:
 
     def _make_disk(self, name):
         """Creates the disk before the first boot, with the files that differ between nodes."""
-        if (self.disks / name).exists():
-            return
         for mount in self.config()["mounts"]:
             for part in ("upper", "work"):
                 (self._disk(name, mount) / part).mkdir(parents=True)
@@ -755,9 +783,9 @@ class Lab:
             yield clusterlab_disks.Disks(self.run / "disks.json", self.disks, self._connect_disk,
                                          lambda pid, text: self._labnode("disk", "uevent", pid, input=text))
 
-    def _connect_disk(self, node, file):
+    def _connect_disk(self, node, file, life_line=None):
         """Returns the pid of the cable between the node and the disk, and the number of its loop device.  See disk.c."""
-        life_line = _read_json(self.run / f"{node}.json")["life_line"]
+        life_line = life_line or _read_json(self.run / f"{node}.json")["life_line"]
         words = self._labnode("disk", "disk", self._keeper_cgroup(), self._node_cgroup(node) or "-", life_line, file.parent, file,
                               clusterlab_disks.label(self.name, node)).split()
         return int(words[0]), int(words[1])
@@ -842,6 +870,42 @@ class Lab:
         if not re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9_.-]*", disk):
             raise LabError(f"{disk}: not a valid name for a disk; use letters, digits, dots, dashes and underscores")
         return self.disks / "shared" / disk
+
+    def _has_system_disk(self, name):
+        return name.startswith("node") and self.config().get("system_disks", False)
+
+    def _system_disk(self, name):
+        if not self._has_system_disk(name):
+            raise LabError(f"{name} has no system disk; clusterlab up --system-disks gives one to each node")
+        return SystemDisk(self.disks / name)
+
+    def _mount_system_disk(self, name):
+        (self.disks / name).mkdir(exist_ok=True)
+        with _disk_errors():
+            self._system_disk(name).power_cycle(lambda image, power_line: self._connect_disk(name, image, power_line))
+
+    def _fill_system_disk(self, name, config):
+        disk, stage = self._system_disk(name), config.get("stages", {}).get(name, config["stage"])
+        with _disk_errors():
+            if stage and config["programs"]:
+                disk.install(stage + PREFIX)
+            disk.flush()
+
+    def system_disk(self, name, fault):
+        """Gives the system disk of a node, or of "all" that are up, one of clusterlab_system_disk.FAULTS, in place of the one that it has.
+        Raises LabError if the fault has no effect.  Returns False if "ok" needs a boot."""
+        with self._changing(), _disk_errors():
+            names = [each for each in self._running() if each.startswith("node")] if name == "all" else [name]
+            for each in names:
+                self.pid(each)      # it must be up
+            with concurrent.futures.ThreadPoolExecutor(switch.MAX_NODES) as pool:
+                return all(list(pool.map(lambda each: self._system_disk(each).set_fault(fault), names)))
+
+    def evict(self, name):
+        """Drops the clean pages of the node's system disk from memory, except locked ones.  Call it before the fault."""
+        with self._changing():
+            namespace = os.readlink(f"/proc/{self.pid(name)}/ns/pid")
+            self._system_disk(name).evict(list(_pids_in(namespace)))
 
     def small_disk(self, name, directory, size):
         """Moves a directory of a node to a file system of SIZE bytes, with its contents, to test a full disk.

@@ -1,8 +1,8 @@
-/* The cable between one node and one shared disk.
+/* The cable between one node and one disk: a shared disk, or its system disk.
  *
  *   program in the node ── loop device ── FUSE file ── this process ── the file that all nodes share
  *
- * The process can let requests pass, fail them or leave them without an answer.  When the node loses power, the process kills the
+ * The process can let requests pass, fail them, delay syncs or leave requests without an answer.  When the node loses power, the process kills the
  * processes of the node and exits.  So the kernel cannot write the rest of its page cache to the disk, as on a real machine.
  *
  * The FUSE file system has only one file.  Its name, the label, also appears in /sys/block/loopN/loop/backing_file, so clusterlab finds the
@@ -33,15 +33,17 @@
 #define LOOP_TRIES  100 /* another program may take the free loop device first */
 #define FOREVER_S   (1U << 30)
 #define FILE_ID	    2
+#define SLOW_MS	    1000
 
 /* clusterlab sends these signals. */
-enum cable { CABLE_OK = SIGUSR1, CABLE_PULLED = SIGUSR2, CABLE_HUNG = SIGHUP };
+enum cable { CABLE_OK = SIGUSR1, CABLE_PULLED = SIGUSR2, CABLE_HUNG = SIGHUP, CABLE_SLOW = SIGALRM };
 
 struct disk {
 	int fuse, file, signals;
 	int life_line; /* closes when the node dies, see boot.c */
 	const char *cgroup, *label;
 	enum cable cable;
+	bool committed; /* the last write was a commit record of ext4 */
 	char *request; /* HEADERS_MAX + REQUEST_MAX bytes */
 	char *data;
 };
@@ -140,7 +142,19 @@ static void transfer(const struct disk *disk, const struct fuse_in_header *heade
 	}
 }
 
-static void answer(const struct disk *disk, const struct fuse_in_header *header, const void *argument)
+/* One fsync() on ext4 flushes the disk before its commit record and after it.  Only the first flush is slow. */
+static void delay_sync(struct disk *disk, const struct fuse_in_header *header, const void *argument)
+{
+	static const uint8_t commit_record[] = {0xc0, 0x3b, 0x39, 0x98, 0, 0, 0, 2};
+	struct pollfd fds[] = {{.fd = disk->life_line}, {.fd = disk->signals, .events = POLLIN}};
+	const struct fuse_write_in *out = argument;
+
+	if (header->opcode == FUSE_FSYNC && !disk->committed)
+		(void)poll(fds, ARRAY_SIZE(fds), SLOW_MS);
+	disk->committed = header->opcode == FUSE_WRITE && memcmp(out + 1, commit_record, sizeof commit_record) == 0;
+}
+
+static void answer(struct disk *disk, const struct fuse_in_header *header, const void *argument)
 {
 	const struct fuse_open_out opened = {.open_flags = FOPEN_DIRECT_IO}; /* otherwise the nodes would not see each other's writes */
 
@@ -162,6 +176,8 @@ static void answer(const struct disk *disk, const struct fuse_in_header *header,
 	case FUSE_INTERRUPT:
 		return; /* these have no answer */
 	default:
+		if (disk->cable == CABLE_SLOW)
+			delay_sync(disk, header, argument);
 		if (disk->cable == CABLE_PULLED)
 			reply(disk, header->unique, -EIO, NULL);
 		else
@@ -217,6 +233,7 @@ static int open_signals(void)
 	sigaddset(&signals, CABLE_OK);
 	sigaddset(&signals, CABLE_PULLED);
 	sigaddset(&signals, CABLE_HUNG);
+	sigaddset(&signals, CABLE_SLOW);
 	sigprocmask(SIG_BLOCK, &signals, NULL);
 	return signalfd(-1, &signals, SFD_CLOEXEC);
 }
@@ -226,7 +243,7 @@ static _Noreturn void be_cable(char **argv, int ready)
 	const char *life_line = argv[3], *directory = argv[4], *path = argv[5];
 	int keeper_cgroup = cgroup_open(argv[1]);
 	struct disk disk = {
-		.life_line = open(life_line, O_RDONLY | O_CLOEXEC),
+		.life_line = open(life_line, O_RDONLY | O_NONBLOCK | O_CLOEXEC), /* a FIFO has no writer yet */
 		.file = open(path, O_RDWR | O_CLOEXEC),
 		.fuse = open("/dev/fuse", O_RDWR | O_NONBLOCK | O_CLOEXEC), /* a request may be cancelled after poll() */
 		.signals = open_signals(),

@@ -12,7 +12,8 @@ foreach module : ['bgp_lab.py', 'demo.py', 'cluster_lab.py', 'database_lab.py', 
     'polling.py', 'waiting_clients.py', 'visitors.py', 'visitors_lab.py',
     'database_clients.py', 'database_disks.py', 'database_images.py', 'streams_lab.py',
     'clusterlab_delay.py', 'clusterlab_disks.py', 'clusterlab_lib.py', 'clusterlab_power.py',
-    'clusterlab_sites.py', 'clusterlab_switch.py', 'manager_lab.py', 'mariadb_lab.py', 'mariadb_writer.py', 'proving_lab.py']
+    'clusterlab_sites.py', 'clusterlab_switch.py', 'clusterlab_system_disk.py',
+    'manager_lab.py', 'mariadb_lab.py', 'mariadb_writer.py', 'proving_lab.py']
   custom_target(input: module, output: module, command: ['cp', '@INPUT@', '@OUTPUT@'], install: true, install_dir: sc_dir)
 endforeach
 install_data('lab-container', install_dir: sc_dir, install_mode: 'rwxr-xr-x')
