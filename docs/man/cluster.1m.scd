@@ -340,7 +340,9 @@ Asks for confirmation, unless *-y* is given. Does the same as *scshutdown*(1m).
 *--site* is a crash of the nodes of that site, and the loss of its quorum devices.
 
 Nothing is changed in the cluster. The output first shows which side has quorum: the certain votes of each side, and the effect of a quorum device. If two
-sides could take the device, the side that runs more services tries first. Nodes without quorum stop their services. Then follow the decisions with their reasons,
+sides could take the device, the side whose loss would cost more tries first. A group that cannot run on the other side counts most. Then the groups that
+would move count: a primary, or a group that would wait for *heartbeat_timeout*, as four. A group that runs on both sides does not count. On a tie, and below level 5,
+the side with more nodes that run services is first. A side without a public network is always last. Nodes without quorum stop their services. Then follow the decisions with their reasons,
 the methods and the states, step by step, with the time since the event. The end shows where each group is, how long it was interrupted, and the total.
 A group also counts as interrupted while a cluster file system that it names has no server. Its applications are assumed to need the files for their start.
 

@@ -115,7 +115,7 @@ static uint64_t sure_devices(uint32_t id)
 {
 	uint64_t devices = 0;
 
-	if (parks(&w.node[id]) && nodeset_has(engine_cmm(w.node[id].engine)->unable, id))
+	if (parks(&w.node[id]) && nodeset_has(engine_cmm(w.node[id].engine)->stakes.unable, id))
 		return 0;       /* it lets the other side race first, and parks meanwhile: race_last_turn_ms() */
 	for (uint32_t q = 1; q <= w.devices; q++)
 		if (!w.device[q].worsened && nodeset_has(w.device[q].keys & cmm_device(engine_cmm(w.node[id].engine), q).good, id))

@@ -299,6 +299,7 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	}
 	if (await_recovery()) {
 		check_dropped_node();
+		check_sides();
 		try_ailment();
 		try_pauses();
 		if (!options.sweeps_roll)

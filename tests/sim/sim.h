@@ -401,6 +401,9 @@ void put_patience(json_t *infra);
 bool plug_in_cables(void);                              /* false: the seed has failed */
 void try_pauses(void);
 
+/* sides.c */
+void check_sides(void);
+
 /* tally.c */
 struct core tally_core(uint32_t id);                   /* with a cleared state */
 

@@ -691,7 +691,7 @@ static void note_view_change(const struct cmm *cmm, nodeset old, struct cmm_upda
 
 static bool is_favoured(const struct cmm *cmm)
 {
-	return cmm_favours(cmm, cmm->membership.ready & cmm->view, cmm->membership.ready & ~cmm->view & ~cmm->left);
+	return cmm_favours(cmm, &cmm->stakes, cmm->membership.ready & cmm->view, cmm->membership.ready & ~cmm->view & ~cmm->left);
 }
 
 void cmm_begin_view(struct cmm *cmm, nodeset view, struct cmm_update *u)
@@ -919,8 +919,7 @@ void cmm_configure(struct cmm *cmm, const struct cmm_votes *votes)
 void cmm_set_place(struct cmm *cmm, const struct cmm_place *place) { cmm->place = *place; }
 void cmm_show_lease(struct cmm *cmm, const struct cmm_lease *lease)  { cmm->lease = *lease; }
 const struct cmm_lease *cmm_shown_lease(const struct cmm *cmm) { return &cmm->lease; }
-void cmm_set_serving(struct cmm *cmm, nodeset serving) { cmm->serving = serving; }
-void cmm_set_unable(struct cmm *cmm, nodeset unable) { cmm->unable = unable; }
+void cmm_set_stakes(struct cmm *cmm, struct cmm_stakes stakes) { cmm->stakes = stakes; }
 const struct cmm_votes *cmm_config_votes(const struct cmm *cmm) { return &cmm->config.votes; }
 const struct cmm_timers *cmm_timers(const struct cmm *cmm) { return &cmm->config.timers; }
 

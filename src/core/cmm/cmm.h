@@ -180,10 +180,14 @@ void cmm_configure(struct cmm *cmm, const struct cmm_votes *votes);
 uint64_t cmm_votes_settled_ms(const struct cmm *cmm);
 /* How many votes have to be added or removed to get from one configuration to the other. */
 uint32_t cmm_votes_distance(const struct cmm_votes *from, const struct cmm_votes *to);
-/* Nodes that run services, as far as this member knows.  The side with more of them has the head start in a race for a device. */
-void cmm_set_serving(struct cmm *cmm, nodeset serving);
-/* Nodes without a public network, as far as this member knows.  A side that has no others races last. */
-void cmm_set_unable(struct cmm *cmm, nodeset unable);
+/* What decides the order in a race for a device (race.c), as far as this member knows.  Set it before each view and report. */
+struct cmm_stakes {
+	nodeset  unable;                /* nodes without a public network */
+	nodeset  serving;               /* nodes that run services */
+	uint64_t (*loss)(const void *ctx, nodeset side, nodeset others);        /* the cost if only `others` go on; may be NULL */
+	const void *ctx;
+};
+void cmm_set_stakes(struct cmm *cmm, struct cmm_stakes stakes);
 /* The part of the hello message about the tables of this node; it is copied. */
 void cmm_set_hello_tables(struct cmm *cmm, const json_t *tables);
 /* Nodes of the current view with the newest configuration, according to their hellos. */
@@ -250,8 +254,8 @@ struct cmm_side {
 	uint64_t decided_by;            /* TAKES_DEVICE, RACES: devices (bit id) that it has to win */
 };
 struct cmm_side cmm_side(const struct cmm *cmm, nodeset side, nodeset others);
-/* The same if nobody can take these devices: bit 1 << id. */
-struct cmm_side cmm_side_without(const struct cmm *cmm, nodeset side, nodeset others, uint64_t lost);
+/* The same with these stakes, and if nobody can take the `lost` devices: bit 1 << id. */
+struct cmm_side cmm_side_without(const struct cmm *cmm, const struct cmm_stakes *stakes, nodeset side, nodeset others, uint64_t lost);
 
 struct cmm_device_view {
 	bool     held;                  /* its votes count for this view */

@@ -17,18 +17,31 @@
  * race is ignored. */
 #include "core/cmm/state.h"
 
+#include "base/feature.h"
+
 #define HEAD_BEATS 4u           /* head start; the other side may notice the silence up to three beats later */
 
 static unsigned count(nodeset set) { return (unsigned)__builtin_popcountll(set); }
 
-/* The side with the head start in a race for a device: a public network, then more nodes with services, then more votes, then the lowest node id. */
-bool cmm_favours(const struct cmm *cmm, nodeset here, nodeset there)
+static uint64_t loss_of(const struct cmm *cmm, const struct cmm_stakes *stakes, nodeset side, nodeset others)
 {
-	unsigned serve_here = count(here & cmm->serving), serve_there = count(there & cmm->serving);
-	uint32_t votes_here = cmm_node_votes(cmm, here), votes_there = cmm_node_votes(cmm, there);
+	if (!stakes->loss || !side || !others || !level_has(cmm_level(cmm), FEATURE_RACE_BY_LOSS))
+		return 0;
+	return stakes->loss(stakes->ctx, side, others);
+}
 
-	if (there && !(here & ~cmm->unable) != !(there & ~cmm->unable))
-		return here & ~cmm->unable;
+/* The side with the head start in a race for a device: a public network, then the higher cost of its loss, then more nodes with services,
+ * then more votes, then the lowest node id. */
+bool cmm_favours(const struct cmm *cmm, const struct cmm_stakes *stakes, nodeset here, nodeset there)
+{
+	unsigned serve_here = count(here & stakes->serving), serve_there = count(there & stakes->serving);
+	uint32_t votes_here = cmm_node_votes(cmm, here), votes_there = cmm_node_votes(cmm, there);
+	uint64_t loss_here = loss_of(cmm, stakes, here, there), loss_there = loss_of(cmm, stakes, there, here);
+
+	if (there && !(here & ~stakes->unable) != !(there & ~stakes->unable))
+		return here & ~stakes->unable;
+	if (loss_here != loss_there)
+		return loss_here > loss_there;
 	if (!there || serve_here != serve_there)
 		return !there || serve_here > serve_there;
 	return votes_here != votes_there ? votes_here > votes_there : nodeset_next(here, 0) < nodeset_next(there, 0);
@@ -49,16 +62,16 @@ uint64_t race_last_turn_ms(const struct cmm *cmm, nodeset side, bool favoured)
 	const struct cmm_timers *t = &cmm->config.timers;
 	uint64_t since_ms = MIN(confirmed_ms(cmm), cmm->in_force ? cmm->now_ms : cmm->view_ms);     /* beats may go on after a new view */
 
-	if ((side & ~cmm->unable) || !(cmm->membership.ready & ~side & ~cmm->left) || !cmm_is_ready(cmm))
+	if ((side & ~cmm->stakes.unable) || !(cmm->membership.ready & ~side & ~cmm->left) || !cmm_is_ready(cmm))
 		return 0;
 	return since_ms + cmm_last_turn_ms(t, cmm->lease.parks) + (favoured ? 0 : t->head_ms);
 }
 
-/* The side that runs more services starts first; see is_favoured() in cmm.c.  The race takes 11 beats at most and the device two more; a
+/* The favoured side starts first.  The race takes 11 beats at most and the device two more; a
  * lease lasts 16 beats. */
 static uint64_t begin_due_ms(const struct cmm *cmm, nodeset near)
 {
-	bool favoured = cmm_favours(cmm, near, cmm->membership.ready & ~near);
+	bool favoured = cmm_favours(cmm, &cmm->stakes, near, cmm->membership.ready & ~near);
 	uint64_t last_ms = race_last_turn_ms(cmm, near, favoured);
 
 	if (favoured || last_ms)

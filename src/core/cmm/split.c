@@ -24,14 +24,14 @@ static uint32_t sure_votes(const struct cmm *cmm, nodeset set)
 
 struct cmm_side cmm_side(const struct cmm *cmm, nodeset side, nodeset others)
 {
-	return cmm_side_without(cmm, side, others, 0);
+	return cmm_side_without(cmm, &cmm->stakes, side, others, 0);
 }
 
-struct cmm_side cmm_side_without(const struct cmm *cmm, nodeset side, nodeset others, uint64_t lost)
+struct cmm_side cmm_side_without(const struct cmm *cmm, const struct cmm_stakes *stakes, nodeset side, nodeset others, uint64_t lost)
 {
 	uint64_t mine = quorum_winnable(cmm, side) & ~lost, theirs = quorum_winnable(cmm, others) & ~lost;
 	uint32_t needed = cmm_votes_needed(cmm);
-	struct cmm_side ret = { .fate = FATE_ENDS, .favoured = cmm_favours(cmm, side, others), .node_votes = cmm_node_votes(cmm, side),
+	struct cmm_side ret = { .fate = FATE_ENDS, .favoured = cmm_favours(cmm, stakes, side, others), .node_votes = cmm_node_votes(cmm, side),
 				.device_votes = quorum_votes_within(cmm, side), .reachable_votes = votes_of(cmm, mine), .needed = needed };
 
 	if (cmm_is_quorate(cmm, side)) {

@@ -95,8 +95,7 @@ struct cmm {
 	uint64_t apart_ms;              /* when the last epoch in force ended, because a new view came */
 	bool     favoured;              /* in a race for a device this view starts at once */
 	bool     undoes;                /* this node has data, and can give them up without a reboot */
-	nodeset  unable;                /* nodes without a public network */
-	nodeset  serving;               /* nodes that run services */
+	struct cmm_stakes stakes;
 	uint64_t possible_since_ms;     /* time since which every view could get a majority; 0: this view cannot */
 	struct cmm_hello *hello[CMM_NODE_ID_MAX + 1];   /* of this view */
 	bool     asked;                 /* this node has sent device.take in this view */
@@ -241,7 +240,7 @@ char *unfence_waiting_for(const struct cmm *cmm);               /* as cmm_waitin
 struct cmm_meeting meet(const struct cmm *cmm);                 /* call it when all hellos are in; all nodes get the same result */
 
 /* race.c */
-bool cmm_favours(const struct cmm *cmm, nodeset here, nodeset there);
+bool cmm_favours(const struct cmm *cmm, const struct cmm_stakes *stakes, nodeset here, nodeset there);
 uint64_t race_last_turn_ms(const struct cmm *cmm, nodeset side, bool favoured);        /* when it may begin; 0: the side can serve */
 void race_begin(struct cmm *cmm, nodeset near, struct cmm_update *u);   /* near: nodes that confirm this node, itself included; no majority */
 bool race_is_needed(const struct cmm *cmm);                     /* no majority has confirmed the last beats */

@@ -28,7 +28,7 @@ struct cmm_timers {
 	uint32_t consensus_ms;  /* corosync: agreement on the new ring */
 	uint32_t join_ms;       /* corosync: interval of join messages */
 	uint32_t beat_ms;       /* interval of beats.  A beat says that its sender lives, and confirms beats of the receiver */
-	uint32_t head_ms;       /* head start in a race for a quorum device: the side with fewer services waits this long */
+	uint32_t head_ms;       /* head start in a race for a quorum device: the side that is not favoured waits this long */
 	uint32_t device_ms;     /* for one operation on a quorum device */
 	uint32_t lease_ms;      /* a member parks or panics when no majority has confirmed it for this time */
 	uint32_t margin_ms;     /* for clock drift and for the time that a panic takes */

@@ -21,6 +21,7 @@ foreach name, parts : {
   'rgm':        [['rgm_world.c'], [ops_dep]],
   'rgm_deps':   [['rgm_world.c'], [ops_dep]],
   'rgm_data':   [[], [rgm_dep]],
+  'loss':       [[], [patience_dep]],
   'patience':   [[], [patience_dep]],
   'blame':      [[], [footprint_blame_dep]],
   'rgm_election': [['rgm_world.c'], [ops_dep]],

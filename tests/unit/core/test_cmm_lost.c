@@ -419,7 +419,7 @@ static void test_who_asks_first(void **state)
 		view(N(1, 2));
 		run_for(3 * BEAT);
 		for (uint32_t id = 1; id <= 2; id++) {
-			cmm_set_serving(w.node[id].cmm, races[i].serving);
+			cmm_set_stakes(w.node[id].cmm, (struct cmm_stakes) { .serving = races[i].serving });
 			before[id] = count_sent(id, "device.take");
 		}
 		view(N(1));

@@ -98,7 +98,7 @@ static void test_the_favoured_side_wins(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		world(rows[i].nodes, (const nodeset[DEVICES + 1]) { ALL(rows[i].nodes) });
 		FOR_EACH(id, ALL(rows[i].nodes))
-			cmm_set_serving(w.node[id].cmm, rows[i].serving);
+			cmm_set_stakes(w.node[id].cmm, (struct cmm_stakes) { .serving = rows[i].serving });
 		if (foreseen(rows[i].a, rows[i].b) != (rows[i].a == rows[i].winner) ||
 		    foreseen(rows[i].b, rows[i].a) != (rows[i].b == rows[i].winner))
 			fail_msg("%s: foreseen otherwise", rows[i].what);
@@ -301,7 +301,7 @@ static void test_silent_partner_does_not_end_the_other_node(void **state)
 	for (unsigned serving = 0; serving <= 2; serving++) {
 		world(2, (const nodeset[DEVICES + 1]) { 0x03 });
 		for (uint32_t id = 1; id <= 2; id++)
-			cmm_set_serving(w.node[id].cmm, serving ? node_bit(serving) : 0);
+			cmm_set_stakes(w.node[id].cmm, (struct cmm_stakes) { .serving = serving ? node_bit(serving) : 0 });
 		w.stalled = 0x02;
 		run_for(TAKEOVER);
 		assert_true(nodeset_has(w.keys[1], 1));
@@ -421,7 +421,7 @@ static void test_one_node_continues_without_beats(void **state)
 	for (uint32_t serving = 1; serving <= 2; serving++) {
 		world(2, (const nodeset[DEVICES + 1]) { 0x03 });
 		for (uint32_t id = 1; id <= 2; id++)
-			cmm_set_serving(w.node[id].cmm, node_bit(serving));
+			cmm_set_stakes(w.node[id].cmm, (struct cmm_stakes) { .serving = node_bit(serving) });
 		w.mute = 0x03;
 		run_for(2 * TAKEOVER);
 		assert_string_equal(w.node[serving].panic, "");

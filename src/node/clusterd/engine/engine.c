@@ -272,16 +272,10 @@ void engine_begin_event(struct engine *e, struct engine_time now, struct engine_
 	e->context.cmm = e->cmm;
 }
 
-static void prepare_race(struct engine *e)
-{
-	cmm_set_serving(e->cmm, rgm_serving(e->rgm));
-	cmm_set_unable(e->cmm, netview_without_network(e->net));
-}
-
 void engine_view(struct engine *e, struct engine_time now, nodeset view, uint64_t ring, struct engine_update *u)
 {
 	engine_begin_event(e, now, u);
-	prepare_race(e);
+	cmm_set_stakes(e->cmm, engine_stakes(e));
 	if (engine_is_ready(e))
 		engine_set_patience(e);
 	engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_VIEW, .view = view, .ring = ring }, u);
@@ -291,7 +285,7 @@ void engine_view(struct engine *e, struct engine_time now, nodeset view, uint64_
 void engine_lease(struct engine *e, struct engine_time now, const struct lease_report *report, struct engine_update *u)
 {
 	engine_begin_event(e, now, u);
-	prepare_race(e);
+	cmm_set_stakes(e->cmm, engine_stakes(e));
 	engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_REPORT, .report = report }, u);
 	engine_finish_event(e, now, u);
 }

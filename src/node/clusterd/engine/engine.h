@@ -106,6 +106,7 @@ void engine_leave(struct engine *e, struct engine_time now, struct engine_update
 
 /* ---- reading ---- */
 const struct cmm *engine_cmm(const struct engine *e);
+struct cmm_stakes engine_stakes(const struct engine *e);        /* as they are now; the race and its forecast use them */
 const struct ccr *engine_ccr(const struct engine *e);
 const struct rgm *engine_rgm(const struct engine *e);
 const struct fencing *engine_fencing(const struct engine *e);

@@ -1,4 +1,4 @@
-/* Tells cmm how long to wait for silent members, and when this node cannot wait. */
+/* Tells cmm what the loss of members costs, how long to wait for them, and when this node cannot wait. */
 #include "node/clusterd/engine/engine_state.h"
 
 #include "base/feature.h"
@@ -6,8 +6,24 @@
 #include "core/ccr/message.h"
 #include "core/dev/unclaimed.h"
 #include "core/ops/message.h"
+#include "core/patience/loss.h"
 #include "core/patience/patience.h"
 #include "core/rgm/message.h"
+
+static uint64_t loss(const void *ctx, nodeset side, nodeset others)
+{
+	const struct engine *e = ctx;
+
+	return loss_of_side(e->rgm, side, others);
+}
+
+struct cmm_stakes engine_stakes(const struct engine *e)
+{
+	return (struct cmm_stakes){ .unable = netview_without_network(e->net),
+				    .serving = rgm_serving(e->rgm),
+				    .loss = loss,
+				    .ctx = e };
+}
 
 void engine_set_patience(struct engine *e)
 {

@@ -156,7 +156,7 @@ json_t *status_snapshot(const struct cmm *cmm, const struct ccr *ccr, const stru
 		       "takeover_ms", (json_int_t)timers->takeover_ms, "state", rgm_snapshot(rgm), "tables", t.list);
 }
 
-json_t *status_split(const struct cmm *cmm, nodeset side, nodeset others, const struct strlist *lost)
+json_t *status_split(const struct cmm *cmm, struct cmm_stakes stakes, nodeset side, nodeset others, const struct strlist *lost)
 {
 	json_t *devices = json_array();
 	uint64_t lost_devices = 0;
@@ -164,7 +164,7 @@ json_t *status_split(const struct cmm *cmm, nodeset side, nodeset others, const 
 
 	for (uint32_t id = 1; id <= CMM_DEVICE_ID_MAX; id++)
 		lost_devices |= (uint64_t)strlist_has(lost, cmm_config_votes(cmm)->device[id].name) << id;
-	s = cmm_side_without(cmm, side, others, lost_devices);
+	s = cmm_side_without(cmm, &stakes, side, others, lost_devices);
 	for (uint32_t id = 1; id <= CMM_DEVICE_ID_MAX; id++)
 		if (s.decided_by & ((uint64_t)1 << id))
 			ju_push(devices, ju_string(cmm_config_votes(cmm)->device[id].name));

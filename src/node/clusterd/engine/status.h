@@ -15,7 +15,7 @@ json_t *status_quorum(const struct cmm *cmm, const json_t *infrastructure, const
  * The result shares the tables with the repository, so they must not be changed. */
 json_t *status_snapshot(const struct cmm *cmm, const struct ccr *ccr, const struct rgm *rgm, uint32_t self,
 			int64_t wall_ms);
-json_t *status_split(const struct cmm *cmm, nodeset side, nodeset others, const struct strlist *lost);
+json_t *status_split(const struct cmm *cmm, struct cmm_stakes stakes, nodeset side, nodeset others, const struct strlist *lost);
 json_t *status_disks(const struct cmm *cmm, const struct ccr *ccr, const struct fencing *fencing, const struct inventory *inventory,
 		     const struct rgm *rgm, uint32_t self);
 /* The differences between the disks that the nodes report and the table of disks, as {"notes":[sentence,...]}. */
