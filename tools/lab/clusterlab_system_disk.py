@@ -165,7 +165,7 @@ class SystemDisk:
         self._signal(SIGNALS["hung"])
         reader, deadline = self._start_read(), time.monotonic() + PROOF_TIMEOUT_S
         in_flight = pathlib.Path(f"/sys/block/loop{self._cable()['loop']}/inflight")
-        while in_flight.read_text().split()[0] == "0":
+        while in_flight.read_text().split() == ["0", "0"]:      # the read may wait behind a write
             if reader.returncode is not None or time.monotonic() > deadline:
                 return False
             time.sleep(0.005)
