@@ -88,6 +88,9 @@ _/var/cluster/cmm/epoch_
 _/var/cluster/cmm/starts_
 	The starts since the last orderly stop. A node that crashes again and again is quarantined, see *clnode*(1m).
 
+_/var/cluster/.self_test_
+	Written every 5 seconds, to test the disk. _/etc/cluster_ has such a file if it is on another file system.
+
 _/var/cluster/journal_
 	Directory of the journal, which *cluster timeline* reads; at most four files of 8 MB.
 

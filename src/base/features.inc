@@ -90,3 +90,4 @@ FEATURE(BACKLOG_LIMIT, 5, "a limit for the backlog of the archive", "the propert
 FEATURE(STORED_PROPERTIES, 5, "a database from its backups alone", "the file `properties` of the ledger")
 FEATURE(HEALTH, 5, "the judge of health", "`Outage_limit` for Sun's servers and for OCF agents; `--needs`")
 FEATURE(RACE_BY_LOSS, 5, "the head start for the side whose loss would cost more", "")
+FEATURE(IMPAIRMENTS, 5, "the avoidance of impaired nodes", "the message `rgm.impaired`")

@@ -109,7 +109,7 @@ def test_metrics_after_a_failover(manager):
     promtool("check", "metrics", text=text)
     value = {series: float(number) for series, number in re.findall(r"(?m)^(\w.*) (\S+)$", text)}
     assert {name for name in used_metrics() if "_database_" not in name} - {series.partition("{")[0] for series in value} == {
-        "parhelion_disk_path_up", "parhelion_quorum_device_up", "parhelion_filesystem_low"}
+        "parhelion_disk_path_up", "parhelion_quorum_device_up", "parhelion_filesystem_low", "parhelion_node_impaired"}
     assert 0 < value["parhelion_lease_slack_seconds"] < value["parhelion_takeover_time_seconds"] < value['parhelion_group_last_gap_seconds{group="web-rg"}']
     assert value['parhelion_group_interruptions_total{group="web-rg"}'] == value['parhelion_problem{group="",level="risk",node="node1"}'] == 1
     assert value['parhelion_method_duration_seconds_count{method="Start"}'] == 4

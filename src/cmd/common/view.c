@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "base/feature.h"
+#include "base/impairment.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "cmd/common/client.h"
@@ -138,6 +139,11 @@ void view_notes(const struct cmdline *line, const struct view *view)
 		FOR_ALL(low, node->low_space)
 			command_note(line, "%s on %s has %s free %s: remove files there, or enlarge the file system", low->path, node->name,
 				     low->full ? "no" : "few", low->lacks);
+	FOR_ALL(node, status->nodes)
+		FOR_ALL(found, node->impairments)
+			if (impairment_kind_of(found->kind))
+				command_note(line, "%s %s (%s): see cluster status", node->name,
+					     impairment_words[impairment_kind_of(found->kind)].state, found->subject);
 	view_notices(view, &notices);
 	if (timers)
 		strlist_add(&notices, timers);

@@ -7,6 +7,7 @@ engine = static_library('engine',
   'engine/message.c', 'engine/netview.c', 'engine/readlog.c', 'engine/status.c',
   'ring/delay_meter.c', 'ring/delay_status.c', 'ring/delay_week.c',
   'jobs/check_schedule.c', 'jobs/methodqueue.c',
+  'self_test/rules.c',
   include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, patience_dep, ops_dep, events_dep])
 engine_dep = declare_dependency(link_with: engine, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, patience_dep, ops_dep, events_dep])
 
@@ -24,6 +25,7 @@ executable('clusterd', source_commit,
   'ring/corosync_stats.c', 'ring/delay_watch.c', 'ring/hinter.c', 'ring/key_watch.c', 'ring/meshlink.c', 'ring/nodelist.c', 'ring/ring_mute.c',
   'jobs/boot_mounts.c', 'jobs/child.c', 'jobs/devices.c', 'jobs/fence.c', 'jobs/fence_watch.c', 'jobs/files.c', 'jobs/footprints.c', 'jobs/launch.c',
   'jobs/methods.c', 'jobs/projects.c', 'jobs/remote_devices.c', 'jobs/runners.c', 'jobs/shipped_types.c',
+  'self_test/gauges.c',
   cluster_varlink,
   include_directories: inc, dependencies: [engine_dep, bus_dep, pmf_wire_dep, varlink_dep, line_stream_dep, failfast_client_dep, mesh_dep, node_panic_dep, libcfg, libcmap, nl3, nl_route, publicnet_dep, dispatch_dep, footprint_dep],
   install: true, install_dir: sc_dir)

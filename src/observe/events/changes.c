@@ -1,5 +1,6 @@
 #include "observe/events/changes.h"
 
+#include "base/impairment.h"
 #include "base/shapes/effects.h"
 #include "observe/events/routine.h"
 #include "observe/events/status.h"
@@ -166,6 +167,22 @@ static void add_space_facts(json_t *facts, const struct node_status *node, json_
 				  "%s no longer lacks room on %s", path, node->name);
 }
 
+/* The same for impairments.  Each kind is a thing of its own. */
+static void add_impairment_facts(json_t *facts, const struct node_status *node, json_t *known)
+{
+	for (enum impairment_kind kind = IMPAIRMENT_NONE + 1; kind < IMPAIRMENT_COUNT; kind++) {
+		const char *code = impairment_codes[kind];
+		const struct impairment *found = FIND(node->impairments, kind, code);
+
+		if (found)
+			add_event(facts, EVENT("impairment", impairment_stops_writes(kind) ? "error" : "warning", .node = node->name, .name = code,
+					       .to = "IMPAIRED", .why = found->subject), "%s %s", node->name, impairment_words[kind].state);
+		else if (!streq(ju_strf(known, "OK", "impairment %s %s", node->name, code), "OK"))
+			add_event(facts, EVENT("impairment", "notice", .node = node->name, .name = code, .to = "OK"),
+				  "%s no longer has the impairment %s", node->name, code);
+	}
+}
+
 /* For each thing in the head, the event that would report its present state. */
 static json_t *facts_of(const struct status_reply *head, json_t *known)
 {
@@ -179,8 +196,10 @@ static json_t *facts_of(const struct status_reply *head, json_t *known)
 	add_event(facts, EVENT("president", "info", .to = head->president), "%s is president", or_null(head->president) ?: "no node");
 	add_hardware_facts(facts, head, known);
 	FOR_ALL(node, head->nodes)
-		if (node->member)
+		if (node->member) {
 			add_space_facts(facts, node, known);
+			add_impairment_facts(facts, node, known);
+		}
 	return facts;
 }
 
@@ -188,7 +207,8 @@ static json_t *facts_of(const struct status_reply *head, json_t *known)
 static bool is_news(const struct event *fact, const char *before)
 {
 	return before ? !streq(fact->to, before)
-		      : streq(fact->kind, "space") || (streq(fact->severity, "warning") && !streq(fact->kind, "node"));
+		      : streq(fact->kind, "space") || streq(fact->kind, "impairment") ||
+			(streq(fact->severity, "warning") && !streq(fact->kind, "node"));
 }
 
 static void compare_facts(struct changes *c, const struct status_reply *head, json_t *events)

@@ -61,7 +61,7 @@ enum family {
 	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
 	DATABASE_PEER, DATABASE_BACKLOG, DATABASE_TIME_LEFT, CERTIFICATE, MANAGER_CERTIFICATE,
 	DATABASE_SLOTS, DATABASE_SLOTS_UNSAFE, DATABASE_SLOT_BYTES, DATABASE_SLOT_LIMIT,
-	DATABASE_UPGRADE, NODE_PAUSES, NODE_PAUSED, NODE_PATIENCE, RESOURCE_SERVES, JOB_LAST, JOB_NEXT, JOB_OUTCOME, JOB_INTERRUPTIONS,
+	DATABASE_UPGRADE, NODE_IMPAIRED, NODE_PAUSES, NODE_PAUSED, NODE_PATIENCE, RESOURCE_SERVES, JOB_LAST, JOB_NEXT, JOB_OUTCOME, JOB_INTERRUPTIONS,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -78,6 +78,7 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[NODE_UP]         = { "parhelion_node_up", "1 if the machine or container is a member." },
 	[NODE_VOTES]      = { "parhelion_node_votes", "Configured votes of the node." },
 	[NODE_CLOCK]      = { "parhelion_node_clock_offset_seconds", "How far the clock of the node is ahead of the clock of this node." },
+	[NODE_IMPAIRED]   = { "parhelion_node_impaired", "1 for each impairment that the self-test of the node has found." },
 	[NODE_PAUSES]     = { "parhelion_node_pauses_total", "Times that the node was silent, and went on.", "counter" },
 	[NODE_PAUSED]     = { "parhelion_node_pause_seconds_total", "The length of these pauses.", "counter" },
 	[NODE_PATIENCE]   = { "parhelion_node_patience_seconds", "How long the others would wait for the node after its last beat." },
@@ -202,6 +203,8 @@ static void add_node(struct page *p, const struct node_status *node)
 		SAMPLE(p, MANAGER_CERTIFICATE, (double)node->manager_certificate.until, "node", name);
 	FOR_ALL(low, node->low_space)
 		SAMPLE(p, SPACE_LOW, 1, "full", low->full ? "true" : "false", "lacks", low->lacks, "node", name, "path", low->path);
+	FOR_ALL(found, node->impairments)
+		SAMPLE(p, NODE_IMPAIRED, 1, "kind", found->kind, "node", name, "subject", found->subject);
 	SAMPLE(p, NODE_CLOCK, (double)node->clock_ms / 1000, "node", name);
 	SAMPLE(p, HA_MEMBER_VOTES, (double)node->votes, "local", streq(p->status->self, name) ? "true" : "false", "node", name, "node_id", id);
 }

@@ -1,7 +1,9 @@
 #include "observe/events/problems.h"
 
 #include "base/expiry.h"
+#include "base/feature.h"
 #include "base/fence_agent.h"
+#include "base/impairment.h"
 #include "core/ops/operation_table.h"
 #include "observe/events/checks.h"
 #include "observe/events/patience_text.h"
@@ -412,6 +414,33 @@ static void check_alerts(struct search *s, const struct node_status *node)
 					      check_row("alerts")->cure, .node = node->name });
 }
 
+#define LAST_CHOICE "The node gets new groups only if no other node can take them."
+
+/* The problem of the space then tells both. */
+static bool is_full_system_disk(const struct node_status *node, const char *path)
+{
+	FOR_ALL(found, node->impairments)
+		if (impairment_kind_of(found->kind) == IMPAIRMENT_DISK_FULL && streq(found->subject, path))
+			return FIND(node->low_space, path, path);
+	return false;
+}
+
+static const char *last_choice(const struct search *s) { return level_has((uint32_t)s->status->level, FEATURE_IMPAIRMENTS) ? LAST_CHOICE : ""; }
+
+static void check_impairments(struct search *s, const struct node_status *node)
+{
+	FOR_ALL(found, node->impairments) {
+		enum impairment_kind kind = impairment_kind_of(found->kind);
+		const struct impairment_words *words = &impairment_words[kind];
+		const char *cause = text(s, kind < IMPAIRMENT_MEMORY ? "It holds %s." : "The limit is %s.", found->subject);
+
+		if (kind && node->member && !is_full_system_disk(node, found->subject))
+			add(s, RISK, (struct draft) { text(s, "%s %s", node->name, words->state),
+						      join(s, join(s, cause, words->effect), last_choice(s)), words->cure, found->error,
+						      .node = node->name });
+	}
+}
+
 static void check_space(struct search *s, const struct node_status *node)
 {
 	FOR_ALL(low, node->low_space) {
@@ -421,6 +450,8 @@ static void check_space(struct search *s, const struct node_status *node)
 		const char *need = own ? "The cluster needs it. Without room there, changes fail, and the node may have to leave."
 				       : text(s, "Resource %s of %s needs it.", low->resource, low->group);
 
+		if (is_full_system_disk(node, low->path))
+			need = join(s, need, last_choice(s));
 		if (node->member)
 			add(s, low->full && !own ? DOWN : RISK,
 			    (struct draft) { text(s, "%s on %s %s", low->path, node->name, state), join(s, left, need),
@@ -533,6 +564,7 @@ json_t *problems_find(const struct status_reply *status, const json_t *explain)
 		check_fencing(&s, v);
 		check_forced_out(&s, v);
 		check_disks(&s, v->name);
+		check_impairments(&s, v);
 		check_space(&s, v);
 		check_alerts(&s, v);
 	}

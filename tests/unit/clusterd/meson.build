@@ -25,6 +25,8 @@ test('checks', executable('test_checks', 'test_checks.c', include_directories: i
   suite: ['unit', 'clusterd'])
 test('output-filter', executable('test_output_filter', 'test_output_filter.c', include_directories: inc, dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])
+test('self-test', executable('test_self_test', 'test_self_test.c', include_directories: inc, dependencies: [engine_dep, cmocka]),
+  suite: ['unit', 'clusterd'])
 test('space', executable('test_space', 'test_space.c', include_directories: inc, dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])
 test('stale', executable('test_stale', 'test_stale.c', include_directories: inc, dependencies: [engine_dep, cmocka]),

@@ -368,7 +368,7 @@ static void method_split(struct vl_call *call, json_t *json, void *ctx)
 	nodeset side, others;
 
 	if (is_member(call, node) && read_nodes(call, node, params->side, &side) == 0 && read_nodes(call, node, params->others, &others) == 0)
-		vl_reply(call, status_split(engine_cmm(node->engine), engine_stakes(node->engine), side, others & ~side, &params->lost));
+		vl_reply(call, engine_split(node->engine, side, others & ~side, &params->lost));
 }
 
 static void method_check_disks(struct vl_call *call, json_t *json, void *ctx)

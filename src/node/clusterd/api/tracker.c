@@ -342,7 +342,7 @@ void tracker_look(struct tracker *t, struct engine_time now, const json_t *journ
 
 uint64_t tracker_fingerprint(const struct tracker *t, const struct strlist *groups)
 {
-	uint64_t hash = t->last_commit << 1 | t->member;
+	uint64_t hash = (t->last_commit << 1 | t->member) ^ t->nodes_fingerprint;
 
 	FOR_ALL(name, *groups)
 		hash = hash_text(hash, ",") ^ (uint64_t)ju_int(t->fingerprints, name, 0);

@@ -15,7 +15,7 @@ struct tracker *tracker_free(struct tracker *tracker);
 
 /* journal: of the update of that event; may be NULL.  It reads the head only when nodes come or go. */
 void tracker_look(struct tracker *tracker, struct engine_time now, const json_t *journal);
-/* As of the last look.  It changes with the status of one of these groups, and with each commit. */
+/* As of the last look.  It changes with the status of one of these groups, with the state of a node, and with each commit. */
 uint64_t tracker_fingerprint(const struct tracker *tracker, const struct strlist *groups);
 /* Reads the head, for changes of links, disks, votes and measurements.  The cost grows with the number of nodes and disks. */
 void tracker_look_at_head(struct tracker *tracker, struct engine_time now);

@@ -6,6 +6,9 @@
 #define PERCENT_BYTES_MAX  (UINT64_C(2) << 30)
 #define PERCENT_INODES_MAX UINT64_C(100000)
 #define FULL_BYTES	   (UINT64_C(64) << 10) /* most file systems refuse writes before the last block */
+/* Exhausted: less than 1 % is left, and less than this. */
+#define LAST_BYTES  (UINT64_C(100) << 20)
+#define LAST_INODES UINT64_C(1000)
 
 static bool is_low(uint64_t all, uint64_t left, uint64_t percent_max, bool was_low)
 {
@@ -29,4 +32,12 @@ bool space_is_low(const struct space_use *use, bool was_low, struct low_space *r
 		ret->free_percent = (int64_t)(free_bytes * 100 / use->bytes);
 	}
 	return blocks || inodes;
+}
+
+bool space_is_exhausted(const struct space_use *use, bool was_exhausted)
+{
+	uint64_t factor = was_exhausted ? 2 : 1;
+
+	return use->free_bytes < MIN(use->bytes / 100, LAST_BYTES) * factor ||
+	       use->free_inodes < MIN(use->inodes / 100, LAST_INODES) * factor;
 }

@@ -1,19 +1,31 @@
 /* statvfs() may hang, so a worker calls it, for one directory after the other.  A round does not wait for a
- * directory that hangs: that one keeps its last result, and is not asked again until it has answered. */
+ * directory that hangs: that one keeps its last result, and is not asked again until it has answered.
+ * In the directories of the system disk, the worker also writes a block. */
 #include "node/clusterd/disk/space_watch.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <unistd.h>
 
 #include "base/paths.h"
 #include "base/shapes/daemons.h"
 #include "core/rgm/needed_paths.h"
 #include "node/clusterd/disk/space.h"
 #include "node/clusterd/node.h"
+#include "node/clusterd/self_test/gauges.h"
+#include "node/clusterd/self_test/rules.h"
 
 #define ROUND_MS     5000
-#define WORKERS_MAX  4	/* with so many directories that hang, no other one is looked at */
+#define WORKERS_MAX  4	/* with so many directories that hang, only the system disk is looked at */
 #define REPORTED_MAX 16 /* file systems */
+#define TEST_FILE    ".self_test"
+#define TEST_BYTES   4096
+
+/* The directories of the cluster.  The first two are on the system disk. */
+enum { OWN_ETC, OWN_VAR, OWN_RUN, OWN_COUNT };
+static const char *const own_paths[OWN_COUNT] = { "/etc/cluster", "/var/cluster", "/run/cluster" };
 
 struct probe {
 	struct probe *next;
@@ -21,9 +33,17 @@ struct probe {
 	const struct needed_path *needed;
 	bool wanted, due, busy, low;
 	uv_work_t work;
+	char *test_file; /* NULL: it is not on the system disk */
+	uint64_t began_ms;
+	struct verdict verdict;
+	int error; /* the last one of a test */
 	struct {
 		char *path;
 		bool writable;
+		int error;
+		bool writes;
+		uint64_t tested_id; /* but not on this file system, which another probe tests */
+		uint64_t took_ms;
 		uint64_t id;
 		struct space_use use;
 	} job, result; /* only the worker touches job while busy is set; result has no path */
@@ -32,22 +52,41 @@ struct probe {
 struct space_watch {
 	struct node *node;
 	uv_timer_t timer;
-	struct probe *probes; /* those of the cluster first */
+	struct probe *probes; /* those of the cluster first, in their order */
 	struct probe *running;
 	unsigned busy;
+	struct gauges *gauges;
+	json_t *shortages; /* the impairments that the gauges have found in this round */
 };
+
+/* The file keeps its block, so the test needs no free space, and no commit of the journal.  It does not stay
+ * open, because that would prevent a remount.  Returns an errno. */
+static int write_block(const char *file)
+{
+	static const char block[TEST_BYTES];
+	_cleanup_close_ int fd = open(file, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
+
+	return fd < 0 || pwrite(fd, block, sizeof block, 0) < 0 || fdatasync(fd) < 0 ? errno : 0;
+}
 
 static void look(uv_work_t *work)
 {
 	struct probe *p = work->data;
+	uint64_t began_ns = uv_hrtime();
 	struct statvfs fs;
 	struct stat st;
 
-	p->job.writable =
-		stat(p->job.path, &st) == 0 && statvfs(p->job.path, &fs) == 0 && !(fs.f_flag & ST_RDONLY);
-	if (!p->job.writable)
+	p->job.writable = false;
+	if (stat(p->job.path, &st) < 0 || statvfs(p->job.path, &fs) < 0) {
+		p->job.error = errno;
 		return;
+	}
 	p->job.id = st.st_dev;
+	p->job.writable = !(fs.f_flag & ST_RDONLY);
+	p->job.error = p->job.writable ? 0 : EROFS;
+	if (p->job.writable && p->job.writes && p->job.id != p->job.tested_id)
+		p->job.error = write_block(p->test_file);
+	p->job.took_ms = (uv_hrtime() - began_ns) / 1000000;
 	p->job.use = (struct space_use){ (uint64_t)fs.f_blocks * fs.f_frsize,
 					 (uint64_t)fs.f_bavail * fs.f_frsize, fs.f_files, fs.f_favail };
 }
@@ -60,9 +99,30 @@ static bool is_listed(const struct space_watch *w, const struct probe *p)
 	return false;
 }
 
+static json_t *impairments(const struct space_watch *w)
+{
+	const struct probe *told = NULL;
+	json_t *list = json_array();
+
+	for (const struct probe *p = w->probes; p; p = p->next) {
+		enum impairment_kind kind = p->verdict.kind;
+
+		if (!kind || (told && told->verdict.kind == kind && told->result.id == p->result.id))
+			continue;
+		ju_push(list,
+			impairment_json(&(struct impairment){
+				.kind = impairment_codes[kind],
+				.subject = p->needed->path,
+				.error = kind == IMPAIRMENT_DISK_FAILING ? strerror(p->error) : NULL }));
+		told = p;
+	}
+	json_array_extend(list, w->shortages);
+	return list;
+}
+
 static void report(struct space_watch *w)
 {
-	_cleanup_json_ json_t *list = json_array();
+	_cleanup_json_ json_t *list = json_array(), *impaired = impairments(w);
 
 	for (struct probe *p = w->probes; p; p = p->next) {
 		const struct needed_path *needed = p->needed;
@@ -75,7 +135,7 @@ static void report(struct space_watch *w)
 			ju_push(list, low_space_json(&low));
 	}
 	if (w->node->net && !w->node->off)
-		netstate_low_space(w->node->net, list);
+		netstate_self_test(w->node->net, list, impaired);
 }
 
 static void on_looked(uv_work_t *work, int status);
@@ -86,13 +146,17 @@ static void look_at_next(struct space_watch *w)
 
 	while (p && (!p->due || p->busy))
 		p = p->next;
-	w->running = w->busy < WORKERS_MAX ? p : NULL;
+	w->running = p && (w->busy < WORKERS_MAX || p->test_file) ? p : NULL;
 	if (!w->running) {
 		report(w);
 		return;
 	}
 	p->due = false;
 	p->busy = true;
+	p->began_ms = uv_now(w->node->loop);
+	/* One write for each file system.  It goes to /var, because tools watch /etc for changes. */
+	p->job.tested_id = p == w->probes ? p->next->result.id : 0;
+	p->job.writes = p->test_file && (p != w->probes || p->job.tested_id);
 	w->busy++;
 	uv_queue_work(w->node->loop, &p->work, look, on_looked);
 }
@@ -106,8 +170,15 @@ static void on_looked(uv_work_t *work, int status)
 	p->watch->busy--;
 	p->result = p->job;
 	p->result.path = NULL;
+	if (p->test_file) {
+		p->error = p->result.error ?: p->error;
+		judge_disk(&p->verdict,
+			   &(struct disk_sample){ p->result.error, p->result.took_ms, p->result.use });
+	}
 	if (p->watch->running == p)
 		look_at_next(p->watch);
+	else
+		report(p->watch);
 }
 
 /* Takes `needed`. */
@@ -126,6 +197,8 @@ static void want(struct space_watch *w, const struct needed_path *needed)
 		*p = (struct probe){ .watch = w,
 				     .work.data = p,
 				     .job.path = xstrdup(path_state(needed->path)) };
+	if (!*at && (streq(needed->path, own_paths[OWN_ETC]) || streq(needed->path, own_paths[OWN_VAR])))
+		p->test_file = xasprintf("%s/" TEST_FILE, p->job.path);
 	*at = p;
 	shape_free(p->needed);
 	p->needed = needed;
@@ -134,11 +207,10 @@ static void want(struct space_watch *w, const struct needed_path *needed)
 
 static json_t *needed_paths(const struct node *node)
 {
-	static const char *const own[] = { "/etc/cluster", "/var/cluster", "/run/cluster" };
 	json_t *list = json_array();
 
-	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
-		ju_push(list, needed_path_json(&(struct needed_path){ .path = own[i] }));
+	for (size_t i = 0; i < OWN_COUNT; i++)
+		ju_push(list, needed_path_json(&(struct needed_path){ .path = own_paths[i] }));
 	if (engine_is_ready(node->engine)) {
 		_cleanup_json_ json_t *of_resources = rgm_needed_paths(engine_rgm(node->engine));
 
@@ -161,6 +233,18 @@ static void drop_unwanted(struct space_watch *w)
 	}
 }
 
+static void test_node(struct space_watch *w)
+{
+	uint64_t now_ms = uv_now(w->node->loop);
+
+	for (struct probe *p = w->probes; p; p = p->next)
+		if (p->test_file && p->busy && now_ms - p->began_ms >= DISK_HUNG_MS)
+			judge_disk(&p->verdict, &(struct disk_sample){ .took_ms = now_ms - p->began_ms });
+	json_decref(w->shortages);
+	w->shortages = json_array();
+	gauges_read(w->gauges, now_ms, w->shortages);
+}
+
 static void on_round(uv_timer_t *timer)
 {
 	struct space_watch *w = timer->data;
@@ -178,6 +262,8 @@ static void on_round(uv_timer_t *timer)
 	for (size_t i = 0; i < json_array_size(list); i++)
 		want(w, needed_path_read(json_array_get(list, i)));
 	drop_unwanted(w);
+	test_node(w);
+	report(w); /* the first directory of this round may hang */
 	look_at_next(w);
 }
 
@@ -186,6 +272,7 @@ void space_watch_start(struct node *node)
 	struct space_watch *w = xcalloc(1, sizeof *w);
 
 	w->node = node;
+	w->gauges = gauges_new();
 	w->timer.data = w;
 	uv_timer_init(node->loop, &w->timer);
 	uv_timer_start(&w->timer, on_round, ROUND_MS, ROUND_MS);

@@ -1,5 +1,6 @@
 /* Looks at the free space of the file systems that the cluster and the resources on this node need, and puts
- * the full ones into the report of this node.  Private to src/node/clusterd. */
+ * the full ones into the report of this node.  Its rounds also run the self-test (../self_test).  Private to
+ * src/node/clusterd. */
 #pragma once
 
 struct node;

@@ -122,4 +122,5 @@ uint64_t engine_digest(const struct engine *e);
 void engine_check(const struct engine *e, bool all);
 /* {"cluster","nodes":[..],"quorum":{..},"paths":[..],"ipmp":[..],"groups":[..],"self","president","epoch","waiting_for"} */
 json_t *engine_status(const struct engine *e);
+json_t *engine_split(const struct engine *e, nodeset side, nodeset others, const struct strlist *lost);         /* the reply of Split */
 json_t *engine_status_head(const struct engine *e);     /* without "groups": rgm_group_status() */

@@ -36,6 +36,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 							      .file_fault = file,
 							      .connections = own->connections,
 							      .low_space = own->low_space,
+							      .impairments = own->impairments,
 							      .cpu_faults = own->cpu_faults,
 							      .lost_bond_ports = own->lost_bond_ports,
 							      .manager_certificate = own->manager_certificate,

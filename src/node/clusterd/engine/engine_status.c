@@ -1,4 +1,4 @@
-/* The reply of Status. */
+/* The replies of Status and Split. */
 #include "node/clusterd/engine/engine.h"
 
 #include "base/shapes/cluster.h"
@@ -59,6 +59,8 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 			ju_set_new(v, "connections", json_copy(netview_get(e->net, id)->connections));
 		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->low_space)
 			ju_set_new(v, "low_space", json_copy(netview_get(e->net, id)->low_space));
+		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->impairments)
+			ju_set_new(v, "impairments", json_copy(netview_get(e->net, id)->impairments));
 		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->cpu_faults)
 			ju_set_new(v, "cpu_faults", json_copy(netview_get(e->net, id)->cpu_faults));
 		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->lost_bond_ports)
@@ -104,4 +106,27 @@ json_t *engine_status(const struct engine *e)
 json_t *engine_status_head(const struct engine *e)
 {
 	return add_cluster(e, rgm_status_head(e->rgm));
+}
+
+static bool has_quorum(const json_t *split)
+{
+	return !streq(ju_str(split, "fate", ""), cmm_fate_names[FATE_ENDS]);
+}
+
+/* An epoch must be durable on a majority.  So the nodes that can write need a quorum of their own. */
+json_t *engine_split(const struct engine *e, nodeset side, nodeset others, const struct strlist *lost)
+{
+	json_t *split = status_split(e->cmm, engine_stakes(e), side, others, lost);
+	_cleanup_json_ json_t *of_writers = NULL, *names = json_array();
+	nodeset writers = side;
+
+	FOR_EACH_NODE(id, side)
+		if (impairment_stops_writes(netview_impairments(e->net)[id])) {
+			writers &= ~node_bit(id);
+			ju_push(names, ju_string(rgm_node_name(e->rgm, id)));
+		}
+	of_writers = status_split(e->cmm, engine_stakes(e), writers, others, lost);
+	if (has_quorum(split) && !has_quorum(of_writers))
+		ju_set_new(split, "waits_for_disks", TAKE_PTR(names));
+	return split;
 }

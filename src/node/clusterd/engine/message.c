@@ -15,7 +15,7 @@ static const struct record_field net[] = {
 	FIELD(struct engine_net, file_fault, .optional = true), FIELD(struct engine_net, connections, .optional = true),
 	FIELD(struct engine_net, low_space, .optional = true), FIELD(struct engine_net, cpu_faults, .optional = true),
 	FIELD(struct engine_net, alerts_digest, .optional = true), FIELD(struct engine_net, lost_bond_ports, .optional = true),
-	FIELD(struct engine_net, manager_certificate, .optional = true), { 0 }
+	FIELD(struct engine_net, manager_certificate, .optional = true), FIELD(struct engine_net, impairments, .optional = true), { 0 }
 };
 static const struct record_field ready[] = {
 	NODE_FIELD(struct engine_ready, node), NODES_FIELD(struct engine_ready, members), NODES_FIELD(struct engine_ready, ready), { 0 }

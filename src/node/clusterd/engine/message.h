@@ -17,6 +17,7 @@ struct engine_tail { nodeset view; uint64_t end; const json_t *log; };
  * fence: see engine_fence_answers(). */
 struct engine_net {
 	const json_t *links, *adapters, *measured, *fence, *connections, *low_space, *cpu_faults, *lost_bond_ports, *manager_certificate;
+	const json_t *impairments;
 	const char *dispatch_fault, *network_fault, *file_fault, *alerts_digest;
 	int64_t clock;
 	uint64_t failing;       /* quorum devices, bit id */

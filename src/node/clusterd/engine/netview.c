@@ -2,11 +2,13 @@
 
 #include <stdio.h>
 
+#include "base/shapes/cluster.h"
 #include "base/shapes/journal.h"
 
 struct netview {
 	const struct net_report *report[CMM_NODE_ID_MAX + 1];   /* NULL: none */
 	nodeset reported;                                       /* the nodes that have a report */
+	enum impairment_kind impairments[CMM_NODE_ID_MAX + 1];
 	/* The state that the journal has last recorded for a node: {"2":[true,false],...,"eth0":true}.  Links by peer (null: not yet up), and
 	 * adapters by name.  An adapter name is never a number. */
 	json_t *told[CMM_NODE_ID_MAX + 1];
@@ -54,6 +56,20 @@ static const char *id_key(char buf[static 12], uint32_t id)
 	return buf;
 }
 
+static enum impairment_kind worst_impairment(const struct net_report *report)
+{
+	enum impairment_kind worst = IMPAIRMENT_NONE;
+
+	FOR_EACH_READ(impairment, found, report->impairments) {
+		enum impairment_kind kind = impairment_kind_of(found->kind);
+
+		worst = kind && (!worst || kind < worst) ? kind : worst;
+	}
+	return worst;
+}
+
+const enum impairment_kind *netview_impairments(const struct netview *view) { return view->impairments; }
+
 void netview_set(struct netview *view, uint32_t node, const json_t *report)
 {
 	_cleanup_json_ json_t *copy = report ? json_deep_copy(report) : NULL;
@@ -62,6 +78,7 @@ void netview_set(struct netview *view, uint32_t node, const json_t *report)
 	shape_free(view->report[node]);
 	view->report[node] = copy ? net_report_read(copy) : NULL;
 	view->reported = copy ? view->reported | node_bit(node) : view->reported & ~node_bit(node);
+	view->impairments[node] = worst_impairment(netview_get(view, node));
 	if (report)
 		return;
 	json_decref(view->told[node]);

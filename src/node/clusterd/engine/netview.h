@@ -1,8 +1,10 @@
 /* The network reports of all nodes: interconnect links and public adapters.  Pure; part of the engine.
  *
  * Each node sends its newest report to all nodes in its view (engine_net.c).  Reports are not part of the replicated state.  Only the
- * president uses them: a node that has lost all public networks may have to end (rgm/last_wishes.c).  A report is a NetReport. */
+ * president uses them: a node that has lost all public networks may have to end (rgm/last_wishes.c), and an impaired one is
+ * the last choice.  A report is a NetReport. */
 #pragma once
+#include "base/impairment.h"
 #include "base/shapes/daemons.h"
 #include "core/cmm/cmm.h"
 
@@ -27,6 +29,9 @@ json_t *netview_news(struct netview *view, uint32_t node, nodeset peers, const j
 /* The nodes whose public adapters are all down, if another node has one that is up. */
 nodeset netview_cut_off(const struct netview *view);
 nodeset netview_without_network(const struct netview *view);    /* the same, also if no node has one */
+
+/* By node id, the worst impairment in its report.  It lives as long as the view, and follows it. */
+const enum impairment_kind *netview_impairments(const struct netview *view);
 
 /* Appends the public addresses of all nodes but this one. */
 void netview_addresses(const struct netview *view, uint32_t self, struct strlist *ret);

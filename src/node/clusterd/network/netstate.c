@@ -44,7 +44,7 @@ struct netstate {
 	uint64_t down_until_ms[NET_LINKS_MAX];  /* because of the carrier; UINT64_MAX: there is none now */
 	json_t  *report;                        /* the last one reported */
 	json_t  *connections;                   /* of scalable services; NULL: none */
-	json_t  *low_space;                     /* NULL: none */
+	json_t  *low_space, *impairments;       /* NULL: none */
 	json_t  *manager_certificate;           /* NULL: none */
 	char     alerts_digest[64];
 	json_t  *cpu_faults;                    /* NULL: none */
@@ -158,13 +158,13 @@ static void tell(struct netstate *s)
 
 	if (!s->knows_adapters)
 		return;
-	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*,sO*,sO*,ss*,sO*,sO*}",
+	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*,sO*,sO*,ss*,sO*,sO*,sO*}",
 			 "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s),
 			 "measured", s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL, "network_fault",
 			 publicnet_fault(s->public) ?: routes_fault(s->routes), "file_fault",
 			 publicnet_file_fault(s->public) ?: *s->mount_fault ? s->mount_fault : NULL, "connections", s->connections,
 			 "low_space", s->low_space, "cpu_faults", s->cpu_faults, "alerts_digest", *s->alerts_digest ? s->alerts_digest : NULL,
-			 "lost_bond_ports", s->lost_bond_ports, "manager_certificate", s->manager_certificate);
+			 "lost_bond_ports", s->lost_bond_ports, "manager_certificate", s->manager_certificate, "impairments", s->impairments);
 	if (json_equal(report, s->report)) {
 		json_decref(report);
 		return;
@@ -347,10 +347,14 @@ void netstate_cpu_faults(struct netstate *s, json_t *list)
 	tell(s);
 }
 
-void netstate_low_space(struct netstate *s, json_t *list)
+void netstate_self_test(struct netstate *s, json_t *low_space, json_t *impairments)
 {
+	if (!s->low_space && !s->impairments && !json_array_size(low_space) && !json_array_size(impairments))
+		return;
 	json_decref(s->low_space);
-	s->low_space = json_array_size(list) ? json_incref(list) : NULL;
+	json_decref(s->impairments);
+	s->low_space = json_array_size(low_space) ? json_incref(low_space) : NULL;
+	s->impairments = json_array_size(impairments) ? json_incref(impairments) : NULL;
 	tell(s);
 }
 

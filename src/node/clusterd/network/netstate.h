@@ -42,8 +42,8 @@ void netstate_links(struct netstate *state);
 void netstate_scaled(struct netstate *state, const char *fault, json_t *connections);
 /* The same for an error in a mount table; "": none. */
 void netstate_mount_fault(struct netstate *state, const char *text);
-/* The same for file systems that are full: an array of LowSpace. */
-void netstate_low_space(struct netstate *state, json_t *list);
+/* The same for file systems that are full: an array of LowSpace; and for an array of Impairment. */
+void netstate_self_test(struct netstate *state, json_t *low_space, json_t *impairments);
 /* The same for shares, processor sets and projects without effect: an array of sentences. */
 void netstate_cpu_faults(struct netstate *state, json_t *list);
 void netstate_read_manager_certificate(struct netstate *state);                  /* what webd says about it */

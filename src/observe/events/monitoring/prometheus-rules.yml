@@ -83,6 +83,13 @@ groups:
         annotations:
           summary: "{{ $labels.path }} on {{ $labels.node }} is full or nearly so"
           description: "Remove files from that file system, or enlarge it."
+      - alert: ParhelionNodeImpaired
+        expr: max by (job, node, kind) (parhelion_node_impaired)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} is impaired: {{ $labels.kind }}"
+          description: "cluster status --short gives the reason and the cure."
       - alert: ParhelionLeaseLow
         expr: min_over_time(parhelion_lease_slack_seconds[10m]) < parhelion_takeover_time_seconds / 5
         labels: {severity: warning}
