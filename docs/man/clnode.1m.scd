@@ -44,6 +44,7 @@ run on the node stay there when you create a limit.
 The exit status is 0 if the other members keep the quorum and can take all groups of these nodes, else 9. Nodes that are being stopped count as
 absent. The groups are judged as by *cluster simulate --leave*, so a group that would wait for a dependency counts as down.
 So does a database with Durability=ALWAYS that would have no replica.
+An impaired node takes no group here. If its system disk cannot be written, the other members need a quorum without it.
 A node that is no member may always be stopped. Nothing is changed.
 @more evacuate@
 For 60 seconds, or for the time of *-T*, and at least until the groups have left, no group returns automatically. To end this time early, run the command again with *-T 0*.

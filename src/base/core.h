@@ -6,6 +6,7 @@
 #pragma once
 #include <jansson.h>
 
+#include "base/impairment.h"
 #include "base/message.h"
 #include "base/nodeset.h"
 #include "base/shapes/effects.h"
@@ -23,6 +24,7 @@ struct core_context {
 	const struct cmm *cmm;
 	const struct ccr *ccr;
 	nodeset  cut_off;               /* nodes without any public network, while another node has one; each member may know this at another time */
+	const enum impairment_kind *impairments;        /* by node id; the same holds for them.  NULL: no node reports */
 };
 
 #define CAUSE_SIZE 224

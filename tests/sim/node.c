@@ -363,7 +363,7 @@ static void load_disk(struct sim_node *n, uint32_t id)
 
 bool has_public_network(uint32_t id) { return (w.seed + id + w.node[id].net) % 5 != 0; }
 
-/* Reports the networks of a node; each report has a new adapter name.  Its cable may be out. */
+/* Reports the networks of a node; each report has a new adapter name.  Its cable may be out, and it may be impaired. */
 void say_net(uint32_t id)
 {
 	struct sim_node *n = &w.node[id];
@@ -371,6 +371,8 @@ void say_net(uint32_t id)
 	json_t *report = ju_pack("{s{},s[{ss,sb}]}", "links", "adapters", "name", name, "up", has_public_network(id));
 	struct engine_update u;
 
+	if (w.seed % 4 == 3 && (w.seed / 4 + id + n->net) % 3 == 0)
+		ju_set_new(report, "impairments", ju_pack("[{ss}]", "kind", impairment_codes[1 + (w.seed + n->net) % (IMPAIRMENT_COUNT - 1)]));
 	engine_net(n->engine, clock_of(n), report, &u);
 	json_decref(report);
 	take(id, &u);

@@ -163,10 +163,12 @@ static bool has_other_node(const struct method *m, bool may_have_failed)
 		    SCHA_ERR_NOERR ||
 	    FIND(told->waits, code, "waits_suspended") || FIND(told->waits, code, "stays_quiesced"))
 		return false;
-	/* "lacks_resource" assumes that this node fails, but a giveover leaves its other groups running. */
+	/* "lacks_resource" assumes that this node fails, but a giveover leaves its other groups running.
+	 * An impaired node is better than a service that stays down. */
 	FOR_ALL(on, told->nodes)
 		if (streq(on->state, "OFFLINE") &&
-		    (!on->has.no_takeover || streq(on->no_takeover_code, "lacks_resource")) &&
+		    (!on->has.no_takeover ||
+		     text_has_word("lacks_resource impaired", " ", on->no_takeover_code)) &&
 		    (may_have_failed || !on->failed_starts))
 			return true;
 	return false;

@@ -18,6 +18,7 @@ static void verdict_done(struct stop_verdict *v)
 	strlist_done(&v->absent);
 	strlist_done(&v->stranded);
 	strlist_done(&v->commits_wait);
+	strlist_done(&v->waits_for_disks);
 }
 
 static void add_once(struct strlist *names, const char *name)
@@ -50,6 +51,8 @@ static int check_quorum(const struct cmdline *line, const struct simulate *f, no
 		if (!nodeset_has(rest.nodes, (uint32_t)node->id) && !strlist_has(&v->nodes, node->name))
 			strlist_add(&v->absent, node->name);
 	v->keeps_quorum = rest.survives;
+	FOR_ALL(node, (rest.split ?: &no_split_reply)->waits_for_disks)
+		strlist_add(&v->waits_for_disks, node);
 	shape_free(rest.split);
 	return r;
 }
@@ -141,6 +144,10 @@ static void print_verdict(const struct status_reply *status, const struct stop_v
 		     v->may_stop ? "." : ":");
 	if (!v->keeps_quorum)
 		print_quorum_causes(status, v);
+	FOR_ALL(node, v->waits_for_disks)
+		(void)printf("  The cluster would wait for the system disk of %s. Repair that first; see "
+			     "cluster status.\n",
+			     node);
 	FOR_ALL(group, v->stranded)
 		if (strlist_has(&v->commits_wait, group))
 			(void)printf("  %s would not serve: %s.\n  %s\n", group,
@@ -163,7 +170,7 @@ int check_stop_nodes(const struct cmdline *line)
 		r = judge(line, view.status, &v);
 	if (r != EXIT_OK)
 		return r;
-	v.may_stop = v.keeps_quorum && !v.stranded.n;
+	v.may_stop = v.keeps_quorum && !v.waits_for_disks.n && !v.stranded.n;
 	if (cmdline_has(line, OPT_JSON)) {
 		_cleanup_json_ json_t *all = stop_verdict_json(&v);
 

@@ -78,6 +78,9 @@ static void print_side(const struct simulate *f, const struct side *side)
 		(void)printf(": no quorum, these nodes park and end their services\n");
 	else
 		(void)printf(": no quorum, these nodes panic\n");
+	if (side->survives)
+		FOR_ALL(node, split->waits_for_disks)
+			(void)printf("    but it waits for the system disk of %s: until then no group moves, and no change is made\n", node);
 }
 
 /* The fate of the nodes; *ret_dead: nodes that die, at once or because their side has no quorum. */
@@ -93,7 +96,15 @@ static int decide_fates(const struct cmdline *line, const struct simulate *f, ch
 	return r;
 }
 
-static void simulate_event(struct simulate *f, char event, nodeset nodes, nodeset dead)
+static bool waits_for_disks(const struct side sides[SIDES])
+{
+	for (size_t i = 0; i < SIDES; i++)
+		if (sides[i].survives && sides[i].split->waits_for_disks.n)
+			return true;
+	return false;
+}
+
+static void simulate_event(struct simulate *f, char event, nodeset nodes, nodeset dead, bool stalls)
 {
 	struct simulation *r = simulate_simulation(f);
 
@@ -105,6 +116,8 @@ static void simulate_event(struct simulate *f, char event, nodeset nodes, nodese
 		simulate_await(f);
 		simulation_lose(r, dead & ~nodes);
 	}
+	if (stalls)
+		simulation_stall(r);
 	simulate_settle(f);
 }
 
@@ -144,7 +157,7 @@ static int find_outcome(const struct cmdline *line, char event, const char *site
 	if (r == EXIT_OK)
 		r = decide_fates(line, o->f, event, o->nodes, lost, o->sides, &dead);
 	if (r == EXIT_OK)
-		simulate_event(o->f, event, o->nodes, dead);
+		simulate_event(o->f, event, o->nodes, dead, waits_for_disks(o->sides));
 	return r;
 }
 

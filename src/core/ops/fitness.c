@@ -63,7 +63,7 @@ static void warn_of_obstacle(struct op *op, const struct rgm_rg *rg, nodeset nod
 	char why[WHY_NOT_SIZE];
 
 	FOR_EACH_NODE(id, nodes)
-		if (!op->text && rg_obstacle(rg, id, 0, why))
+		if (!op->text && (rg_obstacle(rg, id, 0, why) || node_is_impaired(rg->rgm, id, why)))
 			op->text = xasprintf("Warning: resource group %s may not serve on %s: %s", rg->name,
 					     rgm_node_name(rg->rgm, id), why);
 }

@@ -17,7 +17,7 @@ static struct core core_at(const struct members *m, uint32_t node, size_t i)
 static struct core_context context_of(const struct members *m, uint32_t node)
 {
 	return (struct core_context) { .self = node, .now_ms = (uint64_t)m->clock_ms, .clock_ms = m->clock_ms, .ccr = m->ccr,
-				      .cut_off = m->cut_off };
+				      .cut_off = m->cut_off, .impairments = m->impairments };
 }
 
 #define TELL(m, node, event, ...) \

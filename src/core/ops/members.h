@@ -14,6 +14,7 @@ struct members {
 	uint32_t president;
 	int64_t  clock_ms;
 	nodeset  cut_off;               /* nodes without public network; from the snapshot */
+	const enum impairment_kind *impairments;        /* as the nodes report them; NULL: they stay as in the snapshot */
 	uint64_t incarnation;           /* the last incarnation number that a node got */
 	/* Called after each event, with the updates of one node.  Takes over *u. */
 	void   (*take)(void *ctx, uint32_t node, struct core_update *u);

@@ -50,7 +50,7 @@ struct simulation {
 	uint64_t moves;                 /* rgm.moves in the snapshot */
 	json_t  *copies;                /* group -> rg_awaited_copies() in the snapshot, because a simulated instance reports nothing */
 	struct due *due;
-	unsigned frozen;                /* crashes that are not detected yet */
+	unsigned frozen;                /* crashes that are not detected yet, and stalls */
 	uint32_t awaited_ms[CMM_NODE_ID_MAX + 1];       /* the patience at the last crash of each node */
 	nodeset  aborting;              /* nodes that panic after the present event */
 	nodeset  departing;             /* nodes that leave after the present event, because their request was granted */
@@ -131,9 +131,10 @@ static enum reason_kind obstacle_after_move(const struct simulation *r, const st
 char *simulation_obstacle(const struct simulation *r, const char *group, const char *node)
 {
 	const struct rgm_rg *rg = simulation_rgm(r) ? rg_find(simulation_rgm(r), group) : NULL;
+	uint32_t id = rg ? rgm_node_id(rg->rgm, node) : 0;
 	char why[WHY_NOT_SIZE];
 
-	return rg && obstacle_after_move(r, rg, rgm_node_id(rg->rgm, node), TARGET_DEPTH, why) ? xstrdup(why) : NULL;
+	return rg && (obstacle_after_move(r, rg, id, TARGET_DEPTH, why) || node_is_impaired(rg->rgm, id, why)) ? xstrdup(why) : NULL;
 }
 
 static void note_copies(struct simulation *r)
@@ -567,6 +568,8 @@ void simulation_lose(struct simulation *r, nodeset nodes)
 	die(r, nodes, patience_ms);
 	pump(r);
 }
+
+void simulation_stall(struct simulation *r) { r->frozen++; }
 
 static void missed(struct simulation *r, nodeset nodes)
 {

@@ -57,6 +57,7 @@ int  simulation_continue(struct simulation *r, const json_t *snapshot, struct er
 /* ---- events; a node may be a container ---- */
 void simulation_lose(struct simulation *r, nodeset nodes);        /* the nodes crash at the same moment */
 void simulation_leave(struct simulation *r, uint32_t node);       /* the node leaves cleanly, as when clusterd is stopped */
+void simulation_stall(struct simulation *r);                      /* no epoch can be stored, so the log stands still for good */
 void simulation_join(struct simulation *r, uint32_t node);
 /* Sends a request as a client on the node `from`.  Returns its number, which the fact "answer" has, too. */
 int64_t simulation_request(struct simulation *r, uint32_t from, const json_t *request, const char *by);

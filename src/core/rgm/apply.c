@@ -116,6 +116,23 @@ static void on_cut_off(struct rgm *rgm, const struct message *message, struct co
 	raise_all_versions(rgm);
 }
 
+static void on_impaired(struct rgm *rgm, const struct message *message, struct core_update *u)
+{
+	const struct rgm_impaired *impaired = message_body(message);
+
+	rgm->impairments_told[impaired->node] = impaired->kind;         /* as in on_cut_off() */
+	if (rgm->node[impaired->node].impairment == impaired->kind)
+		return;
+	rgm_know(rgm, node_bit(impaired->node));
+	rgm->node[impaired->node].impairment = impaired->kind;
+	if (rgm->node[impaired->node].state == NODE_UP)
+		core_note(u, impaired->kind ? "warning" : "notice", "%s %s", rgm_node_name(rgm, impaired->node),
+			  impairment_words[impaired->kind].state);
+	if (!impaired->kind)
+		retry_nodes_changed(rgm, node_bit(impaired->node));
+	raise_all_versions(rgm);
+}
+
 static void on_fitness(struct rgm *rgm, const struct message *message, struct core_update *u)
 {
 	const struct rgm_fitness *fitness = message_body(message);
@@ -149,7 +166,7 @@ void rgm_apply(struct rgm *rgm, const struct message *message, struct core_updat
 		[RGM_CUT_OFF] = on_cut_off,   [RGM_CONTAINER] = on_container, [RGM_FITNESS] = on_fitness,
 		[RGM_REACH] = reach_on_message, [RGM_POSITION] = election_on_position,
 		[RGM_HOLDS] = holdings_on_holds, [RGM_NOTED] = holdings_on_noted, [RGM_DRAFT] = draft_on_message,
-		[RGM_SESSIONS] = costs_on_sessions,
+		[RGM_SESSIONS] = costs_on_sessions, [RGM_IMPAIRED] = on_impaired,
 	};
 
 	rgm_know(rgm, node_bit(message->from));

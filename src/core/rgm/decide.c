@@ -218,6 +218,15 @@ static bool awaits_network(const struct rgm *rgm, const struct rgm_rg *rg, nodes
 	return false;
 }
 
+/* The same for a node that is impaired, unless the group can fail back to another node meanwhile. */
+static bool awaits_recovery(const struct rgm *rgm, const struct rgm_rg *rg, nodeset online)
+{
+	for (size_t i = 0; i < rg->node_count && online && !nodeset_has(online, rg->nodelist[i]); i++)
+		if (node_impairment(rgm, rg->nodelist[i]) && rgm->node[rg->nodelist[i]].state == NODE_UP)
+			return rg_ideal(rgm, rg) == online;
+	return false;
+}
+
 /* Is `rg`, with the affinity +++target, unable to start beside the target?  It may not fail over alone, so the target has to move. */
 static bool is_stuck_here(const struct rgm *rgm, const struct rgm_rg *rg, const struct rgm_rg *target, uint32_t here)
 {
@@ -443,7 +452,7 @@ void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_ac
 	    delegated_failover(rgm, rg, online, ret))
 		return;
 	if (rg->all.failback_due && rg_recovers(rg) && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && !unsure_nodes(rg) &&
-	    !rg_unprepared_nodes(rg) && !awaits_network(rgm, rg, online)) {
+	    !rg_unprepared_nodes(rg) && !awaits_network(rgm, rg, online) && !awaits_recovery(rgm, rg, online)) {
 		failback(rgm, rg, online, ret);
 		return;
 	}

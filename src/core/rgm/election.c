@@ -112,7 +112,8 @@ static bool is_better(const struct rgm_rg *rg, const struct replica_record *reco
 	r = r ?: is_kept_free(rg, b) - is_kept_free(rg, a);
 	if (!r &&
 	    !election_takes_any_answer(rg_elected_resource(rg))) /* both have every acknowledged commit */
-		r = site_count(rg->rgm, a, rg_home(rg)) - site_count(rg->rgm, b, rg_home(rg))
+		r = node_impairment_weight(rg->rgm, b) - node_impairment_weight(rg->rgm, a)
+ ?: site_count(rg->rgm, a, rg_home(rg)) - site_count(rg->rgm, b, rg_home(rg))
 			    ?: node_awaits_roll(rg->rgm, b) - node_awaits_roll(rg->rgm, a);
 	r = r ?: compare_positions(&rg->all.on[a], &rg->all.on[b]);
 	return r ? r > 0 : rg_is_preferred(rg->rgm, rg, a, b);

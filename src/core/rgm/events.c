@@ -1,5 +1,6 @@
 /* The RGM as a core of the engine: each event goes to the part that handles it, then to the guests of the
  * containers. */
+#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "core/ccr/ccr.h"
 #include "core/dev/message.h"
@@ -165,11 +166,27 @@ static void tell_cut_off(struct rgm *rgm, nodeset cut_off, struct core_update *u
 	u_send(u, RGM_CUT_OFF, &(struct rgm_cut_off){ .nodes = cut_off });
 }
 
+static void tell_impairments(struct rgm *rgm, const enum impairment_kind *reported, struct core_update *u)
+{
+	if (!reported || !level_has(rgm->level, FEATURE_IMPAIRMENTS))
+		return;
+	FOR_EACH_NODE(id, rgm->known & ~rgm->containers) {
+		if (rgm->impairments_epoch != rgm->epoch)
+			rgm->impairments_told[id] = rgm->node[id].impairment;
+		if (rgm->impairments_told[id] != reported[id])
+			u_send(u, RGM_IMPAIRED, &(struct rgm_impaired){ .node = id, .kind = reported[id] });
+		rgm->impairments_told[id] = reported[id];
+	}
+	rgm->impairments_epoch = rgm->epoch;
+}
+
 static void on_preside(void *core, const struct core_context *c, bool president, struct core_update *u)
 {
 	struct rgm *rgm = at(core, c);
 	uint64_t left_ms;
 
+	if (president) /* first, so that a decision which did not know of them is stale */
+		tell_impairments(rgm, c->impairments, u);
 	rgm_preside(rgm, president, u);
 	if (president)
 		tell_cut_off(rgm, c->cut_off, u);

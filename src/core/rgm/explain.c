@@ -67,7 +67,9 @@ static json_t *could(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id
 		return verdict("could", "but it has no public network, so clients would not reach the group");
 	if (nodeset_has(rg->all.unfit, id))
 		return verdict("could", "but it is not fit, so it comes last; cluster check says why");
-	if (rg->all.intent == INTENT_SWITCH)
+	if (node_impairment(rgm, id))
+		text = xasprintf("but it %s, so it comes last", impairment_words[node_impairment(rgm, id)].state);
+	else if (rg->all.intent == INTENT_SWITCH)
 		text = xasprintf("but the group was switched to %s", rgm_node_name(rgm, chosen));
 	else if (!rg_recovers(rg))
 		return verdict("could", is_suspended(rg) ? "but automatic recovery is suspended: the group does not start by itself"

@@ -279,8 +279,10 @@ uint64_t rgm_nodes_fingerprint(const struct rgm *rgm)
 {
 	uint64_t hash = HASH_START;
 
-	FOR_EACH_NODE(id, rgm->configured | rgm->containers)
+	FOR_EACH_NODE(id, rgm->configured | rgm->containers) {
 		hash = hash_number(hash_number(hash_number(hash, rgm->node[id].state), rgm->node[id].stopped), rgm->node[id].cut_off);
+		hash = hash_number(hash, rgm->node[id].impairment);
+	}
 	return hash;
 }
 
@@ -584,6 +586,8 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 				       "enabled", rs_enabled(rs, id), "monitored", rs_monitored(rs, id), "num_resource_restarts",
 				       (int)MIN(restarts, since_giveover), "num_rg_restarts",
 				       (int)counted(rs, on->rg_restarts, now_ms), "values", on->values));
+		if (node_impairment(rgm, id))
+			ju_set_str(json_array_get(nodes, i), "impairment", impairment_codes[node_impairment(rgm, id)]);
 		if (restarts > since_giveover)
 			ju_set_int(json_array_get(nodes, i), "forgiven_restarts", (int64_t)(restarts - since_giveover));
 	}

@@ -239,11 +239,13 @@ bool load_make_best_room(const struct rgm *rgm, const struct rgm_rg *rg, struct 
 {
 	struct room room;
 	bool found = false;
+	int worse;
 
 	for (size_t i = 0; i < rg->node_count && rg->factor_count; i++) {
 		if (!rg_only_lacks_room(rgm, rg, rg->nodelist[i]) || !load_make_room(rgm, rg, rg->nodelist[i], &room))
 			continue;
-		if (!found || room.cost < ret->cost || (room.cost == ret->cost && room.count < ret->count))
+		worse = found ? node_impairment_weight(rgm, room.node) - node_impairment_weight(rgm, ret->node) : -1;
+		if (worse ? worse < 0 : room.cost < ret->cost || (room.cost == ret->cost && room.count < ret->count))
 			*ret = room;
 		found = true;
 	}

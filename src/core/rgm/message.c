@@ -91,6 +91,9 @@ static const struct record_field fitness[] = {
 };
 static const struct record_field end[] = { NODE_FIELD(struct rgm_end, node), FIELD(struct rgm_end, why), { 0 } };
 static const struct record_field cut_off[] = { NODES_FIELD(struct rgm_cut_off, nodes), { 0 } };
+static const struct record_field impaired[] = {
+	NODE_FIELD(struct rgm_impaired, node), NAME_FIELD(struct rgm_impaired, kind, impairment_codes), { 0 }
+};
 static const struct record_field reconfigure[] = { FIELD(struct rgm_reconfigure, op), { 0 } };
 static const char *const container_events[CONTAINER_EVENT_COUNT] = {
 	[CONTAINER_UP] = "up", [CONTAINER_STOPPED] = "stopped", [CONTAINER_DOWN] = "down",
@@ -136,4 +139,5 @@ const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_NOTED]    = MESSAGE_KIND("rgm.noted", struct rgm_noted, noted),
 	[RGM_SESSIONS] = MESSAGE_KIND("rgm.sessions", struct rgm_sessions, sessions),
 	[RGM_DRAFT]    = MESSAGE_KIND("rgm.draft", struct rgm_draft, draft),
+	[RGM_IMPAIRED] = MESSAGE_KIND("rgm.impaired", struct rgm_impaired, impaired),
 };

@@ -6,7 +6,8 @@
 
 enum rgm_message_type {
 	RGM_DECISION, RGM_DRAIN, RGM_HOLD, RGM_REPORT, RGM_PREPARED, RGM_STATUS, RGM_RUN, RGM_RAN, RGM_END, RGM_RECONFIGURE, RGM_CUT_OFF,
-	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_POSITION, RGM_HOLDS, RGM_NOTED, RGM_DRAFT, RGM_SESSIONS, RGM_MESSAGE_COUNT
+	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_POSITION, RGM_HOLDS, RGM_NOTED, RGM_DRAFT, RGM_SESSIONS,
+	RGM_IMPAIRED, RGM_MESSAGE_COUNT
 };
 extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 
@@ -108,4 +109,5 @@ struct rgm_noted { uint32_t node; uint64_t n; };
 struct rgm_sessions { char none; };                     /* from a machine, at level 4: its clients keep their connections */
 struct rgm_end { uint32_t node; const char *why; };     /* from the president: this node must end itself */
 struct rgm_cut_off { nodeset nodes; };                  /* from the president: these nodes have no public network, and others have one */
+struct rgm_impaired { uint32_t node; enum impairment_kind kind; };      /* from the president: the worst impairment of a machine */
 struct rgm_reconfigure { const char *op; };             /* from the president: all 2.x services are called again on all nodes */

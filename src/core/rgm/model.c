@@ -377,6 +377,8 @@ bool rg_needs_network(const struct rgm_rg *rg)
 
 bool rgm_is_ending(const struct rgm *rgm, uint32_t id) { return rgm->node[id].end_why && rgm->node[id].state == NODE_UP; }
 
+enum impairment_kind node_impairment(const struct rgm *rgm, uint32_t id) { return rgm->node[rgm_machine_of(rgm, id)].impairment; }
+
 nodeset rgm_cut_off(const struct rgm *rgm)
 {
 	nodeset nodes = 0;

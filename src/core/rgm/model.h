@@ -240,6 +240,7 @@ struct rgm_node {
 	size_t   limit_count;
 	char    *end_why;               /* why the cluster made it panic; NULL: it did not */
 	bool     cut_off;               /* it has no public network, and another node has one */
+	enum impairment_kind impairment;        /* of a machine; use node_impairment() */
 	bool     draining;              /* leaving the cluster: no group starts there, and its groups move away */
 	enum standby standby;           /* clnode standby; kept over boots */
 	char     site[64];              /* of a machine; "": none */
@@ -336,6 +337,8 @@ struct rgm {
 	} end;
 	nodeset  cut_off_told;          /* on the president: the last ones that it sent, in this epoch */
 	uint64_t cut_off_epoch;
+	enum impairment_kind impairments_told[CMM_NODE_ID_MAX + 1];     /* the same for impairments */
+	uint64_t impairments_epoch;
 	int64_t  cut_off_ms[CMM_NODE_ID_MAX + 1];       /* on the president: since when a node has no public network; 0: it has one */
 	int64_t  now_ms;                /* the cluster's clock (engine_clock()) at the present event */
 };
@@ -402,6 +405,7 @@ struct rgm_rg *rg_free(struct rgm_rg *rg);
 
 /* apply_members.c */
 void container_clear(struct rgm *rgm, uint32_t id);     /* the container is down */
+enum impairment_kind node_impairment(const struct rgm *rgm, uint32_t id);       /* a container has that of its machine */
 void containers_follow_machines(struct rgm *rgm);       /* call it when the state of a machine has changed */
 
 /* updates */

@@ -51,6 +51,14 @@ static enum reason_kind failed_check(const struct rgm_rg *rg, uint32_t id, char 
 	return why_not(why, REASON_UNFIT, FIELDS(.detail = check ?: ""));
 }
 
+enum reason_kind node_is_impaired(const struct rgm *rgm, uint32_t id, char *why)
+{
+	enum impairment_kind kind = node_impairment(rgm, id);
+
+	return kind ? why_not(why, REASON_IMPAIRED, FIELDS(.detail = impairment_words[kind].state))
+		    : REASON_NONE;
+}
+
 enum reason_kind rg_obstacle(const struct rgm_rg *rg, uint32_t id, nodeset gone, char *why)
 {
 	const char *disabled = disabled_service(rg, id);

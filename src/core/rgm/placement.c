@@ -2,8 +2,8 @@
  *
  * The first check that fails rules a node out, and is the reason that people read: is the node up and open for groups, are the
  * resource types installed, do its Site and its strong affinities allow it, is there room (load.c), did starts fail there?  The other nodes are
- * ranked: where the group runs already, fewest failed checks and starts, weak affinities, soft load limits, the users of a device group,
- * sites, an open roll, order of the Nodelist.
+ * ranked: where the group runs already, fewest failed checks, not impaired, fewest failed starts, weak affinities, soft load limits, the users
+ * of a device group, sites, an open roll, order of the Nodelist.
  *
  * rg_goal() is where a group will be when all pending moves are done.  An affinity looks at the goal of its target.  So a group
  * leaves before its target does, and does not wait for a target that will not come.  graph.c refuses circles of strong affinities;
@@ -105,6 +105,15 @@ static bool holds_only_copy(const struct rgm_rg *rg, uint32_t id)
 	return record.term && record.holder == id && !record_is_covered(&record, rgm_up_nodes(rg->rgm) & ~node_bit(id), rg_nodelist(rg));
 }
 
+int node_impairment_weight(const struct rgm *rgm, uint32_t id) { return impairment_weight(node_impairment(rgm, id)); }
+
+/* A group that serves does not leave for a node that is more impaired than its own. */
+static bool would_be_worse_off(const struct rgm_rg *rg, uint32_t id, uint32_t other)
+{
+	return rg->all.on[id].state == RG_ONLINE && rg->all.on[other].state == RG_OFFLINE &&
+	       node_impairment_weight(rg->rgm, other) > node_impairment_weight(rg->rgm, id);
+}
+
 static bool has_no_other_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, int64_t until)
 {
 	char why[WHY_NOT_SIZE];
@@ -116,7 +125,7 @@ static bool has_no_other_node(const struct rgm *rgm, const struct rgm_rg *rg, ui
 		struct premise premise = { .only_start = is_no_better || rg->all.on[other].state != RG_OFFLINE };
 		bool strictly;
 
-		if (starts_nowhere && !(RG_MASK_HERE & IN(rg->all.on[other].state)))
+		if ((starts_nowhere && !(RG_MASK_HERE & IN(rg->all.on[other].state))) || would_be_worse_off(rg, id, other))
 			continue;
 		if (other != id && kept_free(rgm, rg, other, &strictly) < until && !cannot_take_over(rg, other, &premise, LINK_DEPTH, why))
 			return holds_only_copy(rg, id);
@@ -268,7 +277,7 @@ enum reason_kind rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg 
 
 	if (!kind && here && holds_only_copy(rg, nodeset_next(here, 0)))
 		return why_not(why, REASON_LACKS_COMMITS, FIELDS(.node = rgm_node_name(rgm, nodeset_next(here, 0))));
-	return kind;
+	return kind ?: node_is_impaired(rgm, id, why);
 }
 
 bool rg_only_lacks_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
@@ -363,6 +372,20 @@ static int by_checks(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a,
 	(void)rgm;
 	(void)c;
 	return failed_checks(rg, b) - failed_checks(rg, a);
+}
+
+/* An impairment drives no group away, not even at a failback. */
+static int repulsion(const struct rgm_rg *rg, uint32_t id)
+{
+	return RG_MASK_HERE & IN(rg->all.on[id].state) ? 0 : node_impairment_weight(rg->rgm, id);
+}
+
+/* With Pingpong_interval 0 no failure rules a node out, so the last resort would never get its turn. */
+static int by_impairment(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
+{
+	int r = repulsion(rg, b) - repulsion(rg, a);
+
+	return r && !failed_last(rg, r > 0 ? a : b) ? r : 0;
 }
 
 static int by_responder(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
@@ -472,6 +495,7 @@ static const struct {
 	{ by_place,        "the group already runs there" },
 	{ by_network,      "the other node has no public network" },
 	{ by_checks,       "cluster check has found that the other node is not fit" },
+	{ by_impairment,   "the other node is impaired" },
 	{ by_responder,    "the other node does not answer its health checks" },
 	{ by_failures,     "fewer failed starts there within Pingpong_interval" },
 	{ by_giveover,     "the group has failed on the other node within Pingpong_interval" },
@@ -665,7 +689,8 @@ uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint
 		uint32_t id = rg->nodelist[i];
 
 		if (id != from && rg->all.on[id].state == RG_OFFLINE && !why_not_go(rgm, rg, id, giveover, why) &&
-		    (!best || (by_checks(rgm, rg, id, best, &c) ?: ((int)gave_over_lately(rg, best) - (int)gave_over_lately(rg, id)) ?:
+		    (!best || (by_checks(rgm, rg, id, best, &c) ?: by_impairment(rgm, rg, id, best, &c) ?:
+			       ((int)gave_over_lately(rg, best) - (int)gave_over_lately(rg, id)) ?:
 			       by_responder(rgm, rg, id, best, &c) ?: by_home(rgm, rg, id, best, &c)) > 0))
 			best = id;
 	}

@@ -33,6 +33,7 @@ void rg_tell_others(const struct rgm *rgm, const struct rgm_rg *rg, nodeset chos
 bool rg_has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes);
 /* The number of groups that use the device group, should be online, and have a chance on this node. */
 int rg_possible_users(const struct rgm *rgm, const struct rgm_rg *disks, uint32_t id);
+int node_impairment_weight(const struct rgm *rgm, uint32_t id);         /* see impairment_weight() */
 bool rs_has_outage_limit(const struct rgm_rs *rs);      /* see api/dsdl/outage.h */
 /* An open roll will move the groups of this node away. */
 bool node_awaits_roll(const struct rgm *rgm, uint32_t id);

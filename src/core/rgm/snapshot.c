@@ -11,7 +11,8 @@
 
 static const struct record_field node_fields[] = {
 	FIELD(struct rgm_node, state, OPTIONAL), FIELD(struct rgm_node, incarnation, OPTIONAL), FIELD(struct rgm_node, draining, OPTIONAL),
-	FIELD(struct rgm_node, end_why, OPTIONAL), FIELD(struct rgm_node, cut_off, OPTIONAL), FIELD(struct rgm_node, stopped, OPTIONAL), { 0 }
+	FIELD(struct rgm_node, end_why, OPTIONAL), FIELD(struct rgm_node, cut_off, OPTIONAL), FIELD(struct rgm_node, stopped, OPTIONAL),
+	NAME_FIELD(struct rgm_node, impairment, impairment_codes, OPTIONAL), { 0 }
 };
 static const struct record_field rs_fields[] = {
 	FIELD(struct rs_replicated, found, OPTIONAL), FIELD(struct rs_replicated, found_on, OPTIONAL),

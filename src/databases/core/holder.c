@@ -101,6 +101,17 @@ static struct ack_set choose_set(const struct keeper *k, nodeset replicas)
 			     k->holder.waited.database.members);
 }
 
+/* An impaired replica would win an election if only it had the last commit.  So it is left out, unless that
+ * costs an acknowledgement, or the copy in another site. */
+static struct ack_set choose_unimpaired_set(const struct keeper *k, nodeset replicas)
+{
+	struct ack_set all = choose_set(k, replicas), sound = choose_set(k, replicas & ~k->view.impaired);
+	bool loses_site = k->view.wait_for == WAIT_FOR_ENOUGH_REPLICAS && (all.members & ~k->facts.beside) &&
+			  !(sound.members & ~k->facts.beside);
+
+	return sound.acks == all.acks && !loses_site ? sound : all;
+}
+
 /* Without other nodes no commit ends. */
 static struct ack_set any_other(const struct keeper *k)
 {
@@ -113,7 +124,7 @@ static struct ack_set wanted_set(const struct keeper *k)
 	nodeset good = good_replicas(k);
 
 	if (good)
-		return choose_set(k, (good & fit_replicas(k)) ?: good);
+		return choose_unimpaired_set(k, (good & fit_replicas(k)) ?: good);
 	if (k->view.durability != DURABILITY_ALWAYS)
 		return may_go_alone(k) ? one_of(0) : present;
 	return present.acks ? present : any_other(k);

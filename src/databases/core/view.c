@@ -61,7 +61,7 @@ void instances_view_read(struct instances_view *view, const struct get_resource_
 	read_properties(view, instances, names);
 	FOR_EACH_NODE(id, view->nodes)
 		view->reports[id] = (struct instance_report){ 0 };
-	view->nodes = view->online = view->offline = 0;
+	view->nodes = view->online = view->offline = view->impaired = 0;
 	FOR_ALL(on, instances->nodes) {
 		uint32_t id = id_of(names, on->node);
 
@@ -70,6 +70,7 @@ void instances_view_read(struct instances_view *view, const struct get_resource_
 		view->nodes |= node_bit(id);
 		view->online |= state_is_online(on->state) ? node_bit(id) : 0;
 		view->offline |= streq(on->state, "OFFLINE") ? node_bit(id) : 0;
+		view->impaired |= on->has.impairment ? node_bit(id) : 0;
 		view->reports[id] = report_read(on->values);
 	}
 }

@@ -20,7 +20,7 @@ struct instances_view {
 	struct major_upgrade upgrade;
 	uint32_t upgrade_node, upgrade_kept;
 
-	nodeset nodes, online, offline;
+	nodeset nodes, online, offline, impaired;
 	struct instance_report reports[PEER + 1];
 };
 

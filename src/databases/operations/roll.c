@@ -103,6 +103,11 @@ static enum step_result judge_stop(struct runner *r, const char *node)
 		return runner_fail(r, SCHA_ERR_STATE,
 				   "without %s the cluster would lose its quorum; see clnode check-stop %s",
 				   node, node);
+	if (r->facts->reboots && verdict->waits_for_disks.n)
+		return runner_fail(
+			r, SCHA_ERR_STATE,
+			"without %s the cluster would wait for the system disk of %s; see cluster status",
+			node, verdict->waits_for_disks.v[0]);
 	if (verdict->stranded.n)
 		return runner_fail(r, SCHA_ERR_STATE,
 				   "without %s, group %s would not serve; give it another node or take it "

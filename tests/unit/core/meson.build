@@ -31,6 +31,7 @@ foreach name, parts : {
   'rgm_boot':   [['rgm_world.c'], [ops_dep]],
   'rgm_services': [['rgm_world.c'], [ops_dep]],
   'rgm_explain': [['rgm_world.c'], [ops_dep]],
+  'rgm_impaired': [['rgm_world.c'], [ops_dep]],
   'rgm_policy': [['rgm_world.c'], [ops_dep]],
   'rgm_scalable': [['rgm_world.c'], [ops_dep]],
   'rgm_ops':    [['rgm_world.c'], [ops_dep]],

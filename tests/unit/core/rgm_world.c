@@ -442,6 +442,16 @@ void world_dead(uint32_t node)
 
 void world_cut_off(nodeset nodes) { w.m.cut_off = nodes; }
 
+void world_impair(uint32_t id, enum impairment_kind kind)
+{
+	static enum impairment_kind reported[NODE_ID_MAX + 1];
+
+	if (!w.m.impairments)
+		memset(reported, 0, sizeof reported);
+	reported[id] = kind;
+	w.m.impairments = reported;
+}
+
 void world_boot(uint32_t node)
 {
 	json_t *snapshot;

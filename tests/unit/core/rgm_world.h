@@ -40,6 +40,7 @@ void world_time(int64_t ms);                            /* moves the clock forwa
 const char *world_trace(void);
 
 void world_cut_off(nodeset nodes);                      /* from now on these nodes have no public network */
+void world_impair(uint32_t id, enum impairment_kind kind);      /* what the node reports from now on */
 
 /* Membership events. */
 void world_crash(uint32_t id);                          /* the node crashes and counts as lost */

@@ -226,6 +226,7 @@ void engine_wake_at(struct engine_update *u, uint64_t due_ms)
 static void work(struct engine *e, struct engine_time now, struct engine_update *u)
 {
 	e->context.cut_off = netview_cut_off(e->net);
+	e->context.impairments = netview_impairments(e->net);
 	if (u->panic[0] || u->stop[0])
 		return;
 	if (e->shutdown) {
