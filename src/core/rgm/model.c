@@ -304,13 +304,14 @@ nodeset rg_nodelist(const struct rgm_rg *rg)
 	return set;
 }
 
+/* A group may start on a node while a commit that drops this node from its Nodelist is on its way. */
 nodeset rg_might_run(const struct rgm_rg *rg)
 {
 	nodeset set = 0;
 
-	for (size_t i = 0; i < rg->node_count; i++)
-		if (rg->rgm->node[rg->nodelist[i]].state == NODE_LOST)
-			set |= node_bit(rg->nodelist[i]);
+	FOR_EACH_NODE(id, rg_nodelist(rg) | rg_nodes_in(rg, ~IN(RG_OFFLINE)))
+		if (rg->rgm->node[id].state == NODE_LOST)
+			set |= node_bit(id);
 	return set;
 }
 

@@ -235,11 +235,31 @@ static void test_cut_off(void **state)
 	world_check_equal();
 }
 
+/* The group may have started there while the commit of the Nodelist was on its way. */
+static void test_lost_node_outside_the_nodelist(void **state)
+{
+	json_t *table;
+
+	(void)state;
+	world_new(3, "g: a svc");
+	world_settle();
+	table = json_deep_copy(world_table("rgm_rg_g"));
+	ju_set_str(table, "rg.prop.Nodelist", "node2,node3");
+	world_crash(1);
+	world_abrupt_president(2);
+	world_load("rgm_rg_g", table);
+	world_settle();
+	world_expect("lost", NULL, world_group_state("g", 2), "OFFLINE");
+	world_dead(1);
+	world_settle();
+	world_expect("dead", NULL, world_group_state("g", 2), "ONLINE");
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
-		T(test_cut_off),
+		T(test_cut_off), T(test_lost_node_outside_the_nodelist),
 		T(test_kill), T(test_suspended), T(test_suspended_start_fails), T(test_suspended_dependencies), T(test_quiesced), T(test_remaster),
 		T(test_system), T(test_clear_does_not_resume), T(test_snapshot),
 	};
