@@ -31,7 +31,7 @@ UNIT_TESTS = {
             'core/test_fence_orders', 'core/test_cmm_parking', 'core/test_greeting', 'clusterd/test_fencing'],
     'ccr': ['core/test_ccr', 'core/test_ccr_format'],
     'dev': ['clusterd/test_fencing', 'ops/test_ops_cluster'],
-    'rgm': ['core/test_rgm_election',
+    'rgm': ['core/test_rgm_election', 'core/test_rgm_impaired',
             'core/test_rgm', 'core/test_rgm_services', 'core/test_rgm_deps', 'core/test_rgm_links', 'core/test_rgm_boot', 'core/test_rgm_policy',
             'core/test_rgm_scalable', 'core/test_rgm_ops', 'core/test_rgm_api', 'core/test_rgm_explain', 'core/test_rgm_data',
             '../scenarios/scenarios', 'ops/test_ops_table_change', 'clusterd/test_engine', 'clusterd/test_parking'],
