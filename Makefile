@@ -348,6 +348,7 @@ sim-cfs: build
 # Searches all possible runs of small clusters for an error in the lease protocol or in elections; see tests/model/README.md.  Needs up to 5 GB.
 model: build
 	@$(BUILD)/tests/model/clean-model --long
+	@$(BUILD)/tests/model/commits-model --long
 	@GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(BUILD)/tests/model/replicas-model --long
 	@GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(BUILD)/tests/model/lease-model --long
 

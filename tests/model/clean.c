@@ -2,7 +2,8 @@
  *
  * The rule is in src/core/cmm/clean.c.  There is no time here: as in a paused machine, a node acts until it
  * leaves or is fenced.  A node that crashes just makes no more steps.  Unlike in lease-model, two proposals
- * may have the same number, and an abandoned one may have the highest. */
+ * may have the same number, and an abandoned one may have the highest.  A member that is behind stores
+ * nothing. */
 #include <stdio.h>
 
 #include "base/macros.h"
@@ -19,7 +20,7 @@ struct node {
 };
 
 struct proposal {
-	uint8_t members, number, clean, stored;
+	uint8_t members, behind, number, clean, stored;
 };
 
 struct state {
@@ -56,9 +57,12 @@ static uint8_t agreed_clean(const struct state *s, unsigned members, enum rule r
 	return (uint8_t)((rule == ANY_RECORD ? any : all) & ~members);
 }
 
-static struct state propose(struct state s, unsigned members, enum rule rule)
+static struct state propose(struct state s, unsigned members, unsigned behind, enum rule rule)
 {
-	struct proposal p = { .members = (uint8_t)members, .clean = agreed_clean(&s, members, rule) };
+	struct proposal p = { .members = (uint8_t)members,
+			      .behind = (uint8_t)behind,
+			      .stored = (uint8_t)behind,
+			      .clean = agreed_clean(&s, members, rule) };
 
 	for (unsigned i = 0; i < NODES; i++)
 		if (has(members, i)) {
@@ -81,7 +85,7 @@ static struct state go_on(struct state s, unsigned i)
 		n->epoch = p->number;
 		n->clean = p->clean;
 	} else if (n->in_force) {
-		n->seen = p->number;
+		n->seen = has(p->behind, i) ? n->seen : p->number;
 	} else if (p->stored == p->members) {
 		n->in_force = n->acts = true;
 	}
@@ -91,7 +95,8 @@ static struct state go_on(struct state s, unsigned i)
 /* Node i learns that the other one has left in order, or is fenced. */
 static struct state remove_node(struct state s, unsigned i, unsigned other)
 {
-	s.node[i].clean |= 1u << other;
+	if (!has(s.proposal[s.node[i].view - 1].behind, i))
+		s.node[i].clean |= 1u << other;
 	s.node[other].view = s.node[other].in_force = s.node[other].acts = 0;
 	return s;
 }
@@ -169,8 +174,10 @@ static bool finds_fault(struct search *search, struct state s)
 	if (next_proposal_is_wrong(&s, search->rule))
 		return true;
 	for (unsigned members = 1; members <= ALL && s.proposals < search->proposals_max; members++)
-		if (is_majority(members) && finds_fault(search, propose(s, members, search->rule)))
-			return true;
+		for (unsigned behind = 0; behind <= ALL; behind++)
+			if (!(behind & ~members) && is_majority(members & ~behind) &&
+			    finds_fault(search, propose(s, members, behind, search->rule)))
+				return true;
 	for (unsigned i = 0; i < NODES; i++)
 		if (node_leads_to_fault(search, &s, i))
 			return true;
@@ -179,7 +186,7 @@ static bool finds_fault(struct search *search, struct state s)
 
 static bool ends_as_expected(const char *name, enum rule rule, unsigned proposals_max)
 {
-	unsigned bits = proposals_max == PROPOSALS_MAX ? 24 : 21;
+	unsigned bits = proposals_max == PROPOSALS_MAX ? 25 : 22;
 	struct search search = { rule, proposals_max, bits,
 				 xcalloc((size_t)1 << bits, sizeof(struct state)) };
 	struct state first = { 0 };

@@ -47,9 +47,10 @@ bool device_asked(const struct model *m, struct state *s, unsigned i, unsigned b
 	struct node *n = &s->node[i];
 	struct key *key = &n->key[device];
 
-	if (!reads_log(n) || n->waits || key->held || key->take || key->got || !key->usable)
+	if (!reads_log(n) || n->waits || (key->held && (n->in_force || !(key->keyed & n->behind))) || key->take || key->got ||
+	    !key->usable || has(n->behind, i))
 		return false;
-	key->take = n->ring;
+	key->take = n->ring & ~n->behind;
 	key->take_view = n->view;
 	key->lives = m->alone > 0;
 	key->got_since = 0;
@@ -108,7 +109,7 @@ bool device_taken(const struct model *m, struct state *s, unsigned i, unsigned b
 			struct key *key = &s->node[j].key[device];
 
 			key->held = true;
-			key->keyed = (key->keyed & n->ring) | only(i);
+			key->keyed = (key->keyed & (s->node[j].in_force ? n->ring : keep)) | only(i);
 		}
 	return true;
 }
@@ -164,7 +165,7 @@ bool key_put(const struct model *m, struct state *s, unsigned i, unsigned b, uns
 	struct node *n = &s->node[i];
 	struct key *key = &n->key[device];
 
-	if (!reads_log(n) || !n->in_force || key->said == KEY_SAID || (key->usable && has(s->on_device[device], i)) ||
+	if (!reads_log(n) || !n->in_force || has(n->behind, i) || key->said == KEY_SAID || (key->usable && has(s->on_device[device], i)) ||
 	    key->got || (key->take && (key->lives || key->take_view == n->view)))       /* a node runs one operation at a time on a device */
 		return false;
 	for (unsigned j = 0; j < m->nodes; j++)

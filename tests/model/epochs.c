@@ -23,6 +23,22 @@ static void say_stopped(const struct model *m, struct state *s, unsigned i)
 	}
 }
 
+static void see(struct node *n, unsigned i)
+{
+	n->seen = n->epoch;
+	n->seen_with = n->members;
+	if (has(n->behind, i))
+		return;
+	n->on_disk = n->seen;
+	n->on_disk_with = n->seen_with;
+}
+
+/* Rule 15. */
+static bool has_writers(const struct model *m, const struct node *n)
+{
+	return is_majority(m, n, rule(m, RULE_WRITERS) ? n->ring & ~n->behind : n->ring);
+}
+
 static void activate(const struct model *m, struct state *s, unsigned i)
 {
 	struct node *n = &s->node[i];
@@ -31,10 +47,8 @@ static void activate(const struct model *m, struct state *s, unsigned i)
 	n->epoch = n->view;
 	n->members = n->ring;
 	/* The epoch is on the disk before the node sends `stopped`. */
-	if (n->ready || rule(m, RULE_JOINED)) {
-		n->seen = n->epoch;
-		n->seen_with = n->members;
-	}
+	if (n->ready || rule(m, RULE_JOINED))
+		see(n, i);
 	s->excluded |= all_nodes(m) & ~n->ring;
 	/* Rule 3: failfastd confirms only members from here on. */
 	if (rule(m, RULE_IN_FORCE))
@@ -124,15 +138,16 @@ static void enter_view(const struct model *m, struct node *n, uint8_t view, set 
 
 /* All nodes of the ring send `hello` at once.  A node that must end delivers nothing more in this view.  It acts until its lease ends, and may
  * enter another ring before it has delivered the `hello` messages. */
-bool ring_forms(const struct model *m, struct state *s, unsigned nodes, unsigned b, unsigned device)
+bool ring_forms(const struct model *m, struct state *s, unsigned nodes, unsigned behind, unsigned device)
 {
 	set ring = (set)nodes, running = running_nodes(m, s);
 	struct meeting meeting;
 	uint8_t view;
 
-	if (s->rings >= m->rings || (ring & ~running))
+	if (s->rings >= m->rings || (ring & ~running) || (behind & ~ring) || (behind && s->stalls >= m->stalls))
 		return false;
 	s->rings++;
+	s->stalls += behind != 0;
 	level_messages(m, s, ring);
 	view = next_view(m, s);
 	meeting = meet(m, s, ring);
@@ -142,9 +157,11 @@ bool ring_forms(const struct model *m, struct state *s, unsigned nodes, unsigned
 		if (!has(ring, i))
 			continue;
 		enter_view(m, n, view, ring);
+		n->behind = (set)behind;
 		if (has(meeting.take_over, i)) {
-			n->epoch = n->seen = meeting.newest;
-			n->members = n->seen_with = meeting.members;
+			n->epoch = meeting.newest;
+			n->members = meeting.members;
+			see(n, i);
 		}
 		n->waits = meeting.ending != 0;
 		if (m->available && (meeting.ending & ~s->excluded) && is_majority_alone(m, n, running) &&
@@ -162,7 +179,7 @@ bool epoch_proposed(const struct model *m, struct state *s, unsigned i, unsigned
 	struct node proposer = s->node[i];
 
 	if (!m->devices || !reads_log(&proposer) || proposer.waits || proposer.proposed || proposer.stored ||
-	    !is_majority(m, &proposer, proposer.ring))
+	    !has_writers(m, &proposer))
 		return false;
 	for (unsigned j = 0; j < m->nodes; j++) {
 		struct node *n = &s->node[j];
@@ -186,7 +203,7 @@ static bool is_proposed(const struct model *m, const struct state *s, const stru
 	for (unsigned i = 0; i < m->nodes; i++) {
 		const struct node *proposer = &s->node[i];
 
-		if (same_view(n, proposer) && !proposer->waits && is_majority(m, proposer, n->ring))
+		if (same_view(n, proposer) && !proposer->waits && has_writers(m, proposer))
 			return true;
 	}
 	return false;
@@ -239,7 +256,7 @@ bool becomes_ready(const struct model *m, struct state *s, unsigned i, unsigned 
 	if (!reads_log(n) || !n->in_force || n->ready || n->lease <= MARGIN + m->grace)
 		return false;
 	n->ready = true;
-	n->since = n->seen = n->epoch;
-	n->seen_with = n->members;
+	n->since = n->epoch;
+	see(n, i);
 	return true;
 }

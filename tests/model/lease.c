@@ -151,6 +151,10 @@ static void lose_memory(const struct model *m, struct node *n)
 {
 	struct node booted = { .seen = n->seen, .seen_with = n->seen_with, .votes = n->votes };
 
+	if (m->stalls) {
+		booted.seen = booted.on_disk = n->on_disk;
+		booted.seen_with = booted.on_disk_with = n->on_disk_with;
+	}
 	for (unsigned d = 0; d < m->devices; d++) {
 		booted.key[d].usable = n->key[d].usable;
 		booted.key[d].take = n->key[d].take;

@@ -63,6 +63,8 @@ static const struct listed traps[] = {
 	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 1, .rejoins = 1, .without = WITHOUT(UNDO_DEADLINE) } },
 	{ "a node joins again while it still undoes",
 	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 1, .rejoins = 1, .without = WITHOUT(UNDO_FIRST) } },
+	{ "only a minority stores an epoch",
+	  { .nodes = 3, .ticks = 2, .rings = 2, .reboots = 1, .stalls = 1, .without = WITHOUT(WRITERS) } },
 };
 
 static const struct listed long_traps[] = {
@@ -88,6 +90,9 @@ static const struct listed shorts[] = {
 	{ "3 nodes, a device, 1 ring, a new key, a node lost",
 	  { .nodes = 3, .devices = 1, .ticks = 2, .rings = 1, .one_lost = true } },
 	{ "3 nodes, 2 devices, 1 ring",               { .nodes = 3, .devices = 2, .ticks = 2, .rings = 1 } },
+	{ "3 nodes, 2 rings, a stalled disk, a reboot", { .nodes = 3, .ticks = 2, .rings = 2, .reboots = 1, .stalls = 1 } },
+	{ "2 nodes, a device, 3 rings, a stalled disk, a reboot",
+	  { .nodes = 2, .devices = 1, .ticks = 2, .rings = 3, .reboots = 1, .stalls = 1 } },
 	{ "4 nodes, 1 ring",                          { .nodes = 4, .ticks = 2, .rings = 1 } },
 	{ "3 nodes that park, 2 rings, a reboot",     { .nodes = 3, .ticks = 2, .parks = true, .rings = 2, .reboots = 1 } },
 	{ "3 nodes that park, 1 ring, two changes of votes", { .nodes = 3, .ticks = 2, .parks = true, .rings = 1, .votes = 2 } },
@@ -140,6 +145,10 @@ static const struct listed longs[] = {
 	  { .nodes = 3, .ticks = 2, .rings = 2, .votes = 1, .reboots = 1 } },
 	{ "3 nodes, a device, 2 rings, a change of votes", { .nodes = 3, .devices = 1, .ticks = 2, .rings = 2, .votes = 1 } },
 	{ "2 nodes, 2 devices, 3 rings, a reboot",      { .nodes = 2, .devices = 2, .ticks = 2, .rings = 3, .reboots = 1 } },
+	{ "3 nodes, 3 rings, a stalled disk, a reboot", { .nodes = 3, .ticks = 2, .rings = 3, .reboots = 1, .stalls = 1 } },
+	{ "3 nodes, a device, 2 rings, a stalled disk", { .nodes = 3, .devices = 1, .ticks = 2, .rings = 2, .stalls = 1 } },
+	{ "2 nodes, a device, 3 rings, 2 stalls, a race, a reboot",
+	  { .nodes = 2, .devices = 1, .ticks = 2, .rings = 3, .races = 1, .reboots = 1, .stalls = 2 } },
 	{ "3 nodes, 2 devices, 2 rings",                { .nodes = 3, .devices = 2, .ticks = 2, .rings = 2 } },
 	{ "5 nodes, 1 ring",                            { .nodes = 5, .ticks = 2, .rings = 1 } },
 };
@@ -214,6 +223,7 @@ static const struct number {
 	{ "reboots",   offsetof(struct model, reboots),   0, COUNT_MAX,       "nodes that reboot, as quickly as can be" },
 	{ "rejoins",   offsetof(struct model, rejoins),   0, COUNT_MAX,       "nodes that undo and join again; with --grace" },
 	{ "pauses",    offsetof(struct model, pauses),    0, COUNT_MAX,       "machines that stand still for any time" },
+	{ "stalls",    offsetof(struct model, stalls),    0, COUNT_MAX,       "rings in which some nodes store nothing" },
 	{ "races",     offsetof(struct model, races),     0, COUNT_MAX,       "for a device, while the ring is whole" },
 	{ "alone",     offsetof(struct model, alone),     0, COUNT_MAX,       "takes of a device without the log, for one lease" },
 	{ "votes",     offsetof(struct model, votes),     0, VOTES_STEPS_MAX, "nodes that lose their vote, one after the other" },

@@ -12,3 +12,5 @@ test('replicas-model', executable('replicas-model', 'replicas.c', include_direct
   override_options: ['optimization=3']))
 test('holdings-model', executable('holdings-model', 'holdings.c', include_directories: inc, dependencies: base_dep))
 test('race-model', executable('race-model', 'race.c', include_directories: inc, dependencies: [base_dep, cmm_dep]))
+test('commits-model', executable('commits-model', 'commits.c', include_directories: inc, dependencies: base_dep, c_args: bounds,
+  override_options: ['optimization=3']))

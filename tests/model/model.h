@@ -65,8 +65,11 @@ struct node {
 	uint8_t epoch;                  /* newest epoch in force here since the boot */
 	set     members;                /* of that epoch */
 	uint8_t since;                  /* the epoch in which this node became ready */
-	uint8_t seen;                   /* newest epoch on its disk */
+	uint8_t seen;                   /* newest epoch that it knows, also after a reboot unless its disk is behind */
 	set     seen_with;              /* members of that epoch */
+	uint8_t on_disk;                /* only with stalls: `seen` and `seen_with` on its disk */
+	set     on_disk_with;
+	set     behind;                 /* nodes whose disks the epoch of its view does not wait for */
 	set     confirms;               /* nodes whose beats it confirms */
 	uint8_t votes;                  /* number of vote changes that its lease uses */
 	uint8_t shorter;                /* it uses the shorter takeover_time */
@@ -82,7 +85,7 @@ struct node {
 struct state {
 	struct node node[NODES_MAX];
 	set     on_device[DEVICES_MAX]; /* nodes whose keys are on the device */
-	uint8_t rings, reboots, pauses, deaths, races, alone, rejoins;  /* how often each has happened */
+	uint8_t rings, reboots, pauses, deaths, races, alone, rejoins, stalls;  /* how often each has happened */
 	set     excluded;               /* nodes that crashed, or that were outside some epoch in force */
 	set     starved;                /* nodes that just ended because of their lease, which is a fault */
 	set     outvoted;               /* nodes that just had to end, although the others have no majority without them */
@@ -92,7 +95,7 @@ struct state {
 enum rule {
 	RULE_LIFE, RULE_IN_FORCE, RULE_RESUME, RULE_STOPPED, RULE_TIME_LEFT, RULE_MISSED, RULE_TAKE_OVER, RULE_JOINED, RULE_START, RULE_VOTES,
 	RULE_VOTES_OUTSIDE, RULE_KEY, RULE_KEY_OUTSIDE, RULE_KEY_SINCE, RULE_OWN_SINCE, RULE_PAUSE, RULE_PARKED_COUNT, RULE_GRACE,
-	RULE_GRACE_START, RULE_GRACE_OUTSIDE, RULE_UNDO_DEADLINE, RULE_UNDO_FIRST, RULE_COUNT
+	RULE_GRACE_START, RULE_GRACE_OUTSIDE, RULE_UNDO_DEADLINE, RULE_UNDO_FIRST, RULE_WRITERS, RULE_COUNT
 };
 extern const struct rule_name { const char *name, *without; } rule_names[RULE_COUNT];
 
@@ -105,6 +108,7 @@ struct model {
 	uint8_t  rings;                 /* number of new rings, with any nodes */
 	uint8_t  reboots, pauses;
 	uint8_t  rejoins;               /* with grace: nodes that undo what they hold, and join again without a reboot */
+	uint8_t  stalls;                /* rings in which some nodes store nothing */
 	uint8_t  races;                 /* races for a device while the ring is complete */
 	uint8_t  alone;                 /* takes of a device without the log, for the lease of one node */
 	uint8_t  votes;                 /* number of nodes that lose their vote, beginning with the last node */

@@ -28,6 +28,7 @@ const struct rule_name rule_names[RULE_COUNT] = {
 	[RULE_GRACE_OUTSIDE] = { "13-outside",      "changes of votes and new keys wait for the leases of other nodes, but not for their grace" },
 	[RULE_UNDO_DEADLINE] = { "14-deadline",     "a node that undoes what it holds has no second deadline" },
 	[RULE_UNDO_FIRST]    = { "14-first",        "it joins again before it has undone all" },
+	[RULE_WRITERS]       = { "15",              "the members that store an epoch need not be a majority" },
 };
 
 /* ---- the table ---- */
@@ -52,7 +53,7 @@ static const struct transition {
 	{ "$a goes on after its pause",                              NODE,     goes_on },
 	{ "$a ends its incarnation, and begins to undo",             NODE,     begins_undo },
 	{ "$a has undone what it held",                              NODE,     ends_undo },
-	{ "a ring forms: $a",                                        RING,     ring_forms },
+	{ "a ring forms:$a; behind:$b",                              RING,     ring_forms },
 	{ "$a proposes an epoch",                                    NODE,     epoch_proposed },
 	{ "$a has stored the epoch, and says so",                    NODE,     epoch_stored },
 	{ "$a reads the last `stored`: the epoch is in force here",  NODE,     last_stored_read },
@@ -75,7 +76,7 @@ void each_step(const struct model *m, const struct state *s, bool (*found)(void 
 	       void *arg)
 {
 	const struct { unsigned a, b, devices; } limits[ABOUT_COUNT] = {
-		[NOTHING] = { 1, 1, 1 }, [NODE] = { m->nodes, 1, 1 }, [PAIR] = { m->nodes, m->nodes, 1 }, [RING] = { 1u << m->nodes, 1, 1 },
+		[NOTHING] = { 1, 1, 1 }, [NODE] = { m->nodes, 1, 1 }, [PAIR] = { m->nodes, m->nodes, 1 }, [RING] = { 1u << m->nodes, m->stalls ? 1u << m->nodes : 1, 1 },
 		[KEY] = { m->nodes, 1, m->devices }, [KEY_PAIR] = { m->nodes, m->nodes, m->devices },
 	};
 	struct state next = *s;
@@ -110,7 +111,7 @@ void print_step(const struct model *m, struct step step)
 		else if (t->about != RING)
 			printf("node %u", *c == 'a' ? step.a : step.b);
 		for (unsigned i = 0; t->about == RING && i < m->nodes; i++)
-			if (has(step.a, i))
+			if (has(*c == 'a' ? step.a : step.b, i))
 				printf(" node %u", i);
 	}
 	putchar('\n');
@@ -128,8 +129,8 @@ static void lose_node_0(const struct model *m, struct state *s)
 	for (unsigned i = 1; i < m->nodes; i++) {
 		struct node *n = &s->node[i];
 
-		n->view = n->epoch = n->seen = 2;
-		n->ring = n->members = n->seen_with = n->confirms = rest;
+		n->view = n->epoch = n->seen = n->on_disk = 2;
+		n->ring = n->members = n->seen_with = n->on_disk_with = n->confirms = rest;
 		n->wait[0] = m->ticks;
 		n->confirmed[0] = 0;
 		if (i > 1)
@@ -158,8 +159,8 @@ struct state first_state(const struct model *m)
 		struct node *n = &s.node[i];
 
 		n->up = n->ready = n->in_force = n->stored = n->proposed = n->settled = true;
-		n->view = n->epoch = n->since = n->seen = 1;
-		n->ring = n->members = n->seen_with = n->confirms = all;
+		n->view = n->epoch = n->since = n->seen = n->on_disk = 1;
+		n->ring = n->members = n->seen_with = n->on_disk_with = n->confirms = all;
 		for (unsigned j = 0; j < m->nodes; j++)
 			n->promised[j] = n->confirmed[j] = j == i ? 0 : m->ticks;
 		for (unsigned d = 0; d < m->devices; d++)

@@ -10,7 +10,7 @@
 #include "base/macros.h"
 
 enum kind { FLAG, FLAGS, SET, VIEW, TICKS, COUNT };
-enum used { ALWAYS, WITH_VOTES, WITH_SHORTER, WITH_LATE, WITH_REJOINS, WITH_DEVICES, WITH_RACES = WITH_DEVICES + DEVICES_MAX,
+enum used { ALWAYS, WITH_VOTES, WITH_SHORTER, WITH_LATE, WITH_REJOINS, WITH_STALLS, WITH_DEVICES, WITH_RACES = WITH_DEVICES + DEVICES_MAX,
 	    WITH_ALONE = WITH_RACES + DEVICES_MAX };
 
 struct field { uint16_t offset; uint8_t kind, used; };
@@ -43,6 +43,9 @@ static const struct field node_fields[] = {
 	{ offsetof(struct node, since), VIEW },
 	{ offsetof(struct node, seen), VIEW },
 	{ offsetof(struct node, seen_with), SET },
+	{ offsetof(struct node, on_disk), VIEW, WITH_STALLS },
+	{ offsetof(struct node, on_disk_with), SET, WITH_STALLS },
+	{ offsetof(struct node, behind), SET, WITH_STALLS },
 	{ offsetof(struct node, confirms), SET },
 	{ offsetof(struct node, votes), COUNT, WITH_VOTES },
 	{ offsetof(struct node, shorter), FLAG, WITH_SHORTER },
@@ -71,6 +74,7 @@ static const struct field state_fields[] = {
 	{ offsetof(struct state, races), COUNT, WITH_RACES },
 	{ offsetof(struct state, alone), COUNT, WITH_ALONE },
 	{ offsetof(struct state, rejoins), COUNT, WITH_REJOINS },
+	{ offsetof(struct state, stalls), COUNT, WITH_STALLS },
 };
 
 #define FOR_EACH_FIELD(f, table) for (const struct field *f = (table); f < (table) + ARRAY_SIZE(table); f++)
@@ -83,6 +87,7 @@ static bool is_used(const struct model *m, const struct field *f)
 	case WITH_SHORTER: return m->shorter;
 	case WITH_LATE:    return m->late;
 	case WITH_REJOINS: return m->rejoins;
+	case WITH_STALLS:  return m->stalls;
 	default:
 		if (f->used < WITH_RACES)
 			return m->devices > f->used - WITH_DEVICES;
@@ -210,7 +215,7 @@ static void forget_promises(const struct model *m, const struct state *s, struct
 static void forget_view(const struct model *m, struct node *n)
 {
 	if (!n->view) {
-		n->ring = 0;
+		n->ring = n->behind = 0;
 		n->waits = false;
 	}
 	if (n->in_force)
@@ -228,6 +233,9 @@ static void forget_members(const struct model *m, const struct state *s, struct 
 	for (unsigned i = 0; i < m->nodes; i++)
 		if (!s->node[i].ready || s->node[i].epoch >= n->seen)
 			n->seen_with &= (set)~only(i);
+	for (unsigned i = 0; i < m->nodes; i++)
+		if (!s->node[i].ready || s->node[i].epoch >= n->on_disk)
+			n->on_disk_with &= (set)~only(i);
 }
 
 static void forget(const struct model *m, struct state *s)
@@ -236,7 +244,7 @@ static void forget(const struct model *m, struct state *s)
 		struct node *n = &s->node[i];
 
 		if (is_gone(m, s, i))
-			n->seen = n->votes = 0;
+			n->seen = n->on_disk = n->votes = 0;
 		if (!n->ready)
 			n->since = n->undoing ? n->since : 0;
 		else if (!n->in_force)

@@ -12,7 +12,7 @@ typedef bool happens(const struct model *m, struct state *s, unsigned a, unsigne
 happens time_passes, beat_confirmed, beat_confirmed_late, old_beat_confirmed, late_confirmation_read, earlier_life_confirmed;
 happens dies, reboots, pauses, goes_on, begins_undo, ends_undo;
 
-/* epochs.c.  The argument `a` of ring_forms() is a set of nodes. */
+/* epochs.c.  The arguments of ring_forms() are sets of nodes. */
 happens ring_forms, epoch_proposed, epoch_stored, last_stored_read, last_stopped_read, becomes_ready;
 
 /* counts.c */
