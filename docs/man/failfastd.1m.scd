@@ -80,10 +80,10 @@ for it:_
 |  the state of this node differs from the president's
 :  RGM: The state of this node differs from the president's (digest A here, B on node N); aborting.
 :  a bug: report it with the journals of both nodes
-|  an epoch of the membership cannot be stored
+|  below level 5: an epoch of the membership cannot be stored
 :  CMM: Cannot make epoch N durable: WHY; aborting.
 :  the disk of /var
-|  a table cannot be stored after all members have voted for it
+|  below level 5: a table cannot be stored after all members have voted for it
 :  CCR: Cannot write table NAME: WHY; aborting.
 :  the disk of /etc
 |  a Stop method failed, and Failover\_mode is HARD. This happens only once for a group within Pingpong\_interval, and only if the other nodes have quorum

@@ -91,3 +91,4 @@ FEATURE(STORED_PROPERTIES, 5, "a database from its backups alone", "the file `pr
 FEATURE(HEALTH, 5, "the judge of health", "`Outage_limit` for Sun's servers and for OCF agents; `--needs`")
 FEATURE(RACE_BY_LOSS, 5, "the head start for the side whose loss would cost more", "")
 FEATURE(IMPAIRMENTS, 5, "the avoidance of impaired nodes", "the message `rgm.impaired`")
+FEATURE(BEHIND, 5, "a member whose disk is behind", "the message `again`; `behind` of hellos and epochs; `keep` of `device.take`")

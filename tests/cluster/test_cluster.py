@@ -419,21 +419,28 @@ def test_clusterd_is_killed_while_it_joins(cluster):
         time.sleep(0.05)
 
 
-def test_full_disk_refuses_a_change(cluster):
-    lab = cluster.lab
-    lab.small_disk("node2", "/etc/cluster", "256K")
+def test_full_disks_refuse_a_change_only_without_a_majority(cluster):
+    lab, table = cluster.lab, "cat /etc/cluster/ccr/global/rgm_rg_web-rg"
+    fill = "cat /dev/zero >/etc/cluster/fill 2>/dev/null || true"
+    change = ["scrgadm", "-c", "-g", GROUP, "-y", "RG_description=" + "x" * 20000]
     try:
-        lab.sh("node2", "cat /dev/zero >/etc/cluster/fill 2>/dev/null || true")
-        before = lab.sh("node1", "cat /etc/cluster/ccr/global/rgm_rg_web-rg")
-        done = cluster.cmd("node1", "scrgadm", "-c", "-g", GROUP, "-y", "RG_description=" + "x" * 20000)
+        for node in ("node2", "node3"):
+            lab.small_disk(node, "/etc/cluster", "256K")
+            lab.sh(node, fill)
+        before = lab.sh("node1", table)
+        done = cluster.cmd("node1", *change)
         assert done.returncode != 0
-        assert "node 2 cannot store it: No space left on device; nothing was changed" in done.stderr
-        assert {lab.sh(n, "cat /etc/cluster/ccr/global/rgm_rg_web-rg") for n in cluster.nodes()} == {before}
-        assert lab.status("node2").state == "up"
+        assert "cannot store it: No space left on device; nothing was changed" in done.stderr
+        assert {lab.sh(n, table) for n in cluster.nodes()} == {before}
+        lab.sh("node3", "rm /etc/cluster/fill")
+        cluster.cmd("node1", *change, check=True)
+        assert lab.sh("node2", table) == before != lab.sh("node3", table)
         lab.sh("node2", "rm /etc/cluster/fill")
-        cluster.cmd("node1", "scrgadm", "-c", "-g", GROUP, "-y", "RG_description=fits", check=True)
+        cluster.wait_for(lambda s: not any(n.get("disk_behind") for n in s["nodes"]))
+        assert lab.sh("node2", table) == lab.sh("node1", table)
     finally:
-        lab.crash("node2")      # the small disk is lost; the disk below it has older tables, which are updated
+        lab.crash("node2")      # the small disks are lost; the disks below them have older tables, which are updated
+        lab.crash("node3")
 
 
 @pytest.mark.long

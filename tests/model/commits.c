@@ -212,7 +212,8 @@ static bool renews_key(const struct search *m, struct state *s, unsigned i)
 {
 	struct node *n = &s->node[i];
 
-	if (!m->device_votes || !has(m->trap == NO_NEW_KEY ? s->members : s->writers, i) || n->key == KEY_GOOD)
+	if (!m->device_votes || !has(m->trap == NO_NEW_KEY ? s->members : s->writers, i) ||
+	    n->key == KEY_GOOD)
 		return false;
 	if (n->key == KEY_BAD) {
 		n->key = KEY_CLEARING;
@@ -255,11 +256,12 @@ static bool finds_fault(struct search *m, const struct state *s)
 		return false;
 	if (loses_a_change(m, s) || (commit(m, &next) && finds_fault(m, &next)))
 		return true;
-	for (unsigned i = 0; i < m->nodes * ARRAY_SIZE(steps); i++) {
-		next = *s;
-		if (steps[i / m->nodes](m, &next, i % m->nodes) && finds_fault(m, &next))
-			return true;
-	}
+	for (unsigned i = 0; i < m->nodes; i++)
+		for (size_t k = 0; k < ARRAY_SIZE(steps); k++) {
+			next = *s;
+			if (steps[k](m, &next, i) && finds_fault(m, &next))
+				return true;
+		}
 	for (unsigned sets = 0; s->epoch < m->epochs && sets < 1u << 3 * m->nodes; sets++) {
 		next = *s;
 		if (new_epoch(m, &next, sets & all, sets >> m->nodes & all, sets >> 2 * m->nodes) &&

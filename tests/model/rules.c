@@ -76,7 +76,8 @@ void each_step(const struct model *m, const struct state *s, bool (*found)(void 
 	       void *arg)
 {
 	const struct { unsigned a, b, devices; } limits[ABOUT_COUNT] = {
-		[NOTHING] = { 1, 1, 1 }, [NODE] = { m->nodes, 1, 1 }, [PAIR] = { m->nodes, m->nodes, 1 }, [RING] = { 1u << m->nodes, m->stalls ? 1u << m->nodes : 1, 1 },
+		[NOTHING] = { 1, 1, 1 }, [NODE] = { m->nodes, 1, 1 }, [PAIR] = { m->nodes, m->nodes, 1 },
+		[RING] = { 1u << m->nodes, m->stalls ? 1u << m->nodes : 1, 1 },
 		[KEY] = { m->nodes, 1, m->devices }, [KEY_PAIR] = { m->nodes, m->nodes, m->devices },
 	};
 	struct state next = *s;

@@ -37,7 +37,7 @@ UNIT_TESTS = {
             '../scenarios/scenarios', 'ops/test_ops_table_change', 'clusterd/test_engine', 'clusterd/test_parking'],
     'ops': ['core/test_rgm_election', 'core/test_rgm_ops', 'ops/test_ops_cluster', 'ops/test_ops_table_change', 'core/test_rgm',
             'core/test_rgm_policy', 'core/test_rgm_scalable', 'core/test_rgm_api', '../scenarios/scenarios', 'clusterd/test_engine'],
-    'clusterd': ['clusterd/test_engine', 'clusterd/test_parking', 'ops/test_ops_cluster', 'ops/test_ops_table_change'],
+    'clusterd': ['clusterd/test_engine', 'clusterd/test_parking', 'clusterd/test_writes', 'ops/test_ops_cluster', 'ops/test_ops_table_change'],
     'core': [],         # of the databases
     'health': ['core/test_health'],
     'failfastd': ['pmf/test_failfast_core'],

@@ -21,6 +21,18 @@ unsigned votes_of(const struct cmm_votes *votes, nodeset nodes, uint64_t devices
 	return sum;
 }
 
+/* The devices (bit id) that one of these nodes could take after a reboot. */
+static uint64_t open_to(nodeset nodes)
+{
+	uint64_t devices = 0;
+
+	FOR_EACH_NODE(k, nodes)
+		for (uint32_t q = 1; q <= DEVICES_MAX; q++)
+			if (nodeset_has(w.device[q].keys & w.node[k].votes.device[q].ports, k))
+				devices |= (uint64_t)ju_int(w.node[k].disk, "keys", 0) & (uint64_t)1 << q;
+	return devices;
+}
+
 /* Each epoch number belongs to one membership, and that membership has quorum.  So two memberships with quorum never exist at the same
  * time: each would have a node that stored the epoch of the other. */
 void check_epoch(uint32_t id, const json_t *entry)
@@ -28,6 +40,7 @@ void check_epoch(uint32_t id, const json_t *entry)
 	nodeset members = nodeset_from_json(ju_arr(entry, "members"));
 	const struct cmm_votes *votes = &w.node[id].votes;
 	uint64_t held = (uint64_t)ju_int(entry, "held", 0);
+	nodeset writers = members & ~nodeset_from_json(ju_arr(entry, "behind"));
 	unsigned present, possible;
 	char key[24];
 
@@ -35,11 +48,11 @@ void check_epoch(uint32_t id, const json_t *entry)
 		return;
 	w.node[id].agreed_in = w.node[id].ring ? w.node[id].ring->formed : 0;
 	(void)snprintf(key, sizeof key, "%" PRIi64, ju_int(entry, "epoch", 0));
-	present = votes_of(votes, members, held);
+	present = votes_of(votes, writers, held & ~open_to(members & ~writers));
 	possible = votes_of(votes, ~(nodeset)0, ~(uint64_t)0);
-	/* Every member has this epoch on its disk, so it still knows the epoch after a power cut.
+	/* Every writer has this epoch on its disk, so it still knows the epoch after a power cut.
 	 * An epoch that was lost because the disk lied (epoch_forgotten) is no failure: other members know it. */
-	for (uint32_t k = nodeset_next(members, 0); k; k = nodeset_next(members, k))
+	for (uint32_t k = nodeset_next(writers, 0); k; k = nodeset_next(writers, k))
 		if (MAX(ju_int(w.node[k].disk, "epoch", 0), w.node[k].epoch_forgotten) < ju_int(entry, "epoch", 0))
 			fail("epoch %s is in force at node%u, but not on the disk of node%u", key, id, k);
 	/* A joining node may use the votes of an older configuration until it gets its snapshot. */
@@ -49,6 +62,7 @@ void check_epoch(uint32_t id, const json_t *entry)
 		if (k <= w.nodes && can_act(k) && engine_is_ready(w.node[k].engine))
 			fail("epoch %s calls node%u clean, which can still act", key, k);
 	w.newest_epoch = MAX(w.newest_epoch, ju_int(entry, "epoch", 0));
+	w.behind += writers != members && !json_object_get(w.epochs, key);
 	if (!json_object_get(w.epochs, key))
 		ju_set_new(w.epochs, key, nodeset_to_json(members));
 	else if (nodeset_from_json(ju_arr(w.epochs, key)) != members)
@@ -356,7 +370,8 @@ void check_acknowledged(uint32_t id, int64_t group, int64_t value)
 		}
 	/* A device counts if this node knows that the membership holds it, or if only nodes that have the change can take it. */
 	for (uint32_t q = 1; q <= DEVICES_MAX; q++)
-		if ((w.node[id].held >> q & 1) || (w.device[q].keys && !(w.device[q].keys & ~have)))
+		if (((w.node[id].held & ~open_to(cmm_membership(cmm)->members & ~have)) >> q & 1) ||
+		    (w.device[q].keys && !(w.device[q].keys & ~have)))
 			present += votes->device[q].votes;
 	if (!n)
 		fail("change %" PRId64 " of %s is acknowledged at node%u, but not in its history", value, table, id);
@@ -366,12 +381,12 @@ void check_acknowledged(uint32_t id, int64_t group, int64_t value)
 }
 
 /* A node that reports "ready" has all acknowledged changes on its disk, because the others count on that.  Exception: the message has an old
- * epoch.  Members that are already further see that epoch and do not count on the node. */
+ * epoch.  Members that are already further see that epoch and do not count on the node.  Nor do they count on one that is behind. */
 void check_ready(uint32_t id, const json_t *message)
 {
 	if (w.fencing && w.node[id].unfenced != w.node[id].incarnation)
 		fail("node%u reports that it is ready, but it is not unfenced", id);
-	if (ju_int(message, "epoch", 0) < w.newest_epoch)
+	if (ju_int(message, "epoch", 0) < w.newest_epoch || nodeset_has(cmm_membership(engine_cmm(w.node[id].engine))->behind, id))
 		return;
 	for (int g = 0; g < GROUPS; g++) {
 		_cleanup_free_ char *table = xasprintf("rgm_rg_g%d", g);
@@ -510,6 +525,8 @@ static void check_leftovers(uint32_t id)
 		if (votes->device[q].name[0] && votes->device[q].enabled && nodeset_has(votes->device[q].ports, id) &&
 		    !nodeset_has(cmm_device(cmm, q).good, id))
 			missing("node%u has no key on device %u", id, q);
+	if (cmm_membership(cmm)->behind)
+		missing("node%u sees members that are behind: %#" PRIx64, id, cmm_membership(cmm)->behind);
 	if (cmm_votes_present(cmm) != cmm_votes_possible(cmm))
 		missing("node%u counts only %u of %u votes", id, cmm_votes_present(cmm), cmm_votes_possible(cmm));
 	if (w.disk && shared_disk(id).fenced && nodeset_has(shared_disk(id).nodes & ~shared_disk(id).good, id))

@@ -1,15 +1,24 @@
-/* The disk of a node.  It can be slow, full or broken, lose writes in progress, or lie about durable data. */
+/* The disk of a node.  It can hang, be slow, full or broken, lose writes in progress, or lie about durable data. */
 #include "core/ccr/bundle.h"
 #include "sim.h"
+
+static uint64_t syncs_of(const json_t *request)
+{
+	const char *op = ju_str(request, "op", "");
+
+	return streq(op, "mark") || streq(op, "drop") ? 0 : streq(op, "intent") || streq(op, "write") ? 2 : 1;
+}
 
 void start_storage(uint32_t id)
 {
 	struct sim_node *n = &w.node[id];
 
-	if (!json_array_size(n->queue) || n->queue_due > w.now)
+	if (!json_array_size(n->queue) || n->queue_due > w.now || n->disk_fault == DISK_HANGS)
 		return;
 	n->queue_due = w.now + (w.now < n->slow_disk_until && chance(50) ? rnd_range(20, 500) : chance(2) ? rnd_range(50, 400)
 													  : rnd_range(1, 4));
+	if (n->disk_fault == DISK_IS_SLOW)
+		n->queue_due += 1000 * syncs_of(json_array_get(n->queue, 0));
 	schedule(n->queue_due, EV_STORED, id, 0, NULL);
 }
 
@@ -109,13 +118,17 @@ void stored(uint32_t id)
 	const char *op = ju_str(request, "op", "");
 	_cleanup_free_ char *intent = xasprintf("%s.intent", ju_str(request, "table", ""));
 	/* A commit needs no more room if its intent is already on the disk. */
-	bool needs_room = streq(op, "intent") || streq(op, "write") || (streq(op, "commit") && !json_object_get(n->disk, intent));
-	/* A history that cannot be written is lost by design, so its writes do not fail here. */
-	const char *error = n->disk_full && needs_room ? "No space left on device"
+	bool needs_room = streq(op, "intent") || streq(op, "write") || (streq(op, "commit") && !ju_bool(request, "voted", false));
+	/* A history that cannot be written is lost by design, so its writes fail only together with all others. */
+	const char *error = n->disk_fault == DISK_IS_FULL && needs_room ? "No space left on device"
+			  : streq(op, "mark") ? NULL
+			  : n->disk_fault == DISK_IS_READ_ONLY ? "Read-only file system"
 			  : rnd_upto(1000) < n->disk_errors && !streq(op, "history") ? "Input/output error" : NULL;
 
 	if (streq(ju_str(request, "table", ""), BUNDLE) && chance(4))
 		schedule(w.now + rnd_upto(6), EV_FAULT, id, 0, NULL);
+	if (streq(op, "commit") && ju_bool(request, "voted", false) && !streq(ju_str(n->disk, intent, ""), ju_str(request, "text", "")))
+		fail("node%u would rename an intent that it has not written", id);
 	n->litter |= error && streq(op, "drop");
 	json_array_remove(n->queue, 0);
 	if (!error)

@@ -197,12 +197,6 @@ static void clusterd_dies(uint32_t id) { daemon_dies(id); }
 static void power_cut(uint32_t id) { crash(id, "power cut"); }
 static void cut(uint32_t id)       { (void)id; partition(); }
 
-static void fill_disk(uint32_t id)
-{
-	w.node[id].disk_full = !w.node[id].disk_full;
-	trace("node%u: disk %s", id, w.node[id].disk_full ? "full" : "has room again");
-}
-
 static void break_disk(uint32_t id)
 {
 	w.node[id].disk_errors = w.node[id].disk_errors ? 0 : 30;
@@ -268,7 +262,7 @@ void cut_in_commit(uint32_t id)
 void fault(void)
 {
 	static const struct { unsigned weight; void (*happen)(uint32_t id); } faults[] = {
-		{ 6, power_cut }, { 5, cut }, { 6, freeze }, { 3, hang }, { 3, stall }, { 8, begin_to_flap }, { 2, fill_disk }, { 1, break_disk },
+		{ 6, power_cut }, { 5, cut }, { 6, freeze }, { 3, hang }, { 3, stall }, { 8, begin_to_flap }, { 7, stall_disks }, { 1, break_disk },
 		{ 1, step_clock }, { 2, lose_device },
 		{ 2, worsen_device }, { 2, cut_all }, { 1, clusterd_dies }, { 2, leaves },
 		{ 20, disk_lies },               /* must be last: only used if w.lies */
@@ -305,7 +299,7 @@ void calm_down(void)
 	w.flaps_until = 0;
 	connect_all();
 	for (uint32_t id = 1; id <= w.nodes; id++) {
-		w.node[id].disk_full = false;
+		set_disk_fault(id, DISK_WORKS);
 		w.node[id].disk_errors = 0;
 		disk_is_honest(&w.node[id]);
 		unstall(id);

@@ -130,8 +130,7 @@ static void go_away(uint32_t id)
 	if (ff_core_count(&n->failfastd) || ff_core_deadline(&n->failfastd))
 		fail("node%u leaves in order, but failfastd would still end it", id);
 	trace("node%u leaves in order", id);
-	for (size_t i = 0; i < json_array_size(n->queue); i++)  /* it does not wait for its disk, so the note of a confirmation can be lost */
-		w.confirmed &= !streq(ju_str(json_array_get(n->queue, i), "op", ""), "epoch");
+	w.confirmed &= !json_array_size(n->queue);      /* it does not wait for its disk, so the note of a confirmation can be lost */
 	ring_leave(id);
 	node_off(n);
 	component_changed();
@@ -203,7 +202,8 @@ void take(uint32_t id, struct engine_update *update)
 			trace("node%u: %s", id, ju_str(v, "text", ""));
 	json_array_foreach(u.journal, i, v)
 		check_epoch(id, v);
-	if (u.store && engine_is_ready(n->engine)) {    /* a table changes only together with a storage request */
+	/* A table changes only together with a storage request, unless the disk is busy or has failed. */
+	if ((u.store || json_array_size(n->queue) || n->disk_fault) && engine_is_ready(n->engine)) {
 		check_no_lost_update(id);
 		check_whole(id);
 		check_disks(id);
@@ -230,7 +230,9 @@ void take(uint32_t id, struct engine_update *update)
 		trace("node%u withdraws; it gets other software", id);
 		go_away(id);
 	} else if (u.panic[0]) {
-		if (strstr(u.panic, "state of this node differs"))
+		bool is_of_disk = strstr(u.panic, "Cannot write table") || strstr(u.panic, "Cannot make epoch");
+
+		if (strstr(u.panic, "state of this node differs") || (is_of_disk && cmm_spares_disks(engine_cmm(n->engine))))
 			fail("node%u: %s", id, u.panic);
 		if (strstr(u.panic, "went on without"))
 			check_end(id, u.panic);

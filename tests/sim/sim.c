@@ -177,7 +177,7 @@ static void world_done(void)
 #define SEED_SECONDS_MAX 60u    /* of processor time; no seed needs this much */
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
-	     CHANGES, PLANS_UNDONE, STARTS_AHEAD, DROPS, HINTS, LONG_TOKENS, PAUSES, OPERATIONS_DONE, OPERATIONS_UNDONE,
+	     CHANGES, PLANS_UNDONE, STARTS_AHEAD, DROPS, HINTS, LONG_TOKENS, PAUSES, STALLS, BEHIND, OPERATIONS_DONE, OPERATIONS_UNDONE,
 	     DRAINS, JOB_RUNS, JOB_REPEATS, AILMENTS, CURES, TOTALS };
 
 static void choose_timers(void)
@@ -301,6 +301,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 		check_dropped_node();
 		check_sides();
 		try_ailment();
+	}
+	if (!w.failure[0] && try_stall()) {
 		try_pauses();
 		if (!options.sweeps_roll)
 			try_operations(options.sweeps);
@@ -316,6 +318,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	totals[STARTS_AHEAD] += w.starts_ahead;
 	totals[DROPS] += w.drops;
 	totals[PAUSES] += w.pauses;
+	totals[STALLS] += w.stalls;
+	totals[BEHIND] += w.behind;
 	totals[HINTS] += w.hints;
 	totals[LONG_TOKENS] += w.long_tokens;
 	totals[SIMULATED_MS] += w.now;
@@ -455,6 +459,7 @@ int main(int argc, char **argv)
 	printf("health: %" PRIu64 " conditions, %" PRIu64 " cures\n", totals[AILMENTS], totals[CURES]);
 	printf("jobs: %" PRIu64 " runs, %" PRIu64 " of them repeated on request\n", totals[JOB_RUNS], totals[JOB_REPEATS]);
 	printf("patience: %" PRIu64 " pauses have cost nothing\n", totals[PAUSES]);
+	printf("disks: %" PRIu64 " stalls with a deadline, %" PRIu64 " epochs with a member that is behind\n", totals[STALLS], totals[BEHIND]);
 	printf("kernels: %" PRIu64 " undeclared disks and addresses taken, %" PRIu64 " rejoins with data\n", totals[THINGS], totals[UNDOS]);
 	printf("sim: %" PRIu64 " seeds, %.0f seeds/s, %.0f simulated hours, %" PRIu64 " deliveries, %" PRIu64 " node deaths, %" PRIu64
 	       " parkings, %" PRIu64 " rejoins, %" PRIu64

@@ -57,6 +57,8 @@ struct sim_hints {
 	uint64_t settled_at;            /* the last change of rules.count, plus the longest time of a gather */
 };
 
+enum disk_fault { DISK_WORKS, DISK_HANGS, DISK_IS_SLOW, DISK_IS_FULL, DISK_IS_READ_ONLY, DISK_FAULT_COUNT };
+
 struct sim_node {
 	struct sim_hints hints;
 	uint64_t unfenced;              /* the last incarnation that its agent has unfenced */
@@ -115,7 +117,8 @@ struct sim_node {
 	uint64_t undone_at;     /* ... until this time */
 	json_t  *prepared;      /* resource -> true: Init or Boot has ended in this life, and Fini has not begun */
 	json_t  *serving;       /* resource -> true: Start has ended, Stop has not begun */
-	bool     disk_full, litter;     /* litter: a file could not be removed */
+	enum disk_fault disk_fault;
+	bool     litter;        /* a file could not be removed */
 	unsigned disk_errors;   /* per mille of the writes */
 	unsigned net;           /* number of its network reports */
 	uint32_t level;         /* highest level of its software; above CMM_LEVEL: a release that supports only this level */
@@ -206,7 +209,7 @@ struct world {
 	int64_t  newest_epoch;          /* the highest number in epochs */
 	uint64_t cable_struck_at;       /* when cable_struck was last set: the faults have stopped only then */
 	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone, starts_ahead, drops, drains;
-	uint64_t job_runs, job_repeats, ailments, cures;
+	uint64_t job_runs, job_repeats, ailments, cures, stalls, behind;
 	uint64_t runs, pauses;          /* of methods; pauses that patience had to cover */
 	uint64_t hints, long_tokens;    /* how many gathers a hint has started; how many the end of the long token has */
 	uint64_t commits, promotions, records, losses, operations_done, operations_undone;  /* of the database */
@@ -319,6 +322,11 @@ uint64_t disk_gen(const json_t *disk, const char *table);
 void disk_lies(uint32_t id);
 void disk_forgets(uint32_t id);                         /* power cut on a node whose disk lies */
 void disk_is_honest(struct sim_node *n);                /* all reported data is now durable */
+
+/* stalls.c */
+void set_disk_fault(uint32_t id, enum disk_fault fault);
+void stall_disks(uint32_t id);                          /* that one, or all; or ends such a fault */
+bool try_stall(void);                                   /* false: the seed has failed */
 
 /* edge.c: quorum devices, fence agents */
 void start_device_op(uint32_t id, const json_t *request);

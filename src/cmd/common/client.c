@@ -18,6 +18,7 @@
 #include "scha_err.h"
 
 #define PARALLEL_MAX 128        /* connections at a time; further requests wait for a free one (clusterd takes 512) */
+#define SLOW_MS 4000            /* without an answer for so long, a command asks whether the cluster waits for a disk */
 
 int client_time_left(const struct cmdline *line)
 {
@@ -371,11 +372,29 @@ static int simulate_event(const struct cmdline *line, struct requests *requests)
 	return EXIT_OK;
 }
 
+/* True: the requests wait for a disk, and the user knows it now. */
+static bool tell_awaited_disks(const struct cmdline *line)
+{
+	_cleanup_json_ json_t *json = NULL;
+	int r = vl_call_sync(path_state(PATH_CLUSTERD_SOCK), "org.parhelion.Cluster.Status", NULL, MIN(client_time_left(line), SLOW_MS), &json,
+			     NULL, NULL);
+	_cleanup_shape_ const struct status_reply *status = status_reply_read(r == 0 ? json : NULL);
+	bool told = false;
+
+	FOR_ALL(node, status->nodes)
+		if (node->disk_awaited) {
+			command_note(line, "The cluster waits for the system disk of %s", node->name);
+			told = true;
+		}
+	return told;
+}
+
 static int run_together(const struct cmdline *line, struct requests *requests)
 {
 	_cleanup_free_ struct pollfd *fds = xcalloc(PARALLEL_MAX, sizeof *fds);
 	_cleanup_free_ struct request **owner = xcalloc(PARALLEL_MAX, sizeof *owner);
 	size_t next = 0, open = 0;
+	bool told = false;
 
 	if (cmdline_has(line, OPT_DRY_RUN))
 		return simulate_event(line, requests);
@@ -390,8 +409,13 @@ static int run_together(const struct cmdline *line, struct requests *requests)
 		}
 		if (!open)
 			break;
-		int n = poll(fds, open, client_time_left(line));
+		bool looks = !told && client_time_left(line) > SLOW_MS;
+		int n = poll(fds, open, looks ? SLOW_MS : client_time_left(line));
 
+		if (n == 0 && looks) {
+			told = tell_awaited_disks(line);
+			continue;
+		}
 		if (n == 0) {
 			give_up(line, requests, next);
 			break;

@@ -5,7 +5,7 @@
  *        ──> commit: each member renames the intent over the table and sends done ──> after the last done the caller gets its result
  *
  * All members see the outcome in the log, so no node has to store it for the others.  Voters are the members that were ready when prep was
- * delivered.  The vote of a member that leaves does not count any more.
+ * delivered.  The vote of a member that leaves does not count any more.  A member that is behind (core/cmm/behind.c) is no member here.
  *
  * Invariants: 1 a node votes yes only after the intent is durable; 2 a table file is complete at any moment (rename); 3 success is
  * reported only when every member, also a joining one, has the commit on its disk: members are a quorate set, so the next formation
@@ -137,6 +137,13 @@ static void add_file(json_t *files, const char *table, uint64_t gen, const json_
 	ju_set_str(files, table, text);
 }
 
+static void write_bundle(const json_t *files, json_t **store)
+{
+	_cleanup_free_ char *text = ccr_format(BUNDLE_SNAPSHOT, files);
+
+	ask_disk(store, (struct store_request) { .op = "write", .table = BUNDLE, .text = text });
+}
+
 /* Takes over the tables of other nodes, and writes those that differ.  Compares the contents, too: this node may have stored a commit of the same
  * number that never came into force. */
 static void replace_tables(struct ccr *ccr, json_t *tables /* taken */, struct core_update *u)
@@ -157,9 +164,7 @@ static void replace_tables(struct ccr *ccr, json_t *tables /* taken */, struct c
 		if (!json_object_get(tables, name))
 			ju_set_str(files, name, "");
 	if (json_object_size(files) && level_has(infra_cluster_number(ccr_table(ccr, "infrastructure"), CLUSTER_LEVEL), FEATURE_BUNDLES)) {
-		_cleanup_free_ char *text = ccr_format(BUNDLE_SNAPSHOT, files);
-
-		ask_disk(&u->store, (struct store_request) { .op = "write", .table = BUNDLE, .text = text });
+		write_bundle(files, &u->store);
 		return;
 	}
 	json_object_foreach(files, name, value)
@@ -236,6 +241,19 @@ void ccr_load_history(struct ccr *ccr, const json_t *entry, size_t bytes)
 void ccr_history_failed(struct ccr *ccr)
 {
 	ccr->history_rewrite = true;
+}
+
+void ccr_rewrite(struct ccr *ccr, uint64_t from, json_t **store)
+{
+	_cleanup_json_ json_t *files = json_object();
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(ccr->tables, name, value)
+		if (ccr_table_gen(ccr, name) >= from)
+			add_file(files, name, ccr_table_gen(ccr, name), ccr_table(ccr, name));
+	write_history(ccr, store);
+	write_bundle(files, store);
 }
 
 static void prune_history(struct ccr *ccr)
@@ -607,6 +625,15 @@ uint64_t ccr_last_waiting(const struct ccr *ccr)
 	return ccr->waiting_count ? ccr->waiting[ccr->waiting_count - 1].n : 0;
 }
 
+nodeset ccr_awaited(const struct ccr *ccr)
+{
+	nodeset nodes = ccr->voters & ~ccr->yes;
+
+	for (size_t i = 0; i < ccr->waiting_count; i++)
+		nodes |= ccr->waiting[i].left;
+	return nodes;
+}
+
 bool ccr_is_stored(const struct ccr *ccr, uint64_t n)
 {
 	return !ccr->waiting_count || ccr->waiting[0].n > n;
@@ -743,16 +770,21 @@ static void on_message(void *core, const struct core_context *c, const struct me
 
 static void on_members(void *core, const struct core_context *c, const struct cmm_membership *members, struct core_update *u)
 {
+	const struct ccr *ccr = core;
+	nodeset writers = members->members & ~members->behind;
+
 	(void)c;
-	ccr_await(core, members->members & ~members->ready);
-	ccr_members(core, members->members, members->ready, u);
+	ccr_await(core, writers & ~(members->ready & ccr->members));
+	ccr_members(core, writers, members->ready & writers, u);
 }
 
 static void on_ready(void *core, const struct core_context *c, uint32_t node, nodeset members, nodeset ready, struct core_update *u)
 {
+	nodeset writers = members & ((const struct ccr *)core)->members;
+
 	(void)c;
 	(void)node;
-	ccr_members(core, members, ready, u);
+	ccr_members(core, writers, ready & writers, u);
 }
 
 static int restore(void *core, const struct core_context *c, const json_t *snapshot, struct core_update *u, struct err *err)

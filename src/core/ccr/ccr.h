@@ -53,6 +53,8 @@ void ccr_load(struct ccr *ccr, const char *table, uint64_t gen, const json_t *da
 void ccr_load_history(struct ccr *ccr, const json_t *entry, size_t bytes);
 /* A request to write the history has failed: the next one rewrites the whole file. */
 void ccr_history_failed(struct ccr *ccr);
+/* Requests the writes for a disk that lacks the commits from this number on. */
+void ccr_rewrite(struct ccr *ccr, uint64_t from, json_t **store);
 /* {table: gen} */
 json_t *ccr_summary(const struct ccr *ccr);
 /* ccr_summary() and the checksum of the history, for the hello message. */
@@ -74,7 +76,7 @@ json_t *ccr_prepare_message(const struct ccr *ccr, const struct table_commit *co
 void ccr_apply(struct ccr *ccr, const struct message *message, struct core_update *u);         /* of ccr_messages */
 /* A message of ccr_copies.  Its answers are sent outside the order of the log. */
 void ccr_copy(struct ccr *ccr, const struct message *message, struct core_update *u);
-/* A storage request with n > 0 has ended.  error NULL: success.  If a commit cannot be stored, the caller has to panic the node. */
+/* A storage request with n > 0 has ended.  error NULL: success.  The caller deals with a commit that cannot be stored. */
 void ccr_stored(struct ccr *ccr, uint64_t n, const char *op, const char *error, struct core_update *u);
 /* Call it before ccr_members() when nodes join with this epoch.  Commits that are not stored on all members yet wait for the joiners,
  * too.  Otherwise, if a member left, the change could be on the disks of less than a majority. */
@@ -83,6 +85,7 @@ void ccr_await(struct ccr *ccr, nodeset joiners);
 void ccr_members(struct ccr *ccr, nodeset members, nodeset ready, struct core_update *u);
 /* Number of the last commit that some member has not stored yet; 0: none. */
 uint64_t ccr_last_waiting(const struct ccr *ccr);
+nodeset ccr_awaited(const struct ccr *ccr);             /* the members whose vote or `done` is missing */
 bool ccr_is_stored(const struct ccr *ccr, uint64_t n);  /* all members have stored the commits up to this one */
 /* Call it when the writes of ccr_restore() are on the disk.  upto: the result of ccr_last_waiting() after the last of them was requested. */
 void ccr_synced(struct ccr *ccr, uint64_t upto, struct core_update *u);

@@ -16,7 +16,7 @@ void cmm_check(const struct cmm *cmm)
 	assert(!m->president || nodeset_has(m->ready, m->president));
 	assert(!cmm->in_force || (m->members & ~cmm->view) == 0);
 	assert(!cmm->in_force || !cmm->proposal);                                               /* 3 */
-	assert(m->epoch <= cmm->config.epoch);                                                  /* 2 */
+	assert(m->epoch <= cmm->config.epoch || nodeset_has(m->behind, cmm->config.self));      /* 2 */
 	assert((m->lost & m->ready) == 0);                                                      /* 5 */
 	assert((m->parked & (m->members | m->lost)) == 0 && (m->exposed & ~m->parked) == 0);    /* 12 */
 	assert((cmm->dead_sent & ~m->lost) == 0);

@@ -4,7 +4,7 @@
  *        ──> ready members that have read less of the log get the missing messages (meet.c)
  *        ──> the proposer asks for the quorum devices (device.take; quorum.c).  When the votes are a majority, it proposes the next
  *            epoch.  Before that it waits some time for members that the ring has lost (waiting.c)
- *        ──> each node makes the epoch durable and sends stored
+ *        ──> each node makes the epoch durable and sends stored; a node whose disk is behind sends it at once (behind.c)
  *        ──> the last stored puts the epoch in force (activated), at the same place in the log for all nodes
  *        ──> the failfastd of each member stops confirming all other nodes, and the member sends stopped (lease.c).  When all have
  *            sent it, and their last promises are over, nodes outside the epoch are dead (dead_nodes.c)
@@ -204,7 +204,7 @@ static void send_hello(struct cmm *cmm, nodeset view, struct cmm_update *u)
 		.generation = cmm->config.votes.generation, .epoch = cmm->storing_epoch,
 		.synced = cmm->synced_epoch, .amnesia = cmm->amnesia, .seen = cmm->seen_epoch, .stamp = cmm->seen_stamp,
 		.longest_ms = cmm->longest_ms, .longest_grace_ms = cmm->longest_grace_ms, .place = cmm->place.count, .tables = cmm->tables,
-		.offers_count = cmm->offered_count, .clean = cmm->clean,
+		.offers_count = cmm->offered_count, .clean = cmm->clean, .behind = cmm->behind.wish, .round = cmm->behind.round,
 	};
 
 	hello.greeting.view = view;
@@ -320,14 +320,14 @@ static uint64_t ask_due_ms(const struct cmm *cmm)
 /* A take removes the keys of silent members.  So it waits for them, unless the view has no majority without it. */
 static bool wants_to_ask(const struct cmm *cmm)
 {
-	return cmm->view && !cmm->leaving && quorum_wanted(cmm) && cmm_may_be_quorate(cmm, cmm->view) && leads(cmm) &&
+	return cmm->view && !cmm->leaving && (quorum_wanted(cmm) || behind_takers(cmm)) && cmm_may_be_quorate(cmm, cmm->view) && leads(cmm) &&
 	       !(cmm_is_quorate(cmm, cmm->view) ? waiting_due_ms(cmm) : waiting_for_living_ms(cmm));
 }
 
 static void maybe_ask(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
 {
 	if (wants_to_ask(cmm) && now_ms >= ask_due_ms(cmm))
-		quorum_ask(cmm, now_ms, u);
+		behind_ask(cmm, u);
 }
 
 nodeset cmm_newest(const struct cmm *cmm)
@@ -376,6 +376,7 @@ static uint64_t propose_due_ms(const struct cmm *cmm)
 {
 	uint64_t due = MAX(formation_due_ms(cmm), waiting_due_ms(cmm));
 
+	due = MAX(due, behind_due_ms(cmm));
 	return due > cmm->now_ms ? due : 0;
 }
 
@@ -404,6 +405,7 @@ static void maybe_propose(struct cmm *cmm, struct cmm_update *u)
 	next.stamp = new_stamp(cmm);
 	next.formed = !anybody_ready(cmm);
 	next.clean = clean_agreed(cmm);
+	next.behind = behind_proposed(cmm);
 	next.devices_count = quorum_states(cmm, next.devices);
 	cmm->proposed = true;
 	cmm_send(u, CMM_EPOCH, &next);
@@ -470,7 +472,8 @@ static void on_hello(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 	const struct cmm_hello *hello = message_body(event->message);
 	uint32_t from = event->message->from;
 
-	if (!nodeset_has(cmm->view, from) || hello->greeting.view != cmm->view || hello->greeting.ring != cmm->ring)
+	if (!nodeset_has(cmm->view, from) || hello->greeting.view != cmm->view || hello->greeting.ring != cmm->ring ||
+	    hello->round != cmm->behind.round)
 		return;         /* a hello of an earlier view; the sender sends another one for this view */
 	if (!nodeset_has(cmm->config.votes.configured, from)) {
 		cmm_note(u, "CMM: Node %u is not in the configuration; it cannot join.", from);
@@ -529,6 +532,8 @@ static void on_epoch(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 	cmm->clean = epoch->clean;
 	quorum_learn(cmm, epoch);
 	cmm_store(cmm, epoch->epoch, u);
+	if (nodeset_has(epoch->behind, cmm->config.self))
+		cmm_send(u, CMM_STORED, &(struct cmm_stored) { .epoch = epoch->epoch });
 }
 
 static void on_stored_here(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
@@ -566,7 +571,7 @@ static void take_on(struct cmm *cmm, const struct cmm_proposal *proposal, uint64
 	struct cmm_membership old = cmm->membership, *m = &cmm->membership;
 
 	*m = (struct cmm_membership) { .epoch = epoch->epoch, .stamp = epoch->stamp, .lost = old.lost, .sponsor = proposal->from,
-				       .formed = epoch->formed, .level = epoch->level };
+				       .formed = epoch->formed, .level = epoch->level, .behind = epoch->behind };
 	for (size_t i = 0; i < epoch->members_count; i++) {
 		const struct cmm_epoch_member *v = &epoch->members[i];
 
@@ -613,6 +618,7 @@ static void take_on(struct cmm *cmm, const struct cmm_proposal *proposal, uint64
 	cmm->restored = false;
 	cmm->place = (struct cmm_place) { 0 };
 	u->activated = true;
+	behind_note(cmm, old.behind, u);
 }
 
 /* This node joins an epoch that came into force without it; see meet.c.  After that, no epoch is in force until the view has agreed on a
@@ -707,7 +713,7 @@ void cmm_begin_view(struct cmm *cmm, nodeset view, struct cmm_update *u)
 	if (cmm->in_force)
 		cmm->apart_ms = now_ms;
 	cmm->favoured = is_favoured(cmm);
-	cmm->proposed = cmm->in_force = cmm->synced = cmm->level = cmm->tail_asked = false;
+	cmm->proposed = cmm->in_force = cmm->synced = cmm->level = cmm->tail_asked = cmm->behind.asked = false;
 	cmm->meeting = (struct cmm_meeting) { 0 };
 	keep_offer(cmm);
 	FOR_EACH_NODE(id, old)
@@ -727,6 +733,7 @@ static void on_view(struct cmm *cmm, const struct cmm_event *event, struct cmm_u
 {
 	cmm->heard = event->view;
 	cmm->ring = event->ring;
+	cmm->behind.round = 0;
 	cmm_begin_view(cmm, event->view, u);
 }
 
@@ -757,7 +764,7 @@ static void on_message(struct cmm *cmm, const struct cmm_event *event, struct cm
 		[CMM_LEAVE] = on_leave,         [CMM_TAKE] = quorum_on_take,    [CMM_TAKEN] = quorum_on_taken,
 		[CMM_KEY] = quorum_on_key,      [CMM_RACE] = race_on_race,      [CMM_WON] = race_on_won,
 		[CMM_FENCED] = fence_orders_on_fenced, [CMM_ENDED] = parking_on_ended, [CMM_STRANGER] = greeting_on_stranger,
-		[CMM_HURRY] = waiting_on_hurry,
+		[CMM_HURRY] = waiting_on_hurry, [CMM_AGAIN] = behind_on_again,
 	};
 
 	if (nodeset_has(cmm->view, event->message->from) || event->missed)
@@ -828,6 +835,7 @@ void cmm_step(struct cmm *cmm, const struct cmm_event *event, struct cmm_update 
 	case CMM_EV_REPORT:  lease_on_report(cmm, event->report, u); break;
 	case CMM_EV_LEVEL:   cmm->level = !cmm->in_force; break;
 	case CMM_EV_HURRY:   waiting_urge(cmm, u); break;
+	case CMM_EV_BEHIND:  behind_wish(cmm, event->behind, u); break;
 	case CMM_EV_TIMER:   break;
 	case CMM_EV_DEVICE:  quorum_ended(cmm, event, u); break;
 	case CMM_EV_ISOLATED: lost_on_isolated(cmm, event, u); break;

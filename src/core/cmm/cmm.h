@@ -83,6 +83,7 @@ struct cmm_membership {
 	nodeset  members, ready, lost;  /* lost: was ready, is gone, and may still run services */
 	nodeset  parked;                /* declared dead, but may be parked and hold data until their second deadline */
 	nodeset  exposed;               /* those of them that could not be shut out of a fenced disk */
+	nodeset  behind;                /* members whose disks nothing waits for; the other members are quorate */
 	uint32_t sponsor;               /* proposed this epoch; sends the snapshot to the members that are not ready */
 	uint32_t president;             /* ready member with the longest membership, lowest id breaks a tie; 0: none yet */
 	bool     formed;                /* this epoch formed a new cluster: no node was ready before it */
@@ -106,6 +107,7 @@ enum cmm_event_type {
 	CMM_EV_REPORT,          /* failfastd has answered cmm_update.tell_members, or uses the newest cmm_update.tell_count */
 	CMM_EV_LEVEL,           /* at this position of the log all ready members of the view have read the same messages; see cmm_update.tail */
 	CMM_EV_HURRY,           /* this node needs a decision; only if cmm_can_hurry() */
+	CMM_EV_BEHIND,          /* the cluster is to go on without the disk of this node, or with it again; only if cmm_spares_disks() */
 	CMM_EV_TIMER,
 	CMM_EV_COUNT
 };
@@ -134,6 +136,7 @@ struct cmm_event {
 	int64_t  wall_ms;               /* DEVICE: time of the operation, for people */
 	uint32_t node;                  /* ISOLATED, FENCED, CONFIRMED */
 	uint64_t incarnation;           /* FENCED */
+	bool     behind;                /* BEHIND */
 	bool     exposed;               /* ISOLATED: a fenced disk did not answer */
 	const char *how;                /* for people.  FENCED: the agent, as "fence_ipmilan"; ISOLATED: the disks, "" when there are none */
 };
@@ -207,6 +210,12 @@ const struct cmm_lease *cmm_shown_lease(const struct cmm *cmm);
 void     cmm_set_patience(struct cmm *cmm, uint32_t id, uint32_t ms);
 uint64_t cmm_patient_until_ms(const struct cmm *cmm);   /* 0: the view waits for no silent member */
 bool     cmm_can_hurry(const struct cmm *cmm);
+
+/* Members that are behind (behind.c). */
+bool     cmm_spares_disks(const struct cmm *cmm);       /* the level and the nodes of the view allow that */
+bool     cmm_wishes_behind(const struct cmm *cmm);      /* the last CMM_EV_BEHIND */
+nodeset  cmm_writers(const struct cmm *cmm);            /* the other members of the epoch that is proposed or in force; 0: there is none */
+nodeset  cmm_awaited_disks(const struct cmm *cmm);      /* those of them that have not said `stored`, or `stopped` */
 
 /* Settings for failfastd: src/core/lease/lease.h. */
 struct lease_setting cmm_lease_setting(const struct cmm *cmm);

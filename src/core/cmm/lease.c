@@ -77,7 +77,9 @@ void lease_say_stopped(struct cmm *cmm, struct cmm_update *u)
 	struct cmm_stopped stopped = { .epoch = report->epoch, .counted = report->counted == cmm->count.number,
 				       .generation = cmm->config.votes.generation };
 
-	if (!cmm->report_waits || !cmm->in_force || report->epoch != cmm->membership.epoch || cmm->seen_stored < report->epoch)
+	if (!cmm->report_waits || !cmm->in_force || report->epoch != cmm->membership.epoch)
+		return;
+	if (cmm->seen_stored < report->epoch && !nodeset_has(cmm->membership.behind, cmm->config.self))
 		return;
 	cmm->report_waits = false;
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
@@ -93,7 +95,8 @@ void lease_say_stopped(struct cmm *cmm, struct cmm_update *u)
 	cmm_send(u, CMM_STOPPED, &stopped);
 }
 
-/* The epoch has to be on the disk before "stopped" is sent.  Otherwise this node could reboot and then help a side that was left out. */
+/* The epoch has to be on the disk before "stopped" is sent.  Otherwise this node could reboot and then help a side that was left out.
+ * A member that is behind may do that, but each majority has a writer, too. */
 void lease_on_report(struct cmm *cmm, const struct lease_report *report, struct cmm_update *u)
 {
 	if (report->resumes != cmm->report.resumes)

@@ -36,6 +36,8 @@ static const struct record_field hello[] = {
 	FIELD(struct cmm_hello, place),
 	LIST_FIELD(struct cmm_hello, hashes, NULL),
 	LIST_FIELD(struct cmm_hello, offers, offer, .optional = true),
+	FIELD(struct cmm_hello, behind, .optional = true),
+	FIELD(struct cmm_hello, round, .optional = true),
 	FIELD(struct cmm_hello, tables, .optional = true),
 	{ 0 }
 };
@@ -55,6 +57,7 @@ static const struct record_field epoch[] = {
 	FIELD(struct cmm_epoch, formed),
 	FIELD(struct cmm_epoch, level),
 	FIELD(struct cmm_epoch, clean, .optional = true),
+	FIELD(struct cmm_epoch, behind, .optional = true),
 	LIST_FIELD(struct cmm_epoch, members, epoch_member),
 	LIST_FIELD(struct cmm_epoch, devices, cmm_device_state_fields, .optional = true),
 	{ 0 }
@@ -63,6 +66,9 @@ static const struct record_field epoch[] = {
 static const struct record_field stored[] = { FIELD(struct cmm_stored, epoch), { 0 } };
 static const struct record_field ready[]  = { FIELD(struct cmm_ready, epoch), { 0 } };
 static const struct record_field nothing[] = { { 0 } };
+static const struct record_field again[] = {
+	NODES_FIELD(struct cmm_again, view), FIELD(struct cmm_again, ring), FIELD(struct cmm_again, round), { 0 }
+};
 
 static const struct record_field promise[] = {
 	NODE_FIELD(struct cmm_promise, node), FIELD(struct cmm_promise, left_ms), FIELD(struct cmm_promise, held_ms, .optional = true), { 0 }
@@ -93,11 +99,11 @@ static const struct record_field fenced[] = { NODE_FIELD(struct cmm_fenced, node
 static const struct record_field ended[] = { NODE_FIELD(struct cmm_ended, node), { 0 } };
 
 static const struct record_field take[] = {
-	NODES_FIELD(struct cmm_take, view), FIELD(struct cmm_take, devices), { 0 }
+	NODES_FIELD(struct cmm_take, view), FIELD(struct cmm_take, devices), FIELD(struct cmm_take, keep, .optional = true), { 0 }
 };
 static const struct record_field taken[] = {
 	NODES_FIELD(struct cmm_taken, view), FIELD(struct cmm_taken, device), NAME_FIELD(struct cmm_taken, result, taking_names),
-	FIELD(struct cmm_taken, text), { 0 }
+	FIELD(struct cmm_taken, text), FIELD(struct cmm_taken, keep, .optional = true), { 0 }
 };
 static const struct record_field key[] = {
 	NODES_FIELD(struct cmm_key, view), FIELD(struct cmm_key, device), FIELD(struct cmm_key, good), { 0 }
@@ -126,6 +132,7 @@ const struct message_kind cmm_messages[CMM_MESSAGE_COUNT + 1] = {
 	[CMM_FENCED]  = MESSAGE_KIND("fenced", struct cmm_fenced, fenced),
 	[CMM_ENDED]   = MESSAGE_KIND("ended", struct cmm_ended, ended),
 	[CMM_HURRY]   = MESSAGE_KIND("hurry", struct cmm_hurry, nothing),
+	[CMM_AGAIN]   = MESSAGE_KIND("again", struct cmm_again, again),
 	[CMM_STRANGER] = MESSAGE_KIND("stranger", struct cmm_greeting, stranger),
 };
 

@@ -8,7 +8,7 @@
 
 enum cmm_message_type {
 	CMM_HELLO, CMM_EPOCH, CMM_STORED, CMM_STOPPED, CMM_READY, CMM_DEAD, CMM_LEAVE,
-	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON, CMM_FENCED, CMM_ENDED, CMM_HURRY,
+	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON, CMM_FENCED, CMM_ENDED, CMM_HURRY, CMM_AGAIN,
 	CMM_STRANGER,                   /* never sent: cmm_read_stranger() */
 	CMM_MESSAGE_COUNT
 };
@@ -46,6 +46,8 @@ struct cmm_hello {
 	size_t   hashes_count;
 	struct cmm_offer offers[CMM_OFFERS_MAX];
 	size_t   offers_count;
+	bool     behind;                /* the epoch should not wait for its disk */
+	uint32_t round;                 /* how often this view has begun again */
 	const json_t *tables;           /* added by the engine: ccr_hello() */
 };
 
@@ -61,6 +63,7 @@ struct cmm_epoch {
 	bool     formed;                /* no node was ready before */
 	uint32_t level;
 	nodeset  clean;
+	nodeset  behind;                /* members whose disks it does not wait for */
 	struct cmm_epoch_member members[NODE_ID_MAX];
 	size_t   members_count;
 	struct cmm_device_state devices[DEVICE_ID_MAX];
@@ -71,6 +74,7 @@ struct cmm_stored { uint64_t epoch; };  /* the epoch is on the disk of the sende
 struct cmm_ready { uint64_t epoch; };   /* the sender has the state and a lease */
 struct cmm_leave { char none; };        /* the sender leaves the cluster in order, and runs no services */
 struct cmm_hurry { char none; };        /* from level 4 on: the sender needs an epoch, so the patience for silent members ends */
+struct cmm_again { nodeset view; uint64_t ring; uint32_t round; };      /* from level 5 on: the view begins again (behind.c) */
 
 /* Sent by each member: its failfastd does not confirm nodes outside the epoch any more. */
 /* The last promise to that node ends in left_ms; for its data in held_ms, if that is later. */
@@ -104,10 +108,10 @@ struct cmm_ended { uint32_t node; };
 /* Sent by the president, from level 2 on: a node is fenced that was declared dead before. */
 struct cmm_fenced { uint32_t node; const char *by; };
 
-/* devices: bit id. */
-struct cmm_take { nodeset view; uint64_t devices; };    /* each node that can take one of these devices for the view does so */
+/* devices: bit id.  keep: the nodes whose keys stay; 0: the view. */
+struct cmm_take { nodeset view, keep; uint64_t devices; };      /* each node that can take one of these devices for the view does so */
 enum cmm_taking { TAKING_OK, TAKING_PREEMPTED, TAKING_ERROR, TAKING_NONE, TAKING_COUNT };       /* the first three as enum cmm_device_result */
-struct cmm_taken { nodeset view; uint32_t device; enum cmm_taking result; const char *text; };
+struct cmm_taken { nodeset view, keep; uint32_t device; enum cmm_taking result; const char *text; };
 struct cmm_key { nodeset view; uint32_t device; bool good; };   /* the key of the sender is on the device; good: and may be used */
 
 /* A race in a whole ring: all keys except those of `keep` are removed from the devices. */

@@ -124,15 +124,17 @@ uint64_t quorum_winnable(const struct cmm *cmm, nodeset set)
 	return devices;
 }
 
-static bool may_be_taken(const struct cmm *cmm, uint32_t id)
+static bool may_be_taken(const struct cmm *cmm, uint32_t id, nodeset keep)
 {
-	return !cmm->device[id].held && config_of(cmm, id)->enabled && (config_of(cmm, id)->ports & cmm->view);
+	bool is_held = keep ? counts_for(&cmm->device[id], keep) : cmm->device[id].held;
+
+	return !is_held && config_of(cmm, id)->enabled && (config_of(cmm, id)->ports & (keep ?: cmm->view));
 }
 
 bool quorum_wanted(const struct cmm *cmm)
 {
 	FOR_EACH_DEVICE(cmm, id)
-		if (may_be_taken(cmm, id))
+		if (may_be_taken(cmm, id, 0))
 			return true;
 	return false;
 }
@@ -153,7 +155,7 @@ static void forget_own(struct cmm *cmm, uint32_t id)
 {
 	struct device *d = &cmm->device[id];
 
-	d->want_take = false;
+	d->want_take = 0;
 	d->in_race = (struct take) { 0 };
 	d->own = d->seen = 0;
 	d->own_since = ~(nodeset)0;
@@ -212,7 +214,7 @@ void quorum_view(struct cmm *cmm)
 		}
 		/* This node announces again that its key may be used: the ring may have broken before others read it. */
 		d->good = cmm_is_ready(cmm) ? d->good & cmm->view & ~node_bit(cmm->config.self) : 0;
-		d->want_take = false;
+		d->want_take = 0;
 		d->keyed_since = 0;
 		d->race = 0;
 		if (!d->in_race.alone)
@@ -275,22 +277,28 @@ void quorum_restore(struct cmm *cmm, const struct cmm_device_state *states, size
 
 /* ---- taking: the proposer asks, each node that can take the device tries, the first success counts ---- */
 
-void quorum_ask(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
+void quorum_ask(struct cmm *cmm, nodeset keep, uint64_t now_ms, struct cmm_update *u)
 {
 	uint64_t devices = 0;
 
 	FOR_EACH_DEVICE(cmm, id)
-		if (may_be_taken(cmm, id))
+		if (may_be_taken(cmm, id, keep))
 			devices |= device_bit(id);
 	cmm->asked = true;
 	cmm->ask_again_ms = now_ms + cmm->config.timers.formation_ms;
 	if (devices)
-		cmm_send(u, CMM_TAKE, &(struct cmm_take) { .view = cmm->view, .devices = devices });
+		cmm_send(u, CMM_TAKE, &(struct cmm_take) { .view = cmm->view, .keep = keep, .devices = devices });
+}
+
+static void say_taken_for(const struct cmm *cmm, uint32_t id, nodeset keep, enum cmm_taking result, const char *text, struct cmm_update *u)
+{
+	cmm_send(u, CMM_TAKEN, &(struct cmm_taken) { .view = cmm->view, .keep = keep == cmm->view ? 0 : keep, .device = id, .result = result,
+						     .text = text });
 }
 
 static void say_taken(const struct cmm *cmm, uint32_t id, enum cmm_taking result, const char *text, struct cmm_update *u)
 {
-	cmm_send(u, CMM_TAKEN, &(struct cmm_taken) { .view = cmm->view, .device = id, .result = result, .text = text });
+	say_taken_for(cmm, id, cmm->view, result, text, u);
 }
 
 bool quorum_key_usable(const struct device *d)
@@ -301,22 +309,23 @@ bool quorum_key_usable(const struct device *d)
 void quorum_on_take(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
 {
 	const struct cmm_take *take = message_body(event->message);
+	nodeset keep = take->keep ?: cmm->view;
 
-	if (take->view != cmm->view)
+	if (take->view != cmm->view || !nodeset_has(keep, cmm->config.self) || (take->keep && cmm->in_force))
 		return;
 	FOR_EACH_DEVICE_IN(cmm, id, take->devices) {
 		struct device *d = &cmm->device[id];
 
 		if (!nodeset_has(config_of(cmm, id)->ports, cmm->config.self) || d->want_take)
 			continue;
-		if (counts_for(d, cmm->view))
-			say_taken(cmm, id, TAKING_OK, "", u);
+		if (counts_for(d, keep))
+			say_taken_for(cmm, id, keep, TAKING_OK, "", u);
 		else if (cmm->leaving || !connected(cmm, id) || cmm->amnesia)
 			say_taken(cmm, id, TAKING_NONE, "", u);
 		else if (!quorum_key_usable(d))
 			say_taken(cmm, id, TAKING_NONE, d->why[0] ? d->why : "this node's key may not be used yet", u);
 		else
-			d->want_take = true;
+			d->want_take = keep;
 	}
 }
 
@@ -325,10 +334,12 @@ void quorum_on_taken(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 	const struct cmm_taken *taken = message_body(event->message);
 	uint32_t id = taken->device, from = event->message->from;
 	struct device *d = device_of(cmm, id);
+	/* In an epoch in force, a member that was left out may have put its key on again. */
+	nodeset keep = taken->keep && !cmm->in_force ? taken->keep : cmm->view;
 
 	if (!d || taken->view != cmm->view)
 		return;
-	if (taken->result == TAKING_NONE && from != cmm->config.self && cmm->in_force && d->key == KEY_GOOD)
+	if ((taken->result == TAKING_NONE || taken->keep) && from != cmm->config.self && cmm->in_force && d->key == KEY_GOOD)
 		d->check_due_ms = 0;    /* a take for an earlier view may have removed this node's key */
 	if (taken->result != TAKING_OK) {
 		if (taken->result == TAKING_PREEMPTED && from == cmm->config.self)
@@ -338,8 +349,10 @@ void quorum_on_taken(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 	if (!d->held && quorum_has(cmm, id))
 		cmm_note(u, "CMM: Node %u: quorum device %s is owned by this partition.", from, config_of(cmm, id)->name);
 	d->held = true;
-	d->keyed = (d->keyed & cmm->view) | node_bit(from);
-	d->good &= cmm->view;
+	d->keyed = (d->keyed & keep) | node_bit(from);
+	d->good &= keep;
+	if (!nodeset_has(keep, cmm->config.self))
+		d->key = KEY_BAD;
 }
 
 /* ---- this node's key ---- */
@@ -463,7 +476,7 @@ void quorum_ended(struct cmm *cmm, const struct cmm_event *event, struct cmm_upd
 		if (same_view && d->taking.race && event->result == DEVICE_OK)
 			race_ended(cmm, id, d->taking, u);
 		else if (same_view && !d->taking.race && !d->taking.alone)
-			say_taken(cmm, id, (enum cmm_taking)event->result, d->why, u);
+			say_taken_for(cmm, id, d->taking.keep, (enum cmm_taking)event->result, d->why, u);
 		else if (!same_view && event->result == DEVICE_OK && (cmm->view & ~d->taking.keep) && cmm->in_force)
 			say_taken(cmm, id, TAKING_NONE, "a late take has removed the keys of members", u);
 	} else if (event->op == DEVICE_CHECK && event->result == DEVICE_OK) {
@@ -495,6 +508,12 @@ static bool is_member(const struct cmm *cmm)
 	       !cmm_is_parked(cmm, cmm->now_ms);
 }
 
+/* With the key of a member that is behind, the writers might be no majority. */
+static bool may_register(const struct cmm *cmm)
+{
+	return is_member(cmm) && !nodeset_has(cmm->membership.behind, cmm->config.self);
+}
+
 static void work_on(struct cmm *cmm, uint32_t id, uint64_t now_ms, struct cmm_update *u)
 {
 	struct device *d = &cmm->device[id];
@@ -508,7 +527,7 @@ static void work_on(struct cmm *cmm, uint32_t id, uint64_t now_ms, struct cmm_up
 		d->said_good_view = cmm->views;
 		say_key(cmm, id, true, u);
 	}
-	if (d->key == KEY_BAD && is_member(cmm)) {
+	if (d->key == KEY_BAD && may_register(cmm)) {
 		d->key = KEY_CLEARING;
 		store_keys(cmm, id, false, u);
 	}
@@ -517,15 +536,15 @@ static void work_on(struct cmm *cmm, uint32_t id, uint64_t now_ms, struct cmm_up
 	if (d->in_race.alone && !race_is_needed(cmm))
 		d->in_race = (struct take) { 0 };
 	if (d->want_take) {
-		d->want_take = false;
 		if (quorum_key_usable(d))
-			begin_op(cmm, id, DEVICE_TAKE, for_view, u);
+			begin_op(cmm, id, DEVICE_TAKE, (struct take) { .keep = d->want_take }, u);
 		else
 			say_taken(cmm, id, TAKING_NONE, d->why, u);
+		d->want_take = 0;
 	} else if (d->in_race.keep && quorum_key_usable(d)) {
 		begin_op(cmm, id, DEVICE_TAKE, d->in_race, u);
 		d->in_race = (struct take) { 0 };
-	} else if (d->key == KEY_CLEARED && is_member(cmm) && now_ms >= d->retry_ms) {
+	} else if (d->key == KEY_CLEARED && may_register(cmm) && now_ms >= d->retry_ms) {
 		d->key = KEY_REGISTERING;
 		begin_op(cmm, id, DEVICE_REGISTER, for_view, u);
 	} else if (is_member(cmm) && now_ms >= d->check_due_ms) {
@@ -547,7 +566,7 @@ uint64_t quorum_due_ms(const struct cmm *cmm)
 
 	FOR_EACH_DEVICE(cmm, id) {
 		const struct device *d = &cmm->device[id];
-		bool again = d->key == KEY_CLEARED;
+		bool again = d->key == KEY_CLEARED && may_register(cmm);
 
 		if (connected(cmm, id) && d->busy == DEVICE_NOTHING && is_member(cmm))
 			sooner(&due, MAX(again ? d->retry_ms : d->check_due_ms, 1u));

@@ -42,7 +42,7 @@ struct device {
 	nodeset  counted;       /* members whose lease is counted with this node's key */
 	enum cmm_device_op busy;/* the operation in progress; a device does one at a time */
 	uint64_t busy_view;     /* the view for which it began */
-	bool     want_take;
+	nodeset  want_take;     /* the nodes for which this node is to take it; 0: no take waits */
 	struct take in_race;    /* the next take in a race; keep 0: none */
 	nodeset  own;           /* nodes whose keys may be on it since this node took it, independent of the log; 0: not taken */
 	nodeset  own_since;     /* nodes that have put their keys on since the last take began */
@@ -106,6 +106,12 @@ struct cmm {
 		uint64_t patient_ms;    /* the last event at which a view waited for a silent member */
 		bool     hurries, has_urged;    /* a node has sent `hurry` in this view; this one has */
 	} wait;
+	struct {                        /* behind.c */
+		bool     wish;          /* this node wants to be behind */
+		bool     asked;         /* it has sent `again` in this view */
+		uint32_t round;         /* how often the view of this ring has begun again */
+		uint64_t taken_by_ms;   /* until then the proposer waits for a take without such nodes */
+	} behind;
 
 	struct cmm_proposal *proposal;  /* the proposal that the nodes are storing; NULL: none */
 	nodeset  stored;                /* nodes that have stored it */
@@ -204,6 +210,15 @@ void waiting_work(struct cmm *cmm, struct cmm_update *u);
 void waiting_urge(struct cmm *cmm, struct cmm_update *u);
 void waiting_on_hurry(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 
+/* behind.c */
+void behind_wish(struct cmm *cmm, bool behind, struct cmm_update *u);
+void behind_on_again(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
+void behind_note(const struct cmm *cmm, nodeset before, struct cmm_update *u);
+nodeset behind_proposed(const struct cmm *cmm);                 /* for the next epoch */
+nodeset behind_takers(const struct cmm *cmm);                   /* the writers of that epoch, if they need a device first; else 0 */
+void behind_ask(struct cmm *cmm, struct cmm_update *u);         /* quorum_ask(), for them or for the view */
+uint64_t behind_due_ms(const struct cmm *cmm);                  /* the proposal waits for their take until then; 0: it does not */
+
 /* dead_nodes.c */
 void lost_add(struct cmm *cmm, uint32_t id, uint64_t incarnation);
 void lost_announce(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u);     /* on the president: declares nodes dead that have left */
@@ -260,8 +275,8 @@ bool quorum_wanted(const struct cmm *cmm);                      /* a device that
 void quorum_start(struct cmm *cmm);
 void quorum_configure(struct cmm *cmm, const struct cmm_votes *old);
 void quorum_view(struct cmm *cmm);
-/* On the proposer: asks all nodes of the view to take the devices that it does not hold. */
-void quorum_ask(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u);
+/* On the proposer: asks these nodes (0: the view) to take the devices that they do not hold. */
+void quorum_ask(struct cmm *cmm, nodeset keep, uint64_t now_ms, struct cmm_update *u);
 void quorum_on_take(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 void quorum_on_taken(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 void quorum_on_key(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);

@@ -441,6 +441,19 @@ static void check_impairments(struct search *s, const struct node_status *node)
 	}
 }
 
+static void check_writer(struct search *s, const struct node_status *node)
+{
+	const char *name = node->name, *cure = "Repair that disk, or the storage below it. The cluster then goes on by itself.";
+
+	if (node->disk_awaited)
+		add(s, DOWN, (struct draft) { text(s, "The cluster waits for the system disk of %s", name),
+						"Too few nodes can write. Services go on, but changes and failovers wait.", cure, .node = name });
+	else if (node->disk_behind)
+		add(s, RISK, (struct draft) { text(s, "The cluster goes on without the system disk of %s", name),
+						"The node runs its services, but its copy of the configuration may be out of date.",
+						"Repair that disk, or the storage below it. It then catches up by itself.", .node = name });
+}
+
 static void check_space(struct search *s, const struct node_status *node)
 {
 	FOR_ALL(low, node->low_space) {
@@ -566,6 +579,7 @@ json_t *problems_find(const struct status_reply *status, const json_t *explain)
 		check_disks(&s, v->name);
 		check_impairments(&s, v);
 		check_space(&s, v);
+		check_writer(&s, v);
 		check_alerts(&s, v);
 	}
 	FOR_ALL(v, status->containers)

@@ -37,3 +37,5 @@ test('breaks', executable('test_breaks', 'test_breaks.c', include_directories: i
 test('devices', executable('test_devices', 'test_devices.c', '../../../src/node/clusterd/jobs/devices.c',
   '../../../src/node/clusterd/jobs/remote_devices.c', '../../../src/node/clusterd/network/cfs_links.c', include_directories: inc,
   link_args: '-Wl,--wrap=ccr_table', dependencies: [engine_dep, uv, cmocka]), suite: ['unit', 'clusterd'])
+test('writes', executable('test_writes', 'test_writes.c', include_directories: inc, dependencies: [engine_dep, cmocka]),
+  suite: ['unit', 'clusterd'])

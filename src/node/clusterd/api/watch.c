@@ -57,7 +57,7 @@ struct stale_facts watch_stale_facts(struct node *node, char **ret_waiting_for)
 	now = node_time(node);
 	facts.parked = cmm_is_parked(cmm, now.mono_ms) && now.lease->until_ms <= now.mono_ms;
 	facts.parked_ms = facts.parked ? now.mono_ms - now.lease->until_ms : 0;
-	if (node->watch && node->watch->unagreed_since_ms)
+	if (node->watch && node->watch->unagreed_since_ms && !cmm_awaited_disks(cmm))   /* a disk is no fault of the ring */
 		facts.unagreed_ms = MAX(now.mono_ms - node->watch->unagreed_since_ms, (uint64_t)1);
 	facts.quorate = cmm_votes_present(cmm) >= cmm_votes_needed(cmm);
 	facts.ring_fails = ju_bool(delay_watch_report(node->delays), "no_ring", false);

@@ -53,11 +53,13 @@ static int put_intent(const char *table, const char *text)
 	return put_file(PATH_CCR, name, "", text);
 }
 
-/* A member has written the intent when it voted, so it only renames that file.  A joiner has no intent and writes the whole table. */
-static int commit_table(const char *table, const char *text)
+/* A member has written the intent when it voted, so it only renames that file.  Other nodes write the whole table. */
+static int commit_table(const char *table, const char *text, bool voted)
 {
 	_cleanup_free_ char *intent = table_path(table, ".intent"), *path = table_path(table, "");
 
+	if (!voted)
+		return put_table(table, text);
 	if (rename(intent, path) == 0)
 		return sync_dir(path_state(PATH_CCR));
 	return errno == ENOENT ? put_table(table, text) : -errno;
@@ -257,7 +259,7 @@ static void write_requests(uv_work_t *w)
 	else if (streq(request->op, "intent"))
 		q->result = put_intent(request->table, request->text);
 	else if (streq(request->op, "commit"))
-		q->result = commit_table(request->table, request->text);
+		q->result = commit_table(request->table, request->text, request->voted);
 	else if (streq(request->op, "write"))
 		q->result = put_table(request->table, request->text);
 	else if (streq(request->op, "drop"))

@@ -99,6 +99,7 @@ struct engine *engine_new(const struct engine_config *config)
 	e->context = (struct core_context) { .self = e->self, .ccr = e->ccr };
 	e->commits = json_array();
 	e->outbox = json_array();
+	e->disk.writes = (struct writes) { .synced = config->synced, .keys = config->keys };
 	return e;
 }
 
@@ -134,6 +135,7 @@ int engine_start(struct engine *e, struct err *err)
 		return r;
 	e->cmm = cmm_new(&config);
 	e->hello_stale = true;
+	e->disk.writes.amnesia = e->amnesia;
 	r = joining_restore(e, (struct engine_time) { 0 }, NULL, &u, err);
 	engine_update_done(&u);
 	return r;
@@ -153,6 +155,7 @@ struct engine *engine_free(struct engine *e)
 	readlog_reset(&e->read);
 	json_decref(e->outbox);
 	json_decref(e->held);
+	writes_done(&e->disk.writes);
 	json_decref(e->commits);
 	engine_forget_requests(e);
 	json_decref(e->fence_answers);
@@ -249,6 +252,7 @@ static void work(struct engine *e, struct engine_time now, struct engine_update 
 	engine_confirm(e, now, u);
 	engine_park_await(e, now, u);
 	engine_hurry(e, now, u);
+	engine_disk_work(e, now, u);
 	engine_send_outbox(e, u);
 	engine_check(e, false);
 }
@@ -256,6 +260,7 @@ static void work(struct engine *e, struct engine_time now, struct engine_update 
 void engine_finish_event(struct engine *e, struct engine_time now, struct engine_update *u)
 {
 	work(e, now, u);
+	engine_disk_finish(e, now, u);
 	engine_park_finish(e, now, u);
 }
 
@@ -288,47 +293,6 @@ void engine_lease(struct engine *e, struct engine_time now, const struct lease_r
 	engine_begin_event(e, now, u);
 	cmm_set_stakes(e->cmm, engine_stakes(e));
 	engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_REPORT, .report = report }, u);
-	engine_finish_event(e, now, u);
-}
-
-void engine_stored(struct engine *e, struct engine_time now, const json_t *json, const char *error,
-		   struct engine_update *u)
-{
-	_cleanup_shape_ const struct store_request *request = store_request_read(json);
-	const char *op = request->op;
-	struct core_update c = { 0 };
-
-	engine_begin_event(e, now, u);
-	if (streq(op, "epoch")) {
-		_cleanup_shape_ const struct store_epoch *stored = store_epoch_read(json);
-
-		engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_STORED, .epoch = (uint64_t)stored->epoch, .error = error,
-							.keys = (uint64_t)stored->keys, .seen = (uint64_t)stored->seen }, u);
-	} else if (streq(op, "mark")) {
-		_cleanup_shape_ const struct store_mark *mark = store_mark_read(json);
-
-		if (streq(mark->what, "shutdown")) {
-			e->shutdown = true;
-		} else if (e->synced && (uint64_t)mark->epoch == cmm_membership(e->cmm)->epoch) {
-			ccr_synced(e->ccr, (uint64_t)mark->commits, &c);
-			engine_take(e, now, &e->core[0], &c, u);
-			engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_SYNCED }, u);
-		}
-	} else if (error && streq(op, "history")) {
-		_cleanup_free_ char *text = xasprintf("the history of the configuration cannot be written: %s; the change itself is safe",
-						      error);
-
-		ccr_history_failed(e->ccr);
-		engine_note(u, "Cluster.CCR", "warning", text);
-	} else if (error && !streq(op, "intent") && !streq(op, "drop")) {
-		/* This node has already voted yes, or it needs the tables of the snapshot.  It cannot go on without the copy. */
-		char *to = engine_is_ready(e) ? u->panic : u->stop;
-
-		(void)snprintf(to, sizeof u->panic, "CCR: Cannot write table %.100s: %.100s; aborting.", request->table, error);
-	} else if (request->n) {
-		ccr_stored(e->ccr, (uint64_t)request->n, op, error, &c);
-		engine_take(e, now, &e->core[0], &c, u);
-	}
 	engine_finish_event(e, now, u);
 }
 
@@ -418,5 +382,6 @@ void engine_leave(struct engine *e, struct engine_time now, struct engine_update
 	if (serves_here(e, "this node does not leave", u))
 		return;
 	engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_LEAVE }, u);
+	engine_disk_finish(e, now, u);
 	u->left = true;
 }

@@ -116,6 +116,8 @@ const struct inventory *engine_inventory(const struct engine *e);
  * wall clock does not change them. */
 int64_t engine_clock(const struct engine *e, struct engine_time now);
 int64_t engine_last_pause_ms(const struct engine *e);   /* of any node, by that clock; 0: none */
+/* The nodes whose disks an epoch or a commit has waited for, for some seconds. */
+nodeset engine_stalled_disks(const struct engine *e);
 bool engine_is_ready(const struct engine *e);
 uint64_t engine_digest(const struct engine *e);
 /* Asserts what must be true between two events.  Every event runs the cheap checks; all: also the slow ones, for tests. */

@@ -34,10 +34,12 @@ static void activated(struct engine *e, struct engine_time now, struct engine_up
 	bool newcomers = (ms->members & ~ms->ready) != 0;
 
 	engine_journal(u, now,
-		       ju_pack("{ss,sI,so,so,so,sI,sb,sI}", "e", "epoch", "epoch", (json_int_t)ms->epoch,
-			       "members", nodeset_to_json(ms->members), "ready", nodeset_to_json(ms->ready),
-			       "lost", nodeset_to_json(ms->lost), "president", (json_int_t)ms->president,
-			       "formed", ms->formed, "held", (json_int_t)ms->held));
+		       ju_pack("{ss,so*,sI,so,so,so,sI,sb,sI}", "e", "epoch", "behind",
+			       ms->behind ? nodeset_to_json(ms->behind) : NULL, "epoch",
+			       (json_int_t)ms->epoch, "members", nodeset_to_json(ms->members), "ready",
+			       nodeset_to_json(ms->ready), "lost", nodeset_to_json(ms->lost), "president",
+			       (json_int_t)ms->president, "formed", ms->formed, "held",
+			       (json_int_t)ms->held));
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
 		e->lost_ms[id] = !nodeset_has(ms->lost, id) ? 0
 				 : e->lost_ms[id]	    ? e->lost_ms[id]
@@ -52,12 +54,16 @@ static void activated(struct engine *e, struct engine_time now, struct engine_up
 		e->said_again = 0;
 		u->returned = others_went_on(e);
 		e->synced = false;
+		e->disk.behind = ms->behind;
 		e->held = json_array();
 		if (ms->formed && ms->sponsor == e->self)
 			joining_form(e, now, u);
 		return;
 	}
 	TELL_CORES(e, now, u, members, ms);
+	if (nodeset_has(e->disk.behind & ~ms->behind, e->self)) /* open commits wait for this node again */
+		core_push(&u->store, writes_mark(e->ccr));
+	e->disk.behind = ms->behind;
 	if (newcomers && ms->sponsor == e->self && cmm_in_force(e->cmm))
 		joining_send_snapshot(e, now, u);
 }

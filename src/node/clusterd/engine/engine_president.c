@@ -3,6 +3,7 @@
 
 #include "base/json.h"
 #include "core/cmm/config.h"
+#include "core/cmm/corosync_conf.h"
 #include "node/clusterd/engine/engine_state.h"
 
 #define DIGEST_INTERVAL_MS 10000 /* the members compare their states this often */
@@ -53,9 +54,45 @@ static bool votes_may_change(const struct engine *e, struct engine_time now, str
 	return settled_ms && settled_ms <= now.mono_ms;
 }
 
+/* A member that is behind could not take part in a change of the votes, or give its corosync a new ring. */
+static bool needs_all_disks(const struct engine *e, const struct table_commit *commit, uint32_t votes)
+{
+	const json_t *table = ju_obj(commit->tables, "infrastructure");
+	_cleanup_free_ char *before = NULL, *after = NULL;
+
+	if (votes)
+		return true;
+	return table && corosync_conf(ccr_table(e->ccr, "infrastructure"), "", &before, NULL) == 0 &&
+	       corosync_conf(table, "", &after, NULL) == 0 && !streq(before, after);
+}
+
+/* NULL: the commit may begin.  Caller frees. */
+static char *refusal(const struct engine *e, const struct table_commit *commit, uint32_t votes)
+{
+	nodeset behind = cmm_membership(e->cmm)->behind;
+
+	if (votes > 1)
+		return xstrdup("it would change more than one vote at once; see clquorum");
+	if (!ccr_has_room(e->ccr, commit->tables))
+		return xstrdup("it would exceed 48 MiB, and no node could join; remove types or groups");
+	if (behind && needs_all_disks(e, commit, votes))
+		return xasprintf(
+			"it needs the system disk of every member, and that of %s cannot be written; repair "
+			"the disk, or switch that node off",
+			rgm_node_name(e->rgm, nodeset_next(behind, 0)));
+	return NULL;
+}
+
+static void send_prepare(struct engine *e, struct table_commit commit, struct engine_time now)
+{
+	commit.among = NODESET_INTS(nodeset_from_ints(commit.among) & ~cmm_membership(e->cmm)->behind);
+	engine_say_in_order(e, ccr_prepare_message(e->ccr, &commit, now.wall_ms));
+}
+
 static void start_next_commit(struct engine *e, struct engine_time now, struct engine_update *u)
 {
 	_cleanup_shape_ const struct table_commit *first = NULL;
+	_cleanup_free_ char *why = NULL;
 	uint32_t votes;
 
 	if (!json_array_size(e->commits) || e->commit_sent || ccr_busy(e->ccr))
@@ -64,16 +101,13 @@ static void start_next_commit(struct engine *e, struct engine_time now, struct e
 	votes = votes_changed(e, first);
 	if (votes == 1 && !votes_may_change(e, now, u))
 		return;
-	if (votes > 1 || !ccr_has_room(e->ccr, first->tables)) {
-		const char *why =
-			votes > 1 ? "it would change more than one vote at once; see clquorum"
-				  : "it would exceed 48 MiB, and no node could join; remove types or groups";
-
+	why = refusal(e, first, votes);
+	if (why) {
 		tell_committed(e, &(struct core_commit){ .tx = first->tx, .error = why });
 		json_array_remove(e->commits, 0);
 		return;
 	}
-	engine_say_in_order(e, ccr_prepare_message(e->ccr, first, now.wall_ms));
+	send_prepare(e, *first, now);
 	e->commit_sent = true;
 }
 

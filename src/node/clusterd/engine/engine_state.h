@@ -5,6 +5,7 @@
 #include "node/clusterd/engine/message.h"
 #include "node/clusterd/engine/netview.h"
 #include "node/clusterd/engine/readlog.h"
+#include "node/clusterd/engine/writes.h"
 
 #define CORES_MAX 8
 
@@ -58,6 +59,16 @@ struct engine {
 		unsigned registers;     /* keys that are being put on devices */
 		json_t  *run, *kill;    /* held back */
 	} park;
+	struct {                        /* engine_disk.c */
+		struct writes writes;
+		char     error[100];    /* of the last write; "": the disk works */
+		uint64_t unvoted, unvoted_ms;   /* the commit whose intent has failed, while its vote is held back */
+		uint64_t late_ms;       /* since when enough other nodes have stored what this one has not; 0: they have not */
+		nodeset  awaited;       /* disks that the cluster waits for ... */
+		uint64_t awaited_ms, commit;    /* ... since then, without a new commit */
+		bool     stalls;        /* ... and that is long */
+		nodeset  behind;        /* in the last epoch */
+	} disk;
 	uint64_t failing;               /* cmm_failing_devices(), as the other nodes know it */
 	int64_t  wall_ahead_ms;         /* our wall clock minus the clock of the president, as the other nodes know it */
 	int64_t  ahead_ms;              /* cluster clock minus our monotonic clock; 0: not set yet */
@@ -120,6 +131,10 @@ void engine_configure_cmm(struct engine *e);            /* from the infrastructu
 /* A lost node whose lease has expired counts as dead when all cores agree. */
 void engine_isolate(struct engine *e, struct engine_time now, struct engine_update *u);
 void engine_confirm(struct engine *e, struct engine_time now, struct engine_update *u);
+
+/* engine_disk.c */
+void engine_disk_work(struct engine *e, struct engine_time now, struct engine_update *u);
+void engine_disk_finish(struct engine *e, struct engine_time now, struct engine_update *u);     /* leaves one request in update.store at most */
 
 /* engine_fence.c */
 void engine_fence_orders(const struct engine *e, const struct cmm_update *c, struct engine_update *u);

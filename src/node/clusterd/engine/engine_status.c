@@ -45,6 +45,10 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 		status_add_votes(v, e->cmm, infrastructure, id);
 		status_add_release(v, e->cmm, id);
 		engine_fence_status(e, id, v);
+		if (nodeset_has(ms->behind & cmm_view(e->cmm), id))
+			ju_set_bool(v, "disk_behind", true);
+		if (nodeset_has(engine_stalled_disks(e), id))
+			ju_set_bool(v, "disk_awaited", true);
 		ju_set_str(v, "fenced", id <= CMM_NODE_ID_MAX ? e->fenced[id] : "");
 		if (nodeset_has(ms->lost, id) && e->lost_ms[id] &&
 		    e->context.now_ms > e->lost_ms[id] + cmm_timers(e->cmm)->takeover_ms + OVERDUE_MS)
