@@ -95,6 +95,7 @@ class Evidence:
         if not report.failed:
             return
         for lab in self.running_labs():
+            lab.release_system_disks()
             self.collect(logs_of(lab))
         if folder := (item.funcargs or {}).get("tmp_path"):       # daemons without a lab
             self.collect({name: folder / name for name in os.listdir(folder) if name.endswith("log")

@@ -424,9 +424,7 @@ class Lab:
 
     def _wipe(self):
         """Removes everything except the lock."""
-        system_disks = [SystemDisk(directory) for directory in self.disks.glob("node*")]
-        for disk in system_disks:
-            disk.release()
+        self.release_system_disks()
         for observer in self.observers:
             observer.lab_ends(self)
         self._kill_nodes()
@@ -437,8 +435,8 @@ class Lab:
                 if not _wait_death(pid):
                     raise LabError(f"process {pid} of lab {self.name} does not die; see /proc/{pid}/stack")
         with _disk_errors():
-            for disk in system_disks:
-                disk.unmount()
+            for directory in self.disks.glob("node*"):
+                SystemDisk(directory).unmount()
             clusterlab_disks.detach_loops(self.name)
         if self.cgroup:
             _remove_cgroup(self.cgroup)
@@ -900,6 +898,11 @@ class Lab:
                 self.pid(each)      # it must be up
             with concurrent.futures.ThreadPoolExecutor(switch.MAX_NODES) as pool:
                 return all(list(pool.map(lambda each: self._system_disk(each).set_fault(fault), names)))
+
+    def release_system_disks(self):
+        """Ends each stall.  Call it before reading disk_path() after a failure: that may wait for the disk, too."""
+        for directory in self.disks.glob("node*"):
+            SystemDisk(directory).release()
 
     def evict(self, name):
         """Drops the clean pages of the node's system disk from memory, except locked ones.  Call it before the fault."""

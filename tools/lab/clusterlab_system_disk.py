@@ -132,6 +132,8 @@ class SystemDisk:
         if fault not in FAULTS:
             raise DiskError(f"{fault}: no such fault of a system disk; use {', '.join(FAULTS)}")
         self.release()
+        if not os.path.ismount(self.top):       # else the fault would hit the disk of the host
+            raise DiskError(f"the system disk of {self.node} is mounted in another mount namespace")
         with contextlib.suppress(OSError):      # not full, or read-only
             self.filler.unlink()
             self.flush()        # ext4 frees the blocks at the next commit
