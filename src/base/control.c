@@ -56,6 +56,7 @@ void control_start(uv_loop_t *loop, void (*request)(const json_t *request))
 
 	assert(r == 0);
 	control.request = request;
+	(void)log_start_thread();       /* else this process writes its lines itself */
 	/* When the kernel needs memory, it must not wait until these daemons have written something: they would wait for the same memory.  Fails in a
 	 * container without CAP_SYS_RESOURCE; then the risk stays. */
 	(void)prctl(PR_SET_IO_FLUSHER, 1, 0, 0, 0);

@@ -1,20 +1,27 @@
 #include "base/log.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/plain.h"
+
+#define ROOM_WAIT_MS  250       /* for a reader that is only busy */
+#define EXIT_FLUSH_MS 100
 
 static struct {
 	const char *tag;
 	int         max_level;
 	bool        syslog;     /* /dev/log can be written */
 	bool        quiet;      /* if syslog is there, write nothing to stderr */
+	bool        syslog_is_full, stderr_is_full;     /* the last line was dropped */
 } logger = { .tag = "Cluster", .max_level = LOG_INFO };
 
 static const char *const level_names[] = { "emerg", "alert", "crit", "error", "warning", "notice", "info", "debug" };
@@ -53,20 +60,47 @@ static struct {
 	bool writing;
 } queue = { .mutex = PTHREAD_MUTEX_INITIALIZER, .more = PTHREAD_COND_INITIALIZER, .empty = PTHREAD_COND_INITIALIZER };
 
-static void write_line(const struct log_line *l)
+/* A log daemon stops reading when its disk stalls.  Then only the first line waits.  is_full NULL: waits without a limit. */
+static bool has_room(int fd, bool *is_full)
 {
-	struct tm tm;
-	char stamp[32];
+	struct pollfd room = { .fd = fd, .events = POLLOUT };
 
-	if (logger.syslog) {
+	if (!is_full)
+		return poll(&room, 1, -1) != 0;
+	*is_full = poll(&room, 1, *is_full ? 0 : ROOM_WAIT_MS) == 0;
+	return !*is_full;
+}
+
+/* As syslog(3), which would wait without a limit. */
+static void send_to_syslog(const struct log_line *l, const char *stamp, bool *is_full)
+{
+	static const struct sockaddr_un address = { AF_UNIX, "/dev/log" };
+	_cleanup_free_ char *text = xasprintf("<%d>%s %s[%d]: %s", LOG_DAEMON | l->level, stamp, l->tag, (int)getpid(), l->text);
+	_cleanup_close_ int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+
+	if (connect(fd, (const struct sockaddr *)&address, sizeof address) == 0) {
+		while (has_room(fd, is_full) && send(fd, text, strlen(text), MSG_NOSIGNAL) < 0 && errno == EAGAIN)
+			;
+	} else if (errno == EPROTOTYPE) {       /* a stream socket */
 		openlog(l->tag, LOG_PID | LOG_NDELAY, LOG_DAEMON);
 		syslog(l->level, "%s", l->text);
 		closelog();
-		if (logger.quiet)
-			return;
 	}
+}
+
+static void write_line(const struct log_line *l, bool may_wait)
+{
+	static const char months[] = "JanFebMarAprMayJunJulAugSepOctNovDec";    /* %b depends on the locale */
+	struct tm tm;
+	char stamp[32];
+
 	localtime_r(&l->at.tv_sec, &tm);
-	strftime(stamp, sizeof stamp, "%b %e %H:%M:%S", &tm);
+	memcpy(stamp, months + 3 * (size_t)tm.tm_mon, 3);
+	strftime(stamp + 3, sizeof stamp - 3, " %e %H:%M:%S", &tm);
+	if (logger.syslog)
+		send_to_syslog(l, stamp, may_wait ? NULL : &logger.syslog_is_full);
+	if ((logger.syslog && logger.quiet) || (!may_wait && !has_room(STDERR_FILENO, &logger.stderr_is_full)))
+		return;
 	dprintf(STDERR_FILENO, "%s.%03ld %s[%d]: %s\n", stamp, l->at.tv_nsec / 1000000, l->tag, (int)getpid(), l->text);
 }
 
@@ -89,12 +123,14 @@ static void *write_queue(void *arg)
 		queue.waiting--;
 		queue.writing = true;
 		pthread_mutex_unlock(&queue.mutex);
-		write_line(l);
+		write_line(l, true);
 		free(l);
 		pthread_mutex_lock(&queue.mutex);
 	}
 	return NULL;
 }
+
+static void flush_at_exit(void) { log_flush(EXIT_FLUSH_MS); }
 
 int log_start_thread(void)
 {
@@ -111,6 +147,7 @@ int log_start_thread(void)
 		return -r;
 	pthread_detach(thread);
 	queue.owner = getpid();
+	(void)atexit(flush_at_exit);    /* else the last lines may be lost */
 	return 0;
 }
 
@@ -179,7 +216,7 @@ void log_text(const char *tag, int level, const char *id_of, const char *text)
 		enqueue(l);
 		return;
 	}
-	write_line(l);
+	write_line(l, false);
 	free(l);
 }
 

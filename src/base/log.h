@@ -1,5 +1,6 @@
 /* System messages in the documented form: "TAG: [ID nnnnnn daemon.level] text", to syslog if there is one, and to stderr.
  * Control characters in a text are written as \n or \x1b, so that text from outside cannot forge a log line.
+ * Without the log thread, lines are dropped while syslog or a pipe takes none.  Only a file as stderr can then block the caller.
  * The ID is a hash of the format text (100000-999999), so the same message always has the same ID. */
 #pragma once
 #include <syslog.h>

@@ -241,6 +241,7 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	(void)signal(SIGPIPE, SIG_IGN);
+	(void)log_start_thread();       /* else this process writes its lines itself */
 	d.config = devd_request_read(no_disks);
 	d.monitor = monitor_new(results);
 	_exit(serve(&d, results));      /* not exit(): threads may still read */
