@@ -41,6 +41,9 @@ The last line of _failfast.log_ has the reason; for seven days *cluster status* 
 If clusterd requested the panic, the line begins with _Failfast: Aborting because "clusterd" asked
 for it:_
 
+A stall of the system disk does not count against pmfd, or against the 8 seconds of a rejoin. A node without data stays parked until its
+disk can be written, and then joins again. Commands on it say so.
+
 [[ *Cause*
 :[ *Reason in the log*
 :[ *What to check*
@@ -158,6 +161,9 @@ _/run/cluster/failfastd.sock_
 
 _/run/cluster/gate_, _/run/cluster/service-clock_
 	Shared memory: where the kernel has the programs that drop packets, and how long the node was parked.
+
+_/var/cluster/disk-trial_, _/run/cluster/disk-trial_
+	failfastd syncs the first file when a daemon, a method or a probe is late. The second one has the result.
 
 # EXAMPLES
 

@@ -15,6 +15,7 @@
 #include "base/macros.h"
 
 #define NS_PER_S  1000000000ull
+#define LATE_NS   1500000000ull
 
 static struct ff_client *client_at(struct ff_core *core, int slot, enum ff_state state)
 {
@@ -60,12 +61,24 @@ void ff_core_lease(struct ff_core *core, int slot, uint64_t now_ns, uint64_t dea
 	client->renewed_ns = now_ns;
 }
 
-void ff_core_paused(struct ff_core *core, uint64_t pause_ns)
+static bool has_lease(const struct ff_client *client) { return client->state == FF_ARMED && client->lease_ns; }
+
+bool ff_core_is_late(const struct ff_core *core, uint64_t now_ns, int strict)
 {
-	for (size_t i = 0; i < FF_CLIENTS_MAX; i++)
-		if (core->clients[i].state == FF_ARMED && core->clients[i].lease_ns)
-			core->clients[i].lease_ns += pause_ns;
+	for (int i = 0; i < FF_CLIENTS_MAX; i++)
+		if (i != strict && has_lease(&core->clients[i]) && now_ns >= core->clients[i].renewed_ns + LATE_NS)
+			return true;
+	return false;
 }
+
+void ff_core_excuse(struct ff_core *core, uint64_t ns, int strict)
+{
+	for (int i = 0; i < FF_CLIENTS_MAX; i++)
+		if (i != strict && has_lease(&core->clients[i]))
+			core->clients[i].lease_ns += ns;
+}
+
+void ff_core_paused(struct ff_core *core, uint64_t pause_ns) { ff_core_excuse(core, pause_ns, -1); }
 
 void ff_core_goodbye(struct ff_core *core, int slot)
 {

@@ -32,6 +32,10 @@ int  ff_core_register(struct ff_core *core, uint64_t now_ns, const char *name, u
 void ff_core_lease(struct ff_core *core, int slot, uint64_t now_ns, uint64_t deadline_ns);
 /* The machine was paused for this time, and no client could renew its lease: all leases are extended. */
 void ff_core_paused(struct ff_core *core, uint64_t pause_ns);
+/* A stall of the system disk excuses all clients but the one in slot `strict` (-1: none).  Is one of them so late that the disk may be
+ * the cause?  The second call extends their leases. */
+bool ff_core_is_late(const struct ff_core *core, uint64_t now_ns, int strict);
+void ff_core_excuse(struct ff_core *core, uint64_t ns, int strict);
 void ff_core_goodbye(struct ff_core *core, int slot);
 void ff_core_lost(struct ff_core *core, int slot, uint64_t now_ns);
 /* The earliest time at which ff_core_due() may return true; 0: none. */

@@ -65,7 +65,7 @@ int failfast_tell_count(int fd, const struct lease_count *count);
 int failfast_tell_acts(int fd, bool acts);
 int failfast_tell_load(int fd, enum lease_load load);
 /* Parks the node for good, and ends its beats.  The node panics unless failfast_end_rejoin() follows within FAILFAST_REJOIN_MS, and with data
- * before its second deadline.  -EBUSY: the node cannot park.  Both wait for the answer. */
+ * before its second deadline.  failfast_alive() moves the first of these deadlines.  -EBUSY: the node cannot park.  Both wait for the answer. */
 #define FAILFAST_REJOIN_MS 8000
 int failfast_begin_rejoin(int fd);
 int failfast_end_rejoin(int fd);

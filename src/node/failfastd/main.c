@@ -22,6 +22,7 @@
 #include <sys/un.h>
 
 #include "base/clock.h"
+#include "base/disk_trial.h"
 #include "base/err.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -39,6 +40,9 @@
 
 #define PAUSE_NS           100000000ull /* if a timer fires this late, the machine was paused */
 #define LOOK_NS            1000000000ull        /* the timer fires at least this often before a deadline, so that it shows a pause */
+#define DISK_LOOK_NS       100000000ull /* the same while the system disk is under suspicion */
+#define REJOIN_NS          (FAILFAST_REJOIN_MS * NS_PER_MS)
+#define REJOIN_LATE_NS     500000000ull
 
 enum { FD_LISTEN, FD_TIMER, FD_SIGNAL, FD_LINKS, FD_CLIENTS = FD_LINKS + FAILFAST_LINKS_MAX, FD_COUNT = FD_CLIENTS + FF_CLIENTS_MAX };
 
@@ -58,6 +62,8 @@ struct daemon {
 	bool            acts;                   /* as clusterd has told it */
 	enum lease_load load;                   /* as clusterd has told it */
 	uint64_t        rejoin_ns;              /* the clean-up of clusterd must be done by then; 0: there is none */
+	bool            rejoins;                /* clusterd is out of the log, and has not come back yet */
+	uint64_t        disk_look_ns;           /* the last look at the disk; 0: it is not under suspicion */
 	uint64_t        woke_ns;                /* the end of the last pause of the machine */
 	bool            done;
 };
@@ -136,7 +142,8 @@ static int begin_rejoin(struct daemon *d, int client)
 	lease_begin_undo(&d->lease);
 	d->acts = false;
 	d->load = LEASE_LOAD_UNPARKABLE;
-	d->rejoin_ns = now_ns() + FAILFAST_REJOIN_MS * 1000000ull;
+	d->rejoin_ns = now_ns() + REJOIN_NS;
+	d->rejoins = true;
 	ff_core_lease(&d->core, d->slots[client], now_ns(), 0);
 	return 0;
 }
@@ -146,7 +153,7 @@ static int end_rejoin(struct daemon *d, int client)
 {
 	if (d->holder != client || !d->rejoin_ns)
 		return -EINVAL;
-	ff_core_lease(&d->core, d->slots[client], now_ns(), now_ns() + FAILFAST_REJOIN_MS * 1000000ull);
+	ff_core_lease(&d->core, d->slots[client], now_ns(), now_ns() + REJOIN_NS);
 	d->rejoin_ns = 0;
 	lease_undone(&d->lease);
 	parking_release(&d->parking);
@@ -242,6 +249,7 @@ static void lease_message(struct daemon *d, int client, const struct ff_lease_me
 		say(LOG_ERR, "message %u about the lease came before the key of the cluster; it is ignored", m->type);
 		return;
 	}
+	d->rejoins &= m->type != FF_SETTING;
 	switch (m->type) {
 	case FF_KEY:
 		d->holder = client;
@@ -271,6 +279,7 @@ static void lease_client_gone(struct daemon *d, int client)
 	if (d->holder != client)
 		return;
 	d->holder = -1;
+	d->rejoins = false;
 	d->acts = false;
 	d->load = LEASE_LOAD_UNPARKABLE;
 	wire_say_farewell(&d->wire, &d->lease);
@@ -278,6 +287,19 @@ static void lease_client_gone(struct daemon *d, int client)
 }
 
 /* ---- guarded processes ---- */
+
+/* A reset cures no disk.  So the deadlines of processes stand still while it stalls, except that of a clusterd in the log: the other nodes
+ * wait for that one.  The deadlines of the lease, which protect shared data, never do. */
+static void excuse_stall(struct daemon *d, uint64_t now)
+{
+	int strict = d->holder < 0 || d->rejoins ? -1 : d->slots[d->holder];
+	bool is_late = ff_core_is_late(&d->core, now, strict) || (d->rejoin_ns && d->rejoin_ns + REJOIN_LATE_NS <= now + REJOIN_NS);
+	uint64_t stalled_ns = is_late && disk_trial_ask().stalls && d->disk_look_ns ? now - d->disk_look_ns : 0;
+
+	d->disk_look_ns = is_late || d->rejoin_ns ? now : 0;
+	ff_core_excuse(&d->core, stalled_ns, strict);
+	d->rejoin_ns += d->rejoin_ns ? stalled_ns : 0;
+}
 
 static void check_deadlines(struct daemon *d)
 {
@@ -290,6 +312,7 @@ static void check_deadlines(struct daemon *d)
 		d->rejoin_ns += d->rejoin_ns ? now - d->due_ns : 0;
 		d->woke_ns = now;
 	}
+	excuse_stall(d, now);
 	if (d->rejoin_ns && now >= d->rejoin_ns)
 		end_node(d, "Failfast: Aborting because \"clusterd\" has not ended the services of this node in time.");
 	if (ff_core_due(&d->core, now, reason))
@@ -300,7 +323,7 @@ static void check_deadlines(struct daemon *d)
 	next = ff_core_deadline(&d->core);
 	if (d->rejoin_ns && (!next || d->rejoin_ns < next))
 		next = d->rejoin_ns;
-	next = MIN(next, now + LOOK_NS);
+	next = MIN(next, now + (d->disk_look_ns ? DISK_LOOK_NS : LOOK_NS));
 	lease_due = lease_due_ns(&d->lease);
 	if (feed_due && (!lease_due || feed_due < lease_due))   /* both are times of the clock of the lease */
 		lease_due = feed_due;
@@ -368,7 +391,10 @@ static void client_alive(struct daemon *d, int slot, uint64_t deadline_ns)
 		deadline_ns = MAX(deadline_ns, now + LOOK_NS);
 	if (deadline_ns)
 		deadline_ns = MAX(deadline_ns, now + 2 * NS_PER_MS * d->lease.setting.lease_ms);
-	ff_core_lease(&d->core, slot, now, deadline_ns);
+	if (d->rejoin_ns && deadline_ns && d->holder >= 0 && slot == d->slots[d->holder])
+		d->rejoin_ns = deadline_ns;     /* it waits for its disk */
+	else
+		ff_core_lease(&d->core, slot, now, deadline_ns);
 }
 
 /* passed_fd: came with the message; -1: none.  It is taken if it is needed. */
@@ -602,7 +628,10 @@ static int daemon_open(struct daemon *d, const char *watchdog, int watchdog_s, s
 	if (r < 0)
 		return r;
 	d->fds[FD_LISTEN].fd = r;
-	return parking_open(&d->parking, err);  /* only now it is certain that no other failfastd runs */
+	r = disk_trial_own() ?: start_quiet_thread(disk_trial_serve);   /* only now it is certain that no other failfastd runs */
+	if (r < 0)
+		return err_set(err, r, "cannot start the thread that tries the system disk: %s", strerror(-r));
+	return parking_open(&d->parking, err);
 }
 
 static int usage(void)

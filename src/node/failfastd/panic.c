@@ -145,19 +145,31 @@ int start_quiet_thread(void *(*run)(void *))
 	return r;
 }
 
-static int start_writer(struct err *err)
+/* pmfd and clusterd come here in a rejoin, too.  So a failed disk is no error, and a file that exists is opened without O_CREAT, which
+ * would wait for a frozen file system. */
+static int open_log(struct err *err)
 {
-	_cleanup_free_ char *path = NULL;
+	const int flags = O_WRONLY | O_APPEND | O_DSYNC | O_CLOEXEC;
 	const char *dir = path_state(PATH_LOGS);
+	_cleanup_free_ char *path = xasprintf("%s/failfast.log", dir);
 	int r;
 
+	panic_state.log_fd = open(path, flags);
+	if (panic_state.log_fd >= 0 || errno == EROFS || errno == EIO)
+		return 0;
 	r = path_mkdirs(dir, 0755);
 	if (r < 0)
 		return err_set(err, r, "cannot make %s: %s", dir, strerror(-r));
-	path = xasprintf("%s/failfast.log", dir);
-	panic_state.log_fd = open(path, O_WRONLY | O_CREAT | O_APPEND | O_DSYNC | O_CLOEXEC, 0644);
-	if (panic_state.log_fd < 0)
-		return err_set(err, -errno, "cannot open %s: %s", path, strerror(errno));
+	panic_state.log_fd = open(path, flags | O_CREAT, 0644);
+	return panic_state.log_fd < 0 ? err_set(err, -errno, "cannot open %s: %s", path, strerror(errno)) : 0;
+}
+
+static int start_writer(struct err *err)
+{
+	int r = open_log(err);
+
+	if (r < 0)
+		return r;
 	panic_state.kmsg_fd = open("/dev/kmsg", O_WRONLY | O_CLOEXEC);          /* may fail: some containers do not have it */
 	panic_state.starts_path = path_state(PATH_STARTS);
 	panic_state.go_fd = eventfd(0, EFD_CLOEXEC);

@@ -9,6 +9,7 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
+#include "base/disk_trial.h"
 #include "base/log.h"
 #include "base/scan.h"
 #include "network/gate/cgroup.h"
@@ -267,7 +268,7 @@ int parking_end_all(struct pmf *pmf, struct err *err)
 		r = covers_shut(p->covers, err);
 	if (r < 0)
 		return r;
-	for (unsigned waited_ms = 0;; waited_ms++) {
+	for (unsigned waited_ms = 0;; waited_ms += waited_ms < DISK_STALL_MS || !disk_trial_ask().stalls) {
 		pid_t pid = kill_descendants(pmf);
 		const char *covered = covers_kill(p->covers);
 

@@ -90,8 +90,9 @@ void pmf_call_remains(struct vl_call *call, json_t *params, void *ctx);
 
 /* Appends the strings of params[key].  False: it is not a list of strings.  A missing key is an empty list. */
 bool pmf_strings(json_t *params, const char *key, struct strlist *list);
-/* A time limit that does not count the time in which the node is parked, nor up to PMF_FROZEN_MAX_MS in which it is frozen.  It begins as zeros. */
-struct pmf_limit { uv_timer_t timer; int64_t end_ms, looked_ms, gained_ms; bool frozen; uv_timer_cb reached; };
+/* A time limit that does not count the time in which the node is parked, nor up to PMF_FROZEN_MAX_MS in which it is frozen or the
+ * system disk stalls.  It begins as zeros. */
+struct pmf_limit { uv_timer_t timer; int64_t end_ms, looked_ms, gained_ms; bool frozen, stalled; uv_timer_cb reached; };
 int64_t pmf_limit_left_ms(struct pmf_limit *limit);
 void pmf_limit_freeze(struct pmf_limit *limit, bool frozen);
 void pmf_limit_start(struct pmf_limit *limit, uv_timer_cb reached, uint64_t ms);        /* the timer must be initialised */

@@ -93,6 +93,23 @@ static void test_cases(void **state)
 		run(cases[i].what, cases[i].events);
 }
 
+static void test_a_stall_excuses_all_but_one(void **state)
+{
+	struct ff_core core = { 0 };
+	char reason[FF_REASON_MAX];
+	int pmfd = ff_core_register(&core, S, "pmfd", 0), clusterd = ff_core_register(&core, S, "clusterd", 0);
+
+	ff_core_lease(&core, clusterd, S, 7 * S);
+	assert_false(ff_core_is_late(&core, 4 * S, clusterd));
+	ff_core_lease(&core, pmfd, S, 6 * S);
+	assert_false(ff_core_is_late(&core, 2 * S, clusterd));
+	assert_true(ff_core_is_late(&core, 4 * S, clusterd));
+	ff_core_excuse(&core, 60 * S, clusterd);
+	assert_false(ff_core_due(&core, 7 * S - 1, reason));
+	assert_true(ff_core_due(&core, 7 * S, reason));
+	assert_non_null(strstr(reason, "clusterd"));
+}
+
 static void test_full(void **state)
 {
 	struct ff_core core = { 0 };
@@ -110,7 +127,7 @@ static void test_full(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_cases), cmocka_unit_test(test_full) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_cases), cmocka_unit_test(test_a_stall_excuses_all_but_one), cmocka_unit_test(test_full) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
