@@ -28,7 +28,7 @@ struct vl_server;
 struct vl_call;                         /* one request that waits for its reply; owned by the server */
 
 struct vl_method {
-	const char  *name;              /* full: "org.parhelion.Pmf.Start" */
+	const char  *name;              /* full: "org.parhelion.Pmf.Start"; NULL: any */
 	enum vl_role role;              /* the lowest role that may call it; others get org.varlink.service.PermissionDenied */
 	void       (*fn)(struct vl_call *call, json_t *params, void *ctx);      /* params borrowed, never NULL */
 };

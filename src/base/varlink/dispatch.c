@@ -80,7 +80,7 @@ void call_dispatch(struct vl_call *call, struct vl_server *server)
 	for (size_t i = 0; i < server->config.method_count; i++) {
 		const struct vl_method *m = &server->config.methods[i];
 
-		if (!streq(m->name, method))
+		if (m->name && !streq(m->name, method))
 			continue;
 		if (call->peer.role < m->role)
 			vl_error_text(call, SERVICE ".PermissionDenied", "permission denied");

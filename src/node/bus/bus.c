@@ -18,3 +18,9 @@ void bus_free(struct bus *bus, bool leave)
 	if (bus)
 		bus->ops->free(bus, leave);
 }
+
+void bus_abandon(struct bus *bus)
+{
+	if (bus && bus->ops->abandon)
+		bus->ops->abandon(bus);
+}

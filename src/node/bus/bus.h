@@ -35,6 +35,8 @@ int bus_send(struct bus *bus, const void *data, size_t len);
 bool bus_hangs(const struct bus *bus);
 /* The nodes whose corosync is in the ring; the view has only those with a clusterd.  bus may be NULL. */
 nodeset bus_ring_nodes(const struct bus *bus);
+/* Leaves the log without a word, and never blocks.  No further callback.  bus may be NULL. */
+void bus_abandon(struct bus *bus);
 /* leave: tell the other members first that this node leaves.  bus may be NULL. */
 void bus_free(struct bus *bus, bool leave);
 
@@ -43,6 +45,7 @@ struct bus_ops {
 	int  (*send)(struct bus *bus, const void *data, size_t len);
 	void (*free)(struct bus *bus, bool leave);
 	bool (*hangs)(const struct bus *bus);   /* may be NULL */
+	void (*abandon)(struct bus *bus);       /* may be NULL */
 };
 struct bus { const struct bus_ops *ops; nodeset ring_nodes; /* 0: not known yet */ };
 /* Blocks until corosync has accepted or refused a connection. */

@@ -14,6 +14,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <qb/qbipcc.h>
+#include <sys/socket.h>
 
 #include "base/buf.h"
 #include "base/nodeset.h"
@@ -341,10 +342,20 @@ static void cpg_free(struct bus *bus, bool leave)
 	uv_close((uv_handle_t *)&c->watch, on_closed);
 }
 
+/* For corosync this looks like the end of the process. */
+static void cpg_abandon(struct bus *bus)
+{
+	struct cpg *c = (struct cpg *)bus;
+
+	c->down = true;
+	uv_poll_stop(&c->poll);
+	(void)shutdown(c->fd, SHUT_RDWR);
+}
+
 int bus_cpg_new(uv_loop_t *loop, uint32_t self, const char *group_name, const struct bus_callbacks *callbacks, void *ctx, struct bus **ret,
 		struct err *err)
 {
-	static const struct bus_ops ops = { cpg_send, cpg_free, cpg_hangs };
+	static const struct bus_ops ops = { cpg_send, cpg_free, cpg_hangs, cpg_abandon };
 	cpg_model_v1_data_t model = { .model = CPG_MODEL_V1, .cpg_deliver_fn = on_deliver, .cpg_confchg_fn = on_change,
 				      .cpg_totem_confchg_fn = on_ring, .flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF };
 	struct cpg *c = xcalloc(1, sizeof *c);

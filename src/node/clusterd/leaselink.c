@@ -240,6 +240,7 @@ static void look_for_strangers(struct leaselink *l)
 	l->strangers = now;
 }
 
+bool leaselink_holds_data(const struct leaselink *l) { return l->load != LEASE_LOAD_NONE; }
 nodeset leaselink_strangers(const struct leaselink *l) { return l->strangers; }
 const struct failfast_shown *leaselink_shown(const struct leaselink *l) { return l->shown; }
 void leaselink_set_outside(struct leaselink *l, nodeset outside) { l->lease.outside = outside; }

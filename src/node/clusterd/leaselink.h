@@ -24,6 +24,7 @@ void leaselink_take(struct leaselink *link, const struct cmm *cmm, const json_t 
 /* The lease as it is now, on CLOCK_MONOTONIC.  If it has expired and this node does not park, this waits for at most 24 ms, while failfastd asks
  * the other nodes whether this node may go on. */
 const struct cmm_lease *leaselink_show(struct leaselink *link);
+bool leaselink_holds_data(const struct leaselink *link);        /* then the node has a second deadline */
 /* Nodes that are not in the configuration, but send beats with the key of the cluster: they were removed, and still run. */
 nodeset leaselink_strangers(const struct leaselink *link);
 const struct failfast_shown *leaselink_shown(const struct leaselink *link);     /* NULL: there is no failfastd */

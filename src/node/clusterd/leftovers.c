@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <sys/wait.h>
 
+#include "base/disk_trial.h"
 #include "base/paths.h"
 #include "base/scan.h"
 #include "base/varlink.h"
@@ -16,7 +17,7 @@
 #include "network/net/syn_hold.h"
 
 #define CHILDREN_END_MS 2000
-#define PMFD_ANSWER_MS	5000
+#define PMFD_ANSWER_MS	INT32_MAX /* failfastd has the deadline, which allows for a stalled disk */
 #define OPEN_DIRS_MAX	8
 
 /* Files and directories in which clusterd and the agents note what runs on this node. */
@@ -33,7 +34,8 @@ static const char *const run_state[] = {
 /* This process adopts their orphans, so it ends these, too. */
 static int end_children(struct err *err)
 {
-	for (unsigned waited_ms = 0; waited_ms < CHILDREN_END_MS; waited_ms++) {
+	for (unsigned waited_ms = 0; waited_ms < CHILDREN_END_MS;
+	     waited_ms += waited_ms < DISK_STALL_MS || !disk_trial_ask().stalls) {
 		pid_t reaped;
 
 		kill_children();

@@ -16,7 +16,7 @@ cluster_varlink = custom_target('cluster_varlink.h',
   command: [embed_text, 'cluster_varlink', '@INPUT@'], capture: true)
 source_commit = vcs_tag(command: [find_program('commit-id')], input: 'commit.c.in', output: 'commit.c', fallback: 'unknown')
 executable('clusterd', source_commit,
-  'leaselink.c', 'leftovers.c', 'main.c', 'node.c', 'node_bus.c', 'node_end.c', 'rejoin.c', 'sweep.c',
+  'leaselink.c', 'leftovers.c', 'main.c', 'node.c', 'node_bus.c', 'node_end.c', 'rejoin.c', 'sweep.c', 'waiting_room.c',
   'api/api.c', 'api/group_watchers.c', 'api/own_values.c', 'api/public_networks.c', 'api/requests.c', 'api/watch.c',
   'disk/bundles.c', 'disk/epoch_file.c', 'disk/journal.c', 'disk/load.c', 'disk/quarantine_file.c', 'disk/secrets.c', 'disk/space_watch.c',
   'disk/store.c',

@@ -15,6 +15,7 @@
 #include "base/paths.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "node/clusterd/leftovers.h"
+#include "node/clusterd/waiting_room.h"
 #include "node/failfastd/failfast.h"
 #include "node/failfastd/panic.h"
 #include "node/footprint/undo.h"
@@ -64,23 +65,26 @@ static bool pass_on(const char *variable, int fd)
 	return setenv(variable, text, 1) == 0 && fcntl(fd, F_SETFD, 0) == 0;
 }
 
-/* The program that runs, not the one that is installed: failfastd stays the same, too.  The exec also leaves
- * the log: a request to corosync could wait beyond the second deadline. */
+/* The program that runs, not the one that is installed: failfastd stays the same, too.  The exec waits for
+ * each thread that waits for the disk.  A node with data cannot wait, because of its second deadline. */
 static void replace_process(uv_timer_t *timer)
 {
 	struct node *node = timer->data;
 	int undo_fd = memfd_create("undo", MFD_CLOEXEC);
 
+	bus_abandon(node->bus); /* a request to corosync could wait beyond the second deadline */
 	json_object_set(node->undo, "blame", (json_t *)footprint_blame(node->footprint));
 	if (undo_fd < 0 || json_dumpfd(node->undo, undo_fd, 0) < 0 || lseek(undo_fd, 0, SEEK_SET) < 0)
 		give_up(node, "no memory to note what must be undone");
 	if (node->net)
 		netstate_end(node->net);
+	(void)prctl(PR_SET_CHILD_SUBREAPER, 1); /* so that it finds the orphans of the children */
+	if (!leaselink_holds_data(node->lease) && !node->stopping)
+		waiting_room_await_disk(node);
 	log_flush(LOG_FLUSH_MS);
 	mask_stop_signals(SIG_BLOCK);
 	if (node->stopping)
-		(void)raise(SIGTERM);		/* for the next process */
-	(void)prctl(PR_SET_CHILD_SUBREAPER, 1); /* so that it finds the orphans of the children */
+		(void)raise(SIGTERM); /* for the next process */
 	(void)close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
 	if (pass_on(FD_VARIABLE, node->failfast_fd) && pass_on(UNDO_VARIABLE, undo_fd))
 		execv("/proc/self/exe", node->argv);
@@ -175,7 +179,8 @@ static void await_corosync(struct node *node)
 
 void rejoin_finish(struct node *node)
 {
-	const char *fd = getenv(FD_VARIABLE), *reason = getenv(REASON_VARIABLE);
+	_cleanup_free_ char *reason = xstrdup(getenv(REASON_VARIABLE) ?: "");
+	const char *fd = getenv(FD_VARIABLE);
 	struct err err = { 0 };
 	int r;
 
@@ -187,8 +192,6 @@ void rejoin_finish(struct node *node)
 		give_up(node, err.text);
 	node_release_incarnation(); /* only now: until then pmfd guards failfastd */
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 0);
-	note_reason(reason ? reason : "");
-	quarantine_file_end(node); /* this was no crash */
 	/* The helper that looks up names is started next, and must not inherit real-time priority. */
 	(void)sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 });
 	(void)unsetenv(FD_VARIABLE);
@@ -197,6 +200,11 @@ void rejoin_finish(struct node *node)
 	r = failfast_end_rejoin(node->failfast_fd);
 	if (r < 0)
 		give_up(node, "failfastd does not answer");
+	waiting_room_await_disk(node); /* only now: the second deadline is over */
+	if (node->stopping)
+		node_exit(node, 0);
+	note_reason(reason);
+	quarantine_file_end(node); /* this was no crash */
 	log_notice("the services of this node are ended, and its addresses are removed");
 	await_corosync(node);
 }

@@ -3,6 +3,8 @@
  *
  *   rejoin_begin(): park for good, leave the log -> exec -> rejoin_finish(): clean up, open the gate
  *
+ * It waits for a bad system disk after the clean-up, and without data also before the exec (waiting_room.h).
+ *
  * The clean-up follows the exec, because then no thread is left that could add an address or a filter. */
 #pragma once
 #include "node/clusterd/node.h"

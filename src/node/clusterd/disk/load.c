@@ -79,7 +79,7 @@ void node_load(struct node *node)
 	if (state < 0 || state == EPOCH_FILE_DAMAGED)
 		log_err("%s", err.text);
 	if (state < 0)
-		exit(1);
+		node_exit(node, 1);
 	config.epoch = record.epoch;
 	config.keys = record.keys;
 	config.synced = record.synced;
@@ -90,7 +90,7 @@ void node_load(struct node *node)
 	store_history_load(on_history, on_note, node);
 	if (store_load(on_table, on_note, node, &err) < 0) {
 		log_err("cannot start: %s", err.text);
-		exit(1);
+		node_exit(node, 1);
 	}
 	if (!ccr_table(engine_ccr(node->engine), "infrastructure"))
 		load_stand_in(node);
@@ -101,6 +101,6 @@ void node_load(struct node *node)
 		engine_has_amnesia(node->engine);
 	if (engine_start(node->engine, &err) < 0) {
 		log_err("cannot start: %s", err.text);
-		exit(1);
+		node_exit(node, 1);
 	}
 }
