@@ -81,6 +81,7 @@ static struct health_evidence observe(struct patient *p, int64_t now_ms)
 		    (c != IS_OVERLOADED || (now_ms / 500) % 3 == 0);
 	e.reads = e.answers || (c == RECEIVES && !e.is_first);
 	e.awaits_server = c == AWAITS_BACKEND && now_ms >= p->since_ms + 500;
+	e.disk_stalls = p->disk_stalls && suspects;
 	e.needed_is_away = c == LACKS_NEEDED && suspects;
 	return e;
 }

@@ -27,7 +27,7 @@ struct patient {
 	int64_t since_ms; /* of the condition */
 	uint64_t dice;
 	int64_t probe_limit_ms, probe_needs_ms; /* 0: none runs */
-	bool looked_closely;
+	bool looked_closely, disk_stalls;
 	struct health_verdict verdict; /* the last one */
 };
 

@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <scha.h>
 
+#include "base/disk_trial.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/service_clock.h"
@@ -188,16 +189,22 @@ static scha_err_t act_on_probe(struct scds *s, int status)
 	return scds_cure(s);
 }
 
-/* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure does not count. */
+/* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure does not count.  Nor does
+ * that of a probe that may wait for the system disk: a restart would wait, too. */
 scha_err_t scds_act_on_result(struct scds *s, int probe_status)
 {
 	uint64_t parked_ns = service_clock_parked_ns();
 	bool was_parked = parked_ns != s->parked_ns;
 
 	s->parked_ns = parked_ns;
-	if (probe_status == 0 || !was_parked || s->has_ended)
+	if (probe_status == 0 || s->has_ended)
 		return act_on_probe(s, probe_status);
-	log_notice("Probe status %d is ignored: this node was parked during the probe.", probe_status);
+	if (was_parked)
+		log_notice("Probe status %d is ignored: this node was parked during the probe.", probe_status);
+	else if (probe_status != SCDS_PROBE_IMMEDIATE_FAILOVER && disk_trial_finds_stall())
+		log_notice("Probe status %d is ignored: the system disk of this node does not answer.", probe_status);
+	else
+		return act_on_probe(s, probe_status);
 	return SCHA_ERR_NOERR;
 }
 

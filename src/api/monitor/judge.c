@@ -5,6 +5,7 @@
 #include "api/dsdl/command.h"
 #include "api/monitor/surroundings.h"
 #include "api/monitor/words.h"
+#include "base/disk_trial.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/url_probe.h"
@@ -165,6 +166,7 @@ void judge_look(struct judge *j)
 	struct health_verdict v;
 
 	witness_look(&j->witness, &j->health, clock_ms(), suspects, &e);
+	e.disk_stalls = suspects && disk_trial_ask().stalls;
 	if (e.awaits_server)
 		text_printf(j->awaited, sizeof j->awaited, "%s", j->witness.awaited);
 	if (suspects && scds_reload(s, NULL) == SCHA_ERR_NOERR) {

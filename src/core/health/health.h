@@ -43,6 +43,7 @@ struct health_evidence {
 	bool needed_ails;      /* a resource that it depends on is not well */
 	bool needed_is_away;   /* or does not serve; or its storage fails over */
 	bool has_well_instance;
+	bool disk_stalls; /* the system disk of the node */
 };
 
 struct health_config {
@@ -60,6 +61,7 @@ struct health_config {
 enum health_finding {
 	FINDING_WELL,
 	FINDING_NEEDS,	    /* a resource that it depends on is away */
+	FINDING_DISK,	    /* the system disk stalls */
 	FINDING_BACKEND,    /* it waits for another server */
 	FINDING_BUSY,	    /* clients get answers */
 	FINDING_UNSTEADY,   /* good and bad probes alternate */

@@ -22,7 +22,7 @@ struct row {
 	int reported_s, cured_from_s, cured_by_s;
 	int start_s, timeout_s, interval_s;
 	unsigned cures;
-	bool has_data, is_at_once;
+	bool has_data, is_at_once, disk_stalls;
 };
 
 static const struct row rows[] = {
@@ -34,6 +34,9 @@ static const struct row rows[] = {
 	{ "a declared one is not", PROBE_REQUEST, LACKS_NEEDED, 0, 3, NEVER },
 	{ "a long request", PROBE_REQUEST, SPINS, 35, 4, NEVER },
 	{ "an endless loop", PROBE_REQUEST, SPINS, 0, 4, 42, 44 },
+	{ "it waits for the system disk", PROBE_REQUEST, SPINS, 600, 4, NEVER, .disk_stalls = true },
+	{ "that excuses no deadlock", PROBE_REQUEST, IS_DEADLOCKED, 0, 4, 3, 5, .disk_stalls = true },
+	{ "and no errors", PROBE_REQUEST, IS_BROKEN, 0, 3, 3, 5, .disk_stalls = true },
 	{ "a deadlock", PROBE_REQUEST, IS_DEADLOCKED, 0, 4, 3, 5 },
 	{ "stopped", PROBE_REQUEST, IS_STOPPED, 0, 4, 3, 5 },
 	{ "broken", PROBE_REQUEST, IS_BROKEN, 0, 3, 3, 5 },
@@ -61,6 +64,7 @@ static void try_row(const struct row *row, uint64_t seed)
 	int64_t began_ms = row->cures || row->is_at_once ? 1 : 5001 + (int64_t)(seed % 40) * PATIENT_STEP_MS;
 	int64_t reported_ms = -1, cured_ms = -1;
 
+	p.disk_stalls = row->disk_stalls;
 	p.config.has_data = row->has_data;
 	p.config.timeout_is_chosen = row->timeout_s;
 	p.config.timeout_ms = row->timeout_s ? row->timeout_s * INT64_C(1000) : p.config.timeout_ms;
