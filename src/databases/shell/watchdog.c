@@ -9,6 +9,7 @@
 #include "api/lib/scha_act.h"
 #include "api/monitor/witness.h"
 #include "base/clock.h"
+#include "base/disk_trial.h"
 #include "base/log.h"
 #include "base/portable.h"
 #include "base/scan.h"
@@ -196,6 +197,33 @@ static void replace_server(struct watchdog *w, const char *why)
 	replace(w, why, threads, true, true);
 }
 
+static bool has_ready_replica(const struct watchdog *w)
+{
+	FOR_ALL(on, w->in->m->resource->nodes)
+		if (!streq(on->node, w->in->names[w->in->self]) && streq(on->state, "ONLINE") &&
+		    report_read(on->values).ready == SAID_YES)
+			return true;
+	return false;
+}
+
+/* Virtual machines often share their storage.  If it stalls, no other instance is better off. */
+static bool must_await_disk(const struct watchdog *w)
+{
+	bool stalls = disk_trial_ask().stalls || probe_disk_hangs(&w->probe, monotonic_ms());
+
+	return stalls && !(w->keeper.primary && has_ready_replica(w));
+}
+
+/* A replica counts only if it has been ready during the whole wait: its disk may return a moment earlier. */
+static void restart_waits(struct watchdog *w)
+{
+	struct stopwatch *const watches[] = { &w->disk, &w->server, &w->overdue };
+
+	for (size_t i = 0; i < ARRAY_SIZE(watches); i++)
+		watches[i]->ms = MIN(watches[i]->ms, (int64_t)LEAST_TIMEOUT_MS);
+	w->disk_case.key = w->server_case.key = 0;
+}
+
 /* A new server cannot mend a disk.  So a bad disk ends only a primary that another node may replace. */
 static void act(struct watchdog *w)
 {
@@ -252,7 +280,10 @@ static int64_t look(struct watchdog *w)
 	if (w->silence.ms >= HEALTH_FRESH_MS ||
 	    (w->silence.ms >= LEAST_TIMEOUT_MS && probe_ailment(&w->probe, &w->keeper, monotonic_ms())))
 		speak_for_keeper(w);
-	act(w);
+	if (must_await_disk(w))
+		restart_waits(w);
+	else
+		act(w);
 	return TICK_MS;
 }
 
