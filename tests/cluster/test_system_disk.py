@@ -1,0 +1,234 @@
+"""A stalled system disk alone resets no node, and stops no service that still answers."""
+import re
+import subprocess
+import time
+
+import pytest
+from cluster_lab import Client, Cluster
+from clusterlab_lib import Lab
+from conftest import BUILD
+from database_lab import Database, Writer
+from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
+from polling import poll
+
+pytestmark = pytest.mark.long
+DEADLINES_S = 12        # longer than the deadlines of a rejoin, of pmfd and of a hung corosync
+RING_FILE = "/var/lib/corosync/ringid_{}"
+NGINX = "--run '/usr/sbin/nginx -c /etc/nginx-web.conf -g \"daemon off;\"'"
+# Reads nothing, like a log daemon whose disk stalls.
+DEAF_SYSLOG = """import socket, time
+log = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+log.bind("/dev/log")
+try:
+    while True:
+        socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(b"x", socket.MSG_DONTWAIT, "/dev/log")
+except BlockingIOError:
+    print("full", flush=True)
+time.sleep(600)
+"""
+
+
+@pytest.fixture
+def cluster(lab_name):
+    made = Cluster(Lab(lab_name), str(BUILD / "stage"))
+    try:
+        made.up(system_disks=True)
+        yield made
+    finally:
+        made.lab.down()
+
+
+def pause(cluster, node, seconds):
+    cluster.lab.freeze(node, wait=False)
+    time.sleep(seconds)
+    cluster.lab.thaw(node)
+
+
+def serve(cluster, options=""):
+    cluster.web_files("web")
+    cluster.lab.sh("node1", f"cluster service add web --address app1 --port 80 -n node1,node2,node3 "
+                            f"{NGINX} {options}")
+    cluster.wait_online("web-rg", "node1")
+
+
+def stays_up(cluster, seconds=DEADLINES_S):
+    def is_reset():
+        return any(cluster.lab.status(node).state != "up" for node in cluster.nodes())
+    assert not poll(is_reset, seconds), cluster.last_words()
+
+
+def pids(cluster, node, name):
+    return cluster.lab.sh(node, f"pgrep -x {name}")
+
+
+def expel(cluster, node):
+    """Pauses the node until the others have gone on without it."""
+    others = [other for other in cluster.nodes() if other != node]
+    cluster.lab.freeze(node, wait=False)
+    cluster.wait_members(others, others[0])
+    cluster.lab.thaw(node)
+
+
+def says(cluster, node, text):
+    def answer():
+        done = cluster.cmd(node, "cluster", "status", timeout=5)
+        return done.stdout + done.stderr
+    assert poll(lambda: text in answer(), 15), answer()
+
+
+# ---- the ring ----
+
+@pytest.mark.parametrize("fault", [pytest.param("hang", marks=pytest.mark.quick), "freeze"])
+def test_all_disks_stall_and_the_serving_node_pauses(cluster, fault):
+    serve(cluster)
+    client = Client(cluster.lab, "app1:80")
+    cluster.lab.system_disk("all", fault)
+    pause(cluster, "node1", 1.5)        # long enough for a new ring
+    stays_up(cluster, DEADLINES_S)
+    for node in cluster.nodes():
+        assert "node3" in cluster.cmd(node, "cluster", "status", timeout=5).stdout
+    cluster.lab.system_disk("all", "ok")
+    cluster.wait_members()
+    assert cluster.wait_online("web-rg") == "node1"
+    assert client.stop()["max_gap_ms"] < 3000
+
+
+def test_the_ring_file_stays_ahead_of_the_ring(cluster):
+    def is_ahead(node):
+        ring = re.findall(r"new membership \(\d+\.(\w+)\)", cluster.log(node, "corosync"))[-1]
+        stored = cluster.lab.disk_path(node, RING_FILE.format(node[-1])).read_bytes()
+        return int.from_bytes(stored, "little") > int(ring, 16) + 30000
+    for node in ("node2", "node2", "node3"):
+        cluster.boot_again(node)
+        cluster.wait_members(node=node)
+        assert poll(lambda: all(map(is_ahead, cluster.nodes())), 5)
+
+
+# ---- the rejoin ----
+
+@pytest.mark.parametrize("fault", ["hang", "freeze"])
+def test_an_expelled_node_waits_for_its_disk(cluster, fault):
+    serve(cluster)
+    cluster.lab.system_disk("node1", fault)
+    expel(cluster, "node1")
+    says(cluster, "node1", "when its system disk answers")
+    stays_up(cluster)
+    cluster.cmd("node2", "clrg", "switch", "-n", "node3", "web-rg", check=True, timeout=10)
+    start = time.monotonic()
+    cluster.lab.system_disk("node1", "ok")
+    cluster.wait_members(node="node1")
+    print(f"a member again after {time.monotonic() - start:.2f} s")
+    assert time.monotonic() - start < 5
+
+
+@pytest.mark.parametrize("fault", ["fail", "read-only"])
+def test_an_expelled_node_with_a_failed_disk_stays_out(cluster, fault):
+    serve(cluster)
+    cluster.lab.system_disk("node1", fault)
+    expel(cluster, "node1")
+    says(cluster, "node1", "its system disk fails")
+    stays_up(cluster)
+    assert cluster.wait_online("web-rg", node="node2") != "node1"
+    cluster.lab.sh("node1", "pkill -x clusterd; pidwait -x clusterd; :", timeout=20)
+    stays_up(cluster, 1)
+
+
+@pytest.mark.parametrize("fault", ["slow", "full"])
+def test_a_rejoin_survives(cluster, fault):
+    serve(cluster)
+    cluster.lab.system_disk("node1", fault)
+    expel(cluster, "node1")
+    stays_up(cluster)
+    cluster.lab.system_disk("node1", "ok")
+    cluster.wait_members(node="node1")
+
+
+def test_a_disk_that_stalls_within_a_rejoin(cluster):
+    serve(cluster)
+    cluster.lab.sh("node1", "pkill -STOP -o -x pmfd")       # holds the rejoin up after the exec
+    expel(cluster, "node1")
+    assert poll(lambda: cluster.lab.exec("node1", "pgrep", "-x", "alertd", check=False).returncode, 3)
+    cluster.lab.system_disk("node1", "freeze")
+    cluster.lab.sh("node1", "pkill -CONT -o -x pmfd")
+    stays_up(cluster)
+    cluster.lab.system_disk("node1", "ok")
+    cluster.wait_members(node="node1")
+
+
+@pytest.mark.parametrize("daemon, fault, panics",
+                         [("pmfd", "ok", True), ("pmfd", "hang", False), ("clusterd", "hang", True)])
+def test_a_stall_excuses_only_pmfd(cluster, daemon, fault, panics):
+    cluster.lab.system_disk("node3", fault)
+    cluster.lab.sh("node3", f"pkill -STOP -o -x {daemon}")
+    if not panics:
+        stays_up(cluster)
+        cluster.lab.system_disk("node3", "ok")
+    assert cluster.lab.wait_end("node3", 10).state == "panicked"
+
+
+# ---- services ----
+
+@pytest.mark.parametrize("limit", [15, 0])
+def test_a_probe_that_waits_for_the_disk_stops_nothing(cluster, limit):
+    serve(cluster, f"--probe 'date >/var/tmp/probe' -p Outage_limit={limit} -p Probe_timeout=2 "
+                   "-p Thorough_probe_interval=1 -p Retry_interval=600")
+    before = pids(cluster, "node1", "nginx")
+    cluster.lab.system_disk("all", "freeze")
+    stays_up(cluster, 30)
+    assert pids(cluster, "node1", "nginx") == before
+    cluster.lab.system_disk("all", "ok")
+    stays_up(cluster, 5)
+    assert pids(cluster, "node1", "nginx") == before
+
+
+def test_a_stop_that_waits_for_the_disk_does_not_time_out(cluster):
+    serve(cluster, "-p Stop_timeout=5 -p Failover_mode=HARD "
+                   "-p 'Stop_command=touch /run/stops; sleep 1; date >/var/tmp/stop; pkill nginx'")
+    with cluster.lab.popen("node2", "clrg", "switch", "-n", "node2", "web-rg") as switch:
+        cluster.lab.sh("node1", "until [ -e /run/stops ]; do sleep 0.01; done", timeout=20)
+        cluster.lab.system_disk("node1", "freeze")
+        stays_up(cluster, 20)
+        cluster.lab.system_disk("node1", "ok")
+        assert switch.wait(20) == 0
+
+
+def test_a_syslog_that_stands_still_blocks_no_method(cluster):
+    with cluster.lab.popen("node1", "python3", "-c", DEAF_SYSLOG, stdout=subprocess.PIPE) as syslog:
+        assert syslog.stdout.readline() == b"full\n"
+        cluster.lab.exec("node1", "scds_syslog", "-p", "error", "-t", "test", "-m", "lost", timeout=5)
+        serve(cluster)
+        syslog.kill()
+
+
+# ---- databases ----
+
+def start_database(cluster, engine):
+    db = Database(cluster) if engine == "postgresql" else MariaDatabase(cluster)
+    db.create()
+    if engine == "mariadb":
+        db.sql(db.settle(), SCHEMA)
+    writer = MariaWriter(db.lab, db.address) if engine == "mariadb" else Writer(db.lab, db.address, 100, 50)
+    return db, db.settle(), writer
+
+
+@pytest.mark.parametrize("engine", ["postgresql", "mariadb"])
+def test_a_database_keeps_its_primary_unless_only_its_disk_hangs(cluster, engine):
+    db, primary, writer = start_database(cluster, engine)
+    timeline = writer.commit_after(time.monotonic()).timeline
+    cluster.lab.system_disk("all", "hang")
+    stays_up(cluster, 10)
+    pause(cluster, primary, 1.5)
+    stays_up(cluster, 50)
+    cluster.lab.system_disk("all", "ok")
+    start = time.monotonic()
+    print(f"a commit after {writer.commit_after(start).ended - start:.2f} s")
+    stays_up(cluster, 5)
+    assert (db.settle(), writer.commit_after(time.monotonic()).timeline) == (primary, timeline)
+
+    cluster.lab.system_disk(primary, "hang")
+    print(f"replaced after {writer.gap_before(writer.commit_after(time.monotonic(), timeline)):.1f} s")
+    stays_up(cluster, 1)
+    cluster.lab.system_disk(primary, "ok")
+    assert db.settle() != primary
+    writer.stop()
+    assert not db.lost(writer)
