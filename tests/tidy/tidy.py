@@ -66,6 +66,7 @@ LOOPS = ['src/node/clusterd/', 'src/node/pmfd/', 'src/node/bus/', 'src/node/fail
 MAY_BLOCK = {
     'src/node/bus/bus_cpg.c': ('cpg_model_initialize cpg_local_get cpg_join cpg_leave poll',
                                'this node has no lease at that time; poll does not wait'),
+    'src/node/bus/corosync_disk.c': ('fdatasync read poll open', 'in a thread, at the start of corosync, or on a non-blocking pipe'),
     'src/base/door.c': ('path_mkdirs stat unlink', 'on /run, which is in memory'),
     'src/base/names.c': ('open getpwuid getgrnam fork waitpid', 'in the helper process, or before the loop when it is started'),
     'src/network/pnm/publicnet.c': ('FOR_LINES FOR_NAMES pnm_files_read', 'on /proc and /sys; the files before the loop, for pnmset, or on a worker'),
