@@ -104,6 +104,14 @@ def test_the_ring_file_stays_ahead_of_the_ring(cluster):
         assert poll(lambda: all(map(is_ahead, cluster.nodes())), 5)
 
 
+def test_the_status_does_not_wait_for_the_log_of_panics(cluster):
+    cluster.lab.sh("node1", "date -u '+%FT%TZ a reason' >>/var/cluster/logs/failfast.log; sync -f /var")
+    says(cluster, "node1", "a reason")
+    cluster.lab.evict("node1")
+    cluster.lab.system_disk("node1", "hang")
+    says(cluster, "node1", "node3")
+
+
 # ---- the rejoin ----
 
 @pytest.mark.parametrize("fault", ["hang", "freeze"])

@@ -1,7 +1,11 @@
 #include "observe/events/last_panic.h"
 
 #include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <signal.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/buf.h"
@@ -9,6 +13,7 @@
 #include "base/plain.h"
 
 #define TAIL_BYTES 8192 /* many lines */
+#define READ_MS	   2000
 #define DAY_S	   ((time_t)24 * 60 * 60)
 
 /* A line is "2026-03-01T10:15:00.123Z REASON"; the fraction is optional.  NULL: the reset has cut it off. */
@@ -65,9 +70,37 @@ char *log_tail(const char *path)
 	return tail;
 }
 
+/* It keeps no descriptor of the command, so the reader of the output does not wait for it. */
+static _Noreturn void send_notice(int fd)
+{
+	const char *sentence;
+
+	(void)dup2(fd, STDIN_FILENO);
+	closefrom(STDOUT_FILENO);
+	sentence = last_panic_sentence(log_tail(PATH_PANIC_LOG), time(NULL)) ?: "";
+	_exit(write(STDIN_FILENO, sentence, strnlen(sentence, PIPE_BUF)) < 0);
+}
+
+/* A child reads the file, because the status must also appear while the disk hangs. */
 char *last_panic_notice(void)
 {
-	_cleanup_free_ char *tail = log_tail(PATH_PANIC_LOG);
+	char sentence[PIPE_BUF];
+	ssize_t n = 0;
+	int fds[2];
+	pid_t child;
 
-	return last_panic_sentence(tail, time(NULL));
+	if (pipe2(fds, O_CLOEXEC) < 0)
+		return NULL;
+	child = fork();
+	if (child == 0)
+		send_notice(fds[1]);
+	close(fds[1]);
+	if (child > 0 && poll(&(struct pollfd){ .fd = fds[0], .events = POLLIN }, 1, READ_MS) == 1) {
+		n = read(fds[0], sentence, sizeof sentence);
+		(void)waitpid(child, NULL, 0);
+	} else if (child > 0) {
+		(void)kill(child, SIGKILL);
+	}
+	close(fds[0]);
+	return n > 0 ? xstrndup(sentence, (size_t)n) : NULL;
 }

@@ -12,5 +12,5 @@ char *last_reason(const char *log, time_t *ret_time);
 /* A sentence about the last panic in the text of failfast.log.  NULL: there is no recent one.  Caller frees.
  * Pure. */
 char *last_panic_sentence(const char *log, time_t now);
-/* The same for the log of this node. */
+/* The same for the log of this node.  NULL also if its disk does not answer within 2 s. */
 char *last_panic_notice(void);
