@@ -89,6 +89,7 @@ FEATURE(COMPATIBILITY, 5, "the choice between the behaviour of 0.3.0 and 0.4.0",
 FEATURE(BACKLOG_LIMIT, 5, "a limit for the backlog of the archive", "the property `Backup_max_backlog`")
 FEATURE(STORED_PROPERTIES, 5, "a database from its backups alone", "the file `properties` of the ledger")
 FEATURE(HEALTH, 5, "the judge of health", "`Outage_limit` for Sun's servers and for OCF agents; `--needs`")
+FEATURE(DEAF_NODE, 5, "the early end of a node whose heartbeats are dropped", "the messages `deaf` and `leased`")
 FEATURE(RACE_BY_LOSS, 5, "the head start for the side whose loss would cost more", "")
 FEATURE(IMPAIRMENTS, 5, "the avoidance of impaired nodes", "the message `rgm.impaired`")
 FEATURE(BEHIND, 5, "a member whose disk is behind", "the message `again`; `behind` of hellos and epochs; `keep` of `device.take`")

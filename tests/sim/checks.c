@@ -162,7 +162,7 @@ void note_health(void)
 {
 	for (uint32_t id = 1; id <= w.nodes; id++) {
 		struct sim_node *n = &w.node[id];
-		bool well = is_awake(id) && hears_majority(id);
+		bool well = is_awake(id) && hears_majority(id) && !(w.deaf | w.mute);
 
 		if (well && !n->well)
 			n->well_since = w.now;

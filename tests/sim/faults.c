@@ -195,7 +195,16 @@ void resume(uint32_t id)
 static void leaves(uint32_t id)        { admin_leave(id); }
 static void clusterd_dies(uint32_t id) { daemon_dies(id); }
 static void power_cut(uint32_t id) { crash(id, "power cut"); }
-static void cut(uint32_t id)       { (void)id; partition(); }
+
+static void cut(uint32_t id)
+{
+	if (w.seed % 13 != 4 || chance(30)) {
+		partition();
+		return;
+	}
+	drop_beats(node_bit(id) | (chance(30) ? rnd_upto(((nodeset)1 << w.nodes) - 1) : 0));
+	schedule(w.now + rnd_range(50, 12000), EV_HEAL, 0, 0, NULL);
+}
 
 static void break_disk(uint32_t id)
 {

@@ -67,7 +67,7 @@ bool plug_in_cables(void)
 }
 
 /* That of an earlier partition would cut a silence short. */
-static bool awaits_heal(void)
+bool awaits_heal(void)
 {
 	for (size_t i = 0; i < w.heap_len; i++)
 		if (w.heap[i].type == EV_HEAL)

@@ -228,6 +228,7 @@ static void find_cliques(void)
 
 void connect_all(void)
 {
+	w.deaf = w.mute = 0;
 	for (uint32_t i = 1; i <= w.nodes; i++)
 		w.hears[i] = ~(nodeset)0;
 }

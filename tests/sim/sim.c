@@ -178,7 +178,7 @@ static void world_done(void)
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
 	     CHANGES, PLANS_UNDONE, STARTS_AHEAD, DROPS, HINTS, LONG_TOKENS, PAUSES, STALLS, BEHIND, OPERATIONS_DONE, OPERATIONS_UNDONE,
-	     DRAINS, JOB_RUNS, JOB_REPEATS, AILMENTS, CURES, TOTALS };
+	     DRAINS, JOB_RUNS, JOB_REPEATS, AILMENTS, CURES, DEAFENED, TOTALS };
 
 static void choose_timers(void)
 {
@@ -304,6 +304,7 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	}
 	if (!w.failure[0] && try_stall()) {
 		try_pauses();
+		try_deafness();
 		if (!options.sweeps_roll)
 			try_operations(options.sweeps);
 		if (!options.sweeps && !w.failure[0])
@@ -311,6 +312,7 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	}
 	memcpy(failure, w.failure, sizeof w.failure);
 	totals[DELIVERIES] += w.deliveries;
+	totals[DEAFENED] += w.deafened;
 	totals[DEATHS] += w.deaths;
 	totals[ACKS] += w.acks;
 	totals[CHANGES] += w.changes;
@@ -460,6 +462,7 @@ int main(int argc, char **argv)
 	printf("jobs: %" PRIu64 " runs, %" PRIu64 " of them repeated on request\n", totals[JOB_RUNS], totals[JOB_REPEATS]);
 	printf("patience: %" PRIu64 " pauses have cost nothing\n", totals[PAUSES]);
 	printf("disks: %" PRIu64 " stalls with a deadline, %" PRIu64 " epochs with a member that is behind\n", totals[STALLS], totals[BEHIND]);
+	printf("firewalls: %" PRIu64 " nodes without beats have given up in time\n", totals[DEAFENED]);
 	printf("kernels: %" PRIu64 " undeclared disks and addresses taken, %" PRIu64 " rejoins with data\n", totals[THINGS], totals[UNDOS]);
 	printf("sim: %" PRIu64 " seeds, %.0f seeds/s, %.0f simulated hours, %" PRIu64 " deliveries, %" PRIu64 " node deaths, %" PRIu64
 	       " parkings, %" PRIu64 " rejoins, %" PRIu64

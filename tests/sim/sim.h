@@ -189,6 +189,8 @@ struct world {
 	struct ev *heap;
 	size_t   heap_len, heap_cap;
 	uint64_t now, seq, rings;
+	nodeset  deaf, mute;            /* a firewall drops the beats to these nodes, and from these */
+	uint64_t deafened;              /* nodes that had to give up for that */
 	nodeset  hears[NODES_MAX + 1];  /* nodes that node i can hear */
 	nodeset  apart;                 /* nodes that form no ring with the others, although all machines hear each other; 0: none */
 	uint64_t flaps_until;           /* until then, rings break soon after they form */
@@ -407,10 +409,13 @@ bool await_recovery(void);                              /* false: the seed has f
 /* pauses.c */
 void put_patience(json_t *infra);
 bool plug_in_cables(void);                              /* false: the seed has failed */
+bool awaits_heal(void);                                 /* of an earlier partition */
 void try_pauses(void);
 
 /* sides.c */
 void check_sides(void);
+void drop_beats(nodeset nodes);                         /* until connect_all() */
+void try_deafness(void);
 
 /* tally.c */
 struct core tally_core(uint32_t id);                   /* with a cleared state */

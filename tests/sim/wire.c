@@ -41,8 +41,11 @@ static uint64_t travel_ms(void)
 
 static void post(const struct lease_beat *beat)
 {
-	struct lease_beat *copy = xcalloc(1, sizeof *copy);
+	struct lease_beat *copy;
 
+	if (nodeset_has(w.deaf, beat->to) || nodeset_has(w.mute, beat->from))
+		return;
+	copy = xcalloc(1, sizeof *copy);
 	*copy = *beat;
 	schedule_data(w.now + travel_ms(), EV_DATAGRAM, beat->to, copy);
 }

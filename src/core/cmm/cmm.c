@@ -764,7 +764,7 @@ static void on_message(struct cmm *cmm, const struct cmm_event *event, struct cm
 		[CMM_LEAVE] = on_leave,         [CMM_TAKE] = quorum_on_take,    [CMM_TAKEN] = quorum_on_taken,
 		[CMM_KEY] = quorum_on_key,      [CMM_RACE] = race_on_race,      [CMM_WON] = race_on_won,
 		[CMM_FENCED] = fence_orders_on_fenced, [CMM_ENDED] = parking_on_ended, [CMM_STRANGER] = greeting_on_stranger,
-		[CMM_HURRY] = waiting_on_hurry, [CMM_AGAIN] = behind_on_again,
+		[CMM_HURRY] = waiting_on_hurry, [CMM_AGAIN] = behind_on_again, [CMM_DEAF] = deaf_on_deaf, [CMM_LEASED] = deaf_on_leased,
 	};
 
 	if (nodeset_has(cmm->view, event->message->from) || event->missed)
@@ -863,6 +863,7 @@ void cmm_step(struct cmm *cmm, const struct cmm_event *event, struct cmm_update 
 	parking_announce(cmm, u);
 	fence_orders_give(cmm, u);
 	say_ready(cmm, event->now_ms, u);
+	deaf_ask(cmm, u);
 	lease_tell(cmm, u);
 	u->timer_ms = next_timer_ms(cmm);
 }

@@ -298,6 +298,7 @@ uint32_t cmm_heartbeat_ms(const struct cmm *cmm);       /* the second deadline; 
 #define CMM_LEASE_OVER "CMM: The lease of this node ran out; aborting."
 bool cmm_lease_is_over(const struct cmm *cmm, uint64_t now_ms);
 bool cmm_is_parked(const struct cmm *cmm, uint64_t now_ms);     /* the lease is over, and the node stays a member */
+bool cmm_is_deaf(const struct cmm *cmm, uint32_t id);           /* that node is in the ring, but says that it gets no lease */
 /* undoes: this node can give up its data without a reboot.  While parked, it then begins the rejoin in time for the second deadline. */
 void cmm_set_undoes(struct cmm *cmm, bool undoes);
 bool cmm_parks(const struct cmm *cmm);                  /* it would, at the end of its lease */

@@ -98,6 +98,8 @@ static const struct record_field fenced[] = { NODE_FIELD(struct cmm_fenced, node
 
 static const struct record_field ended[] = { NODE_FIELD(struct cmm_ended, node), { 0 } };
 
+static const struct record_field leased[] = { NODE_FIELD(struct cmm_leased, node), { 0 } };
+
 static const struct record_field take[] = {
 	NODES_FIELD(struct cmm_take, view), FIELD(struct cmm_take, devices), FIELD(struct cmm_take, keep, .optional = true), { 0 }
 };
@@ -133,6 +135,8 @@ const struct message_kind cmm_messages[CMM_MESSAGE_COUNT + 1] = {
 	[CMM_ENDED]   = MESSAGE_KIND("ended", struct cmm_ended, ended),
 	[CMM_HURRY]   = MESSAGE_KIND("hurry", struct cmm_hurry, nothing),
 	[CMM_AGAIN]   = MESSAGE_KIND("again", struct cmm_again, again),
+	[CMM_DEAF]    = MESSAGE_KIND("deaf", struct cmm_deaf, nothing),
+	[CMM_LEASED]  = MESSAGE_KIND("leased", struct cmm_leased, leased),
 	[CMM_STRANGER] = MESSAGE_KIND("stranger", struct cmm_greeting, stranger),
 };
 

@@ -9,6 +9,7 @@
 enum cmm_message_type {
 	CMM_HELLO, CMM_EPOCH, CMM_STORED, CMM_STOPPED, CMM_READY, CMM_DEAD, CMM_LEAVE,
 	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON, CMM_FENCED, CMM_ENDED, CMM_HURRY, CMM_AGAIN,
+	CMM_DEAF, CMM_LEASED,
 	CMM_STRANGER,                   /* never sent: cmm_read_stranger() */
 	CMM_MESSAGE_COUNT
 };
@@ -75,6 +76,8 @@ struct cmm_ready { uint64_t epoch; };   /* the sender has the state and a lease 
 struct cmm_leave { char none; };        /* the sender leaves the cluster in order, and runs no services */
 struct cmm_hurry { char none; };        /* from level 4 on: the sender needs an epoch, so the patience for silent members ends */
 struct cmm_again { nodeset view; uint64_t ring; uint32_t round; };      /* from level 5 on: the view begins again (behind.c) */
+struct cmm_deaf { char none; };         /* from level 5 on: the sender has had no lease for a while (deaf.c) */
+struct cmm_leased { uint32_t node; };   /* the answer to that node: the sender has one */
 
 /* Sent by each member: its failfastd does not confirm nodes outside the epoch any more. */
 /* The last promise to that node ends in left_ms; for its data in held_ms, if that is later. */

@@ -61,6 +61,12 @@ bool parking_is_over(struct cmm *cmm, char *reason, size_t size)
 	}
 	if (!cmm->parked_ms)
 		cmm->parked_ms = cmm->now_ms;
+	if (deaf_gives_up(cmm)) {
+		(void)snprintf(reason, size,
+			       "CMM: Only the beats of this node are lost (UDP port %u); the others go on",
+			       LEASE_PORT);
+		return true;
+	}
 	if (cmm->now_ms < own_deadline_ms(cmm))
 		return false;
 	(void)snprintf(reason, size,

@@ -137,6 +137,12 @@ struct cmm {
 	uint32_t longest_grace_ms;
 	uint64_t parked_ms;             /* when this node noticed that it is parked; 0: it is not */
 	uint64_t resumed_ms;            /* when it went on after that, the last time; 0: never */
+	struct {                        /* deaf.c */
+		uint64_t due_ms;        /* when this node sends `deaf`; 0: it has a lease, or no epoch */
+		nodeset  leased;        /* members that have answered the last one */
+		bool     has_asked;
+		nodeset  nodes;         /* have sent `deaf` in this epoch, and no `leased` since */
+	} deaf;
 	struct lease_setting setting;   /* the last one sent to failfastd */
 	struct lease_count count;
 	nodeset  stopped;               /* members that do not confirm nodes outside the epoch in force any more */
@@ -236,6 +242,12 @@ void parking_release(struct cmm *cmm, uint32_t id);             /* that node hol
 void parking_announce(struct cmm *cmm, struct cmm_update *u);   /* on the president: says which second deadlines have passed */
 void parking_on_ended(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 uint64_t parking_due_ms(const struct cmm *cmm);                 /* 0: never */
+
+/* deaf.c */
+void deaf_ask(struct cmm *cmm, struct cmm_update *u);
+void deaf_on_deaf(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
+void deaf_on_leased(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
+bool deaf_gives_up(const struct cmm *cmm);                      /* members with leases can go on without this parked node */
 
 /* clean.c */
 nodeset clean_agreed(const struct cmm *cmm);                    /* for the next proposal; call it when all hellos are in */

@@ -10,6 +10,8 @@
 #include "observe/events/problem_search.h"
 #include "observe/events/timer_warning.h"
 
+#define DEAF_CURE "Let the firewalls of all nodes pass UDP port 5404 on the interconnect, in both directions."
+
 static const char *const level_names[LEVEL_COUNT] = { [DOWN] = "down", [RISK] = "risk", [MOTION] = "motion" };
 
 /* A dead node or a command for all groups would fill the list.  The first problem then stands for all that are alike. */
@@ -163,7 +165,11 @@ static void check_node(struct search *s, const struct node_status *node)
 	const char *services = s->waiting[slot(s, node)].n ? listing(s, &s->waiting[slot(s, node)]) : "services";
 	int64_t ahead_ms = node->clock_ms;
 
-	if (node->member) {
+	if (node->deaf) {
+		add(s, RISK, (struct draft) { text(s, "The heartbeats of %s are lost", name),
+						"The other messages of the cluster arrive. Without heartbeats a node runs no services.",
+						text(s, DEAF_CURE " %s then goes on by itself.", name), .node = name });
+	} else if (node->member) {
 		if (node->has.dispatch_fault)
 			add(s, RISK, (struct draft) { text(s, "Scalable services may lose clients on %s", name), sentence(s, node->dispatch_fault),
 							"Remove the cause. The cluster tries again each second.", .node = name });
@@ -537,7 +543,7 @@ json_t *problems_of_outsider(const struct status_reply *status, const char *why)
 	} else if (kind == REASON_PARKED) {
 		p.title = "This node is parked";
 		p.detail = "No majority confirms it, so its services stand still. Other nodes may have taken them over.";
-		p.cure = "Look at another node. Check the interconnect; this node then goes on or joins again by itself.";
+		p.cure = own->deaf ? DEAF_CURE : "Look at another node. Check the interconnect; this node then goes on or joins again by itself.";
 	} else if (kind == REASON_NO_QUORUM || kind == REASON_NO_RING) {
 		p.title = "This node has lost contact with the cluster";
 		p.cure = "Look at another node, and check the interconnect.";

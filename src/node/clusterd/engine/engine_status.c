@@ -49,6 +49,8 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 			ju_set_bool(v, "disk_behind", true);
 		if (nodeset_has(engine_stalled_disks(e), id))
 			ju_set_bool(v, "disk_awaited", true);
+		if (id <= CMM_NODE_ID_MAX && cmm_is_deaf(e->cmm, id))
+			ju_set_bool(v, "deaf", true);
 		ju_set_str(v, "fenced", id <= CMM_NODE_ID_MAX ? e->fenced[id] : "");
 		if (nodeset_has(ms->lost, id) && e->lost_ms[id] &&
 		    e->context.now_ms > e->lost_ms[id] + cmm_timers(e->cmm)->takeover_ms + OVERDUE_MS)
