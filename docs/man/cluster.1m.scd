@@ -56,7 +56,9 @@ keys, and if that fails with those of root; an agent needs *sudo --preserve-env=
 named _cluster_ unless you give a name. *--sites* names the site of each node, as *clnode set -p site=* does later; with *-i* a node has the member _site_.
 
 The interconnect is up to two private IPv4 networks in which all machines have an address. A network is not private if it has the default route, the
-address of a host name, or the ssh connection. Without a private network the command takes a public one; one network gets a warning. If the machines share no
+address of a host name, or the ssh connection. With only one private network, the public one becomes a second link, which carries only heartbeats and encrypted
+traffic (*clinterconnect*(1m)); the plan marks it. It is left out, with a warning, if a firewall drops the test, and always with *--networks*.
+Without a private network the command takes a public one for all traffic; one network gets a warning. If the machines share no
 network at all, the interconnect is routed: the command takes up to two private adapters that have the same name on all machines, or else the public one.
 *--networks* chooses instead. For a routed network, give a wide one, such as 10.0.0.0/8, or join its subnets: 10.1.0.0/24+10.2.0.0/24. For IPv6 use *-i*.
 The private host names get a network that no machine is on or has a route to; the command names it if it is not 172.16.0.0/16.
@@ -539,7 +541,8 @@ parameter, a mandatory constraint or a resource that it needs is created disable
 
 *nodes*
 	*id* is 1 to 64; the default is the position in the list. *links* are the addresses of the node on the interconnect: one to eight, and the same
-	number for every node. You can also name the adapter: { "adapter": "eth1", "address": "10.88.1.1" }. *votes* may be 0.
+	number for every node. You can also name the adapter: { "adapter": "eth1", "address": "10.88.1.1" }. With "public": true in it, the last
+	link is the one on the public network (*clinterconnect*(1m)). *votes* may be 0.
 
 # EXAMPLES
 

@@ -90,6 +90,7 @@ FEATURE(BACKLOG_LIMIT, 5, "a limit for the backlog of the archive", "the propert
 FEATURE(STORED_PROPERTIES, 5, "a database from its backups alone", "the file `properties` of the ledger")
 FEATURE(HEALTH, 5, "the judge of health", "`Outage_limit` for Sun's servers and for OCF agents; `--needs`")
 FEATURE(DEAF_NODE, 5, "the early end of a node whose heartbeats are dropped", "the messages `deaf` and `leased`")
+FEATURE(PUBLIC_LINK, 5, "a link on the public network", "the request `link_add_public`, `public_network` of an adapter")
 FEATURE(RACE_BY_LOSS, 5, "the head start for the side whose loss would cost more", "")
 FEATURE(IMPAIRMENTS, 5, "the avoidance of impaired nodes", "the message `rgm.impaired`")
 FEATURE(BEHIND, 5, "a member whose disk is behind", "the message `again`; `behind` of hellos and epochs; `keep` of `device.take`")

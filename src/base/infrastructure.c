@@ -51,6 +51,7 @@ static const struct field link_fields[INFRA_LINK_COUNT] = {
 	[LINK_STATE]     = { "state", "enabled" },
 	[LINK_ADDRESS]   = { "properties.ip_address", "" },
 	[LINK_TRANSPORT] = { "properties.transport_type", "knet" },
+	[LINK_PUBLIC]    = { "properties.public_network", "" },
 };
 static const struct field device_fields[INFRA_DEVICE_COUNT] = {
 	[DEVICE_NAME]        = { "name", "" },
@@ -128,7 +129,7 @@ bool infra_link_complete(const json_t *table, size_t link)
 	return nodes > 0;
 }
 
-bool infra_link_used(const json_t *table, size_t link)
+bool infra_link_enabled(const json_t *table, size_t link)
 {
 	for (unsigned id = infra_next_node(table, 0); id; id = infra_next_node(table, id))
 		if (streq(infra_link(table, id, link, LINK_STATE), "disabled"))
@@ -136,12 +137,35 @@ bool infra_link_used(const json_t *table, size_t link)
 	return infra_link_complete(table, link);
 }
 
+bool infra_link_is_public(const json_t *table, size_t link)
+{
+	for (unsigned id = link == PUBLIC_LINK ? infra_next_node(table, 0) : 0; id; id = infra_next_node(table, id))
+		if (*infra_link(table, id, link, LINK_PUBLIC))
+			return true;
+	return false;
+}
+
+bool infra_link_used(const json_t *table, size_t link)
+{
+	return infra_link_enabled(table, link) && !infra_link_is_public(table, link);
+}
+
+const char *infra_private_address(const json_t *table, unsigned node, size_t link)
+{
+	return infra_link_is_public(table, link) ? "" : infra_link(table, node, link, LINK_ADDRESS);
+}
+
 unsigned infra_used_links(const json_t *table)
+{
+	return infra_enabled_links(table) & ~((unsigned)infra_link_is_public(table, PUBLIC_LINK) << PUBLIC_LINK);
+}
+
+unsigned infra_enabled_links(const json_t *table)
 {
 	unsigned links = 0;
 
 	for (size_t link = 0; link < LINKS_MAX; link++)
-		links |= infra_link_used(table, link) ? 1u << link : 0;
+		links |= infra_link_enabled(table, link) ? 1u << link : 0;
 	return links;
 }
 

@@ -10,6 +10,7 @@
 #define QUARANTINE_DEATHS_MAX  100     /* limits of the properties quarantine_deaths and quarantine_minutes */
 #define QUARANTINE_MINUTES_MAX 1440
 #define LINKS_MAX 8             /* private networks; the limit of knet */
+#define PUBLIC_LINK (LINKS_MAX - 1)     /* the only link that may be on the public network; so private ones keep their numbers */
 #define DEVICE_ID_MAX 32        /* quorum devices and disks have ids 1..32 */
 
 enum infra_cluster_field {
@@ -26,7 +27,7 @@ enum infra_node_field {
 	NODE_STANDBY_BY, INFRA_NODE_COUNT
 };
 #define STANDBY_BY_ROLL "roll"  /* in NODE_STANDBY_BY: a roll has begun the standby, and so may end it */
-enum infra_link_field { LINK_ADAPTER, LINK_STATE, LINK_ADDRESS, LINK_TRANSPORT, INFRA_LINK_COUNT };
+enum infra_link_field { LINK_ADAPTER, LINK_STATE, LINK_ADDRESS, LINK_TRANSPORT, LINK_PUBLIC, INFRA_LINK_COUNT };
 enum infra_device_field {
 	DEVICE_NAME, DEVICE_STATE, DEVICE_VOTES, DEVICE_TYPE, DEVICE_ACCESS_MODE, DEVICE_ADDED_BY, DEVICE_SITE, INFRA_DEVICE_COUNT
 };
@@ -39,9 +40,17 @@ const char *infra_device(const json_t *table, unsigned device, enum infra_device
 /* Do all nodes have an address on this link?  Then corosync and the lease use it, also while it is disabled: they lose nothing by that, and a
  * node that was down meanwhile can join again. */
 bool infra_link_complete(const json_t *table, size_t link);
-/* Is it also enabled on all nodes?  Then applications and scalable services use it. */
+/* Is it also enabled on all nodes?  Then the status watches it. */
+bool infra_link_enabled(const json_t *table, size_t link);
+/* Is it on the public network?  Then it must carry only what is encrypted, and the beats.  Its adapters stay public ones. */
+bool infra_link_is_public(const json_t *table, size_t link);
+/* Is it enabled and private?  Then applications and scalable services use it. */
 bool infra_link_used(const json_t *table, size_t link);
-unsigned infra_used_links(const json_t *table);         /* all of them, for loops over pairs of nodes: bit N is link N */
+/* All of them, for loops over pairs of nodes: bit N is link N. */
+unsigned infra_enabled_links(const json_t *table);
+unsigned infra_used_links(const json_t *table);
+/* The address of the node on this link; "" if it has none, or the link is public. */
+const char *infra_private_address(const json_t *table, unsigned node, size_t link);
 /* A property that only one type of device has, such as "portal". */
 const char *infra_device_property(const json_t *table, unsigned device, const char *name, const char *dflt);
 /* Other properties, for listings; dflt: the value if the table does not have the property. */

@@ -200,7 +200,7 @@ def test_checks_of_the_links(machines):
     machines.run("ip addr flush priv0; ip addr add 10.88.1.1/24 dev priv0", node="node2")
     machines.refused(f"{CREATE} --networks 10.88.1.0/24", "node1 and node2 both have the address 10.88.1.1")
     plan = machines.run("ip link set priv1 down; cluster create --nodes node1,node3 --dry-run")
-    assert "node3  priv0=10.88.1.3\n" in plan.stdout and "only one network, 10.88.1.0/24." in plan.stderr
+    assert "node3  priv0=10.88.1.3  eth0=10.88.0.3 (public)\n" in plan.stdout
     assert "clquorum add" in plan.stdout
 
 

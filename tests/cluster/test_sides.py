@@ -44,13 +44,14 @@ def test_the_busy_node_wins_as_foretold(start, more):
 
 
 def drop_beats(cluster, node, hook="input"):
-    cluster.lab.sh(node, f"nft 'add table inet f; add chain inet f c {{ type filter hook {hook} priority 0; }}; "
+    cluster.lab.sh(node, "nft 'add table inet f; "
+                   f"add chain inet f c {{ type filter hook {hook} priority 0; }}; "
                    "add rule inet f c udp dport 5404 drop'")
 
 
 def serve(cluster, nodes):
-    run(cluster, f"mkdir /shared/w; cluster service add w -n {nodes} --address app1 --port 80 --dir /shared/w "
-        "--run 'python3 -m http.server 80'")
+    run(cluster, f"mkdir /shared/w; cluster service add w -n {nodes} --address app1 --port 80 "
+        "--dir /shared/w --run 'python3 -m http.server 80'")
     client = Client(cluster.lab, "app1:80")
     assert client.wait("first", timeout=10)
     return client

@@ -93,7 +93,8 @@ static void deafen_all(uint64_t ms)
 static bool all_park_and_vote(void)
 {
 	for (uint32_t id = 1; id <= w.nodes; id++)
-		if (!w.node[id].engine || !parks(&w.node[id]) || !cmm_votes(engine_cmm(w.node[id].engine), id))
+		if (!w.node[id].engine || !parks(&w.node[id]) ||
+		    !cmm_votes(engine_cmm(w.node[id].engine), id))
 			return false;
 	return true;
 }

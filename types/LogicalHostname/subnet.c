@@ -57,9 +57,8 @@ void lh_warn_of_routers(const struct net *net)
 	FOR_ALL(node, cluster->nodes)
 		for (size_t link = 0; link < LINKS_MAX; link++)
 			if (is_behind_router(
-				    net,
-				    infra_link(table->data, (unsigned)cluster->self_id, link, LINK_ADDRESS),
-				    infra_link(table->data, (unsigned)node->id, link, LINK_ADDRESS))) {
+				    net, infra_private_address(table->data, (unsigned)cluster->self_id, link),
+				    infra_private_address(table->data, (unsigned)node->id, link))) {
 				printf("caution: a scalable service needs one segment, so it cannot use both "
 				       "%s and "
 				       "%s: the interconnect has a router between them\n",

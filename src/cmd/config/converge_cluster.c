@@ -20,7 +20,8 @@ static void compare_links(struct converge *c, unsigned was, unsigned is)
 		const char *a = infra_link(file_cluster(c), was, link, LINK_ADDRESS);
 		const char *b = infra_link(present_cluster(c), is, link, LINK_ADDRESS);
 
-		if (!streq(a, b))
+		/* A file of an older cluster lacks the link that cluster create adds by itself. */
+		if (!streq(a, b) && (*a || !infra_link_is_public(present_cluster(c), link)))
 			converge_refuse(c, EXIT_STATE, what,
 					"its address on network %zu is %s, and the file says %s; use "
 					"clinterconnect, or "
@@ -260,8 +261,8 @@ static void switch_links(struct converge *c, bool enabled)
 	for (size_t link = 0; link < LINKS_MAX; link++)
 		if (infra_link_complete(file_cluster(c), link) &&
 		    infra_link_complete(present_cluster(c), link) &&
-		    infra_link_used(file_cluster(c), link) == enabled &&
-		    infra_link_used(present_cluster(c), link) != enabled)
+		    infra_link_enabled(file_cluster(c), link) == enabled &&
+		    infra_link_enabled(present_cluster(c), link) != enabled)
 			converge_step(c,
 				      ju_pack("{ss,si,sb}", "op", "link_set", "link", (int)link + 1,
 					      "enabled", enabled),

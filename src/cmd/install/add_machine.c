@@ -66,6 +66,23 @@ static const char *network_of_link(const struct target *machine, const struct ma
 		       : own->network;
 }
 
+static void choose_public_link(struct addition *a, const struct machine_address *own)
+{
+	struct target *sponsor = &a->rollout.targets[0], *machine = &a->rollout.targets[1];
+	const char *network = own ? network_of_link(machine, own) : "";
+
+	if (!own || !*network_address(&machine->facts->addresses, network)->address) {
+		command_note(a->rollout.line,
+			     "Warning: %s has no address for the public link, so no node will use that link. "
+			     "clinterconnect status then shows how to add it",
+			     a->name);
+		return;
+	}
+	sponsor->links[sponsor->link_count++] =
+		(struct machine_link){ .adapter = own->adapter, .address = own->address, .public = true };
+	target_add_public_link(machine, network);
+}
+
 static int choose_links(struct addition *a)
 {
 	struct target *sponsor = &a->rollout.targets[0], *machine = &a->rollout.targets[1];
@@ -81,6 +98,10 @@ static int choose_links(struct addition *a)
 
 		if (!*address)
 			continue;
+		if (infra_link_is_public(a->view.table, k)) {
+			choose_public_link(a, own);
+			continue;
+		}
 		if (!own)
 			return rollout_fail(
 				&a->rollout,
@@ -135,7 +156,8 @@ static int check_machine(struct addition *a, struct share *share)
 	share->generation = 1;
 	infra_set_node(share->table, (unsigned)a->id, NODE_NAME, a->name);
 	for (size_t k = 0; k < machine->link_count; k++)
-		infra_set_link(share->table, (unsigned)a->id, k, LINK_ADDRESS, machine->links[k].address);
+		infra_set_link(share->table, (unsigned)a->id, machine->links[k].public ? PUBLIC_LINK : k,
+			       LINK_ADDRESS, machine->links[k].address);
 	code = rollout_check(&a->rollout, share);
 	return code == EXIT_OK ? rollout_test_links(&a->rollout) : code;
 }

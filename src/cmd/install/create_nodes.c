@@ -136,9 +136,10 @@ static void print_result(const struct rollout *rollout, const json_t *table, boo
 
 		for (size_t k = 0; k < LINKS_MAX; k++)
 			if (*infra_link(table, id, k, LINK_ADDRESS))
-				ju_push(links,
-					ju_pack("{ss, ss}", "adapter", infra_link(table, id, k, LINK_ADAPTER),
-						"address", infra_link(table, id, k, LINK_ADDRESS)));
+				ju_push(links, machine_link_json(&(struct machine_link){
+						       .adapter = infra_link(table, id, k, LINK_ADAPTER),
+						       .address = infra_link(table, id, k, LINK_ADDRESS),
+						       .public = infra_link_is_public(table, k) }));
 		ju_push(nodes, ju_pack("{ss, si, so}", "name", infra_node(table, id, NODE_NAME), "id",
 				       (int)id, "links", links));
 	}
@@ -251,7 +252,9 @@ static int choose_links(struct rollout *rollout, struct strlist *networks)
 {
 	_cleanup_free_ struct networked *machines = rollout_addresses(rollout);
 	struct err err = { 0 };
-	int r = networks->n ? 0 : networks_propose(machines, networks, &err);
+	bool is_given = networks->n;
+	int r = is_given ? 0 : networks_propose(machines, networks, &err);
+	_cleanup_free_ char *public = is_given ? NULL : networks_find_public(machines, networks);
 
 	for (size_t k = 0; r == 0 && k < networks->n; k++)
 		r = network_check(machines, networks->v[k], &err);
@@ -260,7 +263,16 @@ static int choose_links(struct rollout *rollout, struct strlist *networks)
 	FOR_EACH_TARGET(t, rollout)
 		for (size_t k = 0; k < networks->n; k++)
 			target_add_link(t, networks->v[k]);
-	if (networks->n == 1 && rollout->n > 1)
+	FOR_EACH_TARGET(t, rollout)
+		if (public)
+			target_add_public_link(t, public);
+	if (public)
+		command_note(
+			rollout->line,
+			"There is only one private network, so the public one, %s, is the second link. It "
+			"carries only heartbeats and encrypted traffic. To do without it: --networks %s",
+			public, networks->v[0]);
+	else if (networks->n == 1 && rollout->n > 1)
 		command_note(
 			rollout->line,
 			"Warning: the interconnect has only one network, %s%s. A node that loses it panics. "
@@ -341,6 +353,8 @@ static int create(struct rollout *rollout, struct order *order)
 	code = rollout_check(rollout, &share);
 	if (code == EXIT_OK)
 		code = rollout_test_links(rollout);
+	if (code == EXIT_OK) /* the test may have dropped the public link */
+		code = make_share(rollout, order, 0, &share);
 	if (code == EXIT_OK)
 		code = choose_timers(rollout, order, &share, &round_trip_us);
 	if (code != EXIT_OK)

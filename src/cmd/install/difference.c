@@ -97,7 +97,7 @@ void difference_of_names(const char *name, const struct strlist *nodes, const st
 		compare("the name of the cluster", name, infra_cluster(present, CLUSTER_NAME), ret);
 	compare_node_lists(nodes, present, ret);
 	for (size_t k = 0; networks->n && k < LINKS_MAX; k++) {
-		const char *address = infra_link(present, id, k, LINK_ADDRESS);
+		const char *address = infra_private_address(present, id, k);
 
 		if (k < networks->n ? !network_has(networks->v[k], address) : *address)
 			strlist_take(ret, xasprintf("link %zu of %s is %s, not %s%s", k,

@@ -23,7 +23,7 @@ static const struct {
 static bool is_link_address(const struct share *share, const char *address)
 {
 	for (unsigned k = 0; k < LINKS_MAX; k++)
-		if (streq(infra_link(share->table, share->id, k, LINK_ADDRESS), address))
+		if (streq(infra_private_address(share->table, share->id, k), address))
 			return true;
 	return false;
 }

@@ -116,6 +116,14 @@ static int put_link(struct making *m, const json_t *link, const char *node, unsi
 	r = claim(m, "address", address, node, err);
 	if (r < 0)
 		return r;
+	if (given->public && (k == 0 || k + 1 != m->links))
+		return err_set(err, -EINVAL, "%s: only the last of several links can be public", where);
+	if (k + 1 == m->links && __builtin_popcountll(m->ids) > 1 && given->public != infra_link_is_public(m->table, PUBLIC_LINK))
+		return err_set(err, -EINVAL, "%s: it must be public on all nodes, or on none", where);
+	if (given->public) {
+		k = PUBLIC_LINK;
+		infra_set_link(m->table, id, k, LINK_PUBLIC, "yes");
+	}
 	infra_set_link(m->table, id, k, LINK_ADAPTER, adapter);
 	infra_set_link(m->table, id, k, LINK_STATE, "enabled");
 	infra_set_link(m->table, id, k, LINK_ADDRESS, address);

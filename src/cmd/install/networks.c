@@ -156,6 +156,23 @@ int networks_propose(const struct networked *machines, struct strlist *ret, stru
 	return ret->n ? 0 : fail_with_list(machines, err);
 }
 
+char *networks_find_public(const struct networked *machines, const struct strlist *chosen)
+{
+	_cleanup_(strlist_done) struct strlist found = { 0 };
+
+	if (chosen->n != 1 || !machines[1].name || network_is_public(machines, chosen->v[0]))
+		return NULL;
+	add_shared(machines, true, &found);
+	if (!found.n)
+		add_routed(machines, NULL, &found);
+	/* A second address on the same adapter is no second cable. */
+	for (const struct networked *m = machines; found.n && m->name; m++)
+		if (streq(network_address(&m->addresses, found.v[0])->adapter,
+			  network_address(&m->addresses, chosen->v[0])->adapter))
+			return NULL;
+	return found.n ? xstrdup(found.v[0]) : NULL;
+}
+
 /* ---- the network of the private host names ---- */
 
 const char *private_network_clash(const char *private_net, const struct strlist *used)

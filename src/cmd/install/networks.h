@@ -25,6 +25,10 @@ bool network_is_public(const struct networked *machines, const char *network);
  * else their public subnets. */
 int networks_propose(const struct networked *machines, struct strlist *ret, struct err *err);
 
+/* The public network of all machines, if it can be a second link beside the one network that was chosen;
+ * caller frees.  NULL: there is none. */
+char *networks_find_public(const struct networked *machines, const struct strlist *chosen);
+
 /* The private host names have a /16, named by its first address.  The first of `used` that overlaps it; NULL:
  * it is free. */
 const char *private_network_clash(const char *private_net, const struct strlist *used);

@@ -210,7 +210,8 @@ void rollout_print_plan(const struct rollout *rollout)
 			continue;
 		rollout_say(rollout, "  %s", t->name);
 		for (size_t k = 0; k < t->link_count; k++)
-			rollout_say(rollout, "  %s=%s", t->links[k].adapter, t->links[k].address);
+			rollout_say(rollout, "  %s=%s%s", t->links[k].adapter, t->links[k].address,
+				    t->links[k].public ? " (public)" : "");
 		rollout_say(rollout, "%s%s\n", *units ? "  disable " : "", units);
 	}
 }
@@ -222,6 +223,12 @@ void target_add_link(struct target *t, const char *network)
 	const struct machine_address *own = network_address(&t->facts->addresses, network);
 
 	t->links[t->link_count++] = (struct machine_link){ .adapter = own->adapter, .address = own->address };
+}
+
+void target_add_public_link(struct target *t, const char *network)
+{
+	target_add_link(t, network);
+	t->links[t->link_count - 1].public = true;
 }
 
 json_t *target_links(const struct target *t)
@@ -266,7 +273,7 @@ static int send_and_hear(struct rollout *rollout, const char *token, bool anew)
 
 /* Finds the machine and the link that miss the most datagrams, because the fault is most likely there.
  * Returns the complaint, or NULL if nothing is missing; caller frees. */
-static char *find_silence(const struct rollout *rollout)
+static char *find_silence(const struct rollout *rollout, bool public)
 {
 	char *complaint = NULL;
 	size_t most = 0;
@@ -279,7 +286,7 @@ static char *find_silence(const struct rollout *rollout)
 			FOR_EACH_TARGET(other, rollout)
 				if (other != t && !json_object_get(t->reply->heard, other->links[k].address))
 					strlist_add(&silent, other->name);
-			if (silent.n <= most)
+			if (silent.n <= most || t->links[k].public != public)
 				continue;
 			most = silent.n;
 			list = strlist_join(&silent, ", ");
@@ -290,10 +297,22 @@ static char *find_silence(const struct rollout *rollout)
 	return complaint;
 }
 
+static int drop_public_link(struct rollout *rollout, const char *silence)
+{
+	FOR_EACH_TARGET(t, rollout)
+		t->link_count--;
+	command_note(
+		rollout->line,
+		"Warning: %s, so the public network is left out of the interconnect. Open UDP ports %u and "
+		"%u there; clinterconnect status then shows how to add it",
+		silence, INTERCONNECT_PORT, INTERCONNECT_PORT + LINKS_MAX);
+	return EXIT_OK;
+}
+
 int rollout_test_links(struct rollout *rollout)
 {
 	_cleanup_free_ char *token = xasprintf("parhelion %lld", (long long)rollout->line->run),
-			    *silence = NULL;
+			    *silence = NULL, *public_silence = NULL;
 	int code;
 
 	FOR_EACH_TARGET(t, rollout)
@@ -306,12 +325,16 @@ int rollout_test_links(struct rollout *rollout)
 	for (int i = 0; code == EXIT_OK && i < LINK_TRIES; i++) {
 		code = send_and_hear(rollout, token, false);
 		free(silence);
-		silence = find_silence(rollout);
-		if (code == EXIT_OK && !silence)
+		free(public_silence);
+		silence = find_silence(rollout, false);
+		public_silence = find_silence(rollout, true);
+		if (code == EXIT_OK && !silence && !public_silence)
 			return EXIT_OK;
 	}
 	if (code != EXIT_OK)
 		return code;
+	if (!silence)
+		return drop_public_link(rollout, public_silence);
 	return rollout_fail(rollout, "%s: check the cables, and that the firewalls let UDP port %u through",
 			    silence, INTERCONNECT_PORT);
 }

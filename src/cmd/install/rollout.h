@@ -45,6 +45,7 @@ void rollout_add(struct rollout *rollout, const char *name, bool sponsor);
 int rollout_open(struct rollout *rollout);
 /* share: the table and the key; its node does not matter. */
 int rollout_check(struct rollout *rollout, const struct share *share);
+/* A public link that does not work is dropped from all targets, with a note. */
 int rollout_test_links(struct rollout *rollout);
 /* After the test of the links: the round trip of the slowest path. */
 int rollout_time_links(struct rollout *rollout, int64_t *ret_us);
@@ -72,3 +73,4 @@ void rollout_print_plan(const struct rollout *rollout);
 void rollout_say(const struct rollout *rollout, const char *format, ...) _printf_(2, 3);
 /* Prints the error, and returns EXIT_REFUSED. */
 int rollout_fail(const struct rollout *rollout, const char *format, ...) _printf_(2, 3);
+void target_add_public_link(struct target *t, const char *network); /* after the others */

@@ -7,7 +7,7 @@
 #include "base/json.h"
 
 /* One end of a cable.  link: from 1; 0: not known. */
-struct end { const char *node; char *adapter, *address; size_t link; };
+struct end { const char *node; char *adapter, *address; size_t link; bool is_public; };
 
 static void end_done(struct end *end)
 {
@@ -41,7 +41,7 @@ static int read_end(const struct view *view, const char *text, struct end *ret, 
 	unsigned id = infra_find_node(view->table, name);
 	size_t len = colon ? strcspn(colon + 1, "@=") : 0;
 
-	*ret = (struct end) { .link = switch_number(text) };
+	*ret = streq(text, "public") ? (struct end) { .link = PUBLIC_LINK + 1, .is_public = true } : (struct end) { .link = switch_number(text) };
 	if (ret->link)
 		return 0;
 	if (!colon || !len)
@@ -89,15 +89,17 @@ static int add_end(const struct view *view, struct end *end, size_t link, bool e
 			       end->node, end->link);
 	if (end->address && reported && !streq(end->address, reported))
 		return err_set(err, -EINVAL, "adapter %s of node %s has the address %s, not %s", end->adapter, end->node, reported, end->address);
-	if (reported && !view_has_other_public(view, end->node, end->adapter))
-		return err_set(err, -EBUSY, "clients reach node %s over %s, its only public adapter", end->node, end->adapter);
+	if (reported && !end->is_public && !view_has_other_public(view, end->node, end->adapter))
+		return err_set(err, -EBUSY, "clients reach node %s over %s, its only public adapter; for heartbeats alone, add %s:%s,public",
+			       end->node, end->adapter, end->node, end->adapter);
 	if (!end->address)
 		end->address = TAKE_PTR(reported);
 	if (!end->address)
 		return err_set(err, -EINVAL, "node %s reports no address of adapter %s: give it one first, or name it: %s:%s=ADDRESS",
 			       end->node, end->adapter, end->node, end->adapter);
-	ju_push(requests, ju_pack("{ss,ss,ss,ss,sI,sb}", "op", "link_add", "node", end->node, "name", end->adapter, "address", end->address, "link",
-				  (json_int_t)link, "enabled", enabled));
+	ju_push(requests, ju_pack("{ss,ss,ss,ss,so*,sb}", "op", end->is_public ? "link_add_public" : "link_add", "node", end->node, "name",
+				  end->adapter, "address", end->address, "link", end->is_public ? NULL : json_integer((json_int_t)link), "enabled",
+				  enabled));
 	return 0;
 }
 
@@ -117,6 +119,7 @@ static int add(const struct view *view, struct end ends[2], size_t n, bool enabl
 		link = free_link(view->table);
 	if (!link)
 		return err_set(err, -ENOSPC, "there are %d private networks already", LINKS_MAX);
+	ends[0].is_public = ends[1].is_public = ends[0].is_public || ends[1].is_public || infra_link_is_public(view->table, link - 1);
 	for (size_t i = 0; i < n && r == 0; i++)
 		r = add_end(view, &ends[i], link, enabled, requests, err);
 	return r;
@@ -139,7 +142,7 @@ static bool has_other_path(const struct view *view, const struct path_status *pa
 
 	FOR_ALL(other, view->status->paths)
 		if (strncmp(other->a, path->a, na) == 0 && strncmp(other->b, path->b, nb) == 0 && streq(other->status, "Path online") &&
-		    link_of_end(view->table, other->a) != link)
+		    !other->public && link_of_end(view->table, other->a) != link)
 			return true;
 	return false;
 }
@@ -162,7 +165,7 @@ static int change_link(const struct view *view, enum cable_change change, const 
 	if (change == CABLE_REMOVE && !end->node)
 		return err_set(err, -EINVAL, "name the adapters to remove, such as node1:eth2; switch%zu is gone when no adapter is on it",
 			       end->link);
-	if (change != CABLE_ENABLE && infra_link_used(view->table, end->link - 1))
+	if (change != CABLE_ENABLE && infra_link_enabled(view->table, end->link - 1))
 		r = check_contact(view, end->link, err);
 	if (r < 0)
 		return r;

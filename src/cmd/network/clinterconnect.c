@@ -2,6 +2,8 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/buf.h"
+#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "cmd/network/cable.h"
@@ -54,6 +56,28 @@ static int disable_cables(const struct cmdline *line) { return change(line, CABL
 
 /* ---- listings ---- */
 
+static void suggest_public_link(const struct cmdline *line, const struct view *view)
+{
+	_cleanup_(buf_done) struct buf cables = { 0 };
+	unsigned links = 0;
+
+	for (size_t link = 0; link < LINKS_MAX; link++)
+		links += infra_link_complete(view->table, link);
+	if (links != 1 || view->status->nodes.n < 2 || !level_has((uint32_t)view->status->level, FEATURE_PUBLIC_LINK))
+		return;
+	FOR_ALL(node, view->status->nodes) {
+		const struct adapter_status *public = FIND(view->status->ipmp, node, node->name);
+
+		if (!public)
+			return;
+		if (!*infra_link(view->table, (unsigned)node->id, PUBLIC_LINK, LINK_ADDRESS))
+			buf_printf(&cables, " %s:%s,public", node->name, public->adapter);
+	}
+	if (cables.len)
+		command_note(line, "The interconnect has only one link. To send the heartbeats over the public network, too: clinterconnect add%s",
+			     cables.s);
+}
+
 static int listing(const struct cmdline *line, void (*print)(const struct view *view, const struct strlist *nodes))
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
@@ -63,8 +87,10 @@ static int listing(const struct cmdline *line, void (*print)(const struct view *
 	for (size_t i = 0; r == EXIT_OK && i < nodes.n; i++)
 		if (!infra_find_node(view.table, nodes.v[i]))
 			r = command_failed(line, EXIT_NO_OBJECT, "show the interconnect", "there is no node of this name");
-	if (r == EXIT_OK)
+	if (r == EXIT_OK) {
 		print(&view, &nodes);
+		suggest_public_link(line, &view);
+	}
 	view_done(&view);
 	return r;
 }

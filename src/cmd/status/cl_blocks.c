@@ -92,6 +92,8 @@ void block_cables(const struct view *view, const struct strlist *nodes)
 			cl_row(2, "Cable Endpoint1", end);
 			cl_row(2, "Cable Endpoint2", box);
 			cl_row(2, "Cable State", state);
+			if (infra_link_is_public(view->table, link))
+				cl_row(2, "Cable Network", "Public");
 			(void)printf("\n");
 		}
 }

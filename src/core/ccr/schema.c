@@ -56,6 +56,7 @@ static const struct schema_row rows[] = {
 	{ INFRA, ADAPTER "name",                       SCHEMA_NAME, 0, 0, NULL, "the adapter of an interconnect link" },
 	{ INFRA, ADAPTER "state",                      SCHEMA_WORD, 0, 0, STATE, "state of the adapter" },
 	{ INFRA, ADAPTER "properties.ip_address",      SCHEMA_ADDRESS, 0, 0, NULL, "its address on the interconnect" },
+	{ INFRA, ADAPTER "properties.public_network",  SCHEMA_WORD, 0, 0, "yes", "the link carries only heartbeats and encrypted traffic" },
 	{ INFRA, ADAPTER "properties.<property>",      SCHEMA_TEXT, 0, 0, NULL, "other properties of the adapter" },
 	{ INFRA, ADAPTER "ports.<n>.name",             SCHEMA_NAME, 0, 0, NULL, "a port of the adapter" },
 	{ INFRA, ADAPTER "ports.<n>.state",            SCHEMA_WORD, 0, 0, STATE, "state of the port" },

@@ -62,7 +62,7 @@ void deaf_on_deaf(struct cmm *cmm, const struct cmm_event *event, struct cmm_upd
 
 	if (!cmm->in_force)
 		return;
-	if (!cmm_is_deaf(cmm, from))
+	if (!(cmm->deaf.nodes & node_bit(from)))
 		cmm_note(u,
 			 "CMM: Node %u is in the ring, but no majority confirms its beats.  A firewall may "
 			 "drop UDP port %u.",

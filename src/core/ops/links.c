@@ -59,10 +59,9 @@ void aim_node_address(struct change *r, context *c, json_t *goal)
 			      infra_node(c->table, nodeset_next(away, 0), NODE_NAME));
 }
 
-void aim_link_add(struct change *r, context *c, json_t *goal)
+static void add_link(struct change *r, context *c, size_t link, json_t *goal)
 {
 	uint32_t node = change_need_node(r, c);
-	size_t link = wanted_link(r);
 	struct err err = { 0 };
 
 	if (r->error[0] || is_there(c, node, link, r->op->args.name, r->op->args.address))
@@ -77,6 +76,23 @@ void aim_link_add(struct change *r, context *c, json_t *goal)
 		change_refuse(r, SCHA_ERR_INVAL, "%s", err.text);
 	if (!r->op->args.enabled)
 		infra_set_link(goal, node, link, LINK_STATE, "disabled");
+}
+
+void aim_link_add(struct change *r, context *c, json_t *goal)
+{
+	add_link(r, c, wanted_link(r), goal);
+}
+
+void aim_link_add_public(struct change *r, context *c, json_t *goal)
+{
+	uint32_t node = change_need_node(r, c);
+
+	for (uint32_t id = infra_next_node(c->table, 0); id; id = infra_next_node(c->table, id))
+		if (*infra_private_address(c->table, id, PUBLIC_LINK))
+			change_refuse(r, SCHA_ERR_STATE, "the public link needs the number of private network %d; remove that first", LINKS_MAX);
+	add_link(r, c, PUBLIC_LINK, goal);
+	if (!r->error[0])
+		infra_set_link(goal, node, PUBLIC_LINK, LINK_PUBLIC, "yes");
 }
 
 void aim_link_remove(struct change *r, context *c, json_t *goal)

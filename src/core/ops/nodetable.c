@@ -145,6 +145,8 @@ int nodetable_put_link(json_t *table, uint32_t node, size_t link, const char *ad
 	infra_set_link(table, node, link, LINK_ADAPTER, adapter);
 	infra_set_link(table, node, link, LINK_STATE, "enabled");
 	infra_set_link(table, node, link, LINK_ADDRESS, address);
+	if (infra_link_is_public(table, link))
+		infra_set_link(table, node, link, LINK_PUBLIC, "yes");
 	return 0;
 }
 
@@ -171,6 +173,12 @@ static int set_address(json_t *table, uint32_t node, size_t link, const json_t *
 	return r;
 }
 
+/* The address on the public link, which is the last one, may be left out. */
+static bool has_all_links(const json_t *table, const json_t *given, const size_t *numbers, size_t n)
+{
+	return json_array_size(given) == n || (json_array_size(given) + 1 == n && infra_link_is_public(table, numbers[n - 1]));
+}
+
 int nodetable_set_addresses(json_t *table, uint32_t node, const json_t *links, struct err *err)
 {
 	size_t numbers[LINKS_MAX], n = 0;
@@ -179,10 +187,10 @@ int nodetable_set_addresses(json_t *table, uint32_t node, const json_t *links, s
 	for (size_t k = 0; k < LINKS_MAX; k++)
 		if (*infra_link(table, node, k, LINK_ADDRESS))
 			numbers[n++] = k;
-	if (json_array_size(links) != n)
+	if (!has_all_links(table, links, numbers, n))
 		return err_set(err, -EINVAL, "node %s has %zu address%s on the interconnect, not %zu: give one for each link",
 			       node_name(table, node), n, n == 1 ? "" : "es", json_array_size(links));
-	for (size_t i = 0; r == 0 && i < n; i++)
+	for (size_t i = 0; r == 0 && i < json_array_size(links); i++)
 		r = set_address(table, node, numbers[i], json_array_get(links, i), err);
 	return r;
 }
@@ -196,7 +204,7 @@ int nodetable_add(json_t *table, const struct node_wanted *wanted, struct err *e
 
 	if (r == 0)
 		r = choose_id(table, wanted->id, &id, err);
-	if (r == 0 && json_array_size(wanted->links) != links)
+	if (r == 0 && !has_all_links(table, wanted->links, needed, links))
 		r = err_set(err, -EINVAL, "node %s needs %zu address%s on the interconnect, as the other nodes have, and got %zu",
 			    wanted->name, links, links == 1 ? "" : "es", json_array_size(wanted->links));
 	json_array_foreach(wanted->links, k, link)

@@ -303,7 +303,7 @@ change_aim_fn aim_quorum_add, aim_quorum_set, aim_quorum_remove, aim_quorum_enab
 	aim_node_remove, aim_node_confirm_off, aim_new_nodes,
 	aim_node_maintain, aim_node_reset, aim_node_set, aim_limit_create, aim_limit_set, aim_limit_delete, aim_installmode, aim_cluster_set,
 	aim_disk_add, aim_disk_clear, aim_disk_combine, aim_disk_monitor, aim_disk_populate, aim_disk_remove, aim_disk_rename, aim_disk_repair,
-	aim_disk_set, aim_link_add, aim_link_remove, aim_link_set, aim_node_address, aim_container_add,
+	aim_disk_set, aim_link_add, aim_link_add_public, aim_link_remove, aim_link_set, aim_node_address, aim_container_add,
 	aim_container_remove, aim_level_commit, aim_roll_standby;
 change_scrub_fn scrub_cleared, scrub_followers, scrub_removed, scrub_set;
 

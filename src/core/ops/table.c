@@ -186,6 +186,8 @@ static const struct op_kind kinds[] = {
 	  .aim = aim_node_address, .feature = FEATURE_NODE_ADDRESS },
 	{ { "link_add", "node name address link enabled", "adds an adapter of a node to a private network of the interconnect", CONFIG },
 	  .aim = aim_link_add },
+	{ { "link_add_public", "node name address enabled", "adds a public adapter of a node to the interconnect, as link 8; needs level 5",
+	    CONFIG }, .aim = aim_link_add_public, .feature = FEATURE_PUBLIC_LINK },
 	{ { "link_remove", "node name", "removes an adapter of a node from the interconnect", CONFIG }, .aim = aim_link_remove },
 	{ { "link_set", "link enabled", "brings a private network of the interconnect into use, or takes it out of use, on all nodes", CONFIG },
 	  .aim = aim_link_set },

@@ -17,6 +17,8 @@
 #include "network/net/netlink.h"
 #include "network/net/tunnel.h"
 
+#define BARRIER_METRIC 4096
+
 static void rtnl_addr_putp(struct rtnl_addr **a) { rtnl_addr_put(*a); }
 
 /* ---- numbers ---- */
@@ -116,6 +118,21 @@ static void remove_route(struct nl_sock *socket, uint32_t to)
 	(void)rtnl_route_delete(socket, route, 0);      /* it may be gone already */
 }
 
+/* A route ends with its adapter.  This one then keeps the packets from taking the default route, to the public network. */
+static int change_barrier(struct nl_sock *socket, uint32_t to, bool add)
+{
+	_cleanup_(nl_addr_putp) struct nl_addr *dst = address(to);
+	_cleanup_(rtnl_route_putp) struct rtnl_route *route = rtnl_route_alloc();
+
+	if (!dst || !route || rtnl_route_set_dst(route, dst) < 0)
+		return -NLE_NOMEM;
+	(void)rtnl_route_set_type(route, RTN_UNREACHABLE);
+	rtnl_route_set_priority(route, BARRIER_METRIC);
+	rtnl_route_set_protocol(route, RTPROT_STATIC);
+	rtnl_route_set_scope(route, RT_SCOPE_UNIVERSE);
+	return add ? rtnl_route_add(socket, route, NLM_F_CREATE | NLM_F_REPLACE) : rtnl_route_delete(socket, route, 0);
+}
+
 static const struct private_peer *find(const struct private_net *net, uint32_t node)
 {
 	for (size_t i = 0; i < net->n; i++)
@@ -128,8 +145,13 @@ static void remove_old(struct nl_sock *socket, const struct private_net *old, co
 {
 	for (size_t i = 0; i < old->n; i++) {
 		const struct private_peer *peer = &old->peer[i], *now = find(want, peer->node);
+		bool stays = now && now->host == peer->host;
 
-		if (now && now->host == peer->host)
+		if (old->has_public_link && !(stays && want->has_public_link)) {
+			(void)change_barrier(socket, peer->host, false);        /* it may be gone already */
+			(void)change_barrier(socket, peer->pair, false);
+		}
+		if (stays)
 			continue;
 		remove_route(socket, peer->host);
 		remove_route(socket, peer->pair);
@@ -145,6 +167,8 @@ static int add_own(struct nl_sock *socket, const struct private_net *want)
 
 	for (size_t i = 0; i < want->n && r == 0; i++)
 		r = change_own(socket, want->peer[i].own_pair, true);
+	for (size_t i = 0; i < want->n && r == 0 && want->has_public_link; i++)
+		r = change_barrier(socket, want->peer[i].host, true) ?: change_barrier(socket, want->peer[i].pair, true);
 	return r;
 }
 

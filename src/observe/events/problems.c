@@ -327,13 +327,14 @@ static bool is_broken(const struct search *s, const struct path_status *path)
 
 static const char *machine_at(const struct search *s, const char *end) { return status_machine(s->status, end)->name; }
 
-static unsigned links_left(const struct search *s, const struct path_status *broken)
+static unsigned links_left(const struct search *s, const struct path_status *broken, bool public)
 {
 	const char *a = machine_at(s, broken->a), *b = machine_at(s, broken->b);
 	unsigned n = 0;
 
 	FOR_ALL(path, s->status->paths)
-		n += streq(path->status, "Path online") && streq(machine_at(s, path->a), a) && streq(machine_at(s, path->b), b);
+		n += streq(path->status, "Path online") && path->public == public &&
+		     streq(machine_at(s, path->a), a) && streq(machine_at(s, path->b), b);
 	return n;
 }
 
@@ -343,8 +344,11 @@ static void add_broken_link(struct search *s, const struct path_status *first)
 	const char *a = first->a, *b = first->b;
 	int link = (int)first->link;
 	unsigned broken = 0, at_a = 0, at_b = 0;
-	struct draft p = { .detail = links_left(s, first) > 1 ? "Other links carry the traffic."
-								: "If the last link fails, too, a node must leave the cluster." };
+	unsigned private = links_left(s, first, false), public = links_left(s, first, true);
+	struct draft p = { .detail = private + public > 1 ? "Other links carry the traffic."
+				     : !public ? "If the last link fails, too, a node must leave the cluster."
+				     : "The public network carries the heartbeats and the cluster file systems. Replication, private host names, "
+				       "global devices and forwarded clients of scalable services need the private link." };
 
 	FOR_ALL(path, s->status->paths)
 		if (path->link == link && is_broken(s, path)) {

@@ -101,7 +101,7 @@ static void set_server(struct mount *mount, const struct cfsd_filesystem *fs)
 	struct sockaddr_storage a[ERRAND_ADDRESSES_MAX];
 	size_t n = errand_addresses(fs, a);
 
-	mount_choose_tls(mount, fs->is_local, fs->is_in_other_site);
+	mount_choose_tls(mount, fs->is_local, fs->is_in_other_site || fs->is_public);
 	if (n)
 		mount_set_server(mount, (uint32_t)fs->epoch, a, n, (size_t)fs->working);
 	else

@@ -324,10 +324,10 @@ void mount_set_upgrading(struct mount *m, bool is_upgrading) { m->is_upgrading =
 
 void mount_set_level(struct mount *m, uint32_t level) { m->level = level; }
 
-void mount_choose_tls(struct mount *m, bool is_local, bool is_in_other_site)
+void mount_choose_tls(struct mount *m, bool is_local, bool is_exposed)
 {
 	bool has_tls = level_has(m->level, FEATURE_NODE_TLS), encrypted = m->end.tls == LINK_TLS_ALL;
-	bool encrypts = !is_local && (m->options.encrypt || (has_tls && is_in_other_site));
+	bool encrypts = !is_local && (m->options.encrypt || (has_tls && is_exposed));
 
 	m->end.tls = encrypts ? LINK_TLS_ALL : has_tls ? LINK_TLS_HELLO : LINK_TLS_NONE;
 	if (encrypts != encrypted && m->connecting)

@@ -28,7 +28,7 @@ void mount_set_upgrading(struct mount *mount, bool is_upgrading);
 /* The level in force in the cluster.  From 3 on, every server that can follow knows early attributes. */
 void mount_set_level(struct mount *mount, uint32_t level);
 /* Where the server runs; call it after mount_set_level().  A connection whose data must be encrypted now, or no longer, is made anew. */
-void mount_choose_tls(struct mount *mount, bool is_local, bool is_in_other_site);
+void mount_choose_tls(struct mount *mount, bool is_local, bool is_exposed);
 const char *mount_name(const struct mount *mount);
 /* -EBUSY: a program uses it. */
 int mount_end(struct mount *mount);

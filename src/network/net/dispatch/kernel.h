@@ -14,6 +14,7 @@ struct dispatch_paths {
 		struct net_ip via;      /* the other node's address on a link that works; family 0: none works */
 		struct net_ip from;     /* the address of this node on that link */
 	} to[DISPATCH_NODES + 1];
+	nodeset apart;                  /* nodes that only the public link reaches: they stay members, but get no packets */
 	struct net_ip links[8];         /* the addresses of this node on the interconnect */
 	size_t link_count;
 	char   public[DISPATCH_ADAPTERS_MAX][IF_NAMESIZE];

@@ -164,9 +164,9 @@ static uint32_t member_after(nodeset members, uint32_t self)
 	return next ? next : nodeset_next(members, 0);
 }
 
-static void fill_group(struct dispatch_group *group, const struct scalable_service *service, uint32_t self)
+static void fill_group(struct dispatch_group *group, const struct scalable_service *service, uint32_t self, nodeset apart)
 {
-	nodeset members = (nodeset)service->members;
+	nodeset members = (nodeset)service->members & ~apart;
 	uint32_t weight[DISPATCH_NODES + 1] = { 0 };
 	const char *key;
 	json_t *v;
@@ -174,7 +174,7 @@ static void fill_group(struct dispatch_group *group, const struct scalable_servi
 	json_object_foreach(service->weights, key, v) {
 		unsigned long id = strtoul(key, NULL, 10);
 
-		if (id <= DISPATCH_NODES)
+		if (id <= DISPATCH_NODES && !(id && nodeset_has(apart, (uint32_t)id)))
 			weight[id] = (uint32_t)MIN(json_integer_value(v), (json_int_t)WEIGHT_MAX);
 		if (id <= DISPATCH_NODES && weight[id])
 			group->open |= (uint64_t)1 << (id % 64);
@@ -188,7 +188,7 @@ static void fill_group(struct dispatch_group *group, const struct scalable_servi
 		dispatch_take_turns(weight, group->turn);
 }
 
-static void add_service(struct dispatch_plan *plan, const struct scalable_service *service, uint32_t self)
+static void add_service(struct dispatch_plan *plan, const struct scalable_service *service, uint32_t self, nodeset apart)
 {
 	bool sticky_wild = strcasecmp(service->policy, "LB_STICKY_WILD") == 0;
 	struct dispatch_named_group *group = &plan->groups[plan->group_count++];
@@ -196,7 +196,7 @@ static void add_service(struct dispatch_plan *plan, const struct scalable_servic
 
 	group->name = xstrdup(service->name);
 	group->probe = service->probe > 0 && service->probe <= DISPATCH_NODES ? (uint32_t)service->probe : 0;
-	fill_group(&group->map, service, self);
+	fill_group(&group->map, service, self, apart);
 	plan->strong |= (group->map.flags & DISPATCH_STRONG) != 0;
 	if (group->map.flags & DISPATCH_ROUND_ROBIN)
 		plan->flows += (uint32_t)(threshold ? MIN(threshold, (int64_t)FLOWS_MAX) : FLOWS_DEFAULT);
@@ -204,14 +204,16 @@ static void add_service(struct dispatch_plan *plan, const struct scalable_servic
 		add_addresses(plan, service, found, sticky_wild || service->generic);
 }
 
-struct dispatch_plan *dispatch_plan_new(const json_t *services, uint32_t self)
+struct dispatch_plan *dispatch_plan_new(const json_t *services, uint32_t self) { return dispatch_plan_without(services, self, 0); }
+
+struct dispatch_plan *dispatch_plan_without(const json_t *services, uint32_t self, nodeset apart)
 {
 	struct dispatch_plan *plan = xcalloc(1, sizeof *plan);
 
 	plan->groups = xcalloc(MIN(json_array_size(services), (size_t)DISPATCH_GROUPS) + 1, sizeof *plan->groups);
 	FOR_EACH_READ(scalable_service, service, services)
 		if (plan->group_count < DISPATCH_GROUPS)
-			add_service(plan, service, self);
+			add_service(plan, service, self, apart);
 	return plan;
 }
 

@@ -3,6 +3,7 @@
 #include <jansson.h>
 #include <stddef.h>
 
+#include "base/nodeset.h"
 #include "network/net/dispatch/maps.h"
 #include "network/net/ip.h"
 
@@ -24,6 +25,8 @@ struct dispatch_plan {
 
 /* services: what rgm_scalable() returns.  No more than DISPATCH_GROUPS services are in the plan.  Never fails. */
 struct dispatch_plan *dispatch_plan_new(const json_t *services, uint32_t self);
+/* The same, but no packet goes to these nodes. */
+struct dispatch_plan *dispatch_plan_without(const json_t *services, uint32_t self, nodeset apart);
 struct dispatch_plan *dispatch_plan_free(struct dispatch_plan *plan);
 static inline void dispatch_plan_freep(struct dispatch_plan **plan) { dispatch_plan_free(*plan); }
 

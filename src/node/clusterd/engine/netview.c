@@ -141,7 +141,7 @@ static void link_news(struct netview *view, uint32_t node, uint32_t to, const st
 		json_t *old = json_array_get(before, link);
 		const char *adapter = changes(old, up) ? net_link_adapter(table, node, link) : NULL;
 
-		if (adapter && infra_link_used(table, link))
+		if (adapter && infra_link_enabled(table, link))
 			ju_push(paths, journal_path_json(&(struct journal_path) { .to = to, .adapter = adapter, .up = up }));
 		ju_push(told, up || json_is_boolean(old) ? json_boolean(up) : json_null());
 	}
@@ -235,6 +235,8 @@ static void add_paths(const struct netview *view, const json_t *table, unsigned 
 		json_t *path = ju_pack("{ss,ss,si,ss}", "a", end_a, "b", end_b, "link", (int)link + 1, "status",
 				       path_status(view, used, outsider, a, b, link));
 
+		if (infra_link_is_public(table, link))
+			ju_set_bool(path, "public", true);
 		set_measurement(path, "mtu", mtu_of(of_a, link), mtu_of(of_b, link));
 		if (path_online(view, a, b, link))
 			set_measurement(path, "rtt_us", round_trip_us(of_a, b, link), round_trip_us(of_b, a, link));
@@ -255,7 +257,7 @@ json_t *netview_paths(const struct netview *view, const json_t *table, uint32_t 
 {
 	json_t *paths = json_array();
 	nodeset nodes = configured(table);
-	unsigned used = infra_used_links(table);
+	unsigned used = infra_enabled_links(table);
 
 	for (uint32_t a = nodeset_next(nodes, 0); a; a = nodeset_next(nodes, a))
 		for (uint32_t b = nodeset_next(nodes, a); b; b = nodeset_next(nodes, b))

@@ -180,6 +180,7 @@ static void add_server(const struct devices *d, const struct filesystem_config *
 	_cleanup_json_ json_t *values = server_values_or_old(filesystem);
 	struct cfs_route route = { .self = d->self, .server = (uint32_t)filesystem->node, .filesystem = place };
 	size_t working = 0;
+	json_t *public;
 	int epoch, port;
 
 	json_object_del(filesystem->json, "values");    /* cfsd mounts a file system without a server again if any member changes */
@@ -189,6 +190,11 @@ static void add_server(const struct devices *d, const struct filesystem_config *
 	ju_set_int(filesystem->json, "port", port);
 	json_object_set_new(filesystem->json, "addresses",
 			    route.server == d->self ? ju_pack("[s]", "127.0.0.1") : cfs_links_addresses(table, d->links, route, &working));
+	public = working || route.server == d->self ? NULL : cfs_links_public_address(table, d->links, route.server);
+	if (public) {
+		ju_set_new(filesystem->json, "addresses", public);
+		ju_set_bool(filesystem->json, "is_public", true);
+	}
 	ju_set_int(filesystem->json, "working", (int64_t)working);
 	ju_set_bool(filesystem->json, "is_local", route.server == d->self);
 	ju_set_bool(filesystem->json, "is_in_other_site", !streq(infra_node(table, route.server, NODE_SITE), infra_node(table, d->self, NODE_SITE)));

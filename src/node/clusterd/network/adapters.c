@@ -19,17 +19,19 @@ static const struct private_address *find_private(const struct adapter_scan *sca
 	return NULL;
 }
 
-/* A public adapter has a global address, and no address of the interconnect. */
+/* A public adapter has a global address, and no address of a private link. */
 static bool is_public(const struct adapter_scan *scan, struct nl_cache *addrs, int index)
 {
 	bool global = false;
 
 	for (struct nl_object *o = nl_cache_get_first(addrs); o; o = nl_cache_get_next(o)) {
 		struct rtnl_addr *a = (struct rtnl_addr *)o;
+		const struct private_address *private;
 
 		if (rtnl_addr_get_ifindex(a) != index || !rtnl_addr_get_local(a))
 			continue;
-		if (find_private(scan, rtnl_addr_get_local(a)))
+		private = find_private(scan, rtnl_addr_get_local(a));
+		if (private && !private->is_public)
 			return false;
 		global |= rtnl_addr_get_scope(a) == RT_SCOPE_UNIVERSE;
 	}
@@ -172,6 +174,7 @@ size_t adapter_scan_prepare(struct adapter_scan *scan, const json_t *table, uint
 		if (!text)
 			continue;
 		a->link = link;
+		a->is_public = infra_link_is_public(table, link);
 		a->family = strchr(text, ':') ? AF_INET6 : AF_INET;
 		a->len = a->family == AF_INET6 ? 16 : 4;
 		scan->private_count += inet_pton(a->family, text, a->raw) == 1;

@@ -6,6 +6,7 @@
 #include "node/clusterd/engine/netview.h"
 
 struct private_address {
+	bool is_public; /* the link is on the public network */
 	int family;
 	size_t len, link;
 	unsigned char raw[16];

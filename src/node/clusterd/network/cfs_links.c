@@ -24,7 +24,7 @@ json_t *cfs_links_addresses(const json_t *table, const json_t *links, struct cfs
 
 	text_printf(key, sizeof key, "%u", route.server);
 	for (size_t link = 0; link < LINKS_MAX; link++) {
-		const char *address = infra_link(table, route.server, link, LINK_ADDRESS);
+		const char *address = infra_private_address(table, route.server, link);
 		bool is_down = json_is_false(json_array_get(json_object_get(links, key), link));
 
 		if (*address && !is_down && infra_link_used(table, link))
@@ -38,4 +38,15 @@ json_t *cfs_links_addresses(const json_t *table, const json_t *links, struct cfs
 		ju_push(list, ju_string(others[i]));
 	*ret_working = good_count;
 	return list;
+}
+
+json_t *cfs_links_public_address(const json_t *table, const json_t *links, uint32_t server)
+{
+	char key[12];
+
+	text_printf(key, sizeof key, "%u", server);
+	if (!infra_link_is_public(table, PUBLIC_LINK) || !infra_link_enabled(table, PUBLIC_LINK) ||
+	    !json_is_true(json_array_get(json_object_get(links, key), PUBLIC_LINK)))
+		return NULL;
+	return ju_pack("[s]", infra_link(table, server, PUBLIC_LINK, LINK_ADDRESS));
 }

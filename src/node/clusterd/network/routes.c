@@ -39,8 +39,12 @@ static uint32_t ip4(const char *text)
 /* A link to the node that works.  Different pairs of nodes use different links, if these work.  -1: none. */
 static int choose_link(const struct link_states *links, const json_t *table, unsigned used, uint32_t node)
 {
-	for (size_t i = 0; i < links->count; i++) {
-		size_t link = (links->self + node + i) % links->count;
+	size_t count = links->count;
+
+	while (count && !*infra_private_address(table, links->self, count - 1))
+		count--;
+	for (size_t i = 0; i < count; i++) {
+		size_t link = (links->self + node + i) % count;
 
 		if (links->up[node][link] && (used >> link & 1) && net_link_address(table, node, link) &&
 		    net_link_address(table, links->self, link))
@@ -52,7 +56,7 @@ static int choose_link(const struct link_states *links, const json_t *table, uns
 static void read_links(const json_t *table, uint32_t node, uint32_t ret[LINKS_MAX])
 {
 	for (size_t link = 0; link < LINKS_MAX; link++)
-		ret[link] = ip4(net_link_address(table, node, link));
+		ret[link] = ip4(infra_private_address(table, node, link));
 }
 
 static void want_private(struct private_net *want, const json_t *table, const struct link_states *links)
@@ -65,6 +69,7 @@ static void want_private(struct private_net *want, const json_t *table, const st
 	(void)snprintf(want->name, sizeof want->name, "%s", infra_node(table, self, NODE_PRIVATE_NAME));
 	read_links(table, self, want->on_link);
 	want->cluster_id = (uint32_t)strtoul(infra_cluster(table, CLUSTER_ID), NULL, 16);
+	want->has_public_link = infra_link_is_public(table, PUBLIC_LINK);
 	want->has_old_nodes = !level_has(infra_cluster_number(table, CLUSTER_LEVEL), FEATURE_TUNNELS);
 	for (uint32_t id = nodeset_next(links->peers, 0); id; id = nodeset_next(links->peers, id)) {
 		struct private_peer *peer = &want->peer[want->n++];
@@ -202,11 +207,13 @@ void routes_for_dispatch(const json_t *table, const struct link_states *links, s
 		if (link >= 0 && net_ip_parse(net_link_address(table, id, (size_t)link), &ret->to[id].via))
 			(void)net_ip_parse(net_link_address(table, links->self, (size_t)link),
 					   &ret->to[id].from);
+		if (link < 0 && links->up[id][PUBLIC_LINK] && infra_link_is_public(table, PUBLIC_LINK))
+			ret->apart |= node_bit(id);
 	}
 	for (size_t link = 0; link < NET_LINKS_MAX; link++) {
-		const char *from = net_link_address(table, links->self, link);
+		const char *from = infra_private_address(table, links->self, link);
 
-		if (from && net_ip_parse(from, &ret->links[ret->link_count]))
+		if (*from && net_ip_parse(from, &ret->links[ret->link_count]))
 			ret->link_count++;
 	}
 }

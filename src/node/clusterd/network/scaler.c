@@ -117,7 +117,7 @@ static void begin(struct scaler *s)
 	s->paths_changed = s->again = false;
 	json_decref(s->applied);
 	s->applied = json_incref(s->services);
-	s->plan = dispatch_plan_new(s->services, s->self);
+	s->plan = dispatch_plan_without(s->services, s->self, s->paths.apart);
 	s->plan_paths = s->paths;
 	uv_queue_work(s->loop, &s->work, on_work, on_done);
 }

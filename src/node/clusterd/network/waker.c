@@ -26,7 +26,7 @@ static json_t *addresses_of(const json_t *table, uint32_t id)
 	char text[NET_IP_TEXT];
 
 	for (size_t link = 0; link < LINKS_MAX; link++) {
-		const char *address = infra_link(table, id, link, LINK_ADDRESS);
+		const char *address = infra_private_address(table, id, link);
 
 		if (strchr(address, ':')) {
 			ju_push(links, ju_string(address));

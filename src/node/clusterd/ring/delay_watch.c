@@ -92,7 +92,7 @@ static void begin_reading(struct delay_watch *w)
 	if (r->busy || w->node->local)
 		return;
 	r->busy = true;
-	r->used = infra_used_links(table);
+	r->used = infra_enabled_links(table);
 	r->peers = cmm_lease_setting(engine_cmm(w->node->engine)).nodes & ~node_bit(w->node->self);
 	corosync_stats_begin(r->stats);
 	(void)uv_queue_work(w->node->loop, &r->work, read_links, on_links);

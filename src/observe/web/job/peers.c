@@ -63,7 +63,8 @@ static void *ask(void *ctx)
 /* "": the node is not asked over this link. */
 static const char *address_of(const struct peers *peers, unsigned node, size_t link)
 {
-	return infra_link_used(peers->table, link) ? infra_link(peers->table, node, link, LINK_ADDRESS) : "";
+	return infra_link_enabled(peers->table, link) ? infra_link(peers->table, node, link, LINK_ADDRESS)
+						      : "";
 }
 
 json_t *peers_ask(struct peers *peers, const char *owner, const char *tag)
