@@ -62,10 +62,9 @@ def pids(cluster, node, name):
 
 
 def expel(cluster, node):
-    """Pauses the node until the others have gone on without it."""
-    others = [other for other in cluster.nodes() if other != node]
+    """Pauses the serving node until another one has taken over."""
     cluster.lab.freeze(node, wait=False)
-    cluster.wait_members(others, others[0])
+    cluster.wait_online("web-rg", "node2", node="node2")
     cluster.lab.thaw(node)
 
 
@@ -136,7 +135,6 @@ def test_an_expelled_node_with_a_failed_disk_stays_out(cluster, fault):
     expel(cluster, "node1")
     says(cluster, "node1", "its system disk fails")
     stays_up(cluster)
-    assert cluster.wait_online("web-rg", node="node2") != "node1"
     cluster.lab.sh("node1", "pkill -x clusterd; pidwait -x clusterd; :", timeout=20)
     stays_up(cluster, 1)
 

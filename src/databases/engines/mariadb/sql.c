@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 
 #include "base/clock.h"
+#include "base/disk_trial.h"
 #include "databases/engines/mariadb/maria.h"
 
 /* The keeper's statements are not replicated, and may have a password. */
@@ -19,6 +20,7 @@
 #define OWN_GRACE_MS 100 /* an interrupt costs the connection, and a full server may not give another one */
 #define BLOCKED_MS   30
 #define GIVE_WAY_MS  1000
+#define DISK_LOOK_MS INT64_C(1000)
 #define STACK_BYTES  (256 << 10) /* of a call of the library; the default is small for OpenSSL */
 
 struct call {
@@ -27,6 +29,7 @@ struct call {
 	int interrupt_fd;
 	int grace_ms;		  /* before an interrupt counts */
 	struct instance *insists; /* NULL: the sessions of users are left alone */
+	bool is_change;
 	int code;		  /* why it was cut short */
 };
 
@@ -45,6 +48,22 @@ void maria_close(MYSQL **conn)
 		mysql_close(TAKE_PTR(*conn));
 }
 
+/* A change that times out costs the server its life.  So a stall of the system disk does not count. */
+static void await_change(struct call *call, struct pollfd *answer)
+{
+	for (int64_t left_ms; (left_ms = call->end_ms - monotonic_ms()) > 0;) {
+		int64_t pause_ms = MIN(left_ms, call->insists ? BLOCKED_MS : DISK_LOOK_MS);
+		int64_t began_ms = monotonic_ms();
+
+		if (poll(answer, 1, (int)pause_ms) != 0)
+			return;
+		if (call->insists)
+			maria_end_blockers(call->insists, monotonic_ms() - call->began_ms);
+		if (began_ms + pause_ms >= call->began_ms + DISK_LOOK_MS && disk_trial_ask().stalls)
+			call->end_ms += monotonic_ms() - began_ms;
+	}
+}
+
 /* The library cannot give up a call.  It ends it by itself when the socket is shut down. */
 static int await(struct call *call, int status)
 {
@@ -57,8 +76,8 @@ static int await(struct call *call, int status)
 
 	if (call->grace_ms)
 		(void)poll(fds, 1, call->grace_ms);
-	while (call->insists && !call->code && monotonic_ms() < call->end_ms && poll(fds, 1, BLOCKED_MS) == 0)
-		maria_end_blockers(call->insists, monotonic_ms() - call->began_ms);
+	if (call->is_change && !call->code)
+		await_change(call, fds);
 	left_ms = MIN(call->end_ms - monotonic_ms(), (int64_t)INT32_MAX);
 	if (!call->code && poll(fds, ARRAY_SIZE(fds), (int)MAX(left_ms, INT64_C(0))) <= 0)
 		call->code = -ETIMEDOUT;
@@ -264,6 +283,7 @@ static int change(struct instance *in, const char *sql, int64_t patience_ms, str
 	if (r < 0)
 		return r;
 	call.conn = maria.own;
+	call.is_change = true;
 	r = run(&maria.own, all, call, NULL, err);
 	if (r == -ETIMEDOUT)
 		(void)kill(in->server, SIGKILL);
