@@ -25,6 +25,7 @@ FAULTS = [
     ("PublicAdapterDown", "public_adapter_up", "1x30", "0x30"),
     ("DiskPathDown", "disk_path_up", "1x30", "0x30"),
     ("FilesystemLow", 'filesystem_low path="/data"', "1 stale", "1x30"),
+    ("NodeImpaired", 'node_impaired kind="pids"', "1 stale", "1x30"),
     ("NodeOutOfContact", 'stale reason="parked"', "0x30", "1x30"),
     ("LeaseLow", "lease_slack_seconds", "0.27x30", "0.27x15 0.03 0.27x15"),
     (None, "takeover_time_seconds", "0.34x30", "0.3x30"),

@@ -11,6 +11,7 @@ import time
 import pytest
 from conftest import do
 from database_lab import Database, until
+from polling import poll
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(300)]
 
@@ -129,9 +130,23 @@ def test_nobody_counts_on_a_disk_that_hangs(cluster):
             assert [(group["group"], group["back"]) for group in forecast["groups"]] == [("app-rg", False)]
             forecast = json.loads(do(cluster, "cluster simulate --leave node1 --json"))
             assert forecast["groups"][0]["after"] == ["node3"]
+            do(cluster, "clnode evacuate -T 1 node1")
+            cluster.wait_online("app-rg", "node3")
         assert next(events)["to"] == "OK"
     finally:
         watch.kill()
+
+
+def test_the_forecast_of_a_wait_comes_true(cluster):
+    def is_online_on_node3(status):
+        return cluster.group_state(status, "app-rg", "node3") == "ONLINE"
+
+    with disk_fault(cluster, "hang"):
+        await_impairment(cluster, "disk_hung", "/var/cluster")
+        assert "not online again: 1" in do(cluster, "cluster simulate --crash node1")
+        cluster.lab.crash("node1")
+        assert not poll(lambda: is_online_on_node3(cluster.ask_status("node3")), 10)
+    cluster.wait_for(is_online_on_node3, "node3")
 
 
 def test_the_roll_reboots_no_node_whose_disk_is_needed(cluster):
@@ -263,7 +278,10 @@ def test_of_two_nodes_only_the_one_with_a_disk_can_go_on_alone(made, make_cluste
     cluster = make_cluster(nodes=2, system_disks=True, takeover_ms=2000)
     cluster.lab.sh("node1", "truncate -s 1M /shared/quorum; clquorum add -p path=/shared/quorum qd")
     until(lambda: cluster.cmd("node1", "clnode", "check-stop").returncode == 0, lambda: problems(cluster))
-    with disk_fault(cluster, "hang"):
-        await_impairment(cluster, "disk_hung", "/var/cluster")
-        do(cluster, "clnode check-stop node2")
-        assert "system disk of node2" in do(cluster, "clnode check-stop node1", 9)
+    cluster.lab.system_disk("node2", "hang")
+    await_impairment(cluster, "disk_hung", "/var/cluster")
+    do(cluster, "clnode check-stop node2")
+    assert "system disk of node2" in do(cluster, "clnode check-stop node1", 9)
+    cluster.lab.crash("node2")
+    cluster.wait_members(["node1"])
+    do(cluster, "clrg create alone")
