@@ -77,7 +77,7 @@ MAY_BLOCK = {
     'src/node/clusterd/disk/epoch_file.c': ('open fdatasync file_read file_write', 'the store writes on its worker; opening is before the loop'),
     'src/node/clusterd/jobs/fence.c': ('read', 'reads from a non-blocking pipe'),
     'src/node/clusterd/disk/journal.c': ('open write rename stat fopen getline path_mkdirs', 'write_out() runs on a worker; loading is before the loop'),
-    'src/node/clusterd/jobs/launch.c': ('uv_spawn execv', 'uv_spawn() of a program that is in memory; execv() in the child'),
+    'src/node/clusterd/jobs/launch.c': ('uv_spawn execv execvp', 'uv_spawn() does not wait for execv(), which is in the child'),
     'src/node/clusterd/jobs/projects.c': ('file_read_text', 'on a worker'),
     'src/node/clusterd/leaselink.c': ('poll', 'at most 12 ms, after the end of the lease, when this node must not act'),
     'src/node/clusterd/leftovers.c': ('poll waitpid vl_call_sync', 'before the loop'),

@@ -17,6 +17,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/resident.h"
+
 #define RESERVE	    65536 /* a ring takes 4 numbers */
 #define RETRY_MS    10000
 #define LOG_BYTES   (1 << 20)
@@ -115,13 +117,20 @@ int creat64(const char *path, mode_t mode)
 }
 
 /* The main loop writes the log, too.  Lines are lost when the reader of that socket or pipe stands still. */
-__attribute__((constructor)) static void unblock_log(void)
+static void unblock_log(void)
 {
 	struct stat st;
 
-	if (strcmp(program_invocation_short_name, "corosync") != 0 || fstat(STDERR_FILENO, &st) < 0 ||
-	    !(S_ISSOCK(st.st_mode) || S_ISFIFO(st.st_mode)))
+	if (fstat(STDERR_FILENO, &st) < 0 || !(S_ISSOCK(st.st_mode) || S_ISFIFO(st.st_mode)))
 		return;
 	(void)fcntl(STDERR_FILENO, F_SETPIPE_SZ, LOG_BYTES); /* fails for a socket */
 	(void)fcntl(STDERR_FILENO, F_SETFL, fcntl(STDERR_FILENO, F_GETFL) | O_NONBLOCK);
+}
+
+__attribute__((constructor)) static void prepare(void)
+{
+	if (strcmp(program_invocation_short_name, "corosync") != 0)
+		return;
+	unblock_log();
+	(void)stay_resident(); /* corosync does that only if it may raise its limits; not in a container */
 }

@@ -3,15 +3,14 @@
 #include <getopt.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include <sys/mman.h>
 
 #include "base/breaks.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/resident.h"
 #include "node/clusterd/jobs/child.h"
-#include "node/clusterd/jobs/launch.h"
 #include "node/clusterd/node.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "node/clusterd/rejoin.h"
@@ -67,7 +66,7 @@ static void become_urgent(void)
 		log_warn("cannot get real-time priority: %s", strerror(errno));
 	else
 		breaks_begin();
-	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
+	if (stay_resident() < 0)
 		log_info("cannot lock memory: %s", strerror(errno));
 }
 
@@ -157,7 +156,6 @@ int main(int argc, char **argv)
 	/* libuv has 4 threads for all that may block.  The kernel can hold up each of the workers that change networks, and the disk must not wait
 	 * for them. */
 	(void)setenv("UV_THREADPOOL_SIZE", "16", 1);
-	launch_become(argc, argv);
 	while ((opt = getopt_long(argc, argv, "nh", options, NULL)) != -1) {
 		if (opt == 'n')
 			failfast = false;
@@ -207,7 +205,7 @@ int main(int argc, char **argv)
 	}
 	add_old_paths();
 	node_watch_networks(&node);
-	space_watch_start(&node);
+	node.space = space_watch_start(&node);
 	node.projects = projects_new(&node);
 	child_configure(child_new(node.loop, PREFIX_SC "/alertd", NULL, NULL), json_object());  /* it gets no requests */
 	uv_timer_init(node.loop, &node.connect);

@@ -15,6 +15,7 @@
 #include "core/dev/inventory.h"
 #include "core/dev/unclaimed.h"
 #include "node/clusterd/disk/quarantine_file.h"
+#include "node/clusterd/disk/space_watch.h"
 #include "node/clusterd/jobs/boot_mounts.h"
 #include "node/clusterd/jobs/files.h"
 #include "node/clusterd/jobs/runners.h"
@@ -291,6 +292,9 @@ void node_take(struct node *node, struct engine_update *u)
 	devices_park(node->devices, update.parked);
 	devices_filesystems(node->devices, engine_ccr(node->engine), engine_rgm(node->engine),
 			    cmm_level(engine_cmm(node->engine)));
+	FOR_EACH_READ(method_run, run, update.run)
+		if (streq(run->method, rt_method_names[METHOD_VALIDATE])) /* a command waits for it */
+			space_watch_test_disk(node->space);
 	json_array_foreach(update.run, i, v)
 		methods_run(node, v);
 	FOR_EACH_READ(method_kill, order, update.kill)

@@ -79,6 +79,7 @@ struct node {
 	struct client *watchers;        /* open calls of PublicNetworks */
 	struct methods *methods;        /* of methods.c; NULL until the first method */
 	struct projects *projects;
+	struct space_watch *space;
 	struct files *files;
 	struct runners *runners;
 	int64_t client_counter;

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/resident.h"
 #include "base/shapes/daemons.h"
 #include "node/failfastd/failfast.h"
 #include "node/pmfd/guard.h"
@@ -236,6 +237,8 @@ int main(int argc, char **argv)
 	r = signals_init(pmf.loop, &signals, &pmf);
 	assert(r == 0);
 	spawn_protect_from_oom();
+	if (stay_resident() < 0)
+		log_info("cannot lock memory: %s", strerror(errno));
 	r = keep_setup(&err);
 	if (r < 0) {
 		log_err("%s", err.text);

@@ -7,6 +7,7 @@
 
 #include "base/lines.h"
 #include "base/log.h"
+#include "base/resident.h"
 #include "node/quorum/worker.h"
 
 #define CHANNEL STDIN_FILENO
@@ -72,6 +73,8 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	(void)signal(SIGPIPE, SIG_IGN);
+	if (stay_resident() < 0) /* the lease may depend on a device */
+		log_info("cannot lock memory: %s", strerror(errno));
 	if (log_start_thread() < 0)
 		log_warn("cannot start the log thread");
 	workers = workers_new(write_answer);

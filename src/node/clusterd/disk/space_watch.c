@@ -51,7 +51,7 @@ struct probe {
 
 struct space_watch {
 	struct node *node;
-	uv_timer_t timer;
+	uv_timer_t timer, early;
 	struct probe *probes; /* those of the cluster first, in their order */
 	struct probe *running;
 	unsigned busy;
@@ -140,6 +140,17 @@ static void report(struct space_watch *w)
 
 static void on_looked(uv_work_t *work, int status);
 
+static void look_at(struct space_watch *w, struct probe *p)
+{
+	p->busy = true;
+	p->began_ms = uv_now(w->node->loop);
+	/* One write for each file system.  It goes to /var, because tools watch /etc for changes. */
+	p->job.tested_id = p == w->probes ? p->next->result.id : 0;
+	p->job.writes = p->test_file && (p != w->probes || p->job.tested_id);
+	w->busy++;
+	uv_queue_work(w->node->loop, &p->work, look, on_looked);
+}
+
 static void look_at_next(struct space_watch *w)
 {
 	struct probe *p = w->probes;
@@ -152,13 +163,7 @@ static void look_at_next(struct space_watch *w)
 		return;
 	}
 	p->due = false;
-	p->busy = true;
-	p->began_ms = uv_now(w->node->loop);
-	/* One write for each file system.  It goes to /var, because tools watch /etc for changes. */
-	p->job.tested_id = p == w->probes ? p->next->result.id : 0;
-	p->job.writes = p->test_file && (p != w->probes || p->job.tested_id);
-	w->busy++;
-	uv_queue_work(w->node->loop, &p->work, look, on_looked);
+	look_at(w, p);
 }
 
 static void on_looked(uv_work_t *work, int status)
@@ -233,16 +238,21 @@ static void drop_unwanted(struct space_watch *w)
 	}
 }
 
-static void test_node(struct space_watch *w)
+static void find_hung_disks(struct space_watch *w)
 {
 	uint64_t now_ms = uv_now(w->node->loop);
 
 	for (struct probe *p = w->probes; p; p = p->next)
 		if (p->test_file && p->busy && now_ms - p->began_ms >= DISK_HUNG_MS)
 			judge_disk(&p->verdict, &(struct disk_sample){ .took_ms = now_ms - p->began_ms });
+}
+
+static void test_node(struct space_watch *w)
+{
+	find_hung_disks(w);
 	json_decref(w->shortages);
 	w->shortages = json_array();
-	gauges_read(w->gauges, now_ms, w->shortages);
+	gauges_read(w->gauges, uv_now(w->node->loop), w->shortages);
 }
 
 static void on_round(uv_timer_t *timer)
@@ -267,13 +277,34 @@ static void on_round(uv_timer_t *timer)
 	look_at_next(w);
 }
 
-void space_watch_start(struct node *node)
+static void on_early_test_due(uv_timer_t *timer)
+{
+	find_hung_disks(timer->data);
+	report(timer->data);
+}
+
+void space_watch_test_disk(struct space_watch *w)
+{
+	struct probe *var = w && w->probes ? w->probes->next : NULL;
+
+	if (!var)
+		return;
+	if (!var->busy)
+		look_at(w, var);
+	uv_timer_start(
+		&w->early, on_early_test_due,
+		var->began_ms + DISK_HUNG_MS - MIN(uv_now(w->node->loop), var->began_ms + DISK_HUNG_MS), 0);
+}
+
+struct space_watch *space_watch_start(struct node *node)
 {
 	struct space_watch *w = xcalloc(1, sizeof *w);
 
 	w->node = node;
 	w->gauges = gauges_new();
-	w->timer.data = w;
+	w->timer.data = w->early.data = w;
+	uv_timer_init(node->loop, &w->early);
 	uv_timer_init(node->loop, &w->timer);
 	uv_timer_start(&w->timer, on_round, ROUND_MS, ROUND_MS);
+	return w;
 }

@@ -4,4 +4,7 @@
 #pragma once
 
 struct node;
-void space_watch_start(struct node *node);
+struct space_watch;
+struct space_watch *space_watch_start(struct node *node);
+/* Tests the system disk now, not in the next round.  watch may be NULL. */
+void space_watch_test_disk(struct space_watch *watch);

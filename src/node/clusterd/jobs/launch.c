@@ -1,38 +1,41 @@
 #include "node/clusterd/jobs/launch.h"
 
 #include <errno.h>
-#include <stdio.h>
+#include <string.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include "base/macros.h"
 
-#define SELF   "/proc/self/exe"
-#define BECOME "--become"
+static _Thread_local bool launches;
 
 int launch(uv_loop_t *loop, uv_process_t *process, const uv_process_options_t *options)
 {
-	uv_process_options_t own = *options;
-	_cleanup_free_ char **argv = NULL;
-	size_t n = 0;
+	int r;
 
-	while (options->args[n])
-		n++;
-	argv = xcalloc(n + 4, sizeof *argv);
-	argv[0] = (char *)"clusterd";
-	argv[1] = (char *)BECOME;
-	argv[2] = (char *)(uintptr_t)options->file;
-	memcpy(argv + 3, options->args, n * sizeof *argv);
-	own.file = SELF;
-	own.args = argv;
-	return uv_spawn(loop, process, &own);
+	launches = true;
+	r = uv_spawn(loop, process, options);
+	launches = false;
+	return r;
 }
 
-void launch_become(int argc, char **argv)
+static struct iovec words(const char *text) { return (struct iovec) { (void *)(uintptr_t)text, strlen(text) }; }
+
+static _Noreturn void fail(const char *file, int error)
 {
-	if (argc < 4 || !streq(argv[1], BECOME))
-		return;
-	(void)dup2(STDOUT_FILENO, STDERR_FILENO);       /* fails only if the program has no output at all */
-	(void)execv(argv[2], argv + 3);
-	fprintf(stderr, "cannot run %s: %s\n", argv[2], strerror(errno));
+	const struct iovec line[] = { words("cannot run "), words(file), words(": "), words(strerrordesc_np(error)), words("\n") };
+
+	(void)!writev(STDERR_FILENO, line, ARRAY_SIZE(line));
 	_exit(LAUNCH_FAILED);
+}
+
+/* Replaces that of the C library: libuv calls it in the child, and waits in the parent until a pipe is closed. */
+__attribute__((visibility("default"))) int execvp(const char *file, char *const argv[])
+{
+	if (!launches)
+		return execvpe(file, argv, environ);
+	(void)close_range(STDERR_FILENO + 1, ~0U, 0);
+	(void)dup2(STDOUT_FILENO, STDERR_FILENO);       /* fails only if the program has no output at all */
+	(void)execv(file, argv);
+	fail(file, errno);
 }

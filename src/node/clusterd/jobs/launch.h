@@ -1,7 +1,7 @@
 /* Starts a program without waiting for the disk that it is on.  Private to src/node/clusterd.
  *
- * uv_spawn() returns when the kernel has opened and read the program, so a slow disk would block the loop.  Therefore the child first runs
- * clusterd itself, which is in memory, and the child then executes the program. */
+ * uv_spawn() returns when the kernel has opened and read the program, so a slow disk would block the loop.  That holds also for a program
+ * that is in memory, whose attributes may not be.  Therefore the child lets its parent go on before it executes the program. */
 #pragma once
 #include <uv.h>
 
@@ -10,5 +10,3 @@
 /* As uv_spawn().  options.file: an absolute path.  stderr of the program goes to its stdout, because its text must never get into the log of
  * clusterd unfiltered. */
 int launch(uv_loop_t *loop, uv_process_t *process, const uv_process_options_t *options);
-/* Must be called first in main().  Does not return in a child of launch(). */
-void launch_become(int argc, char **argv);
