@@ -174,16 +174,16 @@ static void validate_next(struct rgm *rgm, struct op *op, struct op *part, struc
 static bool run_methods(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct config_change *c = op->config;
-	nodeset running = rgm_running_nodes(rgm);
 	size_t busy = 0;
 
-	c->nodes &= running;
+	c->nodes &= rgm_running_nodes(rgm);
 	for (size_t i = c->at; i < c->first_move && busy < PARALLEL; i++) {
 		struct op *part = c->p.parts[i];
 
 		if (part->code && !part->args.table) /* later steps build on it */
 			return true;
-		part->waiting &= part->code ? 0 : running;
+		part->waiting = part->code ? 0 : part->waiting;
+		op_forget_nodes(rgm, part);
 		if (c->step == VALIDATE)
 			validate_next(rgm, op, part, u);
 		else
@@ -397,7 +397,7 @@ static bool parts_have_ended(struct rgm *rgm, struct config_change *c, size_t en
 	size_t busy = 0;
 
 	for (size_t i = c->at; i < end && busy < parallel; i++) {
-		c->p.parts[i]->waiting &= rgm_running_nodes(rgm);
+		op_forget_nodes(rgm, c->p.parts[i]);
 		op_step(rgm, c->p.parts[i], u);
 		busy += c->p.parts[i]->phase != OP_DONE;
 		c->at += !busy;

@@ -47,6 +47,7 @@ struct op {
 	json_t    *data;                /* new content; JSON null: remove */
 	struct run *validate, *update;  /* methods to run before and after the commit, one after the other */
 	nodeset    waiting;             /* nodes whose method has not ended */
+	nodeset    asked;               /* all nodes of that method */
 	char      *same;                /* "same:" lines of Validate on the first node; must be equal on all nodes */
 	uint32_t   same_on;
 	uint64_t   committed;           /* generation */
@@ -225,6 +226,8 @@ int parse_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, n
 /* Appends a copy of `run` to the list.  Takes over run->args. */
 void op_add_run(struct run **list, const struct run *run);
 void op_runs_free(struct run **list);
+/* Stops waiting for nodes that are gone, or whose impairment may keep the method from ending. */
+void op_forget_nodes(const struct rgm *rgm, struct op *op);
 void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_update *u);      /* starts the method; sets op->waiting */
 /* Adds a run of Validate on the nodes of Init_nodes.  existing NULL: the resource does not exist yet. */
 void op_validate(struct op *op, const struct rt *rt, const struct rgm_rs *existing, const char *rs, const struct rgm_rg *rg, json_t *args);

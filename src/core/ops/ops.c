@@ -388,11 +388,48 @@ bool op_resumed(const struct rgm *rgm, struct op *op)
 	return false;
 }
 
+/* An impaired node does not check a change, unless no other node can. */
+static nodeset able_to_check(const struct rgm *rgm, nodeset nodes)
+{
+	return nodes & ~rgm_impaired_nodes(rgm) ?: nodes;
+}
+
+static void note_left_out(const struct rgm *rgm, struct op *op, nodeset nodes, const char *what)
+{
+	uint32_t id = nodeset_next(nodes, 0);
+
+	if (id && !op->text)
+		op->text = xasprintf("%s on %s, which %s", what, rgm_node_name(rgm, id), impairment_words[node_impairment(rgm, id)].state);
+}
+
+void op_forget_nodes(const struct rgm *rgm, struct op *op)
+{
+	nodeset before = op->waiting &= rgm_running_nodes(rgm);
+
+	if (before && op->phase == OP_VALIDATING) {
+		op->waiting &= able_to_check(rgm, op->asked & rgm_running_nodes(rgm));
+		note_left_out(rgm, op, before & ~op->waiting, "The change is not validated");
+		return;
+	}
+	if (!before || op->tool_output)
+		return;
+	op->waiting &= ~rgm_hung_nodes(rgm);
+	if (op->phase != OP_CHECKING) {
+		note_left_out(rgm, op, before & ~op->waiting, "The change was made, but Update has not ended");
+	} else if (before != op->waiting) {
+		op->refused |= before;
+		op->target = 0;
+		op->check_at = 0;
+	}
+}
+
 /* Update runs where the resource is enabled and its group online. */
-static nodeset run_nodes(const struct rgm *rgm, const struct run *run)
+static nodeset run_nodes(const struct rgm *rgm, const struct op *op, const struct run *run)
 {
 	const struct rgm_rs *rs = rs_find(rgm, run->rs);
 
+	if (run->method == METHOD_VALIDATE || op->survey)
+		return able_to_check(rgm, run->nodes & rgm_running_nodes(rgm));
 	if (run->method != METHOD_UPDATE)
 		return run->nodes & rgm_running_nodes(rgm);
 	return rs ? rg_nodes_in(rs->rg, RG_MASK_ONLINE) & switch_nodes(rs, &rs->enabled) & rgm_running_nodes(rgm) : 0;
@@ -403,11 +440,13 @@ void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_u
 	_cleanup_free_ char *id = run->number ? xasprintf("%s@%u", op->id, run->number) : xstrdup(op->id);
 	const struct rgm_run message = {
 		.id = id, .method = run->method == METHOD_COUNT ? run->program : rt_method_names[run->method], .rs = run->rs, .type = run->type,
-		.rg = run->rg, .mode = run->mode, .timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, run), .yields = run->yields,
+		.rg = run->rg, .mode = run->mode, .timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, op, run), .yields = run->yields,
 		.tool_input = op->args.tool_input, .draft = op->whole && run->method == METHOD_VALIDATE ? op->whole->id : NULL,
 	};
 
-	op->waiting = message.nodes;
+	op->waiting = op->asked = message.nodes;
+	if (op->phase == OP_VALIDATING)
+		note_left_out(rgm, op, run->nodes & rgm_running_nodes(rgm) & ~op->asked, "The change is not validated");
 	if (op->waiting)
 		u_send(u, RGM_RUN, &message);
 }
@@ -639,12 +678,10 @@ static void step_change(struct op *op, const struct core_context *c, struct core
 
 static void advance(struct ops *ops, const struct core_context *c, struct core_update *u)
 {
-	nodeset running = ops->first ? rgm_running_nodes(ops->rgm) : 0;
-
 	for (struct op **at = &ops->first; *at;) {
 		struct op *op = *at;
 
-		op->waiting &= running;
+		op_forget_nodes(ops->rgm, op);
 		op_withdraw_if_due(op, c, u);
 		if (op->phase != OP_DONE && op->kind->aim && is_its_turn(op))
 			step_change(op, c, u);

@@ -312,7 +312,7 @@ void survey_step(struct rgm *rgm, struct op *op, struct core_update *u)
 	nodeset running = rgm_running_nodes(rgm), waiting = 0;
 
 	for (struct lane *lane = s->lanes; lane < s->lanes + LANES; lane++) {
-		lane->waiting &= running;
+		lane->waiting &= running & ~rgm_hung_nodes(rgm);
 		step_lane(rgm, op, lane, u);
 		waiting |= lane->waiting;
 	}

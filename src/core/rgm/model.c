@@ -378,6 +378,18 @@ bool rg_needs_network(const struct rgm_rg *rg)
 
 bool rgm_is_ending(const struct rgm *rgm, uint32_t id) { return rgm->node[id].end_why && rgm->node[id].state == NODE_UP; }
 
+static nodeset impaired_up_to(const struct rgm *rgm, enum impairment_kind last)
+{
+	nodeset nodes = 0;
+
+	FOR_EACH_NODE(id, rgm_running_nodes(rgm))
+		nodes |= node_impairment(rgm, id) && node_impairment(rgm, id) <= last ? node_bit(id) : 0;
+	return nodes;
+}
+
+nodeset rgm_impaired_nodes(const struct rgm *rgm) { return impaired_up_to(rgm, IMPAIRMENT_COUNT); }
+nodeset rgm_hung_nodes(const struct rgm *rgm) { return impaired_up_to(rgm, IMPAIRMENT_DISK_HUNG); }
+
 enum impairment_kind node_impairment(const struct rgm *rgm, uint32_t id) { return rgm->node[rgm_machine_of(rgm, id)].impairment; }
 
 nodeset rgm_cut_off(const struct rgm *rgm)

@@ -405,6 +405,8 @@ struct rgm_rg *rg_free(struct rgm_rg *rg);
 
 /* apply_members.c */
 void container_clear(struct rgm *rgm, uint32_t id);     /* the container is down */
+nodeset rgm_impaired_nodes(const struct rgm *rgm);
+nodeset rgm_hung_nodes(const struct rgm *rgm);          /* those of them whose system disk hangs */
 enum impairment_kind node_impairment(const struct rgm *rgm, uint32_t id);       /* a container has that of its machine */
 void containers_follow_machines(struct rgm *rgm);       /* call it when the state of a machine has changed */
 
