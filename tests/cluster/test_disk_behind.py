@@ -25,6 +25,8 @@ def start(lab_name):
         cluster.up(nodes=nodes, takeover_ms=2000, heartbeat_ms=20000, system_disks=True)
         if nodes == 2:
             cluster.cmd("node1", "clquorum", "add", *quorum_server(cluster), "qs", check=True)
+            for node in cluster.nodes():
+                cluster.lab.sh(node, "sync --file-system /etc/scqsd/secret")
         cluster.web()
         cluster.wait_online("web-rg", "node1")
         return cluster

@@ -114,6 +114,14 @@ static void out_readable(uv_poll_t *handle, int status, int events)
 		run_close_output(run);
 }
 
+static void say_unstarted(struct vl_call *call, const struct run *run, int error)
+{
+	_cleanup_free_ char *text = xasprintf("cannot start %s: %s", run->name, strerror(error));
+	bool shortage = error == EAGAIN || error == ENOMEM || error == EMFILE || error == ENFILE;
+
+	vl_error(call, PMF_ERROR("Failed"), pmf_failed_error_json(&(struct pmf_failed_error) { .message = text, .shortage = shortage }));
+}
+
 static void run_reply(struct run *run, pid_t program, int status)
 {
 	double ms = (double)(clock_ns(CLOCK_MONOTONIC) - run->begun_ns) / 1e6;
@@ -123,7 +131,7 @@ static void run_reply(struct run *run, pid_t program, int status)
 	if (!call)
 		return;
 	if (program < 0) {
-		vl_error_text(call, PMF_ERROR("Failed"), "cannot start %s: %s", run->name, strerror(-program));
+		say_unstarted(call, run, -program);
 		return;
 	}
 	if (read(run->report_fd, &failure, sizeof failure) == sizeof failure) {
@@ -421,7 +429,7 @@ void pmf_call_run(struct vl_call *call, json_t *json, void *ctx)
 		owner_set_as_0_3(pmf, run->of, params->as_0_3);
 	r = run_start(run, &spawn, params->timeout_ms, params->project);
 	if (r < 0) {
-		vl_error_text(call, PMF_ERROR("Failed"), "cannot start %s: %s", run->name, strerror(-r));
+		say_unstarted(call, run, -r);
 		free(run->name);
 		free(run->id);
 		free(run->of);

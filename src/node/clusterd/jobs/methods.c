@@ -129,16 +129,26 @@ static void finish_failed(struct method *m, const char *why, bool unstarted)
 	finish_method(m, failed);
 }
 
-/* pmfd has too many clients at the moment, so retry.  It cannot be dead, because failfastd would then panic this node. */
-static void refused(struct method *m, const char *why)
+/* A start may fail, and is tried on another node.  The failure of these would need an administrator, long after the shortage. */
+static bool outlasts_shortage(const struct method *m)
 {
+	const char *name = m->run->method;
+
+	return strieq(name, "Stop") || strieq(name, "Postnet_stop") || strieq(name, "Monitor_stop") || strieq(name, "Monitor_start");
+}
+
+/* pmfd has too many clients at the moment, or the node lacks something, so retry.  pmfd cannot be dead: failfastd would panic this node. */
+static void refused(struct method *m, const char *why, bool unstarted)
+{
+	uint64_t max_ms = MAX(outlasts_shortage(m) && !m->kill ? (uint64_t)m->run->timeout * 1000 : 0, (uint64_t)REFUSED_MAX_MS);
+
 	vl_client_free(m->client);
 	m->client = NULL;
-	if (uv_now(m->methods->node->loop) - m->since_ms < REFUSED_MAX_MS) {
+	if (uv_now(m->methods->node->loop) - m->since_ms < max_ms) {
 		step_soon(m->methods, RETRY_MS);
 		return;
 	}
-	finish_failed(m, why, false);
+	finish_failed(m, why, unstarted);
 }
 
 /* "nginx[123], sh[130]"; the caller frees. */
@@ -229,7 +239,9 @@ static void on_reply(void *ctx, const char *error, json_t *params, bool continue
 	else if (!error)
 		finish_method(m, params);
 	else if (streq(error, "org.parhelion.Disconnected"))
-		refused(m, "the process monitor refuses the connection");
+		refused(m, "the process monitor refuses the connection", false);
+	else if (failed->shortage && outlasts_shortage(m))
+		refused(m, failed->message, true);
 	else
 		finish_failed(m, failed->has.message ? failed->message : error, streq(error, "org.parhelion.Pmf.Failed"));
 }
@@ -293,7 +305,7 @@ static void give_order(struct method *m)
 	struct err err = { 0 };
 
 	if (connect_pmfd(m, &m->client, &err) < 0)
-		refused(m, err.text);
+		refused(m, err.text, false);
 	else
 		vl_client_call(m->client, "org.parhelion.Pmf.Run", run_parameters(m), false, on_reply, m);
 }
