@@ -675,6 +675,7 @@ def test_a_text_from_outside_is_one_line_of_the_log(node):
     assert node.adm("-c", "t", "-a", f"/bin/false\n{forged}", "sleep", "1000").returncode == 0
     assert node.adm("-k", "t", "-w", "5").returncode == 0
     until(lambda: node.adm("-q", "t").returncode == 1)
+    until(lambda: "running /bin/false" in (node.root / "pmfd.log").read_text())      # a thread writes the log
     log = (node.root / "pmfd.log").read_text()
     assert f"running /bin/false\\n{forged}\n" in log and not any(line.startswith(forged) for line in log.splitlines())
     assert node.adm("-c", "a\x9b2Jb", "true").returncode == 3     # this text would clear a terminal

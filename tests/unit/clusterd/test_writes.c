@@ -46,10 +46,12 @@ static void expect_record(struct writes *w, int64_t epoch, int64_t synced, int64
 
 static void expect_tables(struct writes *w, bool fails)
 {
-	_cleanup_json_ json_t *history = disk_gets(w, "history", false),
-			      *bundle = disk_gets(w, "write", fails);
-	const char *text = ju_str(bundle, "text", "");
+	_cleanup_json_ json_t *bundle = NULL;
+	const char *text;
 
+	json_decref(disk_gets(w, "history", false));
+	bundle = disk_gets(w, "write", fails);
+	text = ju_str(bundle, "text", "");
 	assert_true(!strstr(text, "stored") && strstr(text, "failed") && strstr(text, "later"));
 }
 
