@@ -470,7 +470,7 @@ static void check_space(struct search *s, const struct node_status *node)
 		bool inodes = streq(low->lacks, "inodes"), own = !low->has.resource;
 		const char *state = inodes ? low->full ? "has no inode left" : "has few inodes left" : low->full ? "is full" : "is nearly full";
 		const char *left = low->full ? "" : text(s, "Less than %d %% are free.", (int)low->free_percent + 1);
-		const char *need = own ? "The cluster needs it. Without room there, changes fail, and the node may have to leave."
+		const char *need = own ? "The cluster needs it. Without room there, this node cannot store changes."
 				       : text(s, "Resource %s of %s needs it.", low->resource, low->group);
 
 		if (is_full_system_disk(node, low->path))
