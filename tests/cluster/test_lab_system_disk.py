@@ -56,6 +56,7 @@ def test_a_power_cut_keeps_what_was_synced(lab, fault, end):
     else:
         lab.exec("node1", "python3", "-B", "-c", PANIC.format(RESTART), check=False)
     assert lab.wait_end("node1").state == {"crash": "crashed", "panic": "panicked"}[end]
+    assert lab.disk_path("node1", "/etc/kept").read_text().startswith(f"{fault} {end}")
     lab.boot("node1")
     kept = lab.sh("node1", "cat /etc/kept").splitlines()
     assert kept[0] == f"{fault} {end}"

@@ -24,11 +24,17 @@ def name_of(log):
     return f"{log.parent.name}/{log.name}" if log.name == "output.txt" else log.name
 
 
+def files_in(folder, pattern):
+    with contextlib.suppress(OSError):      # a system disk that fails
+        return sorted(path for path in folder.glob(pattern) if path.is_file())
+    return []
+
+
 def logs_of(lab):
     """{title: path on the host}"""
     return {f"{lab.name} {node} ({lab.status(node).state}) {name_of(path)}": path
             for node in lab.names() for folder, patterns in NODE_LOGS.items() for pattern in patterns
-            for path in sorted(lab.disk_path(node, folder).glob(pattern)) if path.is_file()}
+            for path in files_in(lab.disk_path(node, folder), pattern)}
 
 
 def read_end(path, offset):

@@ -271,6 +271,10 @@ class Lab:
 
     def disk_path(self, name, path):
         """The path on the host of a file that the node has written.  Also works for a dead node."""
+        if self._has_system_disk(name) and self._lock_fd is None and not self._system_disk(name).has_power():
+            with self._lock():          # after a panic
+                if self.wait_end(name).state != "down" and not self._system_disk(name).has_power():
+                    self._mount_system_disk(name)
         path = pathlib.PurePosixPath(path)
         mounts = [m for m in self.config()["mounts"] if m == "/" or path.is_relative_to(m)]
         mount = max(mounts, key=len)

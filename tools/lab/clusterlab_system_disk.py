@@ -58,15 +58,19 @@ class SystemDisk:
     def _cable(self) -> dict[str, int]:
         return dict(json.loads(self.state.read_text()))
 
+    def has_power(self) -> bool:
+        with contextlib.suppress(OSError):
+            words = pathlib.Path(f"/proc/{self._cable()['pid']}/cmdline").read_bytes().split(b"\0")
+            return os.fsencode(self.image) in words
+        return False
+
     def _signal(self, number: int) -> None:
         """Waits until the cable has read the signal, because pending signals have no order."""
-        def is_cable() -> bool:
-            return os.fsencode(self.image) in (process / "cmdline").read_bytes().split(b"\0")
         with contextlib.suppress(OSError):      # the cable has ended with its node
             process = pathlib.Path(f"/proc/{self._cable()['pid']}")
-            if is_cable():
+            if self.has_power():
                 os.kill(int(process.name), number)
-            while is_cable() and f"ShdPnd:\t{0:016}" not in (process / "status").read_text():
+            while self.has_power() and f"ShdPnd:\t{0:016}" not in (process / "status").read_text():
                 time.sleep(0.001)
 
     def _control(self, request: int) -> int:
