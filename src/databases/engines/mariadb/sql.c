@@ -30,7 +30,7 @@ struct call {
 	int grace_ms;		  /* before an interrupt counts */
 	struct instance *insists; /* NULL: the sessions of users are left alone */
 	bool is_change;
-	int code;		  /* why it was cut short */
+	int code; /* why it was cut short */
 };
 
 static struct call call_for(MYSQL *conn, int64_t timeout_ms, int interrupt_fd)
