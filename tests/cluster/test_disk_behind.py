@@ -74,6 +74,7 @@ def test_a_bad_disk_holds_up_no_change_and_catches_up(start, fault):
     assert flagged(cluster.status("node2"), "disk_behind") == ["node1"]
     said = cluster.cmd("node2", "cluster", "status", "--short").stdout
     assert "goes on without the system disk of node1" in said and "lost contact" not in said
+    assert "goes on without the system disk of node1" in cluster.cmd("node2", "cluster", "status").stderr
     cluster.wait_online("web-rg", "node1", node="node2", timeout=1)
 
     cluster.lab.system_disk("node1", "ok")
@@ -114,6 +115,7 @@ def test_without_a_majority_of_disks_the_cluster_says_what_it_waits_for(start):
         assert "waits for the system disk of node3" in command.stderr.readline()
         said = cluster.cmd("node2", "cluster", "status", "--short").stdout
         assert "The cluster waits for the system disk of node3" in said and "lost contact" not in said
+        assert "waits for the system disk of node3" in cluster.cmd("node2", "cluster", "status").stderr
         epoch = cluster.status("node2")["epoch"]
         cluster.lab.system_disk("node3", "ok")
         cluster.wait_for(lambda s: s["epoch"] > epoch, node="node2", timeout=1)

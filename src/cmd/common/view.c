@@ -144,6 +144,9 @@ void view_notes(const struct cmdline *line, const struct view *view)
 			if (impairment_kind_of(found->kind))
 				command_note(line, "%s %s (%s): see cluster status", node->name,
 					     impairment_words[impairment_kind_of(found->kind)].state, found->subject);
+	FOR_ALL(node, status->nodes)
+		if (node->disk_awaited || node->disk_behind)
+			command_note(line, "The cluster %s the system disk of %s", node->disk_awaited ? "waits for" : "goes on without", node->name);
 	view_notices(view, &notices);
 	if (timers)
 		strlist_add(&notices, timers);
