@@ -15,8 +15,8 @@ DEVICE = frozenset(["the quorum device"])
 # How long each fault of a node, or of its access to the device, counts as trouble.
 UNTIL_JOINED = {"crash", "power cut", "orderly stop", "reset"} | {
     f"{verb} {daemon}" for verb in ("kill", "stop") for daemon in ("clusterd", "pmfd", "failfastd", "corosync")}
-WHILE_IT_LASTS = {"freeze", "full disk"}
-OF_THE_DEVICE = {"device away", "slow device", "kill quorumd"}
+OF_THE_DEVICE = {"device away", "slow device", "kill quorumd",
+                 "full disk"}   # the nodes that can write take the device for themselves
 
 
 @dataclass(frozen=True)
@@ -59,7 +59,7 @@ def troubles(history, ends, joined, partings):
         if event.kind in UNTIL_JOINED:
             continued = to if event.kind.startswith("stop ") and event.to else math.inf      # the node has outlived the stop
             found.append(Trouble(frozenset([event.node]), event.at, min(continued, back(event.node, event.at))))
-        elif event.kind in WHILE_IT_LASTS and not (event.kind == "freeze" and to - event.at < SHORT_FREEZE_S):
+        elif event.kind == "freeze" and to - event.at >= SHORT_FREEZE_S:
             found.append(Trouble(frozenset([event.node]), event.at, to))
         elif event.kind in OF_THE_DEVICE:
             found.append(Trouble(DEVICE, event.at, to))

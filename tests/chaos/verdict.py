@@ -45,7 +45,7 @@ class Result:
 
 
 NETWORK = {"cut a link", "cut all links", "partition", "one-way loss", "packet loss"}
-OTHERS = {"crash", "power cut", "reset", "freeze", "orderly stop", "full disk"} | {
+OTHERS = {"crash", "power cut", "reset", "freeze", "orderly stop"} | {
     f"{verb} {daemon}" for verb in ("kill", "stop") for daemon in ("clusterd", "pmfd", "failfastd", "corosync")}
 DEVICE = {"device away", "slow device", "kill quorumd"}
 
@@ -62,8 +62,6 @@ CAUSES = [
     (r'no majority of the cluster has confirmed this node', set(), NETWORK | OTHERS | DEVICE),
     (r'The cluster went on without this node|have received different messages', {"freeze"}, NETWORK | OTHERS),
     (r'The interconnect is lost on this node', {"kill corosync", "stop corosync"}, set()),
-    (r'Cannot make epoch \d+ durable: No space left', {"full disk"}, set()),
-    (r'Cannot write table \S+ No space left', {"full disk"}, set()),
 ]
 NEVER = re.compile(r"AddressSanitizer|LeakSanitizer|runtime error:|Assertion|assertion|stack smashing|core dumped|Segmentation fault|"
                    r"state of this node differs|double free|corrupted size|malloc\(\)")
@@ -97,7 +95,7 @@ def read_logs(logs, history):
             complaints += [f"{node} {name}: {line}" for line in text.splitlines() if NEVER.search(line)]
         for moment, reason in parse_panics(texts.get("failfast", "")):
             pattern, explained = cause_of(node, moment, reason, history)
-            panics[re.sub(r"\\S\+|\\d\+", "...", pattern) if pattern else reason] += 1
+            panics[pattern or reason] += 1
             if not explained:
                 complaints.append(f"{node} panicked at {clock(moment)} without a cause that we know: {reason}")
         complaints += [f"{node}: {line}" for line in texts.get("clusterd", "").splitlines()

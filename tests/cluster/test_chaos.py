@@ -81,6 +81,11 @@ def test_forbidden_log_lines(log, line, complaints):
     assert len(verdict.read_logs({"node1": {log: line}}, LINK_DOWN)[1]) == complaints
 
 
+def test_a_full_disk_excuses_no_panic():
+    line = "1970-01-01T00:16:40.500Z CMM: Cannot make epoch 7 durable: No space left on device; aborting."
+    assert verdict.read_logs({"node1": {"failfast": line}}, [event("full disk", "node1", 995, 1005)])[1]
+
+
 NODES = ["node1", "node2", "node3"]
 
 
@@ -103,8 +108,9 @@ def cut(node, at, to):
     ([event("freeze", "node3", 99, 99.5)], [], True),
     ([event("freeze", "node1", 99, 99.1)], [], True),                                           # shorter than any lease
     ([event("freeze", "node1", 99, 99.5)], [], False),
-    ([event("full disk", "node1", 80, 95)], [], False),                                         # not settled yet
-    ([event("full disk", "node1", 80, 90)], [], True),
+    ([event("freeze", "node1", 80, 95)], [], False),                                            # not settled yet
+    ([event("freeze", "node1", 80, 90)], [], True),
+    ([event("full disk", "node1", 80, 105)], [], True),
     ([event("kill pmfd", "node1", 99.9)], [], False),
     ([event("kill pmfd", "node1", 100.1)], [], True),                                           # the node had ended before
     ([], cut("node3", 99, 99.5), True),
