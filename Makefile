@@ -255,7 +255,7 @@ bench-pmf: build
 # Random faults in one cluster with all kinds of services: chaos MINUTES=60 [SEED=s] [FAULTS=a,b]; see tests/chaos/README.md.
 chaos: stage
 	@packaging/install-deps long-packages
-	@$(PYTHON) tests/chaos/whole_cluster.py $(BUILD) --minutes $(or $(MINUTES),2) $(if $(SEED),--seed $(SEED)) $(if $(FAULTS),--faults $(FAULTS))
+	@$(PYTHON) tests/chaos/whole_cluster.py $(BUILD) --minutes $(or $(MINUTES),2) $(if $(SEED),--seed $(SEED)) $(if $(FAULTS),--faults '$(FAULTS)')
 
 # Fast, overlapping faults of the membership: chaos-storm MINUTES=10 [SEED=s] [NODES=n] [RESOURCES=300] [PARKING=no].
 chaos-storm: stage

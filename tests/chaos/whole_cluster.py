@@ -4,6 +4,7 @@
 Exits with 0 if all counts are 0.  README.md defines them.  The logs stay in BUILD/chaos-SEED.
 """
 import argparse
+import fnmatch
 import itertools
 import os
 import pathlib
@@ -21,7 +22,7 @@ def parse_arguments():
     parser.add_argument("build", type=lambda text: pathlib.Path(text).resolve())
     parser.add_argument("--minutes", type=float, default=2, help="no fault begins after this time")
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1_000_000))
-    parser.add_argument("--faults", type=lambda text: text.split(","), help="only these kinds: A,B,...")
+    parser.add_argument("--faults", type=lambda text: text.split(","), help="only these kinds: A,B*,...")
     parser.add_argument("--count", type=int, help="end after this number of faults")
     parser.add_argument("--lab", default=f"chaos-{os.getpid()}")
     return parser, parser.parse_args()
@@ -38,10 +39,11 @@ def main():
     from whole.report import Report
     from whole.run import FAULTS, Run
 
-    if not set(args.faults or ()) <= set(FAULTS):
+    matches = [fnmatch.filter(FAULTS, pattern) for pattern in args.faults or ["*"]]
+    if not all(matches):
         parser.error(f"the kinds of faults are {', '.join(sorted(FAULTS))}")
     again = f"make chaos MINUTES={args.minutes:g} SEED={args.seed}" + (
-        f" FAULTS={','.join(args.faults)}" if args.faults else "")
+        f" FAULTS='{','.join(args.faults)}'" if args.faults else "")
     report, run = Report(args.build / f"chaos-{args.seed}"), None
     cluster = Cluster(WholeLab(args.lab), str(args.build / "stage"))
     report.say(again)
@@ -51,7 +53,7 @@ def main():
         run = Run(cluster, report)
         run.recover()
         end = time.monotonic() + 60 * args.minutes
-        for kind, rng in itertools.islice(plan.faults(args.seed, args.faults or FAULTS), args.count):
+        for kind, rng in itertools.islice(plan.faults(args.seed, set().union(*matches)), args.count):
             if time.monotonic() > end:
                 break
             run.play(kind, rng)

@@ -39,6 +39,21 @@ def test_lost_writes():
     assert judge.lost_writes(acknowledged, "a.1\na.21\n") == [("a.2", 2.0)]
 
 
+@pytest.mark.parametrize("acknowledged, table, lost", [
+    (0, "", False), (1, "", True), (10, "a\tchange-9\n", True), (9, "change-9", False),
+    (9, "change-10", False)])
+def test_lost_changes(acknowledged, table, lost):
+    assert judge.is_change_lost(acknowledged, table) == lost
+
+
+@pytest.mark.parametrize("mark", [{"disk_behind": True}, {"disk_awaited": True},
+                                  {"impairments": [{"kind": "disk_hung"}]}])
+def test_a_system_disk_must_recover(mark):
+    reply = status()
+    reply["nodes"][1].update(mark)
+    assert view.defects(reply) == ["the system disk of node2 does not count"]
+
+
 @pytest.mark.parametrize("state, history, diskless, healthy", [
     ("panicked", [], [], True), ("rejoined", [], [], True),
     ("crashed", [], [], False),                                         # by the test

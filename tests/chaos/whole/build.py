@@ -5,7 +5,7 @@ import stranger
 import test_containers
 import workload
 
-from whole import job, services
+from whole import job, replicated, services
 
 # As the server of the upgrade test, but it answers a probe without the file.
 SERVER = workload.SERVER.replace("        if line:\n", """\
@@ -97,7 +97,7 @@ def add_shop(lab):
 def build(cluster):
     lab = cluster.lab
     lab.variables["LAB_TAKEOVER_TIME"] = str(services.TAKEOVER_MS)
-    cluster.up(nodes=len(services.NODES), heartbeat_ms=services.HEARTBEAT_MS)
+    cluster.up(nodes=len(services.NODES), heartbeat_ms=services.HEARTBEAT_MS, system_disks=True)
     for node in services.NODES:
         for path, text in FILES.items():
             lab.exec(node, "install", "/dev/stdin", path, input=text)
@@ -110,3 +110,6 @@ def build(cluster):
     add_shop(lab)
     lab.sh("node1", COMMANDS, timeout=300)
     lab.sh("node1", job.COMMAND, timeout=300)
+    replicated.create(cluster)
+    for node in services.NODES:         # a crash loses what was not synced
+        lab.exec(node, "sync", "--file-system", "/etc")

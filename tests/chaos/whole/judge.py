@@ -1,5 +1,6 @@
 """Decides what is a violation.  No side effects.  Times are seconds of the wall clock."""
 import math
+import re
 from typing import NamedTuple
 
 import health
@@ -7,6 +8,7 @@ from whole import services, view
 
 LOST_ROWS = "lost writes (database)"
 LOST_LINES = "lost writes (file system)"
+LOST_CHANGES = "lost changes of the configuration"
 DOUBLE = "two nodes with one disk or address"
 ENDED = "healthy nodes ended"
 PERSON = "states that need a person"
@@ -16,15 +18,43 @@ FOREIGN = "things of other software removed"
 FORECAST = "wrong forecasts"
 TWICE = "runs of a job that started twice"
 NEEDLESS_KILL = "busy servers killed"
+STOPPED = "services stopped for a system disk"
+HELD_UP = "long waits for a system disk"
+HIDDEN_DISK = "bad system disks that the status does not show"
 OTHER = "crashed daemons, errors of the test"
-COUNTS = (LOST_ROWS, LOST_LINES, DOUBLE, ENDED, PERSON, FALSE_ONLINE, NO_PROBLEM, FOREIGN, FORECAST, TWICE,
-          NEEDLESS_KILL, OTHER)
+COUNTS = (LOST_ROWS, LOST_LINES, LOST_CHANGES, DOUBLE, ENDED, PERSON, FALSE_ONLINE, NO_PROBLEM, FOREIGN,
+          FORECAST, TWICE, NEEDLESS_KILL, STOPPED, HELD_UP, HIDDEN_DISK, OTHER)
 
 PATIENCE_S = 2.0        # a slower request counts as failed
 CALM_S = 1.5            # a client is served after this time without a failure; one broken instance of three
 #                         fails only some requests
 INTERRUPTION_S = services.TAKEOVER_MS / 1000 + 3 * PATIENCE_S   # less: some requests went to a lost instance
 SECOND_DEADLINE_MS = services.HEARTBEAT_MS - services.TAKEOVER_MS / 2   # a forecast that has this wait
+
+
+class Limit(NamedTuple):
+    """A time that the cluster promises while a system disk is bad."""
+    what: str
+    seconds: float
+    count: str
+
+    def allowed_s(self):
+        return self.seconds + services.LOAD_S
+
+    def figures(self, times):
+        return (f"{self.what}: at most {max(times):.1f} s; "
+                f"{sum(each > self.seconds for each in times)} of {len(times)} above {self.seconds:g} s")
+
+
+HOLD_UP_S = 5
+NOTICED = Limit("a bad disk is a problem", 15, HIDDEN_DISK)
+SLOW_NOTICED = Limit("a slow disk is a problem", 20, HIDDEN_DISK)       # after three tests in a row
+NAMED = Limit("the awaited disk is named", services.TAKEOVER_MS / 1000 + HOLD_UP_S, HIDDEN_DISK)
+STATUS = Limit("cluster status answers on a bad disk", 1, HIDDEN_DISK)
+COMMAND = Limit("a command beside a bad disk", HOLD_UP_S, HELD_UP)
+SERVICE = Limit("a restart or failover on a bad disk", HOLD_UP_S, HELD_UP)
+NEW_MEMBERS = Limit("a new membership beside a bad disk", services.TAKEOVER_MS / 1000 + HOLD_UP_S, HELD_UP)
+RETURN = Limit("the cluster goes on with its disk", 1, HELD_UP)
 
 
 class Experience(NamedTuple):
@@ -103,6 +133,11 @@ def lost_writes(acknowledged, stored):
     """acknowledged: [(id, when)]; stored: the text that was read back."""
     there = set(stored.split())
     return [write for write in acknowledged if write[0] not in there]
+
+
+def is_change_lost(acknowledged, table):
+    """The changes have rising numbers.  A later one may have taken effect without an answer."""
+    return max(map(int, re.findall(r"change-(\d+)", table)), default=0) < acknowledged
 
 
 def healthy_ends(ends, history, joined, partings, diskless):

@@ -32,6 +32,7 @@ class Report:
 
     def keep_logs(self, lab):
         """Also reports the lines that no log may have."""
+        lab.release_system_disks()
         for node in services.NODES:
             for name, inside in (("log", "/var/log/cluster"), ("var", "/var/cluster")):
                 with contextlib.suppress(OSError, shutil.Error):        # sockets cannot be copied

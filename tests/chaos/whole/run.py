@@ -9,14 +9,16 @@ from clusterlab_lib import LabError
 
 import verdict
 from whole import build, faults_of_agents, faults_of_health, faults_of_nodes, faults_of_people
-from whole import faults_of_software, job, judge, services, view
+from whole import faults_of_software, faults_of_system_disks, job, judge, services, view
 from whole.clients import Client
+from whole.replicated import Replicated
 from whole.scene import NeedsPerson, Scene
 from whole.watcher import Watcher
 
 FAULTS = {**faults_of_nodes.FAULTS, **faults_of_software.FAULTS, **faults_of_people.FAULTS,
-          **faults_of_agents.FAULTS, **faults_of_health.FAULTS}
+          **faults_of_agents.FAULTS, **faults_of_health.FAULTS, **faults_of_system_disks.FAULTS}
 FILES = {"web": "/global/web/lines", "files": "/global/web/log"}
+CHANGED_TABLE = f"/etc/cluster/ccr/global/rgm_rg_{services.SHOP.group}"
 
 
 class Run:
@@ -24,13 +26,15 @@ class Run:
         self.cluster, self.lab, self.report = cluster, cluster.lab, report
         self.clients = {name: Client(self.lab, name) for name in services.NEEDS}
         self.watcher = Watcher(self.lab, self.clients, report)
-        self.scene = Scene(cluster, self.clients, self.watcher, report)
+        self.replicated = Replicated(cluster)
+        self.scene = Scene(cluster, self.clients, self.replicated, self.watcher, report)
         self.done = collections.Counter()
         self.job_runs = []
         self.known = set()              # lost writes and ends that were reported
 
     def stop(self):
         self.watcher.stop()
+        self.replicated.writer.stop()
         for client in self.clients.values():
             client.stop()
 
@@ -52,6 +56,7 @@ class Run:
         self.check_ends()
         with self.reporting():
             self.check_writes()
+            self.check_changes()
             self.check_job()
 
     @contextlib.contextmanager
@@ -79,10 +84,12 @@ class Run:
                     build.start_container(self.cluster, container)
 
     def recover(self):
-        since = time.time()
+        since, began = time.time(), time.monotonic()
         self.scene.gone.clear()
         self.scene.wait_status(lambda status: view.defects(status) + self.scene.unserved(since),
                                meanwhile=self.switch_on)
+        self.scene.wait(lambda: self.replicated.defects(began))
+        self.scene.wait_status(view.defects)        # the next fault needs a recent status
 
     def rescue(self):
         """Acts as the person, so that the run can go on.  Raises NeedsPerson if not even that helps."""
@@ -101,7 +108,8 @@ class Run:
             if (node, when) not in self.known:
                 self.known.add((node, when))
                 path = self.lab.disk_path(node, "/var/cluster/logs/failfast.log")
-                texts = {"failfast": path.read_text(), "clusterd": self.cluster.log(node)}
+                texts = {"failfast": path.read_text() if path.exists() else "",
+                         "clusterd": self.cluster.log(node)}
                 text = verdict.obituary(node, when, majority, texts, scene.history)
                 self.report.violation(judge.ENDED, text)
 
@@ -121,11 +129,22 @@ class Run:
                 stored = self.lab.exec(reader, "cat", FILES[client.service], timeout=60).stdout
             else:
                 continue
-            lost = [write for write in judge.lost_writes(acknowledged, stored) if write not in self.known]
-            if lost:
-                self.known.update(lost)
-                text = ", ".join(f"{write} of {verdict.clock(when)}" for write, when in lost[:5])
-                self.report.violation(count, text, number=len(lost))
+            self.report_lost(count, acknowledged, stored)
+        self.report_lost(judge.LOST_ROWS, self.replicated.acknowledged(), self.replicated.stored())
+
+    def report_lost(self, count, acknowledged, stored):
+        lost = [write for write in judge.lost_writes(acknowledged, stored) if write[0] not in self.known]
+        if lost:
+            self.known.update(write for write, _ in lost)
+            text = ", ".join(f"{write} of {verdict.clock(when)}" for write, when in lost[:5])
+            self.report.violation(count, text, number=len(lost))
+
+    def check_changes(self):
+        """After a recovery no disk is behind."""
+        number = self.scene.changes.acknowledged
+        for node in services.NODES:
+            if judge.is_change_lost(number, self.lab.exec(node, "cat", CHANGED_TABLE, timeout=60).stdout):
+                self.report.violation(judge.LOST_CHANGES, f"the disk of {node} lacks change {number}")
 
     def check_job(self):
         self.job_runs = self.lab.exec("client1", "cat", job.RECORD).stdout.splitlines()
@@ -138,6 +157,9 @@ class Run:
                  f"{len(self.watcher.ends)} ends of nodes",
                  f"hiccups: {self.scene.hiccups[True]} without a reboot, "
                  f"{self.scene.hiccups[False]} with one"]
+        lines += [limit.figures(times) for limit, times in self.scene.times.items()]
+        lines.append(f"{len(self.replicated.writer.commits)} commits in the replicated database, "
+                     f"{self.scene.changes.acknowledged} changes of the configuration")
         lines.append(f"the job has started {len(self.job_runs)} runs")
         lines.append(f"the problems were read {self.watcher.looks} times while a client failed")
         lines += [f"{what} was seen on {len(nodes)} nodes" for what, nodes in self.watcher.owners.items()]

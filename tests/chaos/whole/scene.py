@@ -1,7 +1,9 @@
 """Tools for the faults: read the status, run commands, wait, and check a forecast."""
+import collections
 import contextlib
 import json
 import time
+import types
 
 import verdict
 from whole import judge, services, view
@@ -12,13 +14,16 @@ class NeedsPerson(Exception):
 
 
 class Scene:
-    def __init__(self, cluster, clients, watcher, report):
+    def __init__(self, cluster, clients, replicated, watcher, report):
         self.cluster, self.lab = cluster, cluster.lab
         self.clients, self.watcher, self.report = clients, watcher, report
         self.history, self.partings, self.diskless = [], [], []         # for judge.healthy_ends()
         self.repairs = contextlib.ExitStack()
         self.status = None              # of the last wait that succeeded
         self.gone = set()               # nodes and containers that the present fault takes out
+        self.replicated = replicated
+        self.changes = types.SimpleNamespace(tried=0, acknowledged=0)   # numbers in the shop's description
+        self.times = collections.defaultdict(list)      # judge.Limit: the seconds that it took each time
         self.forecasts = 0
         self.hiccups = {True: 0, False: 0}      # by whether the node came back without a reboot
 

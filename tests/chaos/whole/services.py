@@ -13,6 +13,11 @@ PROBE_INTERVAL_S, PROBE_TIMEOUT_S = 2, 3
 TWO_PROBES_S = 2 * (PROBE_INTERVAL_S + PROBE_TIMEOUT_S)
 MEMORY_S = 30           # Retry_interval and Pingpong_interval: here faults are seconds apart, not months
 RECOVERY_S = 120        # a cluster that has not recovered by then needs a person
+LOAD_S = 2              # added to each limit of judge.py: three nodes and their clients share two processors
+OVERTIME_S = 20         # how long the test waits beyond such a limit
+
+# The replicated database.  Its groups begin with its name, and view.py leaves them out.
+REPLICATED, REPLICATED_ADDRESS, REPLICATED_PORT = "books", "10.88.0.208", 5433
 
 # An agent that the cluster has never seen mounts this disk and adds this address.
 LEDGER_POINT, LEDGER_ADDRESS, LEDGER_PORT = "/ledger", "10.88.0.207", 7007

@@ -12,7 +12,8 @@ def members(status):
 
 
 def groups(status):
-    return {group["name"]: group for group in status["groups"] + status["device_groups"]}
+    return {group["name"]: group for group in status["groups"] + status["device_groups"]
+            if not group["name"].startswith(services.REPLICATED)}
 
 
 def placement(status):
@@ -64,6 +65,16 @@ def has_problem(state, client, usual):
         concerns(problem, status, client) for problem in state["problems"] if problem not in usual)
 
 
+def disk_problems(state):
+    """The nodes whose system disk is a problem.  state: of cluster watch."""
+    return {problem.get("node") for problem in state["problems"]
+            if "system disk" in problem["title"] or problem["title"].endswith(" is full")}
+
+
+def awaited_disks(status):
+    return {node["name"] for node in status["nodes"] if node.get("disk_awaited")}
+
+
 def motion(status):
     """What the cluster has not finished yet."""
     return [f"{node['name']} is {node['state']}" for node in status["nodes"]
@@ -77,6 +88,9 @@ def defects(status):
     found = [f"{node} is no member" for node in (*services.NODES, *services.CONTAINERS)
              if node not in members(status)]
     found += [f"{node['name']} is evacuated" for node in status["nodes"] if node["held_until"]]
+    found += [f"the system disk of {node['name']} does not count" for node in status["nodes"]
+              if node.get("disk_behind") or node.get("disk_awaited")
+              or any(each["kind"].startswith("disk_") for each in node.get("impairments", []))]
     found += [text for name in groups(status) for text in blemishes(status, name)]
     found += [f"{path['node']} cannot use {disk['name']}" for disk in status["disks"]
               for path in disk["paths"] if path["status"] != "Ok"]

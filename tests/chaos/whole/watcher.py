@@ -97,13 +97,16 @@ class Watcher:
             except Exception as error:          # a watcher that ends silently would find nothing
                 self.report.violation(judge.OTHER, f"the watcher: {error!r}")
 
+    def ask(self, node):
+        try:
+            return ask(self.lab.pid(node))
+        except (LabError, OSError, ValueError):
+            return None
+
     def _look(self, node):
         self.note_end(node)
         now = time.time()
-        try:
-            status = ask(self.lab.pid(node))
-        except (LabError, OSError, ValueError):
-            status = None
+        status = self.ask(node)
         self.replies[node] = now, status
         if view.is_live(status):
             self._note_life(node, next(n["incarnation"] for n in status["nodes"] if n["name"] == node), now)
