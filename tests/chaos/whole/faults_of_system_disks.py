@@ -107,7 +107,7 @@ def commands(scene: Scene, disks: BadDisks, rng: random.Random) -> tuple[service
     elif disks.fault not in system_disks.STALLS:
         if disks.expect(judge.NAMED, change.began, f"the refusal of {change.name}", change.has_ended):
             scene.say(change.said())
-            if not change.process.returncode or "system disk" not in change.said():
+            if not change.process.returncode or "cannot store" not in change.said():
                 scene.report.violation(judge.HIDDEN_DISK, f"{change.name} is not refused for a disk")
         return ()
     elif not disks.majority_writes():
