@@ -2,6 +2,7 @@
 import itertools
 import subprocess
 import sys
+from types import SimpleNamespace
 
 import pytest
 
@@ -162,6 +163,16 @@ def test_each_count_fails_the_run(count, tmp_path, capsys):
     report.violation(count, "why", number=2)
     assert f"{count}: why" in capsys.readouterr().out
     assert not report.tally.is_clean() and f"     2  {count}" in report.tally.lines()
+
+
+def test_a_line_that_a_crash_takes_from_the_log_is_kept(tmp_path):
+    report, log = Report(tmp_path / "logs"), tmp_path / "clusterd.log"
+    for boot, text in (1, "a\nAssertion"), (1, "a\nAssertion failed\n"), (2, "a\nb\n"):
+        log.write_text(text)
+        report.follow_logs(SimpleNamespace(status=lambda _, boot=boot: SimpleNamespace(pid=boot),
+                                           disk_path=lambda *_: tmp_path), "node1")
+    assert (report.folder / "node1/log/clusterd.log").read_text() == "a\nAssertion failed\nb\n"
+    assert report.tally.counts[judge.OTHER] == 1
 
 
 def test_a_run_of_the_job_that_started_twice():

@@ -60,7 +60,8 @@ class Watcher:
         self.threads = [threading.Thread(target=self._repeat, args=job, daemon=True) for job in
                         [(PERIOD_S, self._check_online), (OWNERS_PERIOD_S, self.check_owners),
                          (PERIOD_S, self._check_problems),
-                         *((PERIOD_S, self._look, node) for node in services.NODES)]]
+                         *((PERIOD_S, self._look, node) for node in services.NODES),
+                         *((PERIOD_S, report.follow_logs, lab, node) for node in services.NODES)]]
         for thread in self.threads:
             thread.start()
 
