@@ -19,6 +19,7 @@ DELAYS_S = (0, 1, 12)           # of the second event: before or after the disk 
 SHORT_PAUSE_S = services.TAKEOVER_MS / 1000 / 5
 LONG_PAUSE_S = services.TAKEOVER_MS / 1000 * 1.3        # the node parks, and a new ring forms
 KILLS_MAX = 4
+STORE_EPOCHS = ("slow", "full")         # the record of an epoch needs no new block
 
 # Returns the applications that may have ended.
 Companion = Callable[[Scene, BadDisks, random.Random], tuple[services.Application, ...]]
@@ -30,9 +31,9 @@ def alone(scene: Scene, disks: BadDisks, rng: random.Random) -> tuple[services.A
 
 
 def pause(scene: Scene, disks: BadDisks, rng: random.Random) -> tuple[services.Application, ...]:
-    """After a long pause the others may expel the node, if they can write."""
+    """After a long pause the others may expel the node, if they can store an epoch."""
     node, seconds = rng.choice([*disks.nodes * 2, *NODES]), rng.choice([SHORT_PAUSE_S, *[LONG_PAUSE_S] * 2])
-    may_end = seconds == LONG_PAUSE_S and (len(disks.nodes) == 1 or disks.fault == "slow")
+    may_end = seconds == LONG_PAUSE_S and (len(disks.nodes) == 1 or disks.fault in STORE_EPOCHS)
     scene.say(f"{node} pauses for {seconds:.1f} s")
     began = time.time()
     scene.lab.freeze(node, wait=False)
@@ -56,7 +57,8 @@ def crash(scene: Scene, disks: BadDisks, rng: random.Random) -> tuple[services.A
     with concurrent.futures.ThreadPoolExecutor() as pool:       # the lab needs seconds to clear the node away
         since, crashed = time.time(), pool.submit(scene.lab.crash, node)
         if not disks.majority_writes():
-            disks.expect(judge.NAMED, since, "the status names the awaited disk", disks.is_named)
+            disks.expect(judge.NAMED, since, "the status names the awaited disk, or none is needed",
+                         lambda: disks.is_named() or disks.fault in STORE_EPOCHS and goes_on())
         elif len(disks.nodes) == 1:
             disks.expect(judge.NEW_MEMBERS, since, f"the cluster goes on without {node}", goes_on)
         crashed.result()
@@ -167,7 +169,8 @@ def bad_disks(fault: str, on_all: bool, companion: Companion, scene: Scene, rng:
     if fault not in system_disks.UNTIL_A_BOOT:
         disks.repair()
         scene.hold(services.PROBE_INTERVAL_S + services.PROBE_TIMEOUT_S)        # a late stop counts, too
-    check_processes(scene, before, excused)
+    if fault != "fail":         # there a probe may be unable to run, and that counts against its service
+        check_processes(scene, before, excused)
     if on_all and fault in system_disks.STALLS and excused != services.APPLICATIONS:
         check_primary(scene)
 

@@ -6,6 +6,9 @@ from database_lab import Database, Writer
 
 from whole import services
 
+RETRY_MS = 2000         # on slow disks a commit takes 5 s; a client with less patience fills the server
+PAUSE_MS = 300
+
 
 class Books(Database):
     """The other PostgreSQL has the usual port."""
@@ -26,7 +29,7 @@ def create(cluster: Cluster) -> None:
 class Replicated:
     def __init__(self, cluster: Cluster) -> None:
         self.db = Books(cluster)
-        self.writer = Writer(cluster.lab, self.db.address, 300, 300, services.REPLICATED_PORT)
+        self.writer = Writer(cluster.lab, self.db.address, RETRY_MS, PAUSE_MS, services.REPLICATED_PORT)
         self.primary, self.timeline = "", 0     # at the end of the last recovery
 
     def unserved(self, since: float) -> list[str]:
