@@ -5,6 +5,7 @@ import time
 
 import pytest
 
+import test_containers
 from conftest import BUILD
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
@@ -121,6 +122,17 @@ def test_without_a_majority_of_disks_the_cluster_says_what_it_waits_for(start):
         cluster.wait_for(lambda s: s["epoch"] > epoch, node="node2", timeout=1)
         assert command.wait(30) == 0
     cluster.wait_online("web-rg", "node2", node="node2")
+
+
+def test_a_container_is_lost_with_its_machine_also_while_the_epoch_waits(start):
+    cluster = start(3)
+    cluster.cmd("node1", "clrg", "create", "-n", "node1:one", "box-rg", check=True)
+    test_containers.boot(cluster, "one")
+    cluster.wait_for(lambda s: s["containers"][0]["member"], node="node2")
+    cluster.lab.system_disk("node3", "hang")
+    cluster.lab.crash("node1")
+    status = cluster.wait_for(lambda s: flagged(s, "disk_awaited"), node="node2", timeout=15)
+    assert not status["containers"][0]["member"]
 
 
 def test_one_of_two_nodes_goes_on_with_the_quorum_server(start):

@@ -78,6 +78,10 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 			ju_set_str(v, "alerts_digest", netview_get(e->net, id)->alerts_digest);
 		ju_set_int(v, "clock_ms", wall_ahead(e, id) - wall_ahead(e, e->self));
 	}
+	/* The RGM learns of a lost machine only with the next epoch, which may wait for a disk. */
+	FOR_EACH_READ(container, container, ju_arr(status, "containers"))
+		if (!nodeset_has(cmm_view(e->cmm), (uint32_t)container->node_id))
+			ju_set_bool(container->json, "member", false);
 	add_quorum_needs(e, ju_arr(status, "nodes"));
 	ju_set_new(status, "quorum", status_quorum(e->cmm, infrastructure, e->rgm));
 	ju_set_new(status, "disks", status_disks(e->cmm, e->ccr, e->fencing, e->inventory, e->rgm, e->self));
