@@ -163,9 +163,9 @@ rpm-check: rpm stage
 	@LONG=1 $(PYTEST) --timeout=600 tests/rpm
 
 # What clients lose in an ordinary month, relative to the peers and to the least possible.  Takes about 90 minutes.
-# A second table, "health", shows what they lose when a server is ill or only busy.  It takes about 50 minutes more.
+# A second table, "health", shows what they lose when a server is ill or only busy, or disks stall.  It takes about 80 minutes more.
 # bench-month [ROWS="postgresql parhelion pause"] [EACH=1]: only these services, systems and kinds of events; a line for each pause.
-# bench-month ROWS=month, ROWS="health parhelion", ROWS="alone overload": only this table, system or case.
+# bench-month ROWS=month, ROWS="health parhelion", ROWS="alone overload", ROWS="disks-hang nginx": only this table, system or case.
 bench-month: stage long-packages
 	@PYTHONPATH=bench:$(BUILD)/tools/lab $(PYTHON) -B -m month $(if $(EACH),--each) $(STAGE) $(ROWS)
 

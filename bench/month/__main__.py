@@ -1,8 +1,10 @@
 """What the users of a service lose in a month, under Parhelion and under its peers.
 
-The table "month" has the events of a month.  The table "health" has servers that are ill or only busy.
+The table "month" has the events of a month.  The table "health" has servers that are ill or only busy,
+and system disks that stall.
 A ROW selects a table, a system, a service or a kind of event of the month, or a case of health.
-Where none of a sort is given, all of it run.  A service, a kind or a case also selects its table.
+Where none of a sort is given, all of it run.  A kind or a case also selects its table.  A service selects
+the month, except beside a case of the disks.
 """
 import argparse
 import collections
@@ -14,6 +16,7 @@ from collections.abc import Collection
 from proving_lab import ProvingLab
 
 from .events import KINDS, MONTH, SERVER
+from .health import disks
 from .health import table as health
 from .health.cases import CASES
 from .health.systems import SYSTEMS as HEALTH_SYSTEMS
@@ -22,7 +25,7 @@ from .play import PERSON_S, Player
 from .services import SERVICES, Service
 from .systems import SYSTEMS
 
-TABLES = {"month": {"month", *SERVICES, *KINDS}, "health": {"health", *CASES}}
+TABLES = {"month": {"month", *SERVICES, *KINDS}, "health": {"health", *CASES, *disks.EVENTS}}
 LINE = "  {:<28}{:>10}{:>10}{:>17}{:>17}{:>16}{}".format
 
 
@@ -72,23 +75,33 @@ def chosen(names: Collection[str], rows: list[str]) -> list[str]:
     return [name for name in names if name in rows] or list(names)
 
 
+def chosen_tables(rows: set[str]) -> list[str]:
+    if rows & set(disks.EVENTS):
+        rows = rows - set(SERVICES)
+    return [table for table, names in TABLES.items() if names & rows] or list(TABLES)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(prog="month", description=__doc__)
-    parser.add_argument("--each", action="store_true", help="also print each pause and blip")
+    parser.add_argument("--each", action="store_true", help="also print each pause, blip and snapshot")
     parser.add_argument("stage")
     parser.add_argument("rows", metavar="ROW", nargs="*")
     options, all_systems = parser.parse_args(), list(dict.fromkeys([*SYSTEMS, *HEALTH_SYSTEMS]))
-    known = [*TABLES, *SERVICES, *all_systems, *KINDS, *CASES]
+    known = [*TABLES, *SERVICES, *all_systems, *KINDS, *CASES, *disks.EVENTS]
     for row in set(options.rows) - set(known):
         sys.exit(f"There is no row {row}; choose from {', '.join(known)}.")
-    tables = [table for table, rows in TABLES.items() if rows & set(options.rows)] or list(TABLES)
+    tables = chosen_tables(set(options.rows))
     wanted = chosen(all_systems, options.rows)
     plan = {name: [s for s in wanted if s in ("parhelion", *SERVICES[name].peers)]
             for name in chosen(SERVICES, options.rows) if "month" in tables}
-    columns = health.plan(wanted, chosen(CASES, options.rows)) if "health" in tables else {}
-    if not any(plan.values()) and not columns:
+    cases = chosen([*CASES, *disks.EVENTS], options.rows) if "health" in tables else []
+    columns = health.plan(wanted, [case for case in cases if case in CASES])
+    events = [case for case in cases if case in disks.EVENTS]
+    stalled = disks.plan(chosen(SERVICES, options.rows), wanted) if events else []
+    if not any(plan.values()) and not columns and not stalled:
         sys.exit("That system does not run that service; leave one of the two out.")
     programs = {p for systems in plan.values() for s in systems for p in SYSTEMS[s].programs}
+    programs |= {p for _, s in stalled for p in disks.SYSTEMS[s].programs}
     for program in programs | {p for s in columns for p in HEALTH_SYSTEMS[s].programs}:
         if not shutil.which(program):
             sys.exit(f"{program} is missing; run apt-get install --no-install-recommends pacemaker "
@@ -98,6 +111,8 @@ def main() -> None:
         if ours := months.pop("parhelion", None):
             print_ratios(ours, list(months.values()))
     health.print_table(columns, os.path.abspath(options.stage))
+    for name, system in stalled:
+        disks.print_column(name, system, events, os.path.abspath(options.stage), options.each)
 
 
 main()
