@@ -11,6 +11,16 @@ WRONG_MAC = "02:00:00:00:00:99"
 # A name server that never answers.
 SILENT = ("import signal, socket; s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('10.88.0.101', 53)); "
           "signal.pause()")
+# Asks 100 times a second whether 10.88.0.201 and fd88::201 are free (RFC 5227; RFC 4862, 5.4).
+PROBES = """import socket, time
+s = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM)
+arp = bytes.fromhex("0001 0800 06 04 0001 020000000099 00000000 000000000000 0a5800c9")
+nd = bytes.fromhex("60000000 0018 3a ff" + "00" * 16 + "ff0200000000000000000001ff000201"
+                   "87 00 0000 00000000 fd880000000000000000000000000201")
+while True:
+    s.sendto({frame}, ("eth0", {protocol}, 0, 0, b"\\xff" * 6))
+    time.sleep(0.01)
+"""
 
 
 @pytest.fixture(scope="module")
@@ -59,6 +69,18 @@ def test_another_machine_that_claims_the_address_is_reported(cluster, address, w
         do(cluster, "clrs monitor app1")
     status = cluster.wait_for(lambda s: address_on(s, "node1")["status"] == "OK", timeout=20)
     assert "claimed" not in json.dumps(status)
+
+
+@pytest.mark.parametrize("frame, protocol", [("arp", 0x0806), ("nd", 0x86dd)])
+def test_a_machine_that_only_asks_for_the_address_claims_nothing(cluster, frame, protocol):
+    claims = cluster.log("node1").count("Another machine")
+    program = PROBES.format(frame=frame, protocol=protocol)
+    asker = cluster.lab.spawn("client1", "/usr/bin/python3", "-c", program)
+    try:
+        test_a_neighbour_with_a_wrong_entry_is_corrected(cluster, "10.88.0.201")    # five reminders
+    finally:
+        cluster.lab.sh("client1", f"kill {asker}")      # fails if it has ended
+    assert cluster.log("node1").count("Another machine") == claims
 
 
 def test_a_failover_needs_no_name_service(cluster):

@@ -194,6 +194,9 @@ static int read_claims(const struct announce *a, int fd, int family, struct err 
 			if (family == AF_INET ? announce_arp_claims(frame, (size_t)n, t->on.mac, t->ip.bytes, mac)
 					      : announce_nd_claims(frame, (size_t)n, from.sll_addr, t->on.mac, t->ip.bytes,
 								    mac)) {
+				/* A machine that only asks for an address of this node gets the answer, and gives up. */
+				if (announce_is_probe(family, frame) && net_ip_is_on(&t->ip, t->on.name))
+					continue;
 				if (is_own_mac(mac) || (a->excuse && a->excuse(t, mac, a->excuse_ctx)))
 					continue;
 				return conflict(t, mac, err);

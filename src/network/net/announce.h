@@ -41,3 +41,5 @@ size_t announce_nd_frame(bool probe, const uint8_t mac[6], const uint8_t ip[16],
 bool announce_arp_claims(const uint8_t *frame, size_t len, const uint8_t own_mac[6], const uint8_t ip[4], uint8_t ret_mac[6]);
 bool announce_nd_claims(const uint8_t *frame, size_t len, const uint8_t from_mac[6], const uint8_t own_mac[6],
 			const uint8_t ip[16], uint8_t ret_mac[6]);
+/* For a frame that claims an address: its sender only asks whether the address is free. */
+bool announce_is_probe(int family, const uint8_t *frame);

@@ -119,3 +119,9 @@ bool announce_nd_claims(const uint8_t *frame, size_t len, const uint8_t from_mac
 	memcpy(ret_mac, mac, 6);
 	return true;
 }
+
+bool announce_is_probe(int family, const uint8_t *frame)
+{
+	return family == AF_INET ? memcmp(frame + ARP_SENDER_IP, unspecified, 4) == 0
+				 : frame[sizeof(struct ip6_hdr)] == ND_NEIGHBOR_SOLICIT;
+}
