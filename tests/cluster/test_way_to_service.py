@@ -1,4 +1,6 @@
 """The way from a client to a failover service breaks on its node, where its own probe still succeeds."""
+import time
+
 import pytest
 from database_lab import Database
 from test_service_program import each, sh, until
@@ -69,6 +71,23 @@ def test_a_group_leaves_a_node_that_has_lost_its_default_route(cluster):
     until(cluster, "clrs status -n node1 app-ip", "LogicalHostname online")
     sh(cluster, "ip route del default")
     cluster.wait_online("app-rg", "node2")
+
+
+def test_a_pause_is_no_blocked_port(cluster):
+    """The kernel of a frozen node of the lab still answers, so a rule drops the knocks meanwhile."""
+    faults = cluster.log("node3").count("no longer reaches")
+    sh(cluster, "cluster set -p heartbeat_timeout=60000; "
+                "cluster set -p max_patience=30000 -p machines_pause=yes; "
+                "clrg set -p Takeover_after=Heartbeat_timeout app-rg")
+    sh(cluster, "nft 'table inet t { chain c { type filter hook output priority 0; "
+                "tcp dport 80 counter drop; }; }'", "node3")
+    cluster.lab.freeze("node1", wait=False)
+    time.sleep(8.5)     # a round and three knocks
+    assert "packets 0 " not in sh(cluster, "nft list table inet t; " + NO_RULE, "node3")
+    cluster.lab.thaw("node1")
+    await_knocks(cluster, "node1", 80)
+    assert cluster.wait_online("app-rg") == "node1"
+    assert cluster.log("node3").count("no longer reaches") == faults
 
 
 def test_the_port_of_a_primary(made):

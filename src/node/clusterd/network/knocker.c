@@ -1,5 +1,6 @@
 #include "node/clusterd/network/knocker.h"
 
+#include "base/clock.h"
 #include "network/net/knock.h"
 #include "node/clusterd/node.h"
 
@@ -16,7 +17,7 @@ struct knocker {
 	size_t cursor;
 	struct rgm_knock target;
 	unsigned misses;
-	uint64_t ring; /* at the first knock at this target */
+	uint64_t ring, began_ms; /* at the first knock at this target */
 };
 
 static void knock_next(uv_timer_t *timer);
@@ -35,11 +36,20 @@ static void hang_up(struct knocker *k)
 	(void)close(k->fd);
 }
 
-/* After a new ring, the other node has most likely paused. */
+/* A machine that pauses answers no knock, and sends no beats.  A new ring is a sign of a pause, too. */
+static bool may_have_paused(const struct knocker *k)
+{
+	const struct cmm_lease *beats = leaselink_show(k->node->lease);
+	uint32_t id = k->target.node;
+
+	return k->ring != k->node->ring || beats->pause[id].back_ms > k->began_ms ||
+	       (beats->heard_ms[id] && beats->heard_ms[id] < k->began_ms + ANSWER_MS);
+}
+
 static void report(struct knocker *k, const char *fault)
 {
 	(void)uv_timer_start(&k->timer, knock_next, 0, 0);
-	if (!k->node->off && k->ring == k->node->ring)
+	if (!k->node->off && !(*fault && may_have_paused(k)))
 		k->probed(k->node, k->target.resource, k->target.node, fault);
 }
 
@@ -63,7 +73,8 @@ static void on_miss(uv_timer_t *timer)
 		knock_again(k);
 		return;
 	}
-	fault = xasprintf("%s no longer reaches port %d of %s. Check the firewalls, or switch the group.",
+	fault = xasprintf("%s no longer reaches port %d of %s. The server is down or overloaded, or a "
+			  "firewall blocks the port.",
 			  rgm_node_name(engine_rgm(k->node->engine), k->node->self), k->target.port,
 			  k->target.address);
 	report(k, fault);
@@ -98,6 +109,7 @@ static void knock_next(uv_timer_t *timer)
 	}
 	k->misses = 0;
 	k->ring = node->ring;
+	k->began_ms = (uint64_t)monotonic_ms();
 	knock_again(k);
 }
 
