@@ -44,6 +44,10 @@ set -- failfastd.log pmfd.log corosync.log clusterd.log
 touch "$@"
 setsid tail -q -n 0 -s 0.3 -F "$@" </dev/null >/dev/${port%/name} 2>&1 &
 """
+FOLLOW_JOURNAL = """port=$(cd /sys/class/virtio-ports; grep -lx log */name)
+journalctl --flush
+setsid journalctl -f -o short-precise </dev/null >/dev/${port%/name} 2>&1 &
+"""
 STATE = """dmesg | tail -n 30
 ps -N --ppid 2 -o pid,stat,time,wchan:20,args | cut -c 1-150
 [ ! -e /etc/cluster/nodeid ] || timeout 20 cluster status 2>&1
@@ -110,8 +114,8 @@ def _initrd(version):
         lines = subprocess.run(["modprobe", "-S", version, "--show-depends", name], text=True, capture_output=True, check=True).stdout
         modules += [path for path in re.findall(r"^insmod (\S+)", lines, re.M) if path not in modules]
     files = {directory: (0o40755, b"") for directory in ("bin", "modules", "proc", "sys", "dev", "host", "changes", "root")}
-    files["init"] = (0o100755, (HERE / "init").read_bytes())
-    files["agent"] = (0o100755, (HERE / "agent").read_bytes())
+    for script in "init", "agent", "systemd":
+        files[script] = (0o100755, (HERE / script).read_bytes())
     files["bin/busybox"] = (0o100755, pathlib.Path(shutil.which("busybox")).read_bytes())
     for number, path in enumerate(modules):
         files[f"modules/{number:02}.ko"] = (0o100644, pathlib.Path(path).read_bytes())
@@ -187,7 +191,7 @@ class Machines:
         for link in LINKS:
             self.in_netns("ip", "link", "set", f"{machine.name}-{link}", "up" if plugged else "down")
 
-    def start(self, name, disks=()):
+    def start(self, name, disks=(), systemd=False):
         """Turns a machine on, and returns before it has booted.  name: node1, ...  disks: "DEVICE:FILE", with a device as in `qemu -device`."""
         number = int(re.sub(r"\D", "", name))
         taps = []
@@ -201,7 +205,8 @@ class Machines:
         root = self.directory / f"{name}.disk"
         if name not in self.all:
             _run("mkfs.ext4", "-qF", root, ROOT_SIZE)
-        machine = self.all[name] = Machine(self, name, number, taps, [f"virtio-blk-pci,serial=root:{root}", *disks])
+        kind = SystemdMachine if systemd else Machine
+        machine = self.all[name] = kind(self, name, number, taps, [f"virtio-blk-pci,serial=root:{root}", *disks])
         self.boots.append(machine)
         return machine
 
@@ -351,6 +356,13 @@ class Machine:
         if self.is_up():
             self.process.kill()
         self.process.wait()
+
+
+class SystemdMachine(Machine):
+    kernel_options = f"{KERNEL_OPTIONS} vm.systemd"
+
+    def follow_logs(self):
+        self.sh(FOLLOW_JOURNAL)
 
 
 if __name__ == "__main__":
