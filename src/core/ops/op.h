@@ -190,6 +190,7 @@ bool plan_lets_pass(struct op *op, struct core_update *u);
 static inline bool op_may_stop(const struct op *op) { return op->whole && op->whole->args.stop; }
 
 /* tools.c */
+void tool_forget_hung_nodes(const struct rgm *rgm, struct op *op);
 void tool_ran(struct op *op, const char *node, const struct rgm_ran *ran);
 
 /* ops.c */

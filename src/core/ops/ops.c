@@ -406,12 +406,16 @@ void op_forget_nodes(const struct rgm *rgm, struct op *op)
 {
 	nodeset before = op->waiting &= rgm_running_nodes(rgm);
 
+	if (op->tool_output) {
+		tool_forget_hung_nodes(rgm, op);
+		return;
+	}
 	if (before && op->phase == OP_VALIDATING) {
 		op->waiting &= able_to_check(rgm, op->asked & rgm_running_nodes(rgm));
 		note_left_out(rgm, op, before & ~op->waiting, "The change is not validated");
 		return;
 	}
-	if (!before || op->tool_output)
+	if (!before)
 		return;
 	op->waiting &= ~rgm_hung_nodes(rgm);
 	if (op->phase != OP_CHECKING) {
@@ -445,7 +449,7 @@ void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_u
 	};
 
 	op->waiting = op->asked = message.nodes;
-	if (op->phase == OP_VALIDATING)
+	if (op->phase == OP_VALIDATING && !op->tool_output)
 		note_left_out(rgm, op, run->nodes & rgm_running_nodes(rgm) & ~op->asked, "The change is not validated");
 	if (op->waiting)
 		u_send(u, RGM_RUN, &message);

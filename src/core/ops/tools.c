@@ -65,6 +65,18 @@ int start_roll_task(struct rgm *rgm, struct op *op, struct core_update *u)
 					   .nodes = node_bit(id) });
 }
 
+/* The tools of a roll or a database have their own timeouts, and a snapshot must not fail them. */
+void tool_forget_hung_nodes(const struct rgm *rgm, struct op *op)
+{
+	FOR_EACH_NODE(id, op->args.tool && tool_is_common(op->args.tool) ? op->waiting & rgm_hung_nodes(rgm)
+									 : 0) {
+		op->waiting &= ~node_bit(id);
+		ju_push(op->tool_output,
+			tool_result_json(&(struct tool_result){ .node = rgm_node_name(rgm, id),
+								.output = "its system disk hangs" }));
+	}
+}
+
 void tool_ran(struct op *op, const char *node, const struct rgm_ran *ran)
 {
 	const char *output = ran->tool_output ?: ran->output;
