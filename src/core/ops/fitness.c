@@ -58,6 +58,15 @@ static int refuse(struct op *op, const struct rgm_rg *rg, uint32_t id)
 	return 0;
 }
 
+static int refuse_hung_disk(struct op *op, const struct rgm_rg *rg, uint32_t id)
+{
+	return op_fail(op, SCHA_ERR_STATE,
+		       "the system disk of %s hangs, so resource group %s may not start there, and nothing "
+		       "was stopped; "
+		       "repair the disk, or switch with --force",
+		       rgm_node_name(rg->rgm, id), rg->name);
+}
+
 static void warn_of_obstacle(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 {
 	char why[WHY_NOT_SIZE];
@@ -85,6 +94,9 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 
 	if (op->args.force || op->moves_disks)
 		return 0;
+	FOR_ALL(group, groups)
+		FOR_EACH_NODE(id, new_nodes(group, rg, nodes) & rgm_hung_nodes(rg->rgm))
+			return refuse_hung_disk(op, group, id);
 	/* A simulated check would always pass. */
 	if (!op->survey && level_has(rg->rgm->level, FEATURE_GROUP_CHECKS) && !rg->rgm->is_forecast) {
 		FOR_ALL(group, groups) {
