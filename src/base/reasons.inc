@@ -52,7 +52,7 @@ REASON(UNPREPARED, "unprepared", "Init or Boot methods of the group are still ru
 REASON(FAILED_STARTS, "failed_starts", "{count} failed starts within Pingpong_interval ({seconds} s)",
        .cure = "Remove the cause of the failed starts. Then clear their count: switch the group to the node where it is. It keeps running.", "switch")
 REASON(NO_NETWORK, "no_network", "it has no public network")
-REASON(IMPAIRED, "impaired", "it {detail}", .cure = "Repair that node. Until then it gets the group only as a last resort.")
+REASON(IMPAIRED, "impaired", "it {detail}", .cure = "Until that is repaired, the node gets the group only if no other node can take it.")
 REASON(UNFIT, "unfit", "it has failed the check \"{detail}\"")
 REASON(DISABLED_THERE, "disabled_there", "resource {resource} is disabled there")
 REASON(LACKS_RESOURCE, "lacks_resource", "the group would wait there for resource {resource}")

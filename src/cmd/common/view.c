@@ -142,7 +142,7 @@ void view_notes(const struct cmdline *line, const struct view *view)
 	FOR_ALL(node, status->nodes)
 		FOR_ALL(found, node->impairments)
 			if (impairment_kind_of(found->kind))
-				command_note(line, "%s %s (%s): see cluster status", node->name,
+				command_note(line, "%s %s (%s): see cluster status --short", node->name,
 					     impairment_words[impairment_kind_of(found->kind)].state, found->subject);
 	FOR_ALL(node, status->nodes)
 		if (node->disk_awaited || node->disk_behind)

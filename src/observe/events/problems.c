@@ -159,6 +159,14 @@ static void check_manager(struct search *s, const struct node_status *node)
 					      text(s, "Renew %s. The manager loads it by itself.", c->path), .node = node->name });
 }
 
+static bool awaits_disk(const struct status_reply *status)
+{
+	FOR_ALL(node, status->nodes)
+		if (node->disk_awaited)
+			return true;
+	return false;
+}
+
 static void check_node(struct search *s, const struct node_status *node)
 {
 	const char *name = node->name;
@@ -216,6 +224,10 @@ static void check_node(struct search *s, const struct node_status *node)
 						  text(s, "The timeline shows each attempt to fence it. If you know that it is off: "
 						       "clnode confirm-off %s",
 						       name), .node = name });
+	} else if (awaits_disk(s->status)) {
+		add(s, DOWN, (struct draft) { text(s, "%s does not answer", name),
+						text(s, "No other node can take over %s while the cluster waits for a system disk.", services),
+						text(s, "Repair that disk, or start %s again.", name), .node = name });
 	} else {
 		add(s, MOTION, (struct draft) { text(s, "%s does not answer", name),
 						  text(s, "It may still run %s. Other nodes take over when it is fenced or its lease has ended.",
@@ -457,10 +469,10 @@ static void check_writer(struct search *s, const struct node_status *node)
 
 	if (node->disk_awaited)
 		add(s, DOWN, (struct draft) { text(s, "The cluster waits for the system disk of %s", name),
-						"Too few nodes can write. Services go on, but changes and failovers wait.", cure, .node = name });
+						"Too few nodes can write. Nothing is stopped, but changes and failovers wait.", cure, .node = name });
 	else if (node->disk_behind)
 		add(s, RISK, (struct draft) { text(s, "The cluster goes on without the system disk of %s", name),
-						"The node runs its services, but its copy of the configuration may be out of date.",
+						"Its copy of the configuration may be out of date. So it cannot carry on alone if other nodes fail.",
 						"Repair that disk, or the storage below it. It then catches up by itself.", .node = name });
 }
 
