@@ -21,7 +21,9 @@ const struct impairment_words impairment_words[IMPAIRMENT_COUNT] = {
 	[IMPAIRMENT_NONE] = { "is no longer impaired", "", "" },
 	[IMPAIRMENT_DISK_HUNG] = { "has a system disk that hangs", NO_WRITES,
 				   "Check the storage of this machine. If a snapshot has left the file "
-				   "system frozen, thaw it with fsfreeze -u." },
+				   "system frozen, thaw it with fsfreeze -u. To move its groups, use clnode "
+				   "evacuate; "
+				   "if they have shared data and do not stop, switch the node off." },
 	[IMPAIRMENT_DISK_FAILING] = { "has a system disk that fails", NO_WRITES,
 				      "dmesg on that node shows the errors. Move its groups away, then "
 				      "repair or replace the disk." },

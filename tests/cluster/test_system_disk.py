@@ -192,10 +192,53 @@ def test_a_stop_that_waits_for_the_disk_does_not_time_out(cluster):
                    "-p 'Stop_command=touch /run/stops; sleep 1; date >/var/tmp/stop; pkill nginx'")
     with cluster.lab.popen("node2", "clrg", "switch", "-n", "node2", "web-rg") as switch:
         cluster.lab.sh("node1", "until [ -e /run/stops ]; do sleep 0.01; done", timeout=20)
-        cluster.lab.system_disk("node1", "freeze")
+        cluster.lab.system_disk("all", "freeze")
         stays_up(cluster, 20)
-        cluster.lab.system_disk("node1", "ok")
+        cluster.lab.system_disk("all", "ok")
         assert switch.wait(20) == 0
+
+
+def serve_with_access_log(cluster):
+    """As Debian installs nginx: each request writes to the system disk."""
+    serve(cluster)
+    for node in cluster.nodes():
+        cluster.lab.sh(node, "sed -i 's,access_log off,access_log /var/log/access.log,' /etc/nginx-web.conf")
+    cluster.lab.sh("node1", "cluster service restart web")
+    return Client(cluster.lab, "app1:80")
+
+
+def test_a_service_that_the_disk_blocks_moves(cluster):
+    client = serve_with_access_log(cluster)
+    start = time.monotonic()
+    cluster.lab.system_disk("node1", "freeze")
+    gap = client.moved_after(start, 60)
+    print(f"moved after a gap of {gap['to'] - gap['from']:.1f} s")
+    says(cluster, "node1", "when its system disk answers")
+    stays_up(cluster)
+    cluster.lab.system_disk("node1", "ok")
+    cluster.wait_members(node="node1")
+    assert cluster.wait_online("web-rg") == "node2"
+    assert not cluster.lab.sh("node1", "pgrep -x nginx || :")
+
+
+def test_it_stays_if_all_disks_block_it(cluster):
+    client = serve_with_access_log(cluster)
+    before, start = pids(cluster, "node1", "nginx"), time.monotonic()
+    cluster.lab.system_disk("all", "freeze")
+    stays_up(cluster, 30)
+    cluster.lab.system_disk("all", "ok")
+    assert client.gap_after(start + 25)
+    assert pids(cluster, "node1", "nginx") == before
+
+
+def test_an_evacuation_does_not_wait_for_a_stop_that_the_disk_blocks(cluster):
+    serve(cluster, "-p 'Stop_command=date >/var/tmp/stop; pkill nginx'")
+    cluster.lab.system_disk("node1", "freeze")
+    says(cluster, "node2", "system disk that hangs")
+    assert "its system disk hangs" in cluster.lab.sh("node2", "cluster service log web 2>&1 || :", timeout=10)
+    cluster.cmd("node2", "clnode", "evacuate", "node1", check=True, timeout=20)
+    assert cluster.wait_online("web-rg", node="node2") == "node2"
+    stays_up(cluster)
 
 
 def test_a_syslog_that_stands_still_blocks_no_method(cluster):

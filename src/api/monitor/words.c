@@ -20,7 +20,8 @@ char *finding_in_words(enum health_finding finding, const struct health_evidence
 	case FINDING_NEEDS:
 		return xasprintf("%s It needs %s, which does not serve.", sign, awaited);
 	case FINDING_DISK:
-		return xasprintf("%s The system disk of this node does not answer.", sign);
+	case FINDING_DISK_BLOCKS:
+		return xasprintf("%s The system disk of its node does not answer.", sign);
 	case FINDING_BACKEND:
 		return xasprintf("%s It waits for %s.", sign, awaited);
 	case FINDING_BUSY:

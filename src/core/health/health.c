@@ -18,10 +18,19 @@
 #define DOUBLINGS_MAX	  16U
 
 const char *const health_finding_names[FINDING_COUNT] = {
-	[FINDING_WELL] = "well",     [FINDING_NEEDS] = "needs",	      [FINDING_BACKEND] = "backend",
-	[FINDING_BUSY] = "busy",     [FINDING_UNSTEADY] = "unsteady", [FINDING_UNANSWERED] = "unanswered",
-	[FINDING_UNREAD] = "unread", [FINDING_WORKS] = "works",	      [FINDING_SLOW_PROBE] = "slow_probe",
-	[FINDING_HUNG] = "hung",     [FINDING_BROKEN] = "broken",     [FINDING_DISK] = "disk",
+	[FINDING_WELL] = "well",
+	[FINDING_NEEDS] = "needs",
+	[FINDING_BACKEND] = "backend",
+	[FINDING_BUSY] = "busy",
+	[FINDING_UNSTEADY] = "unsteady",
+	[FINDING_UNANSWERED] = "unanswered",
+	[FINDING_UNREAD] = "unread",
+	[FINDING_WORKS] = "works",
+	[FINDING_SLOW_PROBE] = "slow_probe",
+	[FINDING_HUNG] = "hung",
+	[FINDING_BROKEN] = "broken",
+	[FINDING_DISK] = "disk",
+	[FINDING_DISK_BLOCKS] = HEALTH_DISK_BLOCKS,
 };
 
 /* What the time with a finding counts against. */
@@ -130,19 +139,23 @@ static bool lacks_probe(const struct health_state *h, const struct health_config
 
 /* The probe or the service waits for the disk, and so would a stop.  But a stall causes no errors, and does
  * not explain that clients wait for idle processes. */
-static bool disk_explains(const struct health_state *h, const struct health_evidence *e)
+static enum health_finding find_disk(const struct health_state *h, const struct health_evidence *e)
 {
 	bool clients_wait = !e->answers && (e->unread || e->unanswered_ms);
 
-	return e->disk_stalls && !gives_errors(h) && (e->work >= WORK_SOME || !clients_wait);
+	if (!e->disk_stalls || gives_errors(h))
+		return FINDING_WELL;
+	if (!clients_wait)
+		return FINDING_DISK;
+	return e->work >= WORK_SOME ? FINDING_DISK_BLOCKS : FINDING_WELL;
 }
 
 static enum health_finding find_excuse(const struct health_state *h, const struct health_evidence *e)
 {
 	if (e->needed_is_away)
 		return FINDING_NEEDS;
-	if (disk_explains(h, e))
-		return FINDING_DISK;
+	if (find_disk(h, e))
+		return find_disk(h, e);
 	if (e->awaits_server || e->needed_ails)
 		return FINDING_BACKEND;
 	return e->answers && !gives_errors(h) ? FINDING_BUSY : FINDING_WELL; /* an error is an answer, too */

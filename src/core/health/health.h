@@ -9,6 +9,8 @@
 #define HEALTH_VALUE_CURES   "health_cures" /* since the last good probe, on any node */
 #define HEALTH_VALUE_CURED   "health_cured" /* the wall clock of the last one */
 
+#define HEALTH_DISK_BLOCKS "disk_blocks" /* the finding on which rgm/hung_disk.c acts */
+
 #define HEALTH_NEVER INT64_MAX
 /* A server may leave one client unread on purpose.  Unread datagrams count as so many. */
 #define UNREAD_CLIENTS 2
@@ -60,15 +62,16 @@ struct health_config {
 
 enum health_finding {
 	FINDING_WELL,
-	FINDING_NEEDS,	    /* a resource that it depends on is away */
-	FINDING_DISK,	    /* the system disk stalls */
-	FINDING_BACKEND,    /* it waits for another server */
-	FINDING_BUSY,	    /* clients get answers */
-	FINDING_UNSTEADY,   /* good and bad probes alternate */
-	FINDING_UNANSWERED, /* it has no probe, and reads but does not answer */
-	FINDING_UNREAD,	    /* it has no probe, and works but does not read */
-	FINDING_WORKS,	    /* nobody is answered, but it works */
-	FINDING_SLOW_PROBE, /* no client waits */
+	FINDING_NEEDS,	     /* a resource that it depends on is away */
+	FINDING_DISK,	     /* the system disk stalls */
+	FINDING_DISK_BLOCKS, /* ... and clients wait in vain */
+	FINDING_BACKEND,     /* it waits for another server */
+	FINDING_BUSY,	     /* clients get answers */
+	FINDING_UNSTEADY,    /* good and bad probes alternate */
+	FINDING_UNANSWERED,  /* it has no probe, and reads but does not answer */
+	FINDING_UNREAD,	     /* it has no probe, and works but does not read */
+	FINDING_WORKS,	     /* nobody is answered, but it works */
+	FINDING_SLOW_PROBE,  /* no client waits */
 	FINDING_HUNG,
 	FINDING_BROKEN, /* each probe gives an error */
 	FINDING_COUNT

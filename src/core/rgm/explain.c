@@ -142,15 +142,10 @@ static void dependency_waits(const struct rgm_rs *rs, const struct rs_dep *dep, 
 	      .detail = how);
 }
 
-static const json_t *values_on(const struct rgm_rs *rs, uint32_t id)
-{
-	return rg_is_scalable(rs->rg) ? rs->all.on[id].values : rs->all.values;
-}
-
 static void health_waits(const struct rgm_rs *rs, uint32_t id, json_t *list)
 {
 	const struct rs_node *on = &rs->all.on[id];
-	const char *until = ju_str(values_on(rs, id), HEALTH_VALUE_UNTIL, NULL);
+	const char *until = ju_str(rs_values_on(rs, id), HEALTH_VALUE_UNTIL, NULL);
 	json_t *wait = reason_wait(REASON_WAITS_HEALTH,
 				   FIELDS(.resource = rs->name, .node = rgm_node_name(rs->rg->rgm, id), .detail = on->message ?: ""));
 
@@ -180,7 +175,7 @@ static void resource_waits(const struct rgm *rgm, const struct rgm_rs *rs, uint3
 		      .detail = state == RS_STARTING ? "starting" : "stopping");
 	else if (dep)
 		dependency_waits(rs, dep, id, list);
-	else if (state == RS_ONLINE && rs->all.on[id].status != STATUS_OK && json_object_get(values_on(rs, id), HEALTH_VALUE_FINDING))
+	else if (state == RS_ONLINE && rs->all.on[id].status != STATUS_OK && json_object_get(rs_values_on(rs, id), HEALTH_VALUE_FINDING))
 		health_waits(rs, id, list);
 }
 

@@ -376,6 +376,8 @@ bool rg_needs_network(const struct rgm_rg *rg)
 	return false;
 }
 
+const json_t *rs_values_on(const struct rgm_rs *rs, uint32_t id) { return rg_is_scalable(rs->rg) ? rs->all.on[id].values : rs->all.values; }
+
 bool rgm_is_ending(const struct rgm *rgm, uint32_t id) { return rgm->node[id].end_why && rgm->node[id].state == NODE_UP; }
 
 static nodeset impaired_up_to(const struct rgm *rgm, enum impairment_kind last)

@@ -358,6 +358,7 @@ void rg_set_findings(struct rgm_rg *rg, const json_t *findings /* copied; may be
 void rg_reconsider(struct rgm_rg *rg);                  /* the president decides again on it, and on the groups that look at it; decide.c */
 void rg_raise_version(struct rgm_rg *rg);
 void raise_all_versions(struct rgm *rgm);
+const json_t *rs_values_on(const struct rgm_rs *rs, uint32_t id);       /* as its agent there has published them */
 bool rg_prop_bool(const struct rgm_rg *rg, const char *name);
 bool rg_recovers(const struct rgm_rg *rg);              /* neither suspended nor quiesced */
 int64_t rg_prop_int(const struct rgm_rg *rg, const char *name);
@@ -405,7 +406,6 @@ struct rgm_rg *rg_free(struct rgm_rg *rg);
 
 /* apply_members.c */
 void container_clear(struct rgm *rgm, uint32_t id);     /* the container is down */
-nodeset rgm_impaired_nodes(const struct rgm *rgm);
 nodeset rgm_hung_nodes(const struct rgm *rgm);          /* those of them whose system disk hangs */
 enum impairment_kind node_impairment(const struct rgm *rgm, uint32_t id);       /* a container has that of its machine */
 void containers_follow_machines(struct rgm *rgm);       /* call it when the state of a machine has changed */

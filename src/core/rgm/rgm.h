@@ -117,6 +117,9 @@ bool rgm_next_knock(const struct rgm *rgm, size_t *cursor, struct rgm_knock *ret
 json_t *rgm_address_groups(const struct rgm *rgm);
 /* An array of FilesystemConfig, the same on all members; caller decrefs.  Before the first server, node is 0 and found is "". */
 json_t *rgm_filesystems(const struct rgm *rgm, json_t *mount_points);   /* mount_points: NULL, or an array for the paths, also of disabled ones */
+/* The system disk of this node hangs, none of its groups serves, and a sound node could take one of them. */
+bool rgm_hung_disk_blocks_all(const struct rgm *rgm);
+nodeset rgm_impaired_nodes(const struct rgm *rgm);
 /* The members, and lost nodes that are not known to be dead. */
 nodeset rgm_not_dead(const struct rgm *rgm);
 

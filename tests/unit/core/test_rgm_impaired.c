@@ -136,9 +136,41 @@ static void test_it_says_why(void **state)
 			    "but it has a system disk that hangs, so it comes last");
 	assert_string_equal(ju_str(node2, "no_takeover_code", ""), "impaired");
 	answer = world_ask_text(1, SWITCH("g", "node2"));
+	assert_non_null(strstr(answer.text, "the system disk of node2 hangs"));
+	world_expect("its start would wait", NULL, world_group_states("g"), ON_1);
+	impair(2, PIDS);
+	answer = world_ask_text(1, SWITCH("g", "node2"));
 	assert_int_equal(answer.code, 0);
-	assert_non_null(strstr(answer.text, "may not serve on node2: it has a system disk that hangs"));
+	assert_non_null(strstr(answer.text, "may not serve on node2: it is running out of process ids"));
 	world_expect("by hand", NULL, world_group_states("g"), ON_2);
+}
+
+static void test_a_hung_disk_blocks_all_groups(void **state)
+{
+	static const struct {
+		const char *groups;
+		enum impairment_kind kinds[3];
+		bool blocks;
+	} rows[] = {
+		{ "g: a svc", { HUNG }, true },
+		{ "g: a svc", { HUNG, HUNG }, true },
+		{ "g: a svc", { PIDS } },
+		{ "g: a svc", { HUNG, HUNG, PIDS } },
+		{ "g: a svc\nstill_serves: b svc", { HUNG } },
+		{ "g Suspend_automatic_recovery=TRUE: a svc", { HUNG } },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		begin(rows[i].groups, "5");
+		must(SWITCH("g", "node1"));
+		for (uint32_t id = 1; id <= 3; id++)
+			impair(id, rows[i].kinds[id - 1]);
+		assert_false(rgm_hung_disk_blocks_all(world_rgm(1)));
+		(void)world_request(1, world_json(OFF("g")));
+		world_deliver();
+		assert_string_equal(world_group_state("g", 1), "PENDING_OFFLINE");
+		assert_int_equal(rgm_hung_disk_blocks_all(world_rgm(1)), rows[i].blocks);
+	}
 }
 
 static void wait_for(const char *members)
@@ -183,9 +215,10 @@ static void test_election(void **state)
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
-	const struct CMUnitTest tests[] = { T(test_choice), T(test_failback_waits),
-					    T(test_a_joiner_drives_no_group_away), T(test_it_says_why),
-					    T(test_election) };
+	const struct CMUnitTest tests[] = {
+		T(test_choice),	     T(test_failback_waits), T(test_a_joiner_drives_no_group_away),
+		T(test_it_says_why), T(test_election),	     T(test_a_hung_disk_blocks_all_groups)
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

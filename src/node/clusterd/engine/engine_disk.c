@@ -11,7 +11,8 @@
 #define FAST_MS	       300u  /* it counts again when it stores an epoch record within this time */
 #define RETRY_MS       500u  /* after a failure, while the cluster waits for this disk */
 #define RETRY_LATER_MS 2000u
-#define QUEUE_MAX      64u /* requests, on a member that is behind; then a repair replaces them */
+#define BLOCKED_MS     4000u /* by then the other nodes have reported it, if their disks hang, too */
+#define QUEUE_MAX      64u   /* requests, on a member that is behind; then a repair replaces them */
 
 static nodeset awaited_disks(const struct engine *e)
 {
@@ -197,6 +198,18 @@ static void note_stall(struct engine *e, struct engine_time now, struct engine_u
 	}
 }
 
+/* Without data, the end of the incarnation frees the groups at once, and needs no disk. */
+static void give_up_blocked_groups(struct engine *e, struct engine_time now, struct engine_update *u)
+{
+	bool is_blocked = e->synced && cmm_in_force(e->cmm) && rgm_hung_disk_blocks_all(e->rgm) &&
+			  cmm_parks(e->cmm) && rgm_lease_load(e->rgm) == LEASE_LOAD_NONE &&
+			  can_write(e, cmm_writers(e->cmm) & ~rgm_impaired_nodes(e->rgm));
+
+	e->disk.blocked_ms = is_blocked ? e->disk.blocked_ms ?: now.mono_ms : 0;
+	if (is_blocked && is_due(now, e->disk.blocked_ms + BLOCKED_MS, u))
+		engine_end_incarnation(e, "The system disk of this node hangs, and blocks all its groups", u);
+}
+
 static void queue_requests(struct engine *e, struct engine_update *u)
 {
 	_cleanup_json_ json_t *requests = TAKE_PTR(u->store);
@@ -216,6 +229,7 @@ void engine_disk_work(struct engine *e, struct engine_time now, struct engine_up
 
 	queue_requests(e, u);
 	note_stall(e, now, u);
+	give_up_blocked_groups(e, now, u);
 	if (!w->broken && !e->disk.unvoted && !json_array_size(w->queue))
 		e->disk.error[0] = '\0';
 	if (writers && !e->leaves && cmm_spares_disks(e->cmm))

@@ -61,13 +61,18 @@ static void end_incarnation(struct engine *e, struct engine_update *u)
 	u->panic[0] = '\0';
 }
 
+void engine_end_incarnation(struct engine *e, const char *cause, struct engine_update *u)
+{
+	if (u->panic[0])
+		return;
+	text_printf(u->panic, sizeof u->panic, "%s; aborting.", cause);
+	text_printf(e->park.expelled, sizeof e->park.expelled, "%s", cause);
+}
+
 void engine_expel(struct engine *e, struct engine_time now, const char *cause, struct engine_update *u)
 {
 	engine_begin_event(e, now, u);
-	if (!u->panic[0]) {
-		text_printf(u->panic, sizeof u->panic, "%s; aborting.", cause);
-		text_printf(e->park.expelled, sizeof e->park.expelled, "%s", cause);
-	}
+	engine_end_incarnation(e, cause, u);
 	engine_finish_event(e, now, u);
 }
 

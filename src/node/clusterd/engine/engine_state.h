@@ -67,6 +67,7 @@ struct engine {
 		nodeset  awaited;       /* disks that the cluster waits for ... */
 		uint64_t awaited_ms, commit;    /* ... since then, without a new commit */
 		bool     stalls;        /* ... and that is long */
+		uint64_t blocked_ms;    /* since when it blocks all groups of this node; 0: it does not */
 		nodeset  behind;        /* in the last epoch */
 	} disk;
 	uint64_t failing;               /* cmm_failing_devices(), as the other nodes know it */
@@ -144,6 +145,7 @@ void engine_fence_status(const struct engine *e, uint32_t id, json_t *node);    
 /* engine_park.c */
 void engine_park_await(struct engine *e, struct engine_time now, struct engine_update *u);      /* tells cmm whose data groups wait for */
 void engine_park_worked(struct engine *e, const struct device_work *request);    /* a request of update.device has ended */
+void engine_end_incarnation(struct engine *e, const char *cause, struct engine_update *u);      /* a rejoin if possible, else a panic */
 void engine_park_finish(struct engine *e, struct engine_time now, struct engine_update *u);     /* last, after each event */
 
 /* engine_patience.c */
