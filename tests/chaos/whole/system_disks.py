@@ -44,7 +44,7 @@ class BadDisks:
         scene.say(f"{fault}: the system disk of {', '.join(nodes)}")
         scene.repairs.callback(self.repair)
         self.lab.system_disk("all" if len(nodes) > 1 else nodes[0], fault)
-        self.since = time.time()
+        self.since, self.is_noticed = time.time(), False
 
     def still_bad(self) -> list[str]:
         """The end of a node ends its fault."""
@@ -87,13 +87,13 @@ class BadDisks:
             members = set(self.present()) & set(self.scene.watcher.live())
             return members & set(self.still_bad()) <= shown
         limit = judge.SLOW_NOTICED if self.fault == "slow" else judge.NOTICED
-        self.expect(limit, self.since, "the status has a problem for each bad disk", is_shown)
+        self.is_noticed = self.expect(limit, self.since, "each bad disk is a problem", is_shown)
 
     def expect_status(self) -> None:
         for node in set(self.still_bad()) & set(self.present()):
-            command = Command(self.scene, node, "cluster status")
+            must_name, command = self.is_noticed, Command(self.scene, node, "cluster status")
             has_ended = self.expect(judge.STATUS, command.began, command.name, command.has_ended)
-            if has_ended and node in self.still_bad() and not NAMES_IT.search(command.said()):
+            if has_ended and must_name and node in self.still_bad() and not NAMES_IT.search(command.said()):
                 self.scene.report.violation(judge.HIDDEN_DISK, f"{command.name} does not name the disk",
                                             {"output": command.said()})
 
