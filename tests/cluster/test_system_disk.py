@@ -281,3 +281,19 @@ def test_a_database_keeps_its_primary_unless_only_its_disk_hangs(cluster, engine
     assert db.settle() != primary
     writer.stop()
     assert not db.lost(writer)
+
+
+def test_a_primary_changes_its_record_while_all_disks_are_slow(cluster):
+    """A commit of the configuration then takes longer than the keeper waits at a time."""
+    db = Database(cluster)
+    db.create()
+    primary = db.settle()
+    lost, left = (node for node in cluster.nodes() if node != primary)
+    cluster.lab.system_disk("all", "slow")
+    cluster.lab.crash(lost)
+    assert poll(lambda: "cannot change the record" in cluster.log(primary), 60), "the write was not late"
+    assert db.settle([primary, left]) == primary
+    serial = db.status()["election"]["record"]["serial"]
+    assert not poll(lambda: db.status()["election"]["record"]["serial"] > serial + 1, 30), "it writes on"
+    assert "cannot change the record" not in db.story()
+    assert "keeper does not answer" not in cluster.log(primary)

@@ -4,7 +4,6 @@
 
 #include "database.h"
 
-#define RECORD_MS  5000
 #define PUBLISH_MS 1000
 
 /* A method that waits for the keeper. */
@@ -26,11 +25,11 @@ static struct process {
 	uint64_t served; /* the run whose request the keeper has */
 	/* Numbers of requests to the cluster: that of the action, and one about the role. */
 	uint64_t request, asking;
-	int request_result;
+	uint64_t write; /* the last request about the record, whose answer may come late */
+	int request_result, write_result;
 	enum keeper_action_kind asked;
-	bool restart_is_due, copy_is_due;
+	bool restart_is_due, copy_is_due, should_run;
 	enum said copy_answer;
-	bool should_run;
 	enum keeper_state state;
 } processes[NODES_MAX + 1];
 
@@ -309,12 +308,15 @@ void database_answered(uint32_t id, uint64_t request, int64_t code)
 {
 	struct process *p = &processes[id];
 
+	if (request && request == p->write) {
+		p->write_result = code ? -EIO : 0;
+		w.records += code == 0;
+	}
 	if (request && request == p->asking) {
 		p->asking = 0;
 		p->restart_is_due = p->asked == (code ? DO_MOVE_ROLE : DO_TAKE_HANDOVER);
 	} else if (request && request == p->request) {
 		p->request_result = code ? -EIO : 0;
-		w.records += code == 0 && p->effects->action.what == DO_WRITE_RECORD;
 		wake_at(id, w.now);
 	}
 }
@@ -324,9 +326,16 @@ static void act_on_cluster(uint32_t id, const struct keeper_action *a)
 {
 	struct process *p = &processes[id];
 	enum keeper_action_kind what = a->what == DO_MOVE_ROLE && a->in_place ? DO_RESTART_ROLE : a->what;
+	uint64_t wait_ms = (uint64_t)MAX(a->end_ms - keeper_clock(id), INT64_C(1));
 
 	if (what == DO_WRITE_RECORD) {
-		await_request(id, keeper_record_request(&p->setup, a), RECORD_MS);
+		p->write = w.counter + 1;
+		p->write_result = -ETIMEDOUT;
+		await_request(id, keeper_record_request(&p->setup, a), wait_ms);
+	} else if (what == DO_AWAIT_RECORD) {
+		p->request = p->write;
+		p->request_result = p->write_result;
+		wake_at(id, w.now + (p->write_result == -ETIMEDOUT ? wait_ms : 0));
 	} else if (what == DO_PUBLISH) {
 		await_request(id, keeper_status_request(&p->setup, INSTANCES, a), PUBLISH_MS);
 	} else if (what >= DO_MOVE_ROLE) {

@@ -4,6 +4,9 @@
 
 #define ASYNC_RETURN_MS 5000 /* a replica that lagged stays out of the record so long */
 #define STEPS_AT_A_TIME 4
+#define WRITE_MS	2000  /* the wait for a write of the record in one tick */
+#define LAST_WRITE_MS	5000  /* before a stop; no tick follows */
+#define OPEN_WRITE_MS	60000 /* then a write without an answer is made again */
 
 static bool is_async(const struct keeper *k)
 {
@@ -175,23 +178,36 @@ static void end_write(struct keeper *k)
 
 static void read_back(struct keeper *k)
 {
+	if (k->err.code != -ETIMEDOUT)
+		k->holder.write_began_ms = 0;
 	if (k->err.code)
 		end_write(k);
 	else
 		keeper_chain(k, keeper_look, end_write);
 }
 
-static void write_record(struct keeper *k, struct ack_set set)
+static void begin_write(struct keeper *k, struct ack_set set, int64_t wait_ms)
 {
 	assert(is_async(k) || waited_implies(k->holder.waited.database, set)); /* rule 2 */
 	k->holder.waited.unsure = true;
+	k->holder.write_began_ms = k->now_ms;
 	ORDER(k, read_back, DO_WRITE_RECORD, .set = set, .term = k->holder.term,
-	      .base = k->role.record.serial);
+	      .base = k->role.record.serial, .end_ms = k->now_ms + wait_ms);
+}
+
+/* On slow disks a new write would be late again.  So an open one ends first, whatever its set.  Only its
+ * answer tells that the record is on the disks. */
+static void write_record(struct keeper *k, struct ack_set set)
+{
+	if (k->holder.write_began_ms && k->now_ms - k->holder.write_began_ms < OPEN_WRITE_MS)
+		ORDER(k, read_back, DO_AWAIT_RECORD, .end_ms = k->now_ms + WRITE_MS);
+	else
+		begin_write(k, set, WRITE_MS);
 }
 
 void holder_go_alone(struct keeper *k)
 {
-	write_record(k, one_of(0));
+	begin_write(k, one_of(0), LAST_WRITE_MS);
 }
 
 /* ---- the set of the database ---- */

@@ -93,7 +93,8 @@ enum keeper_action_kind {
 	DO_LOOK,	    /* -> cluster.  The role is read last (rule 9) */
 	DO_LOOK_IF_CHANGED, /* -> cluster */
 	DO_LOOK_AT_ROLE,    /* -> cluster.role */
-	DO_WRITE_RECORD,    /* set, term, base */
+	DO_WRITE_RECORD,    /* set, term, base, end_ms.  -ETIMEDOUT: the call stays open */
+	DO_AWAIT_RECORD,    /* end_ms: waits for the answer to that call again */
 	DO_PUBLISH,	    /* level, text, report */
 	/* These three go on in the background, because the cluster answers only after the methods have ended.
 	 */

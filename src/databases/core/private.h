@@ -116,6 +116,7 @@ struct replica_state {
 struct holder {
 	int64_t term, began_ms;
 	struct waited_set waited;
+	int64_t write_began_ms; /* of the last write of the record, while its call is open; else 0 */
 	struct ack_set wanted;
 	unsigned steps_left; /* towards it, in this tick */
 	struct replicas look;

@@ -4,6 +4,7 @@
 
 #include "api/lib/ask.h"
 #include "base/clock.h"
+#include "base/paths.h"
 #include "base/scan.h"
 #include "databases/instance/memory.h"
 #include "databases/instance/upgrade.h"
@@ -11,7 +12,6 @@
 #include "databases/shell/shell.h"
 
 #define LOOK_MS	   2000 /* for the answers of clusterd */
-#define RECORD_MS  5000
 #define PUBLISH_MS 1000
 
 /* ---- the cluster ---- */
@@ -55,12 +55,36 @@ static int look(struct shell *s, struct keeper_event *e)
 	return r;
 }
 
-static int request(json_t *body, const char *cmd, int timeout_ms, struct err *err)
+static int publish(const struct shell *s, const struct keeper_action *a, struct err *err)
 {
-	json_t *params = ju_pack("{so,ss*}", "request", body, "cmd", cmd);
+	json_t *params = ju_pack("{so}", "request", keeper_status_request(&s->setup, s->in->m->rg, a));
 
-	return ask_cluster(ASK_CLUSTER("Request"), params, timeout_ms, NULL, err) == SCHA_ERR_NOERR ? 0
+	return ask_cluster(ASK_CLUSTER("Request"), params, PUBLISH_MS, NULL, err) == SCHA_ERR_NOERR ? 0
 												    : -EIO;
+}
+
+static int await_record(struct shell *s, int64_t end_ms, struct err *err)
+{
+	int r = vl_conn_recv(s->record_call, (int)MAX(end_ms - monotonic_ms(), INT64_C(1)), NULL, NULL, NULL,
+			     err);
+
+	if (r != -ETIMEDOUT)
+		vl_conn_close(TAKE_PTR(s->record_call));
+	return r;
+}
+
+static int write_record(struct shell *s, const struct keeper_action *a, struct err *err)
+{
+	_cleanup_free_ char *path = ask_path(PATH_CLUSTERD_SOCK);
+
+	vl_conn_close(TAKE_PTR(s->record_call));
+	if (vl_conn_open(path, LOOK_MS, &s->record_call, err) < 0 ||
+	    vl_conn_send(s->record_call, ASK_CLUSTER("Request"),
+			 ju_pack("{so,ss}", "request", keeper_record_request(&s->setup, a), "cmd",
+				 "change the replicas of the primary"),
+			 false, err) < 0)
+		return -EIO;
+	return await_record(s, a->end_ms, err);
 }
 
 static int act_on_cluster(struct shell *s, const struct keeper_action *a, struct keeper_event *e)
@@ -73,10 +97,11 @@ static int act_on_cluster(struct shell *s, const struct keeper_action *a, struct
 	case DO_LOOK_AT_ROLE:
 		return look_at_role(s, e);
 	case DO_WRITE_RECORD:
-		return request(keeper_record_request(&s->setup, a), "change the replicas of the primary",
-			       RECORD_MS, &e->err);
+		return write_record(s, a, &e->err);
+	case DO_AWAIT_RECORD:
+		return await_record(s, a->end_ms, &e->err);
 	case DO_PUBLISH:
-		return request(keeper_status_request(&s->setup, s->in->m->rg, a), NULL, PUBLISH_MS, &e->err);
+		return publish(s, a, &e->err);
 	case DO_MOVE_ROLE:
 		s->asker = role_ask_to_move(s->role, a->text, a->in_place);
 		return 0;

@@ -31,6 +31,7 @@ static void shell_done(struct shell *s)
 {
 	keeper_free(s->keeper);
 	shape_free(s->role);
+	vl_conn_close(s->record_call);
 	group_watch_done(&s->cluster);
 }
 

@@ -3,6 +3,7 @@
 #include <poll.h>
 
 #include "api/lib/group_watch.h"
+#include "base/varlink.h"
 #include "databases/core/keeper.h"
 #include "databases/instance/control.h"
 #include "databases/instance/health.h"
@@ -25,6 +26,7 @@ struct shell {
 	struct control_request request;
 	int listener, news_fd;
 	pid_t job, asker;
+	struct vl_conn *record_call; /* a write of the record that has no answer yet */
 
 	const struct get_resource_reply *role; /* as of the last look at the cluster */
 	struct group_watch cluster;
