@@ -1,8 +1,7 @@
 """The way from a client to a failover service breaks on its node, where its own probe still succeeds."""
-import time
-
 import pytest
 from database_lab import Database
+from polling import poll
 from test_service_program import each, sh, until
 from test_serving import STATUS
 
@@ -35,11 +34,14 @@ def cluster(made):
     sh(made, "cluster service remove app")
 
 
+def count_packets(cluster, node, table):
+    return int(sh(cluster, f"nft list table inet {table}", node).split("packets")[1].split()[0])
+
+
 def await_knocks(cluster, node, port, count=2):
     sh(cluster, "nft 'table inet n { chain c { type filter hook input priority -1; "
                 f"iif != lo tcp dport {port} tcp flags == syn counter; }}; }}'", node)
-    cluster.wait_for(lambda s: int(sh(cluster, "nft list table inet n", node).split("packets")[1].split()[0])
-                     >= count, why="the knocks")
+    cluster.wait_for(lambda s: count_packets(cluster, node, "n") >= count, why="the knocks")
     sh(cluster, "nft delete table inet n", node)
 
 
@@ -73,23 +75,6 @@ def test_a_group_leaves_a_node_that_has_lost_its_default_route(cluster):
     cluster.wait_online("app-rg", "node2")
 
 
-def test_a_pause_is_no_blocked_port(cluster):
-    """The kernel of a frozen node of the lab still answers, so a rule drops the knocks meanwhile."""
-    faults = cluster.log("node3").count("no longer reaches")
-    sh(cluster, "cluster set -p heartbeat_timeout=60000; "
-                "cluster set -p max_patience=30000 -p machines_pause=yes; "
-                "clrg set -p Takeover_after=Heartbeat_timeout app-rg")
-    sh(cluster, "nft 'table inet t { chain c { type filter hook output priority 0; "
-                "tcp dport 80 counter drop; }; }'", "node3")
-    cluster.lab.freeze("node1", wait=False)
-    time.sleep(8.5)     # a round and three knocks
-    assert "packets 0 " not in sh(cluster, "nft list table inet t; " + NO_RULE, "node3")
-    cluster.lab.thaw("node1")
-    await_knocks(cluster, "node1", 80)
-    assert cluster.wait_online("app-rg") == "node1"
-    assert cluster.log("node3").count("no longer reaches") == faults
-
-
 def test_the_port_of_a_primary(made):
     db = Database(made)
     db.create()
@@ -98,3 +83,21 @@ def test_the_port_of_a_primary(made):
     sh(made, RULE % (5432, "drop"), primary)
     until(made, STATUS, "no longer reaches port 5432")
     assert db.settle() == primary
+
+
+def test_a_pause_is_no_blocked_port(cluster):
+    """The pause is too short for a new ring.  The kernel of a frozen node of the lab still answers, so a rule
+    drops the knocks meanwhile."""
+    faults = cluster.log("node3").count("no longer reaches port 80")
+    sh(cluster, "cluster set -p takeover_time=30000 -p heartbeat_timeout=120000")
+    await_knocks(cluster, "node1", 80)
+    cluster.lab.freeze("node1", wait=False)
+    sh(cluster, "nft 'table inet p { chain c { type filter hook output priority 0; "
+                "tcp dport 80 counter drop; }; }'", "node3")
+    dropped = poll(lambda: count_packets(cluster, "node3", "p") >= 3, 15)
+    sh(cluster, "nft delete table inet p", "node3")
+    cluster.lab.thaw("node1")
+    assert dropped
+    await_knocks(cluster, "node1", 80)
+    assert cluster.wait_online("app-rg") == "node1"
+    assert cluster.log("node3").count("no longer reaches port 80") == faults

@@ -18,6 +18,7 @@ struct knocker {
 	struct rgm_knock target;
 	unsigned misses;
 	uint64_t ring, began_ms; /* at the first knock at this target */
+	bool was_running;	 /* its node, between the first knock and the last one */
 };
 
 static void knock_next(uv_timer_t *timer);
@@ -36,20 +37,19 @@ static void hang_up(struct knocker *k)
 	(void)close(k->fd);
 }
 
-/* A machine that pauses answers no knock, and sends no beats.  A new ring is a sign of a pause, too. */
-static bool may_have_paused(const struct knocker *k)
+/* A machine that pauses answers no knock, and sends no beats. */
+static bool has_sent_beats(const struct knocker *k)
 {
-	const struct cmm_lease *beats = leaselink_show(k->node->lease);
-	uint32_t id = k->target.node;
+	uint64_t heard_ms = leaselink_show(k->node->lease)->heard_ms[k->target.node];
 
-	return k->ring != k->node->ring || beats->pause[id].back_ms > k->began_ms ||
-	       (beats->heard_ms[id] && beats->heard_ms[id] < k->began_ms + ANSWER_MS);
+	return !heard_ms || heard_ms > k->began_ms; /* without failfastd, no beat is ever heard */
 }
 
+/* After a new ring, too, the other node has most likely paused. */
 static void report(struct knocker *k, const char *fault)
 {
 	(void)uv_timer_start(&k->timer, knock_next, 0, 0);
-	if (!k->node->off && !(*fault && may_have_paused(k)))
+	if (!k->node->off && k->ring == k->node->ring && (!*fault || k->was_running))
 		k->probed(k->node, k->target.resource, k->target.node, fault);
 }
 
@@ -70,6 +70,7 @@ static void on_miss(uv_timer_t *timer)
 
 	hang_up(k);
 	if (++k->misses < MISSES_MAX && k->target.was_reached) {
+		k->was_running = has_sent_beats(k);
 		knock_again(k);
 		return;
 	}
@@ -108,6 +109,7 @@ static void knock_next(uv_timer_t *timer)
 		return;
 	}
 	k->misses = 0;
+	k->was_running = false;
 	k->ring = node->ring;
 	k->began_ms = (uint64_t)monotonic_ms();
 	knock_again(k);
