@@ -6,6 +6,7 @@
 #include "base/shape.h"
 #include "base/text.h"
 
+#define STEP_MAX  1000 /* as in cron, a step beyond the field leaves only the first value */
 #define MINUTE_S  ((time_t)60)
 #define QUARTER_S (15 * MINUTE_S) /* each offset from UTC is a multiple of this */
 #define HOUR_S	  (60 * MINUTE_S)
@@ -54,7 +55,7 @@ static bool read_range(const struct field *f, char *text, uint64_t *bits)
 	if (f == &fields[WEEKDAY] && to == 0 && from > 0)
 		to = 7; /* "fri-sun" */
 	if (from > to ||
-	    (step_text && ((!is_all && !to_text) || number_parse(step_text, 1, f->last, &step) < 0)))
+	    (step_text && ((!is_all && !to_text) || number_parse(step_text, 1, STEP_MAX, &step) < 0)))
 		return false;
 	for (int value = from; value <= to; value += step)
 		*bits |= UINT64_C(1) << (f == &fields[WEEKDAY] ? value % 7 : value);
