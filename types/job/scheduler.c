@@ -39,8 +39,9 @@ static scha_err_t ask_for(const struct method *m, const char *op, int64_t due_ms
 static const struct job_record *read_record(const struct method *m)
 {
 	_cleanup_shape_ const struct get_table_reply *table = NULL;
-	scha_err_t e =
-		ASK_READ("GetTable", ju_pack("{ss}", "table", SERVICE_TABLE), get_table_reply, &table, NULL);
+	_cleanup_free_ char *key = xasprintf(JOB_KEY "%s", m->rs);
+	scha_err_t e = ASK_READ("GetTable", ju_pack("{ss,ss}", "table", SERVICE_TABLE, "key", key),
+				get_table_reply, &table, NULL);
 
 	return e == SCHA_ERR_NOERR || e == SCHA_ERR_INVAL ? job_record_get(table ? table->data : NULL, m->rs)
 							  : NULL;

@@ -413,6 +413,8 @@ static void method_get_table(struct vl_call *call, json_t *json, void *ctx)
 
 	if (o && streq(name, OPERATION_TABLE) && vl_call_peer(call)->role < VL_ADMIN)
 		ju_set_new(o, "data", operation_table_excerpt(data, vl_call_has_role(call)));
+	if (o && params->has.key)
+		ju_set_new(o, "data", ju_pack("{sO*}", params->key, json_object_get(ju_obj(o, "data"), params->key)));
 	found(call, o, SCHA_ERR_INVAL, "table", name);
 }
 
