@@ -11,7 +11,7 @@ Of several missed runs it starts one. Runs do not overlap. When the command ends
 
 Stop sends SIGTERM to a run, and SIGKILL after 5 s. That run counts as interrupted, and so does one whose node is lost.
 
-The status message has the last and the next run. After a failed or interrupted run the status is DEGRADED, until a run succeeds. The group does not move for that.
+The status message has the last and the next run. After a failed or interrupted run the status is DEGRADED, until a run succeeds. So it is while a run of more than ten minutes holds up the next one. The group does not move for that.
 
 *cluster job add* makes this resource. An upgrade from 0.3.0 must be committed.
 
@@ -30,6 +30,9 @@ All can be changed at any time. A run that is under way keeps the old values.
 *User*, *Working_directory*, *Environment_file*
 	As for *SUNW.gds*(5). Default: root, /, and none. If the resource has Resource\_dependencies\_offline\_restart, Validate checks only the user, because
 	the files may be on storage that another node has.
+
+*Time_limit*
+	Seconds. Then the process group of a run gets SIGTERM, and all its processes SIGKILL 5 s later. The run has failed. Default: 0, no limit.
 
 *Repeat_interrupted*
 	If TRUE, an interrupted run starts again, at most twice, unless a later run is due. Default: FALSE.

@@ -94,3 +94,4 @@ FEATURE(PUBLIC_LINK, 5, "a link on the public network", "the request `link_add_p
 FEATURE(RACE_BY_LOSS, 5, "the head start for the side whose loss would cost more", "")
 FEATURE(IMPAIRMENTS, 5, "the avoidance of impaired nodes", "the message `rgm.impaired`")
 FEATURE(BEHIND, 5, "a member whose disk is behind", "the message `again`; `behind` of hellos and epochs; `keep` of `device.take`")
+FEATURE(JOB_CONTROL, 5, "a run of a job on request, or a time limit", "the request `job_run`; the property `Time_limit`")

@@ -28,7 +28,7 @@ foreach room, names : {
   'disks': ['automatic_groups', 'device_add', 'device_groups', 'disk_pair', 'disks', 'global_devices'],
   'forecast': ['check_removal', 'check_stop', 'cluster_simulate', 'foretell', 'remove_device', 'simulate', 'site_loss'],
   'groups': ['address_check', 'client_steps', 'clrg_config', 'clrg_explain', 'clrg_switch', 'clrs_accept_loss', 'clrs_change', 'clrs_list', 'filesystem', 'filesystem_space', 'filesystem_tables',
-    'job', 'job_list',
+    'job', 'job_list', 'job_run',
     'node_list', 'removal', 'rgm_blocks', 'rtr_file', 'scrgadm_print', 'resource_tool', 'service', 'service_data', 'service_health',
     'service_container', 'service_copy', 'service_list', 'service_move', 'service_program', 'service_set', 'service_sync', 'service_tools',
     'service_trial', 'steps'],

@@ -75,6 +75,42 @@ def test_jobs_that_are_due_together_keep_their_records(jobs):
     jobs.do("clrg delete -F " + " ".join(f"{name}-rg" for name in names))
 
 
+def test_a_run_on_request_leaves_the_schedule_alone(jobs):
+    jobs.add("-n node2")
+    assert "The run on node2 has succeeded" in jobs.do("cluster job run report")
+    jobs.do("cluster job set report --run 'exit 3' --schedule '0 4 * * *'")
+    assert "has not succeeded (exit status 3)" in refused(jobs, "cluster job run report")
+    jobs.do(f"cluster job set report --run '{NOTE}'")
+    jobs.set_day(1)
+    jobs.wait_runs("0 node2", "1 node2")
+    assert "what is to change" in refused(jobs, "cluster job set report")
+    jobs.do("clrg offline report-rg")
+    assert "it is offline" in refused(jobs, "cluster job run report")
+
+
+def test_the_time_limit_ends_a_run_with_its_children(jobs):
+    jobs.add("-n node2 --time-limit 1s", run="setsid sleep 4711 & sleep 4711")
+    assert "stopped at its time limit of 1 s" in refused(jobs, "cluster job run report")
+    assert jobs.cluster.cmd("node2", "pgrep", "-f", "^sleep 4711").returncode == 1
+    assert "The last run of job report has not succeeded" in jobs.do("cluster status --short")
+    assert "needs a time such as" in refused(jobs, "cluster job set report --time-limit 1w")
+
+
+def test_a_run_that_holds_up_the_next_one_is_a_problem(jobs):
+    def says_so():
+        return "A run of job report does not end" in jobs.do("cluster status --short")
+
+    jobs.add("-n node2", run=HELD)
+    jobs.set_day(1)
+    jobs.wait_runs("1 node2")
+    assert not says_so() and "a run is under way" in refused(jobs, "cluster job run report")
+    jobs.set_day(2)
+    until(says_so, lambda: jobs.do("cluster status --short"))
+    jobs.do("rm /shared/hold")
+    jobs.wait(3, outcome="ok")
+    assert not says_so()
+
+
 def test_the_check_finds_another_time_zone(jobs):
     jobs.add()
     jobs.lab.sh("node3", "cd /etc; mv localtime kept; ln -s /usr/share/zoneinfo/Europe/Berlin localtime")

@@ -10,6 +10,12 @@ struct run_end {
 	char how[64];
 };
 
+struct run {
+	pid_t pid; /* 0: the command has ended */
+	int status;
+	int64_t began_ms, limit_s; /* monotonic; 0: no limit */
+};
+
 /* Returns after SIGTERM or an error. */
 int job_scheduler(struct method *m, struct err *err);
 
@@ -17,5 +23,7 @@ int job_scheduler(struct method *m, struct err *err);
 void runs_prepare(void);
 /* Waits at most this long for SIGTERM.  True: it has come, now or before. */
 bool is_stopped(int64_t wait_ms);
-/* Runs the command.  When that has ended, so have all processes that it has started. */
-struct run_end run_command(const struct method *m);
+/* Starts the command.  False: that is impossible, and *ret says why. */
+bool run_begin(const struct method *m, struct run *run, struct run_end *ret);
+/* Waits at most this long for its end.  True: it has ended, and so have all processes that it has started. */
+bool run_await(struct run *run, int64_t wait_ms, struct run_end *ret);

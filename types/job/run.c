@@ -1,4 +1,5 @@
 /* Runs the command of a job, and ends all processes that it leaves. */
+#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/prctl.h>
@@ -10,6 +11,8 @@
 #include "job/job.h"
 
 #define LOOK_MS 100
+
+static const struct run_end stopped = { JOB_INTERRUPTED, "the job was stopped or moved" };
 
 static bool got_term; /* file scope: a signal is for the whole process */
 
@@ -46,6 +49,7 @@ static _Noreturn void become_command(const struct method *m)
 	const sigset_t set = signals(true);
 
 	(void)sigprocmask(SIG_UNBLOCK, &set, NULL);
+	(void)setpgid(0, 0);
 	execl(SERVICE_EXEC, SERVICE_EXEC, "run", method_str(m, "User", ""),
 	      method_str(m, "Working_directory", ""), method_str(m, "Environment_file", ""),
 	      method_str(m, "Job_command", ""), (char *)NULL);
@@ -67,42 +71,56 @@ static bool reap(pid_t *pid, int *ret_status)
 	return ended == 0;
 }
 
-/* Stop sends SIGTERM to all processes of the run.  A shell ends at once then, so its children get the grace
- * period, too. */
-static int await_end(pid_t pid)
+/* A shell ends at once with SIGTERM, so its children get the grace period, too. */
+static void await_grace(struct run *run)
 {
 	const sigset_t both = signals(true);
-	int status = 0;
 
-	while (reap(&pid, &status) && pid && !got_term)
-		got_term = sigwaitinfo(&both, NULL) == SIGTERM;
-	for (int64_t end_ms = monotonic_ms() + GRACE_MS;
-	     is_stopped(0) && reap(&pid, &status) && monotonic_ms() < end_ms;)
-		(void)sigtimedwait(&both, NULL, &(struct timespec){ .tv_nsec = LOOK_MS * NS_PER_MS });
+	for (int64_t end_ms = monotonic_ms() + GRACE_MS; reap(&run->pid, &run->status) && monotonic_ms() < end_ms;)
+		got_term |= sigtimedwait(&both, NULL, &(struct timespec){ .tv_nsec = LOOK_MS * NS_PER_MS }) == SIGTERM;
+}
+
+bool run_begin(const struct method *m, struct run *run, struct run_end *ret)
+{
+	*ret = stopped;
+	if (is_stopped(0))
+		return false;
+	*run = (struct run){ .pid = fork(), .began_ms = monotonic_ms(), .limit_s = method_int(m, "Time_limit", 0) };
+	if (run->pid == 0)
+		become_command(m);
+	if (run->pid > 0)
+		(void)setpgid(run->pid, run->pid); /* the child does the same; either may be first */
+	*ret = (struct run_end){ JOB_FAILED, "the node cannot start a process" };
+	return run->pid > 0;
+}
+
+/* Stop sends SIGTERM to all processes of the run. */
+bool run_await(struct run *run, int64_t wait_ms, struct run_end *ret)
+{
+	const sigset_t both = signals(true);
+	int64_t limit_ms = run->limit_s ? run->began_ms + run->limit_s * 1000 : INT64_MAX;
+	int64_t until_ms = MIN(monotonic_ms() + wait_ms, limit_ms);
+	bool is_over_limit;
+
+	for (int64_t ms; reap(&run->pid, &run->status) && run->pid && !got_term && (ms = until_ms - monotonic_ms()) > 0;)
+		got_term = sigtimedwait(&both, NULL, &(struct timespec){ ms / 1000, ms % 1000 * NS_PER_MS }) == SIGTERM;
+	is_over_limit = run->pid && !got_term && until_ms == limit_ms;
+	if (run->pid && !got_term && !is_over_limit)
+		return false;
+	if (is_over_limit)
+		(void)kill(-run->pid, SIGTERM);
+	if (is_over_limit || is_stopped(0))
+		await_grace(run);
 	do
 		kill_children();
 	while (wait(NULL) > 0);
-	return status;
-}
-
-struct run_end run_command(const struct method *m)
-{
-	struct run_end end = { JOB_INTERRUPTED, "the job was stopped or moved" };
-	pid_t pid;
-	int status;
-
-	if (is_stopped(0))
-		return end;
-	pid = fork();
-	if (pid == 0)
-		become_command(m);
-	if (pid < 0)
-		return (struct run_end){ JOB_FAILED, "the node cannot start a process" };
-	status = await_end(pid);
-	if (is_stopped(0))
-		return end;
-	end.outcome = status ? JOB_FAILED : JOB_OK;
-	text_printf(end.how, sizeof end.how, WIFEXITED(status) ? "exit status %d" : "signal %d",
-		    WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
-	return end;
+	*ret = (struct run_end){ run->status || is_over_limit ? JOB_FAILED : JOB_OK };
+	if (is_over_limit)
+		text_printf(ret->how, sizeof ret->how, "stopped at its time limit of %" PRId64 " s", run->limit_s);
+	else if (is_stopped(0))
+		*ret = stopped;
+	else
+		text_printf(ret->how, sizeof ret->how, WIFEXITED(run->status) ? "exit status %d" : "signal %d",
+			    WIFEXITED(run->status) ? WEXITSTATUS(run->status) : WTERMSIG(run->status));
+	return true;
 }

@@ -12,6 +12,7 @@
 
 #define TURN_MS	 5000 /* so soon it notices new properties, and a step of the clock */
 #define AGAIN_MS 1000
+#define OVERDUE_MS 600000 /* a shorter run is never overdue */
 
 struct when {
 	char text[48];
@@ -80,6 +81,13 @@ static bool is_bad(const struct job_record *r)
 	return streq(r->outcome, JOB_FAILED) || streq(r->outcome, JOB_INTERRUPTED);
 }
 
+/* It keeps a later run from beginning. */
+static bool is_overdue(const struct crontab *schedule, const struct job_record *r)
+{
+	return streq(r->outcome, JOB_RUNNING) &&
+	       realtime_ms() > MAX(crontab_next(schedule, r->began / 1000) * 1000, r->began + OVERDUE_MS);
+}
+
 static bool is_published(const struct method *m, const char *text)
 {
 	const struct resource_instance *here = FIND(m->resource->nodes, node, m->resource->self);
@@ -94,8 +102,10 @@ static void publish(const struct method *m, const struct crontab *schedule, cons
 {
 	static char *told;
 	int64_t next_ms = next_due(schedule, r, realtime_ms());
+	bool overdue = is_overdue(schedule, r);
 	_cleanup_free_ char *last = last_run_text(r),
-			    *text = xasprintf("%s. Next run: %s.", last, when(next_ms).text);
+			    *text = overdue ? xasprintf("%s, and holds up the next run.", last)
+					    : xasprintf("%s. Next run: %s.", last, when(next_ms).text);
 	_cleanup_json_ json_t *values =
 		ju_pack("{ss,ss,ss}", "outcome", r->outcome, "how", r->how, "node", r->node);
 	bool is_new = !told || !streq(told, text);
@@ -107,7 +117,9 @@ static void publish(const struct method *m, const struct crontab *schedule, cons
 	set_number(values, "ended", r->ended);
 	set_number(values, "next", next_ms);
 	set_number(values, "interruptions", r->interruptions);
-	method_publish(m, is_bad(r) || was_bad ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, text, NULL,
+	if (overdue)
+		ju_set_str(values, "overdue", "yes");
+	method_publish(m, is_bad(r) || was_bad || overdue ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, text, NULL,
 		       values);
 	if (is_new)
 		(void)dprintf(STDOUT_FILENO, "-- %s\n", text);
@@ -142,11 +154,21 @@ static void end_run(const struct method *m, const struct crontab *schedule, int6
 static bool run(const struct method *m, const struct crontab *schedule, const struct job_record *last,
 		int64_t due_ms, bool again)
 {
+	const struct job_record begun = { .outcome = JOB_RUNNING, .began = realtime_ms() };
+	bool was_overdue = false;
+	struct run_end end;
+	struct run command;
+
 	if (ask_for(m, "job_begin", due_ms,
 		    ju_pack("{sb,sI}", "again", again, "at", (json_int_t)realtime_ms())) != SCHA_ERR_NOERR)
 		return false;
 	publish_anew(m, schedule, is_bad(last));
-	end_run(m, schedule, due_ms, run_command(m));
+	for (bool runs = run_begin(m, &command, &end); runs && !run_await(&command, TURN_MS, &end);)
+		if (!was_overdue && is_overdue(schedule, &begun)) {
+			was_overdue = true;
+			publish_anew(m, schedule, true);
+		}
+	end_run(m, schedule, due_ms, end);
 	return true;
 }
 
@@ -166,6 +188,8 @@ static int64_t take_step(const struct method *m, const struct crontab *schedule,
 		return ask_for(m, "job_schedule", now_ms, ju_pack("{ss}", "text", text)) ? AGAIN_MS : 0;
 	if (due_ms)
 		return run(m, schedule, r, due_ms, false) ? 0 : AGAIN_MS;
+	if (r->requested)
+		return run(m, schedule, r, r->requested, false) ? 0 : AGAIN_MS;
 	if (job_may_repeat(r) && method_bool(m, "Repeat_interrupted", false))
 		return run(m, schedule, r, r->due, true) ? 0 : AGAIN_MS;
 	publish(m, schedule, r, false);

@@ -1,6 +1,7 @@
 /* cluster job add, log and remove. */
 #include "cmd/groups/job.h"
 
+#include <limits.h>
 #include <stdio.h>
 
 #include "base/crontab.h"
@@ -82,7 +83,24 @@ static int forget_runs(const struct cmdline *line, const char *name)
 	return request_run(line, ju_pack("{ss}", "op", "service_forget"), "forget the runs of job %s", name);
 }
 
-/* ---- add ---- */
+/* ---- add and set ---- */
+
+/* -1: it is no time. */
+static int limit_seconds(const struct cmdline *line)
+{
+	static const int units[UCHAR_MAX + 1] = { [0] = 1, ['s'] = 1, ['m'] = 60, ['h'] = 3600, ['d'] = 86400 };
+	const char *text = cmdline_get(line, OPT_TIME_LIMIT), *unit = text + strspn(text, "0123456789");
+	_cleanup_free_ char *digits = xstrndup(text, (size_t)(unit - text));
+	int factor = strlen(unit) <= 1 ? units[(unsigned char)*unit] : 0, n;
+
+	return factor && number_parse(digits, 0, INT32_MAX / factor, &n) == 0 ? n * factor : -1;
+}
+
+static int check_level(const struct cmdline *line, const char *what, const struct objects *objects)
+{
+	return client_require(line, what, objects->status,
+			      cmdline_has(line, OPT_TIME_LIMIT) ? FEATURE_JOB_CONTROL : FEATURE_SERVICE_STATE);
+}
 
 static int check_options(const struct cmdline *line, const char *what)
 {
@@ -97,7 +115,9 @@ static int check_options(const struct cmdline *line, const char *what)
 			return command_usage(line, "the argument of --%s is empty",
 					     option_find(line->command, texts[i])->name);
 	}
-	if (crontab_parse(cmdline_get(line, OPT_SCHEDULE), &schedule, &err) < 0)
+	if (cmdline_has(line, OPT_TIME_LIMIT) && limit_seconds(line) < 0)
+		return command_usage(line, "--time-limit needs a time such as 90s, 30m or 2h, or 0 for none");
+	if (cmdline_has(line, OPT_SCHEDULE) && crontab_parse(cmdline_get(line, OPT_SCHEDULE), &schedule, &err) < 0)
 		return command_failed(line, EXIT_INVALID, what, err.text);
 	return EXIT_OK;
 }
@@ -141,8 +161,7 @@ static int make_group(const struct cmdline *line, const struct group_config *par
 	return step_run(line, &words);
 }
 
-/* A strong dependency would forbid disabling the service. */
-static int make_job(const struct cmdline *line, const char *needed, const char *group)
+static void add_properties(const struct cmdline *line, struct strlist *words)
 {
 	static const struct {
 		char option;
@@ -152,21 +171,37 @@ static int make_job(const struct cmdline *line, const char *needed, const char *
 		      { OPT_USER, "User" },
 		      { OPT_DIR, "Working_directory" },
 		      { OPT_ENV_FILE, "Environment_file" } };
+
+	for (size_t i = 0; i < ARRAY_SIZE(plain); i++)
+		if (cmdline_has(line, plain[i].option))
+			step_property(words, plain[i].property, cmdline_get(line, plain[i].option));
+	if (cmdline_has(line, OPT_REPEAT))
+		step_property(words, "Repeat_interrupted", "TRUE");
+	if (cmdline_has(line, OPT_TIME_LIMIT)) {
+		strlist_add(words, "-p");
+		strlist_take(words, xasprintf("Time_limit=%d", limit_seconds(line)));
+	}
+}
+
+static void add_given(const struct cmdline *line, struct strlist *words)
+{
+	FOR_ALL(given, line->values['p']) {
+		strlist_add(words, "-p");
+		strlist_add(words, given);
+	}
+}
+
+/* A strong dependency would forbid disabling the service. */
+static int make_job(const struct cmdline *line, const char *needed, const char *group)
+{
 	struct strlist words = { 0 };
 
 	step_words(&words, "clresource create -t " JOB_TYPE " -g");
 	strlist_add(&words, group);
-	for (size_t i = 0; i < ARRAY_SIZE(plain); i++)
-		if (cmdline_has(line, plain[i].option))
-			step_property(&words, plain[i].property, cmdline_get(line, plain[i].option));
-	if (cmdline_has(line, OPT_REPEAT))
-		step_property(&words, "Repeat_interrupted", "TRUE");
+	add_properties(line, &words);
 	if (*needed)
 		step_property(&words, "Resource_dependencies_offline_restart", needed);
-	FOR_ALL(given, line->values['p']) {
-		strlist_add(&words, "-p");
-		strlist_add(&words, given);
-	}
+	add_given(line, &words);
 	strlist_add(&words, line->operands.v[0]);
 	return step_run(line, &words);
 }
@@ -193,15 +228,37 @@ int cluster_job_add(const struct cmdline *line)
 	int r = check_options(line, what) ?: objects_read(line, &objects);
 
 	r = r ?: client_need_current(line, what, objects.status);
-	r = r ?: client_require(line, what, objects.status, FEATURE_SERVICE_STATE);
+	r = r ?: check_level(line, what, &objects);
 	r = r ?: check_names(line, &objects, group, what);
 	r = r ?: forget_runs(line, name);
 	return r ?: run_steps(line, &objects, group);
 }
 
+int cluster_job_set(const struct cmdline *line)
+{
+	const char *name = line->operands.v[0];
+	_cleanup_free_ char *what = xasprintf("change job %s", name);
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+	int r = check_options(line, what) ?: job_read(line, what, &objects) ?: check_level(line, what, &objects);
+	size_t before;
+
+	if (r != EXIT_OK)
+		return r;
+	step_words(&words, "clresource set");
+	before = words.n;
+	add_properties(line, &words);
+	add_given(line, &words);
+	if (words.n == before)
+		return command_usage(line, "say what is to change, for example --schedule");
+	strlist_add(&words, name);
+	steps_begin(line);
+	return steps_end(line, step_run(line, &words));
+}
+
 /* ---- log and remove ---- */
 
-static int read_job(const struct cmdline *line, const char *what, struct objects *objects)
+int job_read(const struct cmdline *line, const char *what, struct objects *objects)
 {
 	int r = objects_read(line, objects) ?: client_need_current(line, what, objects->status);
 
@@ -216,7 +273,7 @@ int cluster_job_log(const struct cmdline *line)
 	_cleanup_free_ char *what = xasprintf("read the output of job %s", line->operands.v[0]);
 	_cleanup_(objects_done) struct objects objects = { 0 };
 
-	return read_job(line, what, &objects) ?: cluster_service_log(line);
+	return job_read(line, what, &objects) ?: cluster_service_log(line);
 }
 
 int cluster_job_remove(const struct cmdline *line)
@@ -225,7 +282,7 @@ int cluster_job_remove(const struct cmdline *line)
 	_cleanup_free_ char *what = xasprintf("remove job %s", name), *why = NULL;
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	const struct group_config *group;
-	int r = read_job(line, what, &objects);
+	int r = job_read(line, what, &objects);
 
 	if (r != EXIT_OK)
 		return r;

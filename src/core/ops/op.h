@@ -297,7 +297,8 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
 	start_resource_clear, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
 	start_record_skip, start_accept_loss, start_rehearse, start_resource_tool, start_operation_begin, start_operation_write,
-	start_operation_cancel, start_identity_set, start_roll_task, start_job_schedule, start_job_begin, start_job_end, start_files_synced,
+	start_operation_cancel, start_identity_set, start_roll_task, start_job_schedule, start_job_run, start_job_begin, start_job_end,
+	start_files_synced,
 	start_service_forget;
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
 	outcome_control, outcome_switch, outcome_restart;

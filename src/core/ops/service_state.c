@@ -1,6 +1,7 @@
 /* The requests that change SERVICE_TABLE. */
 #include <errno.h>
 
+#include "base/type_name.h"
 #include "core/ops/job_record.h"
 #include "core/ops/op.h"
 
@@ -54,9 +55,33 @@ int start_job_schedule(struct rgm *rgm, struct op *op, struct core_update *u)
 	return 0;
 }
 
+int start_job_run(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	const struct rgm_rs *rs = need_rs(rgm, op);
+	_cleanup_shape_ const struct job_record *last = NULL;
+	struct job_record next;
+
+	if (!rs)
+		return -EINVAL;
+	copy_table(rgm, op);
+	last = job_record_get(op->data, rs->name);
+	if (!text_after(rs->rt->name, JOB_TYPE) || op->args.due <= 0 || op->args.due == last->due)
+		return op_fail(op, SCHA_ERR_INVAL, "%s is no job, or due names no new run", rs->name);
+	if (!(rg_nodes_in(rs->rg, RG_MASK_ONLINE) & switch_nodes(rs, &rs->enabled)))
+		return op_fail(op, SCHA_ERR_STATE, "it is offline; see clresourcegroup explain %s", rs->rg->name);
+	if (streq(last->outcome, JOB_RUNNING) || last->requested)
+		return op_fail(op, SCHA_ERR_STATE, "a run is under way, or about to begin; see cluster job list");
+	next = *last;
+	next.requested = op->args.due;
+	next.has.requested = true;
+	job_record_put(op->data, rs->name, &next);
+	return 0;
+}
+
 int start_job_begin(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	_cleanup_shape_ const struct job_record *last = need_record(rgm, op);
+	bool is_requested = last && last->requested && last->requested == op->args.due;
 	struct job_record next;
 
 	if (!last)
@@ -64,7 +89,7 @@ int start_job_begin(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (streq(last->outcome, JOB_RUNNING))
 		return op_fail(op, SCHA_ERR_STATE, "the last run of job %s has not ended", op->args.rs);
 	if (op->args.again ? op->args.due != last->due || !job_may_repeat(last)
-			   : !job_may_begin(last, op->args.due))
+			   : !is_requested && !job_may_begin(last, op->args.due))
 		return op_fail(op, SCHA_ERR_SEQID, "this run of job %s has begun before", op->args.rs);
 	next = *last;
 	next.due = op->args.due;
@@ -74,7 +99,10 @@ int start_job_begin(struct rgm *rgm, struct op *op, struct core_update *u)
 	next.outcome = JOB_RUNNING;
 	next.how = "";
 	next.tries = op->args.again ? last->tries + 1 : 1;
-	job_pass(&next, next.due);
+	if (is_requested) /* the schedule does not count it */
+		next.requested = next.has.requested = 0;
+	else if (!op->args.again)
+		job_pass(&next, next.due);
 	job_record_put(op->data, op->args.rs, &next);
 	return 0;
 }

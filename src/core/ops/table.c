@@ -160,6 +160,8 @@ static const struct op_kind kinds[] = {
 	  start_identity_set, outcome_none, .feature = FEATURE_BACKUP_LEDGER, .ignores_group = true },
 	{ { "job_schedule", "rs text due", "the node of a job notes its new schedule, which counts from due on; needs level 4", CONFIG },
 	  start_job_schedule, outcome_none, .feature = FEATURE_SERVICE_STATE, .ignores_group = true },
+	{ { "job_run", "rs due", "the job runs once, at once; due names that run; needs level 5", CONFIG }, start_job_run, outcome_none,
+	  .feature = FEATURE_JOB_CONTROL, .ignores_group = true },
 	{ { "job_begin", "rs due at again?", "records a run before it starts; refused if that run has begun before; needs level 4", CONFIG },
 	  start_job_begin, outcome_none, .feature = FEATURE_SERVICE_STATE, .ignores_group = true },
 	{ { "job_end", "rs due at kind text", "records the end of that run; text: how, for people; needs level 4", CONFIG }, start_job_end,
