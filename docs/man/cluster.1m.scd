@@ -147,7 +147,7 @@ with 0, and must not reboot the node or stop the cluster software. Every user ca
 
 The roll is an operation with the name *cluster.roll*, and goes on without this command; see *operation wait*. It needs root or the group cluster-admin, and level 4.
 It stops at the first failure, with the exit code 9, and says how it leaves the node. These are failures, too: a node that is absent for 30 minutes, and a group or a
-replica that stays faulted for 60 s. A standby that an administrator has set stays; if that node is down, it is left out.
+replica that stays faulted for 60 s, or that is not well for 10 s in a row before its last unchanged node has its turn. A standby that an administrator has set stays; if that node is down, it is left out.
 
 Within a day, the same command line does not begin anew. It watches the roll while that is open, and does the rest of one that has stopped. If the roll is done, and
 no command has reported that, it only reports it.

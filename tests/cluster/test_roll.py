@@ -206,6 +206,31 @@ def test_a_node_that_the_command_has_broken_gets_no_services(cluster):
     assert sorted(ran_on(cluster)) == NODES and standby(cluster) == []
 
 
+def test_an_update_that_makes_services_crash_spares_the_last_node(cluster):
+    for node in NODES:
+        cluster.lab.sh(node, "echo \"sed -i 's/exec sleep 9990/exec sleep 2/' /usr/local/bin/serve\" "
+                             ">/shared/also.$(hostname)")
+    roll(cluster, code=9)
+    spared = [node for node in NODES if "9990" in cluster.lab.sh(node, "cat /usr/local/bin/serve")]
+    assert spared and not set(spared) & set(ran_on(cluster))
+    assert not next(node for node in cluster.status()["nodes"] if node["name"] == spared[0])["standby"]
+
+
+def test_it_waits_for_a_job_that_runs(cluster):
+    cluster.lab.sh("node1", "touch /shared/hold.job; cluster job add long --schedule @yearly -n node2,node1 "
+                            "--run 'while test -e /shared/hold.job; do sleep 0.1; done'")
+    with cluster.lab.popen("node1", "cluster", "job", "run", "long") as run:
+        until(lambda: "interrupt job long" in do(cluster, "clnode check-stop node2"), lambda: "no run")
+        with cluster.lab.popen("node1", "sh", "-c", f"cluster roll {cluster.command} 2>&1",
+                               stdout=subprocess.PIPE, text=True) as rolling:
+            assert any("Waiting: job long runs on node2" in line for line in rolling.stdout)
+            assert "node2" not in ran_on(cluster)
+            cluster.lab.sh("node1", "rm /shared/hold.job")
+            assert "interrupted" not in rolling.stdout.read()
+    assert (run.returncode, rolling.returncode) == (0, 0)
+    do(cluster, "cluster job remove long")
+
+
 def test_what_cannot_end_well_does_not_begin(cluster):
     assert 'on node1, there is no program "node2"' in do(cluster, "cluster roll node2", 9)
     assert "sh -c" in cluster.cmd("node1", "cluster", "roll", "--", "apt update && apt upgrade").stderr

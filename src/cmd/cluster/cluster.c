@@ -553,7 +553,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster job list",      "list the jobs, with their last and next runs",        TABLE(list_options, job_list_forms) },
 	{ "cluster job log",       "show the output of a job",                            TABLE(service_log_options, job_log_forms) },
 	{ "cluster job remove",    "remove a job",                                        TABLE(job_remove_options, job_remove_forms) },
-	{ "cluster job run",       "run a job now",                                       TABLE(job_remove_options, job_run_forms) },
+	{ "cluster job run",       "run a job now", NULL, 0, job_run_forms, ARRAY_SIZE(job_run_forms) },
 	{ "cluster job set",       "change a job",                                        TABLE(job_add_options, job_set_forms) },
 	{ "cluster list",          "print the name of the cluster",                        TABLE(name_options, list_forms) },
 	{ "cluster list-checks",   "list the checks of cluster check",    &check_options[3], 1, list_checks_forms, ARRAY_SIZE(list_checks_forms) },

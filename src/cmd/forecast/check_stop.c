@@ -8,6 +8,7 @@
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
 #include "cmd/forecast/simulate.h"
+#include "databases/operations/busy.h"
 #include "observe/events/status.h"
 
 #define WHAT "check the stop"
@@ -19,6 +20,7 @@ static void verdict_done(struct stop_verdict *v)
 	strlist_done(&v->stranded);
 	strlist_done(&v->commits_wait);
 	strlist_done(&v->waits_for_disks);
+	strlist_done(&v->interrupted);
 }
 
 static void add_once(struct strlist *names, const char *name)
@@ -89,6 +91,16 @@ static void check_groups(struct simulate *f, nodeset stopped, struct stop_verdic
 	add_unstoppable(status, &status->groups, v);
 }
 
+static void add_interrupted(const struct status_reply *status, const char *node, struct stop_verdict *v)
+{
+	_cleanup_json_ json_t *work = node_busy_with(status, node);
+	const char *name;
+	json_t *run;
+
+	json_object_foreach(work, name, run)
+		strlist_add(&v->interrupted, name);
+}
+
 static int judge(const struct cmdline *line, const struct status_reply *status, struct stop_verdict *v)
 {
 	struct simulate *f = NULL;
@@ -106,6 +118,8 @@ static int judge(const struct cmdline *line, const struct status_reply *status, 
 			stopped |= node_bit((uint32_t)node->id);
 	if (!stopped)
 		return EXIT_OK;
+	FOR_ALL(node, v->nodes)
+		add_interrupted(status, node, v);
 	r = simulate_new(line, &f) ?: check_quorum(line, f, stopped, v);
 	if (r == EXIT_OK)
 		check_groups(f, stopped, v);
@@ -156,6 +170,8 @@ static void print_verdict(const struct status_reply *status, const struct stop_v
 		else
 			(void)printf("  No other node can take %s. For the reasons, run clrg explain %s.\n",
 				     group, group);
+	FOR_ALL(work, v->interrupted)
+		(void)printf("  The stop would interrupt %s.\n", work);
 }
 
 int check_stop_nodes(const struct cmdline *line)

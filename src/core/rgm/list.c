@@ -60,6 +60,11 @@ static int64_t timeouts_end(const struct rgm_rs *rs, const struct rs_node *on)
 	return on->since_ms && on->state == RS_STOPPING ? on->since_ms + timeout_ms(rs, METHOD_STOP) + timeout_ms(rs, METHOD_POSTNET_STOP) : 0;
 }
 
+static int64_t restarted_at(const struct rs_node *on)
+{
+	return MAX(json_integer_value(json_array_get(on->restarts, 0)), json_integer_value(json_array_get(on->rg_restarts, 0)));
+}
+
 static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 {
 	json_t *nodes = json_array(), *json;
@@ -72,6 +77,8 @@ static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 				       "status", rs_status_names[shown_status(rs, on)], "message", shown_message(rs, on), "values", on->values));
 		if (timeouts_end(rs, on))
 			ju_set_int(json_array_get(nodes, i), "until", timeouts_end(rs, on));
+		if (restarted_at(on))
+			ju_set_int(json_array_get(nodes, i), "restarted_at", restarted_at(on));
 	}
 	json = ju_pack("{ss,ss,so,sO*,so*}", "name", rs->name, "type", rs->rt->name, "nodes", nodes, "values", rs->all.values, "election",
 		       election_status(rs));
@@ -250,6 +257,7 @@ static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 
 			hash = hash_text(hash_number(hash_number(hash, on->state), shown_status(rg->rs[i], on)), shown_message(rg->rs[i], on));
 			hash = hash_json(hash_number(hash, (uint64_t)timeouts_end(rg->rs[i], on)), on->values);
+			hash = hash_number(hash, (uint64_t)restarted_at(on));
 		}
 	}
 	for (size_t i = 0; i < rg->rs_count; i++) {

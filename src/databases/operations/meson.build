@@ -1,5 +1,6 @@
 operations_deps = [database_core_dep, events_dep, ops_dep]
-operations = static_library('operations', 'backup_steps.c', 'create.c', 'encrypt.c', 'groups.c', 'nodes.c', 'operation.c', 'peer.c', 'peer_checks.c', 'restart.c', 'restore.c',
+operations = static_library('operations', 'backup_steps.c', 'busy.c', 'create.c',
+  'encrypt.c', 'groups.c', 'nodes.c', 'operation.c', 'peer.c', 'peer_checks.c', 'restart.c', 'restore.c',
   'roll.c', 'roll_waits.c', 'runner.c', 'upgrade.c', 'verify.c', 'view.c', 'waits.c', include_directories: inc, dependencies: operations_deps)
 operations_dep = declare_dependency(link_with: operations, dependencies: operations_deps)
 

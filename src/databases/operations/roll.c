@@ -8,7 +8,8 @@
  *    come twice.
  * 3. A reboot is ordered only in the step that has had the verdict of check-stop, and for one named boot.
  * 4. A failure before RUN puts the node back into service.  A later one leaves it as it is.
- * 5. The roll ends only a standby that a roll has begun (the request roll_standby).
+ * 5. The last unchanged node of a group is changed only when the group has proved well on a changed one.
+ * 6. The roll ends only a standby that a roll has begun (the request roll_standby).
  *
  * Groups prefer the nodes that are not pending any more (by_roll() of src/core/rgm/placement.c).  So a group
  * moves twice only if none of its nodes is finished when it must leave. */
@@ -27,7 +28,7 @@ static const struct node_status *turn_of(const struct runner *r)
 	return status_machine(r->scene->status, r->facts->node);
 }
 
-static bool is_pending(const struct runner *r, const char *node)
+bool roll_is_pending(const struct runner *r, const char *node)
 {
 	return text_has_word(r->facts->pending, ",", node);
 }
@@ -48,7 +49,7 @@ static void drop_pending(struct runner *r, const char *name)
 	const char *rest = "";
 
 	FOR_ALL(node, r->scene->status->nodes)
-		if (is_pending(r, node->name) && !streq(node->name, name))
+		if (roll_is_pending(r, node->name) && !streq(node->name, name))
 			rest = runner_text(r, "%s%s%s", rest, *rest ? "," : "", node->name);
 	r->facts->pending = rest;
 }
@@ -147,7 +148,7 @@ static enum step_result check_all(struct runner *r)
 	FOR_ALL(node, r->scene->status->nodes)
 		lacks_node |= node->standby_by_roll;
 	FOR_ALL(node, r->scene->status->nodes)
-		if (!result && node->member && is_pending(r, node->name))
+		if (!result && node->member && roll_is_pending(r, node->name))
 			result = run_task(r, node->name, "find", NULL)
 					 ?: lacks_node ? STEP_DONE
 						       : await_verdict(r, node->name, FIRST_CHECK_MS);
@@ -157,14 +158,14 @@ static enum step_result check_all(struct runner *r)
 static enum step_result leave_out_absent(struct runner *r)
 {
 	FOR_ALL(node, r->scene->status->nodes) {
-		if (!is_pending(r, node->name) || !roll_leaves_out(node))
+		if (!roll_is_pending(r, node->name) || !roll_leaves_out(node))
 			continue;
 		if (nodes_may_boot(r))
 			return STEP_WAITS;
 		runner_note(r, "%s is left out, because it is down and on standby", node->name);
 		drop_pending(r, node->name);
 	}
-	if (!turn_of(r)->json || !is_pending(r, r->facts->node))
+	if (!turn_of(r)->json || !roll_is_pending(r, r->facts->node))
 		end_turn(r);
 	return STEP_DONE;
 }
@@ -194,7 +195,7 @@ static bool would_move_twice(const struct runner *r, const struct group_status *
 	FOR_ALL(on, group->nodes) {
 		const struct node_status *node = status_machine(r->scene->status, on->node);
 
-		if (node->member && !*node->standby && !is_pending(r, node->name))
+		if (node->member && !*node->standby && !roll_is_pending(r, node->name))
 			return false;
 		is_there |= streq(node->name, from) && group_runs_on(r->scene->status, on);
 	}
@@ -223,7 +224,7 @@ static enum step_result choose(struct runner *r)
 	if (result != STEP_DONE)
 		return result;
 	FOR_ALL(node, r->scene->status->nodes)
-		if (is_pending(r, node->name) && (!best || cost_of(r, node) < cost_of(r, best)))
+		if (roll_is_pending(r, node->name) && (!best || cost_of(r, node) < cost_of(r, best)))
 			best = node;
 	if (best && !*r->facts->node)
 		r->facts->node = best->name;
@@ -235,7 +236,7 @@ static enum step_result choose(struct runner *r)
 
 static enum step_result check(struct runner *r)
 {
-	return roll_await_whole(r) ?: await_verdict(r, r->facts->node, ABSENCE_MS);
+	return roll_await_whole(r) ?: await_verdict(r, r->facts->node, ABSENCE_MS) ?: roll_await_work(r);
 }
 
 static enum step_result set_standby(struct runner *r, bool enabled)
@@ -256,7 +257,7 @@ static enum step_result drain(struct runner *r)
 	return set_standby(r, true)
 		       ?: runner_request(r, ju_pack("{ss,ss,si,sb}", "op", "evacuate", "node", node, "seconds", 1,
 						    "yields", true), "cluster roll")
-		       ?: roll_await_empty(r);
+		       ?: roll_await_empty(r) ?: roll_await_proof(r);
 }
 
 /* A node that an earlier roll has left on standby may be half changed. */

@@ -2,9 +2,12 @@
  *
  * It waits without a limit while something is in motion: a method runs, or a replica catches up.  A fault
  * counts only while nothing is, because a group may be waiting for another one. */
+#include "databases/operations/busy.h"
 #include "databases/operations/runner.h"
 
 #define QUIET_MS 2000 /* a shorter wait is not shown */
+#define WORK_MS 3600000 /* for a job or a backup */
+#define PROOF_MS 10000
 
 /* Each is a clause about the first case that was found; NULL: there is none. */
 struct flaws {
@@ -146,6 +149,88 @@ enum step_result roll_await_empty(struct runner *r)
 				FOUND(r, f.fault, "group %s stays on %s; see clresourcegroup explain %s",
 				      group->name, on->node, group->name);
 	return roll_await_whole(r) ?: await_none(r, "empty", &f);
+}
+
+/* ---- is the change good? ---- */
+
+static bool needs_proof(const struct runner *r, const struct group_status *group)
+{
+	bool is_listed = false;
+
+	FOR_ALL(on, group->nodes) {
+		const char *machine = status_machine(r->scene->status, on->node)->name;
+
+		if (streq(machine, r->facts->node))
+			is_listed = true;
+		else if (roll_is_pending(r, machine))
+			return false;
+	}
+	return is_listed && count_expected(r, group);
+}
+
+/* Changes with each move and each restart. */
+static int64_t last_cure(const struct group_status *group)
+{
+	int64_t at_ms = group->moved_at;
+
+	FOR_ALL(resource, group->resources)
+		FOR_ALL(on, resource->nodes)
+			at_ms = MAX(at_ms, on->restarted_at);
+	return at_ms;
+}
+
+/* A fault comes back within PROOF_MS after each cure, or else the group is well for that long. */
+static enum step_result await_proof_of(struct runner *r, const struct group_status *group)
+{
+	const char *name = runner_text(r, "proof %s %lld", group->name, (long long)last_cure(group));
+	struct flaws f = { 0 };
+
+	look_at_group(r, group, &f);
+	if (runner_lasts(r, name, !f.motion && !f.fault, PROOF_MS))
+		return STEP_DONE;
+	r->work.progress = runner_text(r, "Watching group %s on the changed nodes", group->name);
+	return STEP_WAITS;
+}
+
+/* Without a command and a reboot, the roll changes no node. */
+enum step_result roll_await_proof(struct runner *r)
+{
+	_cleanup_list_ struct group_status_list groups = wanted_groups(r);
+	const char *unproved = NULL;
+
+	FOR_ALL(group, groups)
+		if ((r->facts->command.n || r->facts->reboots) && needs_proof(r, group) && await_proof_of(r, group))
+			unproved = unproved ?: group->name;
+	if (runner_lasts(r, "unproved", unproved, ABSENCE_MS))
+		return runner_fail(r, SCHA_ERR_STATE,
+				   "group %s does not stay well on the changed nodes; see cluster timeline -g %s", unproved, unproved);
+	return runner_await(r, !unproved);
+}
+
+/* ---- jobs and backups ---- */
+
+/* A job may run without a break.  So only the run counts that this step has seen first. */
+enum step_result roll_await_work(struct runner *r)
+{
+	_cleanup_json_ json_t *work = node_busy_with(r->scene->status, r->facts->node);
+	const char *name, *awaited = NULL;
+	json_t *run;
+
+	json_object_foreach(work, name, run) {
+		const char *first = runner_text(r, "first run of %s", name);
+
+		if (!json_object_get(r->memory->times, first))
+			json_object_set(r->memory->times, first, run);
+		if (json_equal(json_object_get(r->memory->times, first), run) && !runner_lasts(r, name, true, WORK_MS))
+			awaited = awaited ?: runner_text(r, "%s", name);
+	}
+	if (awaited) {
+		r->work.progress = runner_text(r, "Waiting: %s runs on %s", awaited, r->facts->node);
+		return STEP_WAITS;
+	}
+	json_object_foreach(work, name, run)
+		runner_note(r, "Warning: %s still runs on %s, and is interrupted", name, r->facts->node);
+	return STEP_DONE;
 }
 
 /* ---- databases ---- */
