@@ -2,17 +2,17 @@
 #include "cmd/cluster/cluster.h"
 #include "cmd/nodes/emergency.h"
 
-#include "cmd/config/apply.h"
 #include "cmd/cmd.h"
+#include "cmd/config/apply.h"
 #include "cmd/config/converge.h"
 #include "cmd/config/history.h"
 #include "cmd/config/xml.h"
 #include "cmd/databases/backup.h"
 #include "cmd/databases/operation.h"
 #include "cmd/databases/pooler.h"
-#include "cmd/groups/job_forms.h"
-#include "cmd/groups/service.h"
 #include "cmd/install/create_forms.h"
+#include "cmd/jobs/forms.h"
+#include "cmd/services/service.h"
 
 /* ---- the tables ---- */
 

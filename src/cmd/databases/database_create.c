@@ -10,8 +10,8 @@
 #include "cmd/databases/pooler.h"
 #include "cmd/groups/address_check.h"
 #include "cmd/groups/client_steps.h"
-#include "cmd/groups/job.h"
 #include "cmd/groups/steps.h"
+#include "cmd/jobs/job.h"
 #include "core/rgm/rt_impl.h"
 #include "databases/core/settings.h"
 

@@ -1,14 +1,14 @@
 /* clresource, clreslogicalhostname, clressharedaddress: changes. */
 #include "base/json.h"
 #include "cmd/common/client.h"
-#include "cmd/disks/automatic_groups.h"
-#include "cmd/groups/clrs.h"
 #include "cmd/common/edits.h"
 #include "cmd/common/props.h"
 #include "cmd/databases/database.h"
+#include "cmd/disks/automatic_groups.h"
+#include "cmd/groups/clrs.h"
 #include "cmd/groups/removal.h"
 #include "cmd/groups/rtr_file.h"
-#include "cmd/groups/service.h"
+#include "cmd/services/service.h"
 
 /* ---- creating ---- */
 

@@ -6,7 +6,7 @@
 #include "cmd/cmd.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/groups/removal.h"
-#include "cmd/groups/service.h"
+#include "cmd/services/service.h"
 
 void steps_begin(const struct cmdline *line)
 {

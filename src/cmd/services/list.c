@@ -7,7 +7,7 @@
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
 #include "cmd/databases/database.h"
-#include "cmd/groups/service.h"
+#include "cmd/services/service.h"
 #include "observe/events/status.h"
 
 bool service_has_joined(const struct resource_config *resource)

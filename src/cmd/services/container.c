@@ -1,8 +1,8 @@
 /* Translates --container into the commands of SUNW.gds. */
 #include "cmd/agents/builder.h"
 #include "cmd/agents/template.h"
-#include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
+#include "cmd/services/service.h"
 
 /* Without cgroups of its own the container stays in that of the resource, so it parks and ends with it.
  * --replace takes over the name after a crash. */

@@ -7,8 +7,8 @@
 #include "cmd/agents/signame.h"
 #include "cmd/agents/template.h"
 #include "cmd/common/client.h"
-#include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
+#include "cmd/services/service.h"
 #include "core/rgm/files.h"
 #include "storage/mount/table.h"
 

@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 #include "cmd/common/client.h"
-#include "cmd/groups/job.h"
+#include "cmd/jobs/job.h"
 #include "core/ops/job_record.h"
 
 #define LOOK_MS 250
@@ -18,10 +18,11 @@ static bool tell_end(const struct cmdline *line, const char *what, const struct 
 	if (r->requested == due_ms || (r->due == due_ms && streq(r->outcome, JOB_RUNNING)))
 		return false;
 	if (r->due != due_ms) {
-		why = xstrdup("another run has begun, so the end of this one is not known; see cluster job log");
+		why = xstrdup(
+			"another run has begun, so the end of this one is not known; see cluster job log");
 	} else if (!streq(r->outcome, JOB_OK)) {
-		why = xasprintf("the run on %s has not succeeded (%s); see cluster job log %s", r->node, r->how,
-				line->operands.v[0]);
+		why = xasprintf("the run on %s has not succeeded (%s); see cluster job log %s", r->node,
+				r->how, line->operands.v[0]);
 	} else {
 		(void)printf("The run on %s has succeeded.\n", r->node);
 	}
@@ -40,7 +41,8 @@ static int await_end(const struct cmdline *line, const char *what, int64_t due_m
 		if (r != EXIT_OK || tell_end(line, what, record, due_ms, &r))
 			return r;
 		if (client_time_left(line) <= 2 * LOOK_MS)
-			return command_undecided(line, EXIT_TIMEOUT, what, "the run goes on; see cluster job list");
+			return command_undecided(line, EXIT_TIMEOUT, what,
+						 "the run goes on; see cluster job list");
 		(void)poll(NULL, 0, LOOK_MS);
 	}
 }
@@ -51,7 +53,8 @@ int cluster_job_run(const struct cmdline *line)
 	_cleanup_free_ char *what = xasprintf("run job %s", name);
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	json_int_t due_ms = realtime_ms();
-	int r = job_read(line, what, &objects) ?: client_require(line, what, objects.status, FEATURE_JOB_CONTROL);
+	int r = job_read(line, what, &objects)
+			?: client_require(line, what, objects.status, FEATURE_JOB_CONTROL);
 
 	if (r != EXIT_OK)
 		return r;

@@ -1,8 +1,8 @@
 /* cluster service move, and cluster service restart. */
 #include "base/dependency.h"
 #include "cmd/common/client.h"
-#include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
+#include "cmd/services/service.h"
 #include "observe/events/status.h"
 
 /* NULL: there is none. */

@@ -5,7 +5,7 @@
 #include "base/plain.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/groups/resource_tool.h"
-#include "cmd/groups/service.h"
+#include "cmd/services/service.h"
 
 #define STAMP_BYTES (sizeof "2000-01-01T00:00:00.000000" - 1)
 

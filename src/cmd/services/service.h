@@ -28,15 +28,15 @@ int cluster_service_set(const struct cmdline *line);
 int cluster_service_status(const struct cmdline *line);
 int cluster_service_sync(const struct cmdline *line);
 
-/* service.c: takes the group offline if it is starting.  EXIT_OK, or the exit code after an error message. */
+/* add_run.c: takes the group offline if it is starting.  EXIT_OK, or the exit code after an error message. */
 int service_end_start(const struct cmdline *line, const struct objects *objects, const char *group);
 
-/* service_trial.c: refuses a new port or URL that the running service does not answer.  ports: its next
+/* trial.c: refuses a new port or URL that the running service does not answer.  ports: its next
  * Port_list. */
 int service_try_checks(const struct cmdline *line, const char *what, const struct objects *objects,
 		       const struct resource_config *service, const char *ports);
 
-/* ---- service_list.c: what a service is ---- */
+/* ---- list.c: what a service is ---- */
 
 bool service_has_joined(const struct resource_config *resource);
 /* Of another service in its group; NULL: there is none. */
@@ -48,34 +48,34 @@ const struct resource_config *service_address(const struct objects *objects,
 int service_find(const struct cmdline *line, const char *what, const struct objects *objects,
 		 const char *name, const struct resource_config **ret);
 
-/* ---- service_move.c ---- */
+/* ---- move.c ---- */
 
 /* Returns the exit code of the commands. */
 int step_restart(const struct cmdline *line, const struct objects *objects,
 		 const struct resource_config *service);
 
-/* ---- service_container.c: the option --container ---- */
+/* ---- container.c: the option --container ---- */
 
 /* EXIT_OK, or the exit code after an error message. */
 int service_container_check(const struct cmdline *line);
 bool service_is_container(const struct resource_config *service);
 void service_container_words(const struct cmdline *line, struct strlist *words);
 
-/* ---- service_sync.c: the options --files and --exclude ---- */
+/* ---- sync.c: the options --files and --exclude ---- */
 
 /* Appends the properties to the words of a command for a group.  adding: to the values that the group has. */
 void service_files_words(const struct cmdline *line, bool adding, struct strlist *words);
 /* A new group must not get the files of an earlier one with its name. */
 int service_forget_sync(const struct cmdline *line, const struct objects *objects, const char *group);
 
-/* ---- service_copy.c: would the copy of --data miss anything? ---- */
+/* ---- copy.c: would the copy of --data miss anything? ---- */
 
 /* Both return EXIT_OK, or the exit code after an error message. */
 int service_check_before_copy(const struct cmdline *line, const char *what, const char *directory);
 int service_check_copy(const struct cmdline *line, const char *what, const char *directory,
 		       const char *device_group);
 
-/* ---- service_program.c: how the program is run and checked ---- */
+/* ---- program.c: how the program is run and checked ---- */
 
 /* EXIT_OK, or the exit code after an error message. */
 int service_program_check(const struct cmdline *line, const struct objects *objects, const char *type);
@@ -88,7 +88,7 @@ void service_program_words(const struct cmdline *line, const char *absent, struc
 /* Has the user given -p NAME=...? */
 bool service_sets_property(const struct cmdline *line, const char *name);
 
-/* ---- service_health.c: how its health is judged ---- */
+/* ---- health.c: how its health is judged ---- */
 
 /* Appends Outage_limit and the times of the probes to the words of a command.  given: its type. */
 void service_health_words(const struct cmdline *line, const struct objects *objects, const char *given,
@@ -106,7 +106,7 @@ void service_warn_of_users(const struct cmdline *line, const struct objects *obj
  * frees. */
 char *service_dependencies(const struct cmdline *line, const struct objects *objects, const char *others);
 
-/* ---- service_data.c: the option --data ---- */
+/* ---- data.c: the option --data ---- */
 
 struct service_data {
 	char *directory;    /* NULL: the service has no data */

@@ -4,7 +4,7 @@
 
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
-#include "cmd/groups/job.h"
+#include "cmd/jobs/job.h"
 #include "core/ops/job_record.h"
 #include "observe/events/status.h"
 

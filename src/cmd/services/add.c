@@ -3,8 +3,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/json.h"
-#include "base/neighbours.h"
 #include "base/type_name.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
@@ -12,38 +10,21 @@
 #include "cmd/databases/database.h"
 #include "cmd/groups/address_check.h"
 #include "cmd/groups/client_steps.h"
-#include "cmd/groups/job.h"
-#include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
+#include "cmd/jobs/job.h"
+#include "cmd/services/add.h"
 #include "core/rgm/rt.h"
 
 #define GENERIC_TYPE "SUNW.gds"
 
-struct service {
-	const char *name, *address, *type;
-	bool        scalable;
-	const char *group, *ip;         /* names of the group and the address resource */
-	char       *address_group;      /* that of the address, if the service is scalable */
-	char       *health_group, *storage;
-	struct service_data data;
-	const struct resource_config *host;     /* the service of --with; else NULL */
-	bool        is_trial;           /* leave out the storage, which does not exist yet */
-};
-
 /* A scalable service without an address only runs on several nodes; a load balancer distributes its clients. */
 static bool is_shared(const struct service *s) { return s->scalable && s->address; }
 
-static bool is_unit(const struct service *s)
+bool service_is_unit(const struct service *s)
 {
 	_cleanup_free_ char *type = type_name_canonical(s->type);
 
 	return type_name_after(type, VENDOR_SYSTEMD);
-}
-
-/* The first start of a service that joins must not take the group of the other one away. */
-static bool is_on_trial(const struct cmdline *line, const struct service *s)
-{
-	return s->host && !service_sets_property(line, "Failover_mode") && (!cmdline_has(line, 't') || is_unit(s));
 }
 
 /* drains: the objects of the cluster, if the group has clients to wait for; else NULL. */
@@ -121,7 +102,7 @@ static int make_application(const struct cmdline *line, const struct objects *ob
 		step_property(&words, "Scalable", "TRUE");
 	if (mark)
 		step_property(&words, "R_description", mark);
-	if (is_on_trial(line, s))
+	if (s->only_logs)
 		step_property(&words, "Failover_mode", "LOG_ONLY");
 	if (*ip && s->scalable)
 		step_property(&words, "Network_resources_used", ip);
@@ -133,7 +114,7 @@ static int make_application(const struct cmdline *line, const struct objects *ob
 		step_property(&words, "Network_aware", "FALSE");
 	if (s->data.directory && !s->is_trial)
 		step_property(&words, "Resource_dependencies_offline_restart", s->storage);
-	else if (s->data.directory && is_unit(s))
+	else if (s->data.directory && service_is_unit(s))
 		step_property(&words, "Local_files", s->data.directory);
 	service_program_words(line, s->is_trial ? s->data.directory : NULL, &words);
 	service_health_words(line, objects, s->type, &words);
@@ -214,7 +195,7 @@ static int make_health_checks(const struct cmdline *line, const struct objects *
 	return code;
 }
 
-static int collect_steps(const struct cmdline *line, const struct objects *objects, const struct service *s)
+int service_add_steps(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
 	bool has_clients = s->address || cmdline_has(line, OPT_PORT) || cmdline_has(line, OPT_HEALTH_PORT);
 	int code;
@@ -236,127 +217,6 @@ static int collect_steps(const struct cmdline *line, const struct objects *objec
 	if (!code)
 		step_online(line, s->group);
 	return code ?: make_health_checks(line, objects, s);
-}
-
-/* A dry run of all that does not need the data, before a disk is formatted.  A type of a server reads its files in Validate. */
-static int try_without_data(const struct cmdline *line, const struct objects *objects, const struct service *s)
-{
-	struct batch batch = { .is_trial = true };
-	struct cmdline trial = *line;
-	struct service without = *s;
-	int code;
-
-	trial.batch = &batch;
-	trial.count[OPT_SHOW_ONLY] = 1;
-	without.is_trial = true;
-	code = collect_steps(&trial, objects, &without);
-	if (code || !cmdline_has(line, 't') || is_unit(s))
-		code = steps_end(&trial, code);
-	batch_done(&batch);
-	return code;
-}
-
-static int make_storage(const struct cmdline *line, const struct objects *objects, const struct service *s)
-{
-	int code = try_without_data(line, objects, s);
-
-	if (!code && (code = step_device_group(line, &s->data)))
-		code += EXIT_NUMBER;
-	if (code && !cmdline_has(line, OPT_SHOW_ONLY))
-		(void)fputs("Nothing was changed.\n", stderr);
-	return code;
-}
-
-static void tell_outcome(const struct cmdline *line, const struct service *s, int code)
-{
-	if (code && line->batch->changed)
-		(void)fprintf(stderr, "The service is configured, but it does not run.  See: clresource status -v -g %s, and: "
-				      "cluster service log %s.  "
-				      "Fix the problem, then run: clresourcegroup online %s; or remove the service: cluster service remove %s.\n",
-			      s->group, s->name, s->group, s->name);
-	else if (code && s->data.disks)
-		(void)fprintf(stderr, "Only the device group %s stays, with a copy of %s.  The corrected command will use it.\n",
-			      s->data.device_group, s->data.directory);
-	else if (!code && cmdline_has(line, OPT_RUN) && !s->data.directory && !s->scalable && !s->host && isatty(STDERR_FILENO))
-		command_note(line, "Files that the program writes stay on their node.  To move them, use cluster service set --data");
-}
-
-/* The configuration does not say on which addresses a program listens. */
-static void warn_of_same_port(const struct cmdline *line, const struct service *s)
-{
-	const struct resource_config *other = NULL;
-	struct objects now = { 0 };
-
-	if (objects_read(line, &now) == EXIT_OK)
-		FOR_ALL(rs, group_config(&now, s->group)->resources)
-			if (streq(rs->name, s->name) && !neighbour_has_known_addresses(&NEIGHBOUR_OF(rs)))
-				other = neighbour_with_port(now.config, &NEIGHBOUR_OF(rs));
-	if (other)
-		command_note(line, "%s has the same port as %s.  They can share a node only if each listens on its own address.  "
-			     "Otherwise change the port, or keep them apart: clrg set -p RG_affinities+=--%s %s",
-			     s->name, other->name, other->group, s->group);
-	objects_done(&now);
-}
-
-/* code: of the first start of the service that joins. */
-static int end_trial(const struct cmdline *line, const struct service *s, int code)
-{
-	if (!code)
-		return step_exit(step_on(line, "clresource set -p Failover_mode=SOFT", s->name));
-	if (!line->batch->changed)
-		return code;
-	(void)cluster_service_log(line);
-	if (step_on(line, "clresource delete -F", s->name) == 0)
-		(void)fprintf(stderr, "It did not start, so it was removed again; %s goes on.\n", s->host->name);
-	return code;
-}
-
-static int add(const struct cmdline *line, const struct objects *objects, struct service *s)
-{
-	_cleanup_free_ char *type = type_name_canonical(s->type);
-	int code = service_program_check(line, objects, type) ?: service_data_plan(line, objects, &s->data);
-
-	code = code ?: service_container_check(line) ?: s->host ? EXIT_OK : service_forget_sync(line, objects, s->group);
-	code = code ?: service_refresh_type(line, objects, type) ?: s->data.disks ? make_storage(line, objects, s) : EXIT_OK;
-	if (code)
-		return code;
-	code = collect_steps(line, objects, s);
-	if (s->data.disks && cmdline_has(line, OPT_SHOW_ONLY)) {        /* the cluster would miss the device group */
-		batch_done(line->batch);
-		return step_exit(code);
-	}
-	code = steps_end(line, code);
-	if (is_on_trial(line, s))
-		return end_trial(line, s, code);
-	tell_outcome(line, s, code);
-	if ((!code || line->batch->changed) && cmdline_has(line, OPT_PORT))
-		warn_of_same_port(line, s);
-	return code;
-}
-
-/* A service with a wrong port starts for minutes on each node.  Its removal would wait for that, and so would all later changes.  Both requests
- * go at once, because a kill alone is followed by the next start.  If they fail, the removal says why. */
-int service_end_start(const struct cmdline *line, const struct objects *objects, const char *group)
-{
-	_cleanup_(requests_done) struct requests both = { 0 };
-
-	if (cmdline_has(line, OPT_SHOW_ONLY) || !FIND(group_status(objects, group)->nodes, state, "PENDING_ONLINE"))
-		return EXIT_OK;
-	requests_add(&both, ju_pack("{ss,ss}", "op", "group_offline", "rg", group), "take %s offline", group);
-	requests_add(&both, ju_pack("{ss,ss,sb}", "op", "group_quiesce", "rg", group, "kill", true), "end the start of %s", group);
-	return requests_send(line, &both);
-}
-
-static int remove_groups(const struct cmdline *line, const struct objects *objects, const struct service *s)
-{
-	const struct group_config *health = group_config(objects, s->health_group);
-	bool is_ours = health->resources.n == 1 && type_fits(health->resources.v[0]->type, HEALTH_CHECK_TYPE);
-	const char *groups[] = { is_ours ? health->name : "", s->group, group_config(objects, s->address_group)->name, NULL };
-	int code = service_end_start(line, objects, s->group) ?: steps_delete_groups(line, objects, groups);
-
-	if (!code && !cmdline_has(line, OPT_SHOW_ONLY))
-		service_data_tell_kept(line, objects, s->group);
-	return code;
 }
 
 /* Sets host and group, for a service that joins another or has joined one. */
@@ -392,7 +252,7 @@ static int run_steps(const struct cmdline *line, bool adding)
 	struct objects objects = { 0 };
 	int r;
 
-	if (s.address && !cmdline_has(line, OPT_PORT) && (s.scalable || !(is_unit(&s) || cmdline_has(line, OPT_PROBE))))
+	if (s.address && !cmdline_has(line, OPT_PORT) && (s.scalable || !(service_is_unit(&s) || cmdline_has(line, OPT_PROBE))))
 		return command_usage(line, "--address needs --port");
 	if (s.scalable && !s.address && !cmdline_has(line, OPT_HEALTH_PORT))
 		return command_usage(line, "--scalable needs --address and --port, or --health-port for a load balancer");
@@ -402,9 +262,9 @@ static int run_steps(const struct cmdline *line, bool adding)
 	if (r == EXIT_OK)
 		r = check_service(line, &objects, &s, adding);
 	if (r == EXIT_OK && adding)
-		r = add(line, &objects, &s);
+		r = service_add_run(line, &objects, &s);
 	else if (r == EXIT_OK)
-		r = s.host ? step_exit(step_on(line, "clresource delete -F", name)) : remove_groups(line, &objects, &s);
+		r = service_remove_run(line, &objects, &s);
 	service_data_done(&s.data);
 	objects_done(&objects);
 	return r;

@@ -1,5 +1,5 @@
 /* cluster job add, log and remove. */
-#include "cmd/groups/job.h"
+#include "cmd/jobs/job.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -9,8 +9,8 @@
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/databases/database.h"
-#include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
+#include "cmd/services/service.h"
 #include "core/ops/service_state.h"
 
 bool resource_is_job(const struct resource_config *resource)
@@ -88,7 +88,9 @@ static int forget_runs(const struct cmdline *line, const char *name)
 /* -1: it is no time. */
 static int limit_seconds(const struct cmdline *line)
 {
-	static const int units[UCHAR_MAX + 1] = { [0] = 1, ['s'] = 1, ['m'] = 60, ['h'] = 3600, ['d'] = 86400 };
+	static const int units[UCHAR_MAX + 1] = {
+		[0] = 1, ['s'] = 1, ['m'] = 60, ['h'] = 3600, ['d'] = 86400
+	};
 	const char *text = cmdline_get(line, OPT_TIME_LIMIT), *unit = text + strspn(text, "0123456789");
 	_cleanup_free_ char *digits = xstrndup(text, (size_t)(unit - text));
 	int factor = strlen(unit) <= 1 ? units[(unsigned char)*unit] : 0, n;
@@ -99,7 +101,8 @@ static int limit_seconds(const struct cmdline *line)
 static int check_level(const struct cmdline *line, const char *what, const struct objects *objects)
 {
 	return client_require(line, what, objects->status,
-			      cmdline_has(line, OPT_TIME_LIMIT) ? FEATURE_JOB_CONTROL : FEATURE_SERVICE_STATE);
+			      cmdline_has(line, OPT_TIME_LIMIT) ? FEATURE_JOB_CONTROL
+								: FEATURE_SERVICE_STATE);
 }
 
 static int check_options(const struct cmdline *line, const char *what)
@@ -117,7 +120,8 @@ static int check_options(const struct cmdline *line, const char *what)
 	}
 	if (cmdline_has(line, OPT_TIME_LIMIT) && limit_seconds(line) < 0)
 		return command_usage(line, "--time-limit needs a time such as 90s, 30m or 2h, or 0 for none");
-	if (cmdline_has(line, OPT_SCHEDULE) && crontab_parse(cmdline_get(line, OPT_SCHEDULE), &schedule, &err) < 0)
+	if (cmdline_has(line, OPT_SCHEDULE) &&
+	    crontab_parse(cmdline_get(line, OPT_SCHEDULE), &schedule, &err) < 0)
 		return command_failed(line, EXIT_INVALID, what, err.text);
 	return EXIT_OK;
 }

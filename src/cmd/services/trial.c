@@ -6,7 +6,7 @@
 #include <sys/wait.h>
 
 #include "base/program.h"
-#include "cmd/groups/service.h"
+#include "cmd/services/service.h"
 #include "observe/events/status.h"
 
 #define WAIT_S		3

@@ -5,8 +5,8 @@
 #include "cmd/common/client.h"
 #include "cmd/databases/database.h"
 #include "cmd/groups/rtr_file.h"
-#include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
+#include "cmd/services/service.h"
 #include "compat/foreign/foreign.h"
 #include "core/rgm/rt.h"
 

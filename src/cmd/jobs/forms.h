@@ -1,7 +1,7 @@
 /* The options and forms of "cluster job", for the table in cluster.c. */
 #pragma once
-#include "cmd/groups/job.h"
-#include "cmd/groups/service.h"
+#include "cmd/jobs/job.h"
+#include "cmd/services/service.h"
 
 /* clang-format off */
 static const struct option_info job_add_options[] = {

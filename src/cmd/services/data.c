@@ -6,8 +6,8 @@
 #include "base/type_name.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/groups/filesystem.h"
-#include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
+#include "cmd/services/service.h"
 #include "storage/mount/table.h"
 
 #define STORAGE_TYPE	"SUNW.HAStoragePlus"

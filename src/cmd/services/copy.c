@@ -6,7 +6,7 @@
 
 #include "base/paths.h"
 #include "base/scan.h"
-#include "cmd/groups/service.h"
+#include "cmd/services/service.h"
 #include "storage/mount/table.h"
 
 static bool leads_into(pid_t pid, const char *name, const char *directory)

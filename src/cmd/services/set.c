@@ -3,27 +3,19 @@
 
 #include "cmd/common/client.h"
 #include "cmd/groups/client_steps.h"
-#include "cmd/groups/service.h"
 #include "cmd/groups/steps.h"
+#include "cmd/services/set.h"
 #include "core/rgm/rt.h"
 
 #define READ_AT_START "Start_command User Working_directory Environment_file"
 
-struct change {
-	const struct objects *objects;
-	const struct resource_config *service, *address;
-	struct strlist properties; /* "-p", "NAME=VALUE", ...: those that differ */
-	struct service_data data;
-	bool adds_address, moves_address, needs_running, needs_restart, needs_disabling, mends_start;
-};
-
-static void change_done(struct change *c)
+static void change_done(struct service_change *c)
 {
 	strlist_done(&c->properties);
 	service_data_done(&c->data);
 }
 
-static void wanted_properties(const struct cmdline *line, const struct change *c, struct strlist *ret)
+static void wanted_properties(const struct cmdline *line, const struct service_change *c, struct strlist *ret)
 {
 	bool is_generic = type_fits(c->service->type, "SUNW.gds");
 
@@ -58,13 +50,14 @@ static void wanted_properties(const struct cmdline *line, const struct change *c
 }
 
 /* A first probe leaves a limit that the service has. */
-static bool is_unasked(const struct cmdline *line, const struct change *c, const char *name, const char *word)
+static bool is_unasked(const struct cmdline *line, const struct service_change *c, const char *name,
+		       const char *word)
 {
 	return streq(name, "Outage_limit") && strtol(resource_prop(c->service, name)->value, NULL, 10) &&
 	       !strlist_has(&line->values['p'], word);
 }
 
-static void plan(const struct cmdline *line, struct change *c)
+static void plan(const struct cmdline *line, struct service_change *c)
 {
 	_cleanup_(strlist_done) struct strlist wanted = { 0 };
 
@@ -94,7 +87,7 @@ static void plan(const struct cmdline *line, struct change *c)
 		!streq(cmdline_get(line, OPT_ADDRESS), resource_prop(c->address, "HostnameList")->value);
 }
 
-static int set_group(const struct cmdline *line, const struct change *c)
+int service_set_group(const struct cmdline *line, const struct service_change *c)
 {
 	const char *nodes = cmdline_get(line, 'n') ?: c->data.nodes;
 	struct strlist words = { 0 };
@@ -137,7 +130,7 @@ static int widen_health_checks(const struct cmdline *line, const struct group_co
 }
 
 /* The health checks have a group of their own, on the nodes of the service. */
-static int set_health_checks(const struct cmdline *line, const struct change *c)
+static int set_health_checks(const struct cmdline *line, const struct service_change *c)
 {
 	_cleanup_free_ char *group = xasprintf("%s-health-rg", c->service->name);
 	const char *given = cmdline_get(line, 'n') ?: c->data.nodes;
@@ -159,7 +152,7 @@ static int set_health_checks(const struct cmdline *line, const struct change *c)
 	return code;
 }
 
-static int set_address(const struct cmdline *line, const struct change *c)
+static int set_address(const struct cmdline *line, const struct service_change *c)
 {
 	struct strlist words = { 0 };
 
@@ -173,7 +166,7 @@ static int set_address(const struct cmdline *line, const struct change *c)
 	return step_run(line, &words);
 }
 
-static int set_resource(const struct cmdline *line, const struct change *c)
+static int set_resource(const struct cmdline *line, const struct service_change *c)
 {
 	struct strlist words = { 0 };
 
@@ -186,135 +179,14 @@ static int set_resource(const struct cmdline *line, const struct change *c)
 	return step_run(line, &words);
 }
 
-static int collect_steps(const struct cmdline *line, const struct change *c)
+int service_set_steps(const struct cmdline *line, const struct service_change *c)
 {
-	int code = c->data.directory ? 0 : set_group(line, c);
+	int code = c->data.directory ? 0 : service_set_group(line, c);
 
 	return code ?: set_address(line, c) ?: set_resource(line, c) ?: set_health_checks(line, c);
 }
 
-/* One change, which is made as a whole or not at all.  A dry run has disabled nothing, so only try_disabled()
- * can check what needs that. */
-static int set_all(const struct cmdline *line, const struct change *c)
-{
-	int code;
-
-	steps_begin(line);
-	code = collect_steps(line, c);
-	if (!line->batch->steps.n ||
-	    (cmdline_has(line, OPT_SHOW_ONLY) && (c->needs_disabling || c->moves_address))) {
-		batch_done(line->batch);
-		line->batch->is_open = false;
-		return step_exit(code);
-	}
-	return steps_end(line, code);
-}
-
-/* names: none runs nothing. */
-static int step_on_all(const struct cmdline *line, const char *command, const struct strlist *names)
-{
-	struct strlist words = { 0 };
-	int code;
-
-	if (!names->n)
-		return EXIT_OK;
-	step_words(&words, command);
-	FOR_ALL(name, *names)
-		strlist_add(&words, name);
-	code = step_run(line, &words);
-	return step_exit(code);
-}
-
-/* A dry run, so that a mistake stops nothing. */
-static int try_disabled(const struct cmdline *line, const struct change *c, const struct strlist *enabled)
-{
-	struct batch batch = { .is_trial = true, .may_stop = true };
-	struct cmdline trial = *line;
-	int code;
-
-	trial.batch = &batch;
-	trial.count[OPT_SHOW_ONLY] = 1;
-	steps_begin(&trial);
-	code = step_on_all(&trial, "clresource disable", enabled);
-	if (!code)
-		code = steps_end(&trial, collect_steps(&trial, c));
-	batch_done(&batch);
-	return code;
-}
-
-/* Step by step, because Validate of the service needs the storage online. */
-static int add_data(const struct cmdline *line, struct change *c)
-{
-	_cleanup_free_ char *storage = xasprintf("%s-fs", c->service->name);
-	_cleanup_free_ char *depend =
-		xasprintf("clresource set -p Resource_dependencies_offline_restart+=%s", storage);
-	int r = service_data_plan(line, c->objects, &c->data), code;
-
-	if (r != EXIT_OK || !c->data.directory)
-		return r;
-	code = c->data.disks ? step_device_group(line, &c->data) : 0;
-	code = code ?: set_group(line, c) ?: step_storage(line, c->objects, &c->data, c->service->group, storage);
-	code = code ?: step_on(line, depend, c->service->name);
-	return step_exit(code);
-}
-
-/* The resources are enabled again, also if the change is refused. */
-static int set_while_disabled(const struct cmdline *line, struct change *c)
-{
-	_cleanup_list_ struct resource_config_list all = objects_resources(c->objects);
-	_cleanup_(strlist_done) struct strlist related = { 0 }, enabled = { 0 };
-	int r, again;
-
-	strlist_add(&related, c->moves_address ? c->address->name : c->service->name);
-	resources_add_related(&all, true, &related);
-	FOR_ALL(name, related)
-		if (resource_config(c->objects, name)->enabled)
-			strlist_add(&enabled, name);
-	r = try_disabled(line, c, &enabled);
-	if (r != EXIT_OK)
-		return r;
-	r = step_on_all(line, "clresource disable", &enabled) ?: add_data(line, c) ?: set_all(line, c);
-	again = step_on_all(line, "clresource enable", &enabled);
-	return r ?: again;
-}
-
-static int set_while_running(const struct cmdline *line, const struct change *c)
-{
-	_cleanup_(strlist_done) struct strlist masters = { 0 };
-	int code = set_all(line, c);
-
-	group_masters(c->objects, c->service->group, &masters);
-	if (code || !c->needs_restart || !masters.n || !c->service->enabled)
-		return code;
-	code = step_restart(line, c->objects, c->service);
-	if (code)
-		command_note(line,
-			     "The change is made, but the restart has failed; see cluster service log %s",
-			     c->service->name);
-	return step_exit(code);
-}
-
-/* The change may be the cure for a start that hangs, or that has failed everywhere. */
-static int set_and_start(const struct cmdline *line, const struct change *c)
-{
-	int r = service_end_start(line, c->objects, c->service->group) ?: set_all(line, c);
-	int code = step_on(line, "clresourcegroup online", c->service->group);
-
-	return r ?: step_exit(code);
-}
-
-static bool fails_to_start(const struct change *c)
-{
-	const struct group_status *group = group_status(c->objects, c->service->group);
-	_cleanup_(strlist_done) struct strlist masters = { 0 };
-
-	group_masters(c->objects, group->name, &masters);
-	if (FIND(resource_status(c->objects, c->service->name)->nodes, state, "STARTING"))
-		return FIND(group->nodes, state, "PENDING_ONLINE");
-	return !masters.n && group->managed && !group->admin_offline && !group->suspended;
-}
-
-static bool has_part(const struct change *c, const char *suffix)
+static bool has_part(const struct service_change *c, const char *suffix)
 {
 	_cleanup_free_ char *name = xasprintf("%s-%s", c->service->name, suffix);
 
@@ -322,7 +194,7 @@ static bool has_part(const struct change *c, const char *suffix)
 }
 
 /* What "set" cannot do; NULL: nothing. */
-static const char *obstacle(const struct cmdline *line, const struct change *c)
+static const char *obstacle(const struct cmdline *line, const struct service_change *c)
 {
 	const struct group_config *group = group_config(c->objects, c->service->group);
 	bool is_plain = !service_has_joined(c->service) && !streq(group_prop(group, "RG_mode"), "Scalable");
@@ -349,7 +221,7 @@ static const char *obstacle(const struct cmdline *line, const struct change *c)
 	return NULL;
 }
 
-static int check(const struct cmdline *line, const char *what, const struct change *c)
+static int check(const struct cmdline *line, const char *what, const struct service_change *c)
 {
 	static const char generic[] = { OPT_RUN, OPT_CONTAINER, OPT_USER, OPT_DIR, OPT_ENV_FILE, OPT_RELOAD };
 	const char *why;
@@ -372,7 +244,7 @@ int cluster_service_set(const struct cmdline *line)
 {
 	_cleanup_free_ char *what = xasprintf("change service %s", line->operands.v[0]);
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	_cleanup_(change_done) struct change c = { .objects = &objects };
+	_cleanup_(change_done) struct service_change c = { .objects = &objects };
 	int r = objects_read(line, &objects) ?: client_need_current(line, what, objects.status)
 		?: service_find(line, what, &objects, line->operands.v[0], &c.service);
 
@@ -390,16 +262,5 @@ int cluster_service_set(const struct cmdline *line)
 		(void)puts("It has these settings already.");
 		return EXIT_OK;
 	}
-	if (c.needs_disabling || c.moves_address)
-		return set_while_disabled(line, &c);
-	if (c.mends_start && fails_to_start(&c))
-		return set_and_start(line, &c);
-	if (!c.needs_restart) {
-		_cleanup_free_ char *ports =
-			cmdline_has(line, OPT_PORT) ? service_port_list(line, true) : NULL;
-
-		r = service_try_checks(line, what, &objects, c.service,
-				       ports && c.address->json ? ports : "");
-	}
-	return r ?: set_while_running(line, &c);
+	return service_set_run(line, what, &c);
 }

@@ -2,8 +2,8 @@
 #pragma once
 #include "cmd/common/objects.h"
 
-#define OPT_SCHEDULE 's'
-#define OPT_REPEAT   'R'
+#define OPT_SCHEDULE   's'
+#define OPT_REPEAT     'R'
 #define OPT_TIME_LIMIT 'T'
 
 int cluster_job_add(const struct cmdline *line);
@@ -13,7 +13,8 @@ int cluster_job_remove(const struct cmdline *line);
 int cluster_job_run(const struct cmdline *line);
 int cluster_job_set(const struct cmdline *line);
 
-/* Reads the objects, and checks that the operand is a job.  EXIT_OK, or the exit code after an error message. */
+/* Reads the objects, and checks that the operand is a job.  EXIT_OK, or the exit code after an error message.
+ */
 int job_read(const struct cmdline *line, const char *what, struct objects *objects);
 bool resource_is_job(const struct resource_config *resource);
 /* The service or database with which the job runs; "": none. */

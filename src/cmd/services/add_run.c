@@ -1,0 +1,163 @@
+/* Carries out "cluster service add" and "remove". */
+#include <stdio.h>
+
+#include "base/json.h"
+#include "base/neighbours.h"
+#include "base/type_name.h"
+#include "cmd/cluster/cluster.h"
+#include "cmd/common/client.h"
+#include "cmd/groups/client_steps.h"
+#include "cmd/groups/steps.h"
+#include "cmd/services/add.h"
+
+/* The first start of a service that joins must not take the group of the other one away. */
+static bool is_on_trial(const struct cmdline *line, const struct service *s)
+{
+	return s->host && !service_sets_property(line, "Failover_mode") &&
+	       (!cmdline_has(line, 't') || service_is_unit(s));
+}
+
+/* A dry run of all that does not need the data, before a disk is formatted.  A type of a server reads its
+ * files in Validate. */
+static int try_without_data(const struct cmdline *line, const struct objects *objects,
+			    const struct service *s)
+{
+	struct batch batch = { .is_trial = true };
+	struct cmdline trial = *line;
+	struct service without = *s;
+	int code;
+
+	trial.batch = &batch;
+	trial.count[OPT_SHOW_ONLY] = 1;
+	without.is_trial = true;
+	code = service_add_steps(&trial, objects, &without);
+	if (code || !cmdline_has(line, 't') || service_is_unit(s))
+		code = steps_end(&trial, code);
+	batch_done(&batch);
+	return code;
+}
+
+static int make_storage(const struct cmdline *line, const struct objects *objects, const struct service *s)
+{
+	int code = try_without_data(line, objects, s);
+
+	if (!code && (code = step_device_group(line, &s->data)))
+		code += EXIT_NUMBER;
+	if (code && !cmdline_has(line, OPT_SHOW_ONLY))
+		(void)fputs("Nothing was changed.\n", stderr);
+	return code;
+}
+
+static void tell_outcome(const struct cmdline *line, const struct service *s, int code)
+{
+	if (code && line->batch->changed)
+		(void)fprintf(stderr,
+			      "The service is configured, but it does not run.  See: clresource status -v -g "
+			      "%s, and: "
+			      "cluster service log %s.  "
+			      "Fix the problem, then run: clresourcegroup online %s; or remove the service: "
+			      "cluster service remove %s.\n",
+			      s->group, s->name, s->group, s->name);
+	else if (code && s->data.disks)
+		(void)fprintf(stderr,
+			      "Only the device group %s stays, with a copy of %s.  The corrected command "
+			      "will use it.\n",
+			      s->data.device_group, s->data.directory);
+	else if (!code && cmdline_has(line, OPT_RUN) && !s->data.directory && !s->scalable && !s->host &&
+		 isatty(STDERR_FILENO))
+		command_note(line, "Files that the program writes stay on their node.  To move them, use "
+				   "cluster service set --data");
+}
+
+/* The configuration does not say on which addresses a program listens. */
+static void warn_of_same_port(const struct cmdline *line, const struct service *s)
+{
+	const struct resource_config *other = NULL;
+	struct objects now = { 0 };
+
+	if (objects_read(line, &now) == EXIT_OK)
+		FOR_ALL(rs, group_config(&now, s->group)->resources)
+			if (streq(rs->name, s->name) && !neighbour_has_known_addresses(&NEIGHBOUR_OF(rs)))
+				other = neighbour_with_port(now.config, &NEIGHBOUR_OF(rs));
+	if (other)
+		command_note(
+			line,
+			"%s has the same port as %s.  They can share a node only if each listens on its own "
+			"address.  "
+			"Otherwise change the port, or keep them apart: clrg set -p RG_affinities+=--%s %s",
+			s->name, other->name, other->group, s->group);
+	objects_done(&now);
+}
+
+/* code: of the first start of the service that joins. */
+static int end_trial(const struct cmdline *line, const struct service *s, int code)
+{
+	if (!code)
+		return step_exit(step_on(line, "clresource set -p Failover_mode=SOFT", s->name));
+	if (!line->batch->changed)
+		return code;
+	(void)cluster_service_log(line);
+	if (step_on(line, "clresource delete -F", s->name) == 0)
+		(void)fprintf(stderr, "It did not start, so it was removed again; %s goes on.\n",
+			      s->host->name);
+	return code;
+}
+
+int service_add_run(const struct cmdline *line, const struct objects *objects, struct service *s)
+{
+	_cleanup_free_ char *type = type_name_canonical(s->type);
+	int code = service_program_check(line, objects, type) ?: service_data_plan(line, objects, &s->data);
+
+	s->only_logs = is_on_trial(line, s);
+	code = code ?: service_container_check(line) ?: s->host ? EXIT_OK : service_forget_sync(line, objects, s->group);
+	code = code ?: service_refresh_type(line, objects, type) ?: s->data.disks ? make_storage(line, objects, s) : EXIT_OK;
+	if (code)
+		return code;
+	code = service_add_steps(line, objects, s);
+	if (s->data.disks && cmdline_has(line, OPT_SHOW_ONLY)) { /* the cluster would miss the device group */
+		batch_done(line->batch);
+		return step_exit(code);
+	}
+	code = steps_end(line, code);
+	if (is_on_trial(line, s))
+		return end_trial(line, s, code);
+	tell_outcome(line, s, code);
+	if ((!code || line->batch->changed) && cmdline_has(line, OPT_PORT))
+		warn_of_same_port(line, s);
+	return code;
+}
+
+/* A service with a wrong port starts for minutes on each node.  Its removal would wait for that, and so would
+ * all later changes.  Both requests go at once, because a kill alone is followed by the next start.  If they
+ * fail, the removal says why. */
+int service_end_start(const struct cmdline *line, const struct objects *objects, const char *group)
+{
+	_cleanup_(requests_done) struct requests both = { 0 };
+
+	if (cmdline_has(line, OPT_SHOW_ONLY) ||
+	    !FIND(group_status(objects, group)->nodes, state, "PENDING_ONLINE"))
+		return EXIT_OK;
+	requests_add(&both, ju_pack("{ss,ss}", "op", "group_offline", "rg", group), "take %s offline", group);
+	requests_add(&both, ju_pack("{ss,ss,sb}", "op", "group_quiesce", "rg", group, "kill", true),
+		     "end the start of %s", group);
+	return requests_send(line, &both);
+}
+
+static int remove_groups(const struct cmdline *line, const struct objects *objects, const struct service *s)
+{
+	const struct group_config *health = group_config(objects, s->health_group);
+	bool is_ours = health->resources.n == 1 && type_fits(health->resources.v[0]->type, HEALTH_CHECK_TYPE);
+	const char *groups[] = { is_ours ? health->name : "", s->group,
+				 group_config(objects, s->address_group)->name, NULL };
+	int code = service_end_start(line, objects, s->group) ?: steps_delete_groups(line, objects, groups);
+
+	if (!code && !cmdline_has(line, OPT_SHOW_ONLY))
+		service_data_tell_kept(line, objects, s->group);
+	return code;
+}
+
+int service_remove_run(const struct cmdline *line, const struct objects *objects, const struct service *s)
+{
+	return s->host ? step_exit(step_on(line, "clresource delete -F", s->name))
+		       : remove_groups(line, objects, s);
+}
