@@ -62,7 +62,7 @@ layers = [
   'api/hads', 'api/lib', 'api/dsdl', 'api/monitor',
   'compat/foreign', 'compat/pacemaker',
   'observe/events', 'observe/web',
-  'databases/operations', 'databases/instance', 'databases/backups', 'databases/shell', 'databases/engines',
+  'operations', 'databases/instance', 'databases/backups', 'databases/shell', 'databases/engines',
   'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/nodecheck', 'node/files', 'node/footprint', 'node/failfastd', 'node/pmfd', 'node/clusterd',
   'cmd',
 ]

@@ -201,7 +201,7 @@ const char *db_choose_node(const struct db_command *command)
 
 const struct db_command *db_replacement(void)
 {
-	const struct operation_kind *open = operation_kind_find(seen.operation->kind), *kind = NULL;
+	const struct operation_kind *open = operation_kind_find(seen.operation), *kind = NULL;
 	const struct instance_report holder = database_report(&seen.view, seen.view.primary);
 	const struct major_upgrade u = database_upgrade(&seen.view);
 

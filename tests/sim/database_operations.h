@@ -1,7 +1,7 @@
-/* Operations on a database that has recovered.  Their steps are those of src/databases/operations. */
+/* Operations on a database that has recovered.  Their steps are those of src/operations. */
 #pragma once
 #include "database.h"
-#include "databases/operations/operation.h"
+#include "operations/databases/kinds.h"
 
 #define OPERATION_MS 150000 /* with its faults */
 #define LOOK_MS	     250

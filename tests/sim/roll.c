@@ -1,7 +1,8 @@
 /* A roll of the cluster that has recovered, mostly with a fault just after one of its effects.  A sweep forks
- * instead, for a power cut after each effect.  The steps are those of src/databases/operations/roll.c; this
+ * instead, for a power cut after each effect.  The steps are those of src/operations/cluster/roll.c; this
  * file plays roll_task and check-stop. */
 #include "database_operations.h"
+#include "operations/cluster/roll.h"
 #include "scha_err.h"
 
 #define ROLL_MS 400000 /* with its faults */

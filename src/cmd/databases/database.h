@@ -2,7 +2,7 @@
 #pragma once
 #include "cmd/common/objects.h"
 #include "databases/engines/profile.h"
-#include "databases/operations/view.h"
+#include "operations/databases/view.h"
 
 #define OPT_ONLY_PRINT '5'
 

@@ -12,7 +12,7 @@
 #include "cmd/databases/operation.h"
 #include "cmd/groups/steps.h"
 #include "databases/core/anchor.h"
-#include "databases/operations/peer_checks.h"
+#include "operations/databases/peer_checks.h"
 
 #define LOOK_MS	    200
 #define OLD_COPY_MS 40000

@@ -8,7 +8,7 @@
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
 #include "cmd/forecast/simulate.h"
-#include "databases/operations/busy.h"
+#include "operations/cluster/busy.h"
 #include "observe/events/status.h"
 
 #define WHAT "check the stop"

@@ -1,4 +1,4 @@
-/* cluster roll: begins the operation of src/databases/operations/roll.c, and watches it.
+/* cluster roll: begins the operation of src/operations/cluster/roll.c, and watches it.
  *
  * The terminal may end with a reboot, so people repeat the command.  That must not patch a node twice.  So
  * the same command watches a roll that is open, reports one whose end nobody has seen, and goes on with one
@@ -8,8 +8,11 @@
 #include "base/clock.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
-#include "cmd/databases/operation.h"
+#include "cmd/common/view.h"
+#include "cmd/operations/order.h"
+#include "operations/cluster/roll.h"
 
+#define ROLL_WHAT "roll the cluster"
 #define SAME_ROLL_MS  86400000 /* after this time, the same command is meant for new patches */
 #define COMMAND_BYTES 8192     /* each write of the record has the command */
 
@@ -118,7 +121,7 @@ static int meet_open(const struct cmdline *line, struct operation_driver *driver
 int cluster_roll(const struct cmdline *given)
 {
 	const struct cmdline line = cmdline_without_deadline(given);
-	_cleanup_(driver_done) struct operation_driver driver = { .scene.database = ROLL_RECORD };
+	_cleanup_(driver_done) struct operation_driver driver = { .scene.subject = ROLL_RECORD };
 	_cleanup_(view_done) struct view view = { 0 };
 	bool is_repeated;
 	int r;

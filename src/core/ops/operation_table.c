@@ -2,16 +2,23 @@
 
 #define WORK ".work"
 
-const struct operation_status *operation_table_get(const json_t *table, const char *database)
+char *subject_title(const char *key)
 {
-	_cleanup_json_ json_t *json = json_loads(ju_str(table, database, ""), 0, NULL);
+	const struct subject subject = subject_of(key);
+
+	return subject.sort == SUBJECT_CLUSTER ? xstrdup("the cluster") : xasprintf("%s %s", subject.noun, subject.name);
+}
+
+const struct operation_status *operation_table_get(const json_t *table, const char *subject)
+{
+	_cleanup_json_ json_t *json = json_loads(ju_str(table, subject, ""), 0, NULL);
 
 	return operation_status_read(json);
 }
 
-const char *operation_table_work(const json_t *table, const char *database)
+const char *operation_table_work(const json_t *table, const char *subject)
 {
-	return ju_strf(table, "", "%s" WORK, database);
+	return ju_strf(table, "", "%s" WORK, subject);
 }
 
 json_t *operation_table_list(const json_t *table)
@@ -82,10 +89,10 @@ void operation_table_write(json_t *table, const json_t *request, int64_t serial,
 	operation_table_put(table, &after, ju_str(request, "work", NULL));
 }
 
-void operation_table_drop(json_t *table, const char *database)
+void operation_table_drop(json_t *table, const char *subject)
 {
-	_cleanup_free_ char *work = xasprintf("%s" WORK, database);
+	_cleanup_free_ char *work = xasprintf("%s" WORK, subject);
 
 	(void)json_object_del(table, work);
-	(void)json_object_del(table, database);
+	(void)json_object_del(table, subject);
 }

@@ -1,9 +1,7 @@
-/* The table OPERATION_TABLE has the last operation of each replicated database, and the last roll.  It is
- * no configuration.
+/* The table OPERATION_TABLE has the last operation of each subject.  It is no configuration.
  *
- *     DATABASE          an OperationStatus, as JSON
- *     DATABASE.work     a text that only src/databases/operations understands; it may quote a server
- *     cluster.roll      ROLL_RECORD, in the place of a database
+ *     SUBJECT           an OperationStatus, as JSON: the name of a database, service:NAME, or ROLL_RECORD
+ *     SUBJECT.work      a text that only src/operations understands; it may quote a server
  *     cluster.identity  a random name.  It is here because no export has this table
  *
  * A table that is only read may be NULL. */
@@ -15,6 +13,7 @@
 #define OPERATION_VERIFY       "verify"	 /* routine work, and no problem of the status */
 #define OPERATION_ROLL	       "roll"
 
+#define SERVICE_SUBJECT  "service:"
 #define CLUSTER_IDENTITY "cluster.identity"
 
 #define OPERATION_RUNNING "running"
@@ -23,7 +22,7 @@
 #define OPERATION_UNDONE  "undone"
 #define OPERATION_FAILED  "failed"
 
-/* With the kind, the user and the database. */
+/* With the kind, the user and the name of the subject. */
 #define OPERATION_BUSY_TEXT \
 	"the operation %s of %s has not ended; run cluster operation wait %s, or cancel it"
 
@@ -32,15 +31,33 @@ static inline bool operation_is_open(const struct operation_status *operation)
 	return streq(operation->state, OPERATION_RUNNING) || streq(operation->state, OPERATION_UNDOING);
 }
 
-static inline bool operation_is_roll(const struct operation_status *operation)
+struct subject {
+	enum { SUBJECT_DATABASE, SUBJECT_SERVICE, SUBJECT_CLUSTER } sort;
+	const char *name; /* as users give it to "cluster operation" */
+	const char *noun;
+};
+
+static inline struct subject subject_of(const char *key)
 {
-	return streq(operation->database, ROLL_RECORD);
+	if (streq(key, ROLL_RECORD))
+		return (struct subject){ SUBJECT_CLUSTER, key, "cluster" };
+	if (text_after(key, SERVICE_SUBJECT))
+		return (struct subject){ SUBJECT_SERVICE, text_after(key, SERVICE_SUBJECT), "service" };
+	return (struct subject){ SUBJECT_DATABASE, key, "database" };
+}
+
+char *subject_title(const char *key); /* such as "service web"; caller frees */
+
+/* The member `database` is the key. */
+static inline struct subject operation_subject(const struct operation_status *operation)
+{
+	return subject_of(operation->database);
 }
 
 /* An empty record if there is none.  The caller calls shape_free(). */
-const struct operation_status *operation_table_get(const json_t *table, const char *database);
-const char *operation_table_work(const json_t *table, const char *database);
-json_t *operation_table_list(const json_t *table); /* of OperationStatus, by database; caller decrefs */
+const struct operation_status *operation_table_get(const json_t *table, const char *subject);
+const char *operation_table_work(const json_t *table, const char *subject);
+json_t *operation_table_list(const json_t *table); /* of OperationStatus, by subject; caller decrefs */
 /* A copy without the work that only administrators may read; caller decrefs. */
 json_t *operation_table_excerpt(const json_t *table, bool for_operator);
 
@@ -48,4 +65,4 @@ json_t *operation_table_excerpt(const json_t *table, bool for_operator);
 void operation_table_put(json_t *table, const struct operation_status *operation, const char *work);
 /* Applies a request operation_write. */
 void operation_table_write(json_t *table, const json_t *request, int64_t serial, int64_t now_ms);
-void operation_table_drop(json_t *table, const char *database);
+void operation_table_drop(json_t *table, const char *subject);

@@ -1,6 +1,7 @@
-/* The requests that store the record of an operation.  The steps are in src/databases/operations. */
+/* The requests that store the record of an operation.  The steps are in src/operations. */
 #include <errno.h>
 
+#include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/op.h"
 #include "core/ops/operation_table.h"
@@ -13,7 +14,7 @@ static void copy_table(const struct rgm *rgm, struct op *op)
 	op->data = json_deep_copy(ccr_table(rgm->ccr, OPERATION_TABLE)) ?: json_object();
 }
 
-/* Puts a copy of the table into the request.  Returns the last operation of its database. */
+/* Puts a copy of the table into the request.  Returns the last operation of its subject. */
 static const struct operation_status *change_table(const struct rgm *rgm, struct op *op)
 {
 	copy_table(rgm, op);
@@ -35,19 +36,35 @@ static int check_work(struct op *op)
 
 static int check_base(struct op *op, const struct operation_status *last)
 {
+	_cleanup_free_ char *title = subject_title(op->args.rs);
+
 	if (last->serial != op->args.base)
 		return op_fail(op, SCHA_ERR_SEQID,
-			       "an operation has changed %s%s meanwhile; see cluster operation list",
-			       operation_is_roll(last) ? "" : "database ", op->args.rs);
+			       "an operation has changed %s meanwhile; see cluster operation list", title);
 	return 0;
 }
 
-static void drop_removed_databases(const struct rgm *rgm, json_t *table)
+/* A service may be about to be made. */
+static int check_subject(struct rgm *rgm, struct op *op)
+{
+	const struct subject subject = subject_of(op->args.rs);
+	struct err err = { 0 };
+
+	if (streq(op->args.kind, OPERATION_ROLL) != (subject.sort == SUBJECT_CLUSTER))
+		return op_fail(op, SCHA_ERR_INVAL, "a roll, and no other operation, has the name " ROLL_RECORD);
+	if (subject.sort != SUBJECT_SERVICE)
+		return subject.sort == SUBJECT_CLUSTER || need_rs(rgm, op) ? 0 : -EINVAL;
+	if (level_require(rgm->level, FEATURE_SERVICE_OPERATIONS, "an operation of a service", &err) < 0)
+		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
+	return op_check_name(op, "service", subject.name);
+}
+
+static void drop_removed_subjects(const struct rgm *rgm, json_t *table)
 {
 	_cleanup_json_ json_t *all = operation_table_list(table);
 
 	FOR_EACH_READ(operation_status, one, all)
-		if (!operation_is_open(one) && !operation_is_roll(one) && !rs_find(rgm, one->database))
+		if (!operation_is_open(one) && operation_subject(one).sort != SUBJECT_CLUSTER && !rs_find(rgm, operation_subject(one).name))
 			operation_table_drop(table, one->database);
 }
 
@@ -65,18 +82,15 @@ int start_operation_begin(struct rgm *rgm, struct op *op, struct core_update *u)
 					       .began = rgm->now_ms,
 					       .untold = last->untold };
 
-	if (streq(next.kind, OPERATION_ROLL) != operation_is_roll(&next))
-		return op_fail(op, SCHA_ERR_INVAL,
-			       "a roll, and no other operation, has the name " ROLL_RECORD);
-	if ((!operation_is_roll(&next) && !need_rs(rgm, op)) ||
+	if (check_subject(rgm, op) < 0 ||
 	    op_check_name(op, "operation", next.kind) < 0 || check_work(op) < 0)
 		return -EINVAL;
 	op->rg[0] = '\0';
 	if (operation_is_open(last) && !op->args.force)
-		return op_fail(op, SCHA_ERR_STATE, OPERATION_BUSY_TEXT, last->kind, last->by, last->database);
+		return op_fail(op, SCHA_ERR_STATE, OPERATION_BUSY_TEXT, last->kind, last->by, operation_subject(last).name);
 	if (check_base(op, last) < 0)
 		return -EINVAL;
-	drop_removed_databases(rgm, op->data);
+	drop_removed_subjects(rgm, op->data);
 	operation_table_put(op->data, &next, op->args.work);
 	return 0;
 }
@@ -86,7 +100,7 @@ int start_operation_write(struct rgm *rgm, struct op *op, struct core_update *u)
 	_cleanup_shape_ const struct operation_status *last = change_table(rgm, op);
 
 	if (!last->id)
-		return op_fail(op, SCHA_ERR_RSRC, "database %s has no operation", op->args.rs);
+		return op_fail(op, SCHA_ERR_RSRC, "%s has no operation", op->args.rs);
 	if (check_base(op, last) < 0 || check_work(op) < 0)
 		return -EINVAL;
 	operation_table_write(op->data, op->request, next_serial(rgm), rgm->now_ms);

@@ -1,4 +1,4 @@
-/* The steps of a restore on one node.  Each may be repeated.  src/databases/operations/restore.c has their
+/* The steps of a restore on one node.  Each may be repeated.  src/operations/databases/restore.c has their
  * order.
  *
  *     prepare   recovers a backup in DATA_DIR.restore, while the database runs

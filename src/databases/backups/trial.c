@@ -1,5 +1,5 @@
 /* The trial of a backup on this node: a recovery in DATA_DIR.trial, and the checks of the server.
- * src/databases/operations/verify.c asks for it. */
+ * src/operations/databases/verify.c asks for it. */
 #include <errno.h>
 #include <inttypes.h>
 #include <linux/ioprio.h>

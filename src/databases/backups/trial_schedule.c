@@ -4,7 +4,8 @@
 #include "base/feature.h"
 #include "base/slow_timer.h"
 #include "databases/backups/backup.h"
-#include "databases/operations/driver.h"
+#include "operations/databases/kinds.h"
+#include "operations/driver.h"
 
 #define LOOK_MS	   60000  /* also before the first try: a backup often follows a restore or a failover */
 #define AGAIN_MS   600000 /* after a trial without a verdict */
@@ -58,7 +59,7 @@ static bool begin(const struct instance *in, const struct operation_driver *last
 		.goal = goal, .run = (int64_t)clock_ns(CLOCK_REALTIME), .cmd = cmd, .facts.of = in->m->rs
 	};
 	json_t *request =
-		operation_begin_request(&operation_verify, last->scene.database, &work, last->operation);
+		operation_begin_request(&operation_verify, last->scene.subject, &work, last->operation);
 
 	return ask_cluster(ASK_CLUSTER("Request"), ju_pack("{so,ss}", "request", request, "cmd", cmd),
 			   ASK_TIMEOUT_MS, NULL, NULL) == SCHA_ERR_NOERR;
@@ -66,7 +67,7 @@ static bool begin(const struct instance *in, const struct operation_driver *last
 
 void trials_begin_if_due(struct trials *t, const struct instance *in)
 {
-	_cleanup_(driver_done) struct operation_driver last = { .scene.database =
+	_cleanup_(driver_done) struct operation_driver last = { .scene.subject =
 									method_str(in->m, "Role", "") };
 	bool was_skipped = t->judged.trial.verdict == VERDICT_SKIPPED, is_same;
 	struct database_view db;

@@ -62,12 +62,14 @@ static void check_roll(struct search *s, const struct operation_status *roll)
 
 static void check_operation(struct search *s, const struct operation_status *one)
 {
-	if (operation_is_roll(one))
+	const struct subject subject = operation_subject(one);
+
+	if (subject.sort == SUBJECT_CLUSTER)
 		check_roll(s, one);
 	else if (operation_is_open(one) && !streq(one->kind, OPERATION_VERIFY))
-		add(s, MOTION, (struct draft) { text(s, "%s runs the operation %s on database %s", one->by, one->kind, one->database),
+		add(s, MOTION, (struct draft) { text(s, "%s runs the operation %s on %s %s", one->by, one->kind, subject.noun, subject.name),
 						  text(s, "It is %s.", streq(one->state, OPERATION_UNDOING) ? "being undone" : one->doing),
-						  text(s, "Wait for that. cluster operation wait %s shows its progress.", one->database) });
+						  text(s, "Wait for that. cluster operation wait %s shows its progress.", subject.name) });
 }
 
 /* ---- nodes and votes ---- */

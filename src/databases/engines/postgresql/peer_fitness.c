@@ -10,7 +10,7 @@
 #include "api/lib/ask.h"
 #include "base/clock.h"
 #include "databases/engines/postgresql/peer.h"
-#include "databases/operations/peer_checks.h"
+#include "operations/databases/peer_checks.h"
 
 #define QUESTION  "parhelion:fit:"
 #define LOGINS_MS 500 /* in one round of the keeper */

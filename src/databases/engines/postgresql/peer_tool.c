@@ -6,7 +6,7 @@
 #include "base/shapes/commands.h"
 #include "databases/engines/postgresql/peer.h"
 #include "databases/instance/health.h"
-#include "databases/operations/peer_checks.h"
+#include "operations/databases/peer_checks.h"
 
 #define CHECKPOINT_MS	      60000
 #define CHECKPOINT_RECORD_MAX 168 /* with the header of a segment in the middle */

@@ -57,7 +57,7 @@ static void on_end(uv_process_t *process, int64_t status, int signal)
 
 static void start(struct runners *all, const struct operation_status *operation)
 {
-	_cleanup_free_ char *id = xasprintf("%" PRId64, operation->id);
+	_cleanup_free_ char *id = xasprintf("%" PRId64, operation->id), *title = subject_title(operation->database);
 	char *argv[] = { (char *)PREFIX_SC "/operationd", (char *)operation->database, id, NULL };
 	uv_stdio_container_t stdio[] = { { .flags = UV_IGNORE },
 					 { .flags = UV_INHERIT_FD, .data.fd = STDERR_FILENO } };
@@ -72,8 +72,7 @@ static void start(struct runners *all, const struct operation_status *operation)
 		.process.data = p, .next = all->first, .all = all, .id = operation->id, .is_wanted = true
 	};
 	all->first = p;
-	log_notice("running the operation %s of %s%s for %s", operation->kind,
-		   operation_is_roll(operation) ? "" : "database ", operation->database, operation->by);
+	log_notice("running the operation %s of %s for %s", operation->kind, title, operation->by);
 	if (launch(all->loop, &p->process, &options) < 0)
 		on_end(&p->process, LAUNCH_FAILED, 0);
 	else

@@ -1,0 +1,101 @@
+/* The operation "restart".  Pure.  It changes nothing that lasts, so it can end after any step. */
+#include "operations/databases/steps.h"
+
+#define PROBE_ROUND_MS 3000 /* in this time the primary notices a new table */
+
+void warn_of_loss(struct runner *r, const char *by)
+{
+	const struct instance_report primary = database_report(&r->db, r->db.primary);
+
+	if (*primary.left_behind)
+		runner_note(r, "Warning: by a %s, database %s would lose %s", by, r->db.config->name,
+			    primary.left_behind);
+}
+
+static enum step_result restart_node(struct runner *r)
+{
+	const char *node = r->facts->node;
+
+	if (!*node || !database_has_member(&r->db, node) || database_is_primary(&r->db, node))
+		return STEP_DONE;
+	return group_act_on(r, "restart", r->db.config->group, node) ?: await_node(r);
+}
+
+static enum step_result restart_in_turn(struct runner *r, bool all)
+{
+	enum step_result result = await_primary(r) ?: restart_node(r);
+
+	while (!result && (uint64_t)r->facts->position < r->db.instances->nodes.n) {
+		const char *node = r->db.instances->nodes.v[r->facts->position++]->node;
+		const struct instance_report report = database_report(&r->db, node);
+
+		if (all && report.role != INSTANCE_REPLICA && !database_is_primary(&r->db, node))
+			runner_say(r, "%s is left out, because it has no replica now.", node);
+		r->facts->node = report.role == INSTANCE_REPLICA && (all || report.restart) ? node : "";
+		result = restart_node(r);
+	}
+	return result;
+}
+
+static enum step_result restart_replicas(struct runner *r)
+{
+	return restart_in_turn(r, true);
+}
+
+/* The primary restarts when it gives up its role. */
+enum step_result restart_choose_primary(struct runner *r)
+{
+	const struct instance_report primary = database_report(&r->db, r->db.primary);
+	bool stays = *primary.left_behind && primary.restart_keeps;
+	const char *next = NULL;
+	enum step_result result = runner_await(r, r->scene->now_ms - r->memory->began_ms >= PROBE_ROUND_MS);
+
+	result = result ?: await_primary(r) ?: runner_best_replica(r, &next);
+	if (result)
+		return result;
+	if (stays)
+		runner_say(r, "The primary restarts on %s, because a switch would lose %s.", r->db.primary,
+			   primary.left_behind);
+	else
+		warn_of_loss(r, "restart");
+	r->facts->node = !stays && instance_can_take_over(&r->db, next) ? next : r->db.primary;
+	r->facts->term = r->db.role->election.record.term;
+	r->facts->had_primary = database_is_primary(&r->db, r->facts->node);
+	return STEP_DONE;
+}
+
+bool restart_has_new_primary(const struct runner *r)
+{
+	return r->db.primary && r->db.role->election.record.term != r->facts->term;
+}
+
+enum step_result restart_primary(struct runner *r)
+{
+	return group_act_on(r, r->facts->had_primary ? "restart" : "switch", r->db.role_config->group,
+			    r->facts->node);
+}
+
+enum step_result restart_await_all(struct runner *r)
+{
+	r->facts->node = "";
+	r->facts->position = 0;
+	return await_replicas(r);
+}
+
+/* Replicas can lower a limit only after the primary has. */
+enum step_result restart_where_needed(struct runner *r)
+{
+	return r->scene->only_prints ? STEP_DONE : restart_in_turn(r, false);
+}
+
+static const struct operation_step steps[] = {
+	{ "replicas", "restarting the replicas", NULL, restart_replicas, NULL, SHOWS_NODE },
+	{ "choose", "choosing the next primary", NULL, restart_choose_primary },
+	{ "primary", "restarting the primary", restart_has_new_primary, restart_primary },
+	{ "settle", "waiting for the replicas", NULL, restart_await_all, NULL, SHOWS_REPLICAS },
+	{ "again", "restarting replicas with pending settings", NULL, restart_where_needed, NULL,
+	  SHOWS_NODE },
+	{ 0 },
+};
+
+const struct operation_kind operation_restart = { OPERATION_OF_OPERATORS, "restart", steps };
