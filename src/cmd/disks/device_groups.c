@@ -194,14 +194,15 @@ static int start_formatted(const struct cmdline *line, const json_t *plan, const
 	return r;
 }
 
-static int create(const struct cmdline *line, struct view *view, const struct device_group_change *change, const char *what)
+/* Checks a creation, completes plan, a copy of its JSON, and claims the disks. */
+static int plan_creation(const struct cmdline *line, struct view *view, const struct device_group_change *change, json_t *plan, const char *what)
 {
-	_cleanup_json_ json_t *plan = json_deep_copy(change->json);
-	const char *name = change->name, *kind = change->Kind;
-	_cleanup_free_ char *rs = xasprintf("%s-devices", name);
+	const char *kind = change->Kind;
 	bool pair = disk_pair_is(kind, change->Devices);
 	int r;
 
+	if (FIND(view->status->device_groups, name, change->name))
+		return command_failed(line, EXIT_EXISTS, what, "there is a device group of this name already");
 	if (streq(kind, "svm") || streq(kind, "vxvm") || streq(kind, "sds"))
 		return command_failed(line, EXIT_TYPE, what, "there is no Solaris Volume Manager or VxVM on Linux; use the type lvm");
 	if (!streq(kind, "rawdisk") && !streq(kind, "lvm") && !streq(kind, "md") && !streq(kind, "drbd"))
@@ -213,18 +214,60 @@ static int create(const struct cmdline *line, struct view *view, const struct de
 	r = pair ? disk_pair_plan(line, view, change, plan, what) : EXIT_OK;
 	if (r == EXIT_OK && change->has.Copy_from)
 		r = disk_copy_plan(line, view, change, plan, what);
-	if (r == EXIT_OK && !pair)
-		r = claim_disks(line, view, kind, change->Devices);
-	if (r == EXIT_OK)
-		r = rtr_register_once(line, TYPE);
+	return r != EXIT_OK || pair || cmdline_has(line, OPT_SHOW_ONLY) ? r : claim_disks(line, view, kind, change->Devices);
+}
+
+static json_t *group_request(const json_t *plan, const char *name)
+{
+	return ju_pack("{ss,ss,so}", "op", "group_add", "rg", name, "props", properties(plan, of_group));
+}
+
+static json_t *resource_request(const json_t *plan, const char *name)
+{
+	return ju_pack("{ss,so,ss,ss,so,sb}", "op", "resource_add", "rs", json_sprintf("%s-devices", name), "rg", name, "type", TYPE, "ext",
+		       properties(plan, of_resource), "enabled", true);
+}
+
+int device_group_copy_requests(const struct cmdline *line, const struct device_group_change *wish, json_t **ret)
+{
+	_cleanup_json_ json_t *given = device_group_change_json(wish), *plan = NULL;
+	_cleanup_shape_ const struct device_group_change *change = NULL, *planned = NULL;
+	_cleanup_free_ char *what = xasprintf("create device group %s", wish->name);
+	_cleanup_(batch_done) struct batch batch = { .is_open = true };
+	_cleanup_(view_done) struct view view = { 0 };
+	struct cmdline collecting = *line;
+	int r;
+
+	collecting.batch = &batch;
+	ju_set_str(given, "Copy_from", "");     /* the plan chooses the node */
+	plan = json_deep_copy(given);
+	change = device_group_change_read(given);
+	r = view_read(line, false, &view) ?: plan_creation(line, &view, change, plan, what) ?: rtr_register_once(&collecting, TYPE);
+	if (r != EXIT_OK)
+		return r;
+	planned = device_group_change_read(plan);
+	requests_add(&batch.steps, group_request(plan, wish->name), "%s", what);
+	requests_add(&batch.steps, resource_request(plan, wish->name), "%s", what);
+	requests_add(&batch.steps, ju_pack("{ss,ss}", "op", "group_manage", "rg", wish->name), "%s", what);
+	*ret = ju_pack("[o,{ss,ss,s[s]},{ss,so,s{ss}}]", batch_request(&batch.steps), "op", "group_switch", "rg", wish->name, "nodes",
+		       planned->Copy_from, "op", "resource_change", "rs", json_sprintf("%s-devices", wish->name), "ext", "Format", "FALSE");
+	return EXIT_OK;
+}
+
+static int create(const struct cmdline *line, struct view *view, const struct device_group_change *change, const char *what)
+{
+	_cleanup_json_ json_t *plan = json_deep_copy(change->json);
+	const char *name = change->name;
+	bool pair = disk_pair_is(change->Kind, change->Devices);
+	int r = plan_creation(line, view, change, plan, what) ?: rtr_register_once(line, TYPE);
+
 	if (r != EXIT_OK)
 		return r;
 	client_finish_steps();
-	r = ask(line, "group_add", "rg", name, ju_pack("{so}", "props", properties(plan, of_group)), what);
+	r = request_run(line, group_request(plan, name), "%s", what);
 	if (r != EXIT_OK)
 		return r;
-	r = ask(line, "resource_add", "rs", rs, ju_pack("{ss,ss,so,sb}", "rg", name, "type", TYPE, "ext", properties(plan, of_resource), "enabled",
-							true), what);
+	r = request_run(line, resource_request(plan, name), "%s", what);
 	if (r != EXIT_OK) {
 		(void)ask(line, "group_remove", "rg", name, NULL, "undo the creation");
 		return r;
@@ -333,8 +376,7 @@ static int change_stored(const struct cmdline *line, const json_t *json)
 	if (r == EXIT_OK && !deletes && lacks_preference(change, group ?: &no_group_status))
 		r = command_usage(line, "failback needs a preferred node: give preferenced=true or failback=false for device group %s", name);
 	else if (r == EXIT_OK && streq(verb, "create"))
-		r = group ? command_failed(line, EXIT_EXISTS, what, "there is a device group of this name already") :
-		    create(line, &view, change, what);
+		r = create(line, &view, change, what);
 	else if (r == EXIT_OK && !group)
 		r = command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
 	else if (r == EXIT_OK && (extends || reduces))

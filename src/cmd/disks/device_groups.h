@@ -2,6 +2,7 @@
  *
  * A device group is a resource group with one resource of the type DCS.devicegroup.  These commands hide that. */
 #pragma once
+#include "base/shapes/install.h"
 #include "cmd/common/view.h"
 
 const char *device_group_property(const struct group_status *group, const char *name);  /* Kind, Devices, Nodelist, Failback, Numsecondaries, Minor */
@@ -19,6 +20,10 @@ void device_group_roles_done(struct device_group_roles *roles);
 
 /* json: a struct device_group_change.  Returns the exit code.  A device group that could not be created leaves nothing behind. */
 int device_group_change(const struct cmdline *line, const json_t *json);
+/* Checks "cldevicegroup create --data" and claims its disk, but creates nothing.  wish: name, Kind, Devices, Nodelist, MountPoint and Owner.
+ * *ret (caller decrefs): the requests in their order.  A config_change creates and manages the group; a group_switch formats the disk and copies
+ * the files; a resource_change sets Format=FALSE.  Returns the exit code. */
+int device_group_copy_requests(const struct cmdline *line, const struct device_group_change *wish, json_t **ret);
 
 enum device_group_action { DG_ONLINE, DG_SWITCH, DG_OFFLINE, DG_ENABLE, DG_DISABLE };
 /* node: for SWITCH; for ONLINE and ENABLE, NULL means the preferred one.  Only ENABLE ends the maintenance of a group. */
