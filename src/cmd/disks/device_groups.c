@@ -9,6 +9,7 @@
 #include "cmd/disks/disk_pair.h"
 #include "cmd/disks/disks.h"
 #include "cmd/common/client.h"
+#include "cmd/config/submit.h"
 #include "cmd/groups/rtr_file.h"
 
 #define TYPE "DCS.devicegroup"
