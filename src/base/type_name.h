@@ -12,4 +12,5 @@ char *type_name_canonical(const char *given);
 /* The part of a canonical name after "VENDOR."; NULL: the type has another vendor. */
 const char *type_name_after(const char *type, const char *vendor);
 
-#define JOB_TYPE "PARHELION.job"
+#define JOB_TYPE          "PARHELION.job"
+#define HEALTH_CHECK_TYPE "PARHELION.health_check"

@@ -35,7 +35,7 @@ foreach room, names : {
   'jobs': ['job', 'list', 'run'],
   'network': ['cable'],
   'nodes': ['fence_test', 'force_quorum', 'force_remove', 'node_address', 'node_rename', 'quorum_disk', 'quorum_type', 'roll'],
-  'services': ['add', 'add_run', 'container', 'copy', 'data', 'health', 'list', 'move', 'program', 'set', 'set_run', 'sync',
+  'services': ['add', 'add_run', 'container', 'copy', 'data', 'find', 'health', 'list', 'move', 'program', 'set', 'set_run', 'sync',
     'tools', 'trial'],
   'operations': ['begin', 'commands', 'watch'],
   'setup': ['setup_menus', 'setup_values'],

@@ -134,6 +134,37 @@ def test_a_service_joins_another(cluster):
     sh(cluster, "cluster service remove more; curl -sf http://app1:8000/; ! curl -s http://app1:8001/")
 
 
+def test_a_description_neither_makes_nor_unmakes_a_service(cluster):
+    def names():
+        return [each_one["name"] for each_one in json.loads(sh(cluster, "cluster service list --json"))]
+
+    sh(cluster, f"""{ADD}; cluster service add more --with web --run 'sleep 9999'
+        clrs create -g web-rg -t SUNW.gds -p Network_aware=FALSE -p Start_command='sleep 9998' plain
+        cluster export --text | grep -v '[.]service' >/root/old
+        clrs set -p R_description=Shop more; clrs set -p R_description=service-with:web plain""")
+    assert names() == ["more", "web"]
+    assert "cluster service remove more" in refused(cluster, "cluster service remove web")
+    sh(cluster, "cluster export --text >/root/text; cluster export >/root/xml")
+    for command in ("apply /root/text", "restore /root/xml", "apply /root/old"):
+        sh(cluster, f"clrg delete -F web-rg; cluster {command}")
+        cluster.wait_online("web-rg")
+        assert names() == ["more", "web"], command
+    before = sh(cluster, "cluster export --text")
+    assert "rs.web-ip.service_part = address" in before
+    sh(cluster, "cluster export --text | grep -v '[.]service' | cluster apply -")
+    assert sh(cluster, "cluster export --text") == before
+
+
+def test_a_file_names_the_parts_of_a_service(cluster):
+    sh(cluster, f"""{ADD}; cluster export --text | sed 's/web-rg/shop/; s/web-ip/door/' >/root/text
+        cluster service remove web""")
+    assert "must have that name" in refused(
+        cluster, "sed '/rs.web.service =/s/web$/other/' /root/text | cluster apply -")
+    sh(cluster, "cluster apply /root/text")
+    cluster.wait_online("shop")
+    assert (service(cluster)["group"], service(cluster)["address"]) == ("shop", "app1")
+
+
 def test_the_short_export_brings_a_service_back(cluster):
     sh(cluster, f"{ADD}; cluster export --short /root/short; cluster export --text /root/long")
     short, whole = (len(sh(cluster, f"cat /root/{name}").splitlines()) for name in ("short", "long"))

@@ -19,6 +19,7 @@
 #include "core/ccr/schema.h"
 #include "core/rgm/compatibility.h"
 #include "core/rgm/record.h"
+#include "core/rgm/service_parts.h"
 
 #define HEAD	     "# The configuration of a cluster: \"cluster apply FILE\" makes it so again."
 #define VERSION_LINE "# export version "
@@ -323,6 +324,23 @@ static void keep_compatibility(struct export_file *file, const char *release, co
 	}
 }
 
+/* A file that does not say to which service a resource belongs leaves that as it is. */
+static void keep_service_parts(const char *table, json_t *data, const json_t *present)
+{
+	_cleanup_(strlist_done) struct strlist resources = { 0 };
+
+	if (text_after(table, GROUP_TABLE))
+		group_resources(data, &resources);
+	FOR_ALL(rs, resources) {
+		if (ju_strf(data, NULL, "rs.%s." SERVICE_KEY, rs) ||
+		    ju_strf(data, NULL, "rs.%s." SERVICE_PART_KEY, rs))
+			continue;
+		keys_replace(data, present, "rs.%s." SERVICE_KEY, rs);	  /* the prefix of both keys */
+		if (service_keys_check(data, rs, &(struct err){ 0 }) < 0) /* it gets another type */
+			keys_replace(data, NULL, "rs.%s." SERVICE_KEY, rs);
+	}
+}
+
 /* Quorum devices and fenced disks know the cluster by its id, and the nodes by their keys. */
 static void keep_identity(const struct cmdline *line, json_t *data, const json_t *present)
 {
@@ -377,6 +395,7 @@ int export_file_read(const struct cmdline *line, struct export_file *ret)
 		r = r == 0 ? check_characters(table, data, ju_obj(present, table), &err) : r;
 		tighten_lists(table, data, ju_obj(present, table));
 		take_from_release(table, data, ju_obj(present, table));
+		keep_service_parts(table, data, ju_obj(present, table));
 	}
 	if (r < 0) {
 		(void)err_prefix(&err, r, "%s", ret->name);

@@ -9,6 +9,8 @@
 #include "cmd/config/change.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
+#include "cmd/config/tables.h"
+#include "cmd/services/service.h"
 #include "core/rgm/record.h"
 
 #define COUNT_DEFAULT 20
@@ -263,25 +265,22 @@ static int tables_without(const struct cmdline *line, const struct history_entry
 	return EXIT_OK;
 }
 
-/* "cluster service add NAME" creates the resource NAME in the group NAME-rg, and makes the group managed. */
-static void suggest_service_remove(const struct history_entry_list *entries, const struct history_entry *undone)
+/* "cluster service add" creates the program of the service, and makes its group managed. */
+static void suggest_service_remove(const struct cmdline *line, const struct history_entry_list *entries, const struct history_entry *undone)
 {
-	static const char prefix[] = "rgm_rg_", suffix[] = "-rg";
-	const char *table = undone->table;
-	_cleanup_free_ char *name = NULL, *key = NULL;
-	bool is_service = false, is_step = false;
+	const char *group = text_after(undone->table, GROUP_TABLE), *name;
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	bool is_step = false;
 
-	if (strncmp(table, prefix, strlen(prefix)) != 0 || !text_ends_with(table, suffix))
+	if (!group || objects_read(line, &objects) != EXIT_OK)
 		return;
-	name = xstrndup(table + strlen(prefix), strlen(table) - strlen(prefix) - strlen(suffix));
-	key = xasprintf("rs.%s.type", name);
-	FOR_ALL(e, *entries) {
-		const json_t *set = streq(e->table, table) ? e->set : NULL;
+	name = service_in_group(&objects, group, PART_PROGRAM)->name;
+	_cleanup_free_ char *key = xasprintf("rs.%s.type", name);
 
-		is_service |= json_object_get(set, key) != NULL;
-		is_step |= is_same_command(e, undone) && (json_object_get(set, key) || json_object_get(set, "rg.managed"));
-	}
-	if (is_service && is_step)
+	FOR_ALL(e, *entries)
+		is_step |= streq(e->table, undone->table) && is_same_command(e, undone) &&
+			   (json_object_get(e->set, key) || json_object_get(e->set, "rg.managed"));
+	if (*name && is_step)
 		(void)fprintf(stderr, "To stop and remove the whole service: cluster service remove %s\n", name);
 }
 
@@ -312,9 +311,9 @@ int cluster_undo(const struct cmdline *line)
 
 	if (r == EXIT_OK)
 		r = change_history(line, NULL, 0, 0, &reply);
-	if (r == EXIT_OK && (r = undo(line, &reply->entries, n)) != EXIT_OK)
+	if (r == EXIT_OK && (r = undo(line, &reply->entries, n)) != EXIT_OK && !exit_is_hopeless(r))
 		FOR_ALL(e, reply->entries)
 			if (e->n == n)
-				suggest_service_remove(&reply->entries, e);
+				suggest_service_remove(line, &reply->entries, e);
 	return r;
 }

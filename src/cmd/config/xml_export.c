@@ -14,6 +14,7 @@
 #include "cmd/config/xml_read.h"
 #include "cmd/groups/clrs.h"
 #include "core/rgm/rt.h"
+#include "core/rgm/service_parts.h"
 
 const struct option_info xml_export_options[2] = {
 	{ 'o', "output", "FILE", "output file (default and \"-\": standard output)" },
@@ -424,6 +425,21 @@ static int fill_family(const struct cmdline *line, xmlNode *root)
 	return fill(line, &kinds[i], &objects, root);
 }
 
+static void add_service_parts(xmlNode *list, const char *group, const json_t *data)
+{
+	_cleanup_(strlist_done) struct strlist resources = { 0 };
+
+	group_resources(data, &resources);
+	FOR_ALL(rs, resources) {
+		_cleanup_(service_member_done) struct service_member member = service_member_of(group, data, rs);
+		_cleanup_free_ char *name = xasprintf(XML_SERVICE "%s", rs);
+		_cleanup_free_ char *value = xasprintf("%s%s%s", service_part_names[member.part], member.service ? " " : "", member.service ?: "");
+
+		if (member.is_stored)
+			add_property(list, name, value);
+	}
+}
+
 /* What the documented elements cannot say, as properties of the cluster.  Older releases ignore them.  whole: no kind is left out. */
 static int add_cluster_properties(const struct cmdline *line, xmlNode *root, bool whole)
 {
@@ -447,6 +463,8 @@ static int add_cluster_properties(const struct cmdline *line, xmlNode *root, boo
 
 			add_property(list, mark, "true");
 		}
+		if (has_element)
+			add_service_parts(list, text_after(table, GROUP_TABLE), data);
 		json_object_foreach(shown, key, v) {
 			_cleanup_free_ char *full = xasprintf(XML_KEY "%s/%s", table, key);
 

@@ -21,4 +21,5 @@ char *attribute(const xmlNode *node, const char *name);	     /* "": there is non
 #define XML_VERSION    "export_version"
 #define XML_GENERATION "generation/" /* + TABLE */
 #define XML_ALL_NODES  "all_nodes/"  /* + GROUP: it has no Nodelist */
+#define XML_SERVICE    "service/"    /* + RESOURCE: "PART" or "PART SERVICE", as in its table */
 #define XML_KEY	       "table/"	     /* + TABLE/KEY */

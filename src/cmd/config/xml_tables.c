@@ -7,10 +7,12 @@
 #include "cmd/config/xml_read.h"
 #include "cmd/groups/rtr_file.h"
 #include "core/ccr/schema.h"
+#include "core/rgm/service_parts.h"
 
 struct reading {
 	const xmlNode *root;
 	const json_t *present;
+	const json_t *properties; /* of the element "cluster" */
 	json_t *tables;
 	json_t *known; /* the present tables and those of the file */
 	json_t *said;  /* {TABLE: data} from the properties of the element "cluster" */
@@ -85,7 +87,7 @@ static bool is_whole(const struct reading *r, int version)
 
 static int read_cluster(struct reading *r, struct export_file *file)
 {
-	_cleanup_json_ json_t *props = properties_of(r->root, true);
+	json_t *props = (json_t *)r->properties;
 	const char *version = ju_str(props, XML_VERSION, "1"), *name;
 	json_t *v;
 
@@ -223,14 +225,13 @@ static int read_type(struct reading *r, const xmlNode *type)
 /* True if the export says that the group had no Nodelist, and nobody has edited its nodes since. */
 static bool had_no_node_list(const struct reading *r, const xmlNode *group, const char *nodes)
 {
-	_cleanup_json_ json_t *props = properties_of(r->root, true);
 	_cleanup_free_ char *name = attribute(group, "name"), *all = NULL;
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 
 	FOR_EACH_CHILD(node, child(r->root, "nodeList"), "node")
 		strlist_take(&names, attribute(node, "name"));
 	all = strlist_join(&names, ",");
-	return ju_strf(props, NULL, XML_ALL_NODES "%s", name) && streq(all, nodes);
+	return ju_strf(r->properties, NULL, XML_ALL_NODES "%s", name) && streq(all, nodes);
 }
 
 /* A group without Nodelist has all nodes. */
@@ -345,6 +346,20 @@ static int read_property(struct reading *r, json_t *data, const char *rs, const 
 	return 0;
 }
 
+/* The cluster checks the values. */
+static void read_service_part(const struct reading *r, json_t *data, const char *rs)
+{
+	const char *part = ju_strf(r->properties, NULL, XML_SERVICE "%s", rs);
+	_cleanup_free_ char *word = part ? xstrndup(part, strcspn(part, " ")) : NULL;
+
+	if (!part)
+		return;
+	keys_replace(data, NULL, "rs.%s." SERVICE_KEY, rs);
+	ju_set_strf(data, word, "rs.%s." SERVICE_PART_KEY, rs);
+	if (strchr(part, ' '))
+		ju_set_strf(data, strchr(part, ' ') + 1, "rs.%s." SERVICE_KEY, rs);
+}
+
 static int read_resource(struct reading *r, const xmlNode *resource)
 {
 	_cleanup_free_ char *rs = attribute(resource, "name"),
@@ -364,6 +379,7 @@ static int read_resource(struct reading *r, const xmlNode *resource)
 	if (!streq(ju_strf(data, "", "rs.%s.type", rs), rt->name))
 		keys_replace(data, NULL, "rs.%s.", rs);
 	ju_set_strf(data, rt->name, "rs.%s.type", rs);
+	read_service_part(r, data, rs);
 	for (size_t i = 0; i < rt->param_count; i++)
 		if (rt->params[i].per_node && json_object_get(props, rt->params[i].name))
 			keys_replace(data, NULL, "rs.%s.ext.%s{", rs, rt->params[i].name);
@@ -399,7 +415,8 @@ static bool has_elements(const xmlNode *root)
 int xml_tables(const char *text, size_t len, const json_t *present, const json_t *generations,
 	       struct export_file *ret, struct err *err)
 {
-	_cleanup_json_ json_t *known = json_copy((json_t *)present), *said = json_object();
+	_cleanup_json_ json_t *known = json_copy((json_t *)present), *said = json_object(),
+			      *properties = NULL;
 	struct reading r = {
 		.present = present, .tables = ret->tables, .known = known, .said = said, .err = err
 	};
@@ -409,6 +426,8 @@ int xml_tables(const char *text, size_t len, const json_t *present, const json_t
 	if (!doc)
 		return -EINVAL;
 	r.root = xmlDocGetRootElement(doc);
+	properties = properties_of(r.root, true);
+	r.properties = properties;
 	json_object_update(ret->generations, (json_t *)generations);
 	if (!is_element(r.root, "cluster") || !has_elements(r.root))
 		result = err_set(err, -EINVAL, "the XML describes nothing of a cluster");

@@ -1,14 +1,13 @@
 /* How clients find a new service or database: the options and steps that "service add" and "database create"
  * have in common.  The steps return the exit code of their command. */
 #pragma once
+#include "base/type_name.h"
 #include "cmd/common/objects.h"
 
 #define OPT_ADDRESS	  '3'
 #define OPT_ROUTED	  'R'
 #define OPT_ROUTE_COMMAND 'C'
 #define OPT_HEALTH_PORT	  'H'
-
-#define HEALTH_CHECK_TYPE "PARHELION.health_check"
 
 /* EXIT_OK, or the exit code after an error message. */
 int client_options_check(const struct cmdline *line);

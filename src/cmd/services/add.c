@@ -152,7 +152,7 @@ static int check_dry_run(const struct cmdline *line, const char *self, const cha
 static int check_no_guest(const struct cmdline *line, const struct objects *objects, const struct service *s, const char *what)
 {
 	FOR_ALL(rs, group_config(objects, s->group)->resources)
-		if (service_has_joined(rs)) {
+		if (resource_is_service(objects, rs) && !streq(rs->name, s->name)) {
 			_cleanup_free_ char *why = xasprintf("%s runs with it; first run: cluster service remove %s", rs->name, rs->name);
 
 			return command_failed(line, EXIT_STATE, what, why);
@@ -232,7 +232,7 @@ static int find_host(const struct cmdline *line, const struct objects *objects, 
 					     option_find(line->command, own[i])->name);
 	if (cmdline_has(line, OPT_WITH))
 		r = service_find(line, what, objects, cmdline_get(line, OPT_WITH), &s->host);
-	else if (!adding && service_has_joined(resource_config(objects, s->name)))
+	else if (!adding && service_has_joined(objects, resource_config(objects, s->name)))
 		s->host = resource_config(objects, s->name);
 	if (r == EXIT_OK && s->host && adding && streq(group_prop(group_config(objects, s->host->group), "RG_mode"), "Scalable"))
 		return command_usage(line, "%s is scalable, so no service can join it", s->host->name);
@@ -241,11 +241,26 @@ static int find_host(const struct cmdline *line, const struct objects *objects, 
 	return r;
 }
 
+/* An address in a group with other resources stays. */
+static void find_groups(const struct objects *objects, struct service *s)
+{
+	const struct resource_config *program = service_part(objects, s->name, PART_PROGRAM), *health = service_part(objects, s->name, PART_HEALTH);
+	const struct resource_config *address = service_part(objects, s->name, PART_ADDRESS);
+
+	if (program->json)
+		s->group = program->group;
+	if (health->has.service && !streq(health->group, s->group))
+		s->health_group = health->group;
+	if (address->has.service && !streq(address->group, s->group) && group_config(objects, address->group)->resources.n == 1)
+		s->address_group = address->group;
+}
+
 static int run_steps(const struct cmdline *line, bool adding)
 {
 	const char *name = line->operands.v[0];
-	_cleanup_free_ char *group = xasprintf("%s-rg", name), *ip = xasprintf("%s-ip", name), *address_group = xasprintf("%s-sa-rg", name);
-	_cleanup_free_ char *health_group = xasprintf("%s-health-rg", name), *storage = xasprintf("%s-fs", name);
+	_cleanup_free_ char *group = service_group_name(name, SERVICE_GROUP), *ip = service_part_name(name, PART_ADDRESS);
+	_cleanup_free_ char *address_group = service_group_name(name, SERVICE_ADDRESS_GROUP), *storage = service_part_name(name, PART_STORAGE);
+	_cleanup_free_ char *health_group = service_group_name(name, SERVICE_HEALTH_GROUP);
 	struct service s = { .name = name, .address = cmdline_get(line, '3'), .scalable = cmdline_has(line, 'S'), .group = group, .ip = ip,
 			     .address_group = address_group, .health_group = health_group, .storage = storage,
 			     .type = cmdline_has(line, 't') ? cmdline_get(line, 't') : GENERIC_TYPE };
@@ -259,6 +274,8 @@ static int run_steps(const struct cmdline *line, bool adding)
 	if (s.scalable && cmdline_has(line, OPT_ROUTED))
 		return command_usage(line, "the address of a scalable service cannot be routed; use --health-port and a load balancer");
 	r = client_options_check(line) ?: objects_read(line, &objects) ?: find_host(line, &objects, adding, &s);
+	if (r == EXIT_OK && !adding)
+		find_groups(&objects, &s);
 	if (r == EXIT_OK)
 		r = check_service(line, &objects, &s, adding);
 	if (r == EXIT_OK && adding)

@@ -1,6 +1,7 @@
 /* The parts of "cluster service". */
 #pragma once
 #include "cmd/common/objects.h"
+#include "core/rgm/service_parts.h"
 
 #define OPT_PORT      '4'
 #define OPT_RUN	      '6'
@@ -19,8 +20,6 @@
 #define OPT_NEEDS     'N'
 #define OPT_RESTART   'a'
 
-#define JOINED_MARK "service-with:" /* begins the R_description of a service that has joined another */
-
 int cluster_service_list(const struct cmdline *line);
 int cluster_service_move(const struct cmdline *line);
 int cluster_service_restart(const struct cmdline *line);
@@ -36,12 +35,17 @@ int service_end_start(const struct cmdline *line, const struct objects *objects,
 int service_try_checks(const struct cmdline *line, const char *what, const struct objects *objects,
 		       const struct resource_config *service, const char *ports);
 
-/* ---- list.c: what a service is ---- */
+/* ---- find.c.  What is not found is an empty record ---- */
 
-bool service_has_joined(const struct resource_config *resource);
+bool resource_is_service(const struct objects *objects, const struct resource_config *resource);
+bool service_has_joined(const struct objects *objects, const struct resource_config *resource);
+const struct resource_config *service_part(const struct objects *objects, const char *service,
+					   enum service_part part);
+const struct resource_config *service_in_group(const struct objects *objects, const char *group,
+					       enum service_part part);
 /* Of another service in its group; NULL: there is none. */
 const char *service_companion(const struct objects *objects, const struct resource_config *service);
-/* The resource with its address; an empty record if it has none. */
+/* Its own, or that of the service that it has joined. */
 const struct resource_config *service_address(const struct objects *objects,
 					      const struct resource_config *service);
 /* EXIT_OK, or the exit code after an error message. */

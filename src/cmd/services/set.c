@@ -186,18 +186,12 @@ int service_set_steps(const struct cmdline *line, const struct service_change *c
 	return code ?: set_address(line, c) ?: set_resource(line, c) ?: set_health_checks(line, c);
 }
 
-static bool has_part(const struct service_change *c, const char *suffix)
-{
-	_cleanup_free_ char *name = xasprintf("%s-%s", c->service->name, suffix);
-
-	return resource_config(c->objects, name)->json;
-}
-
 /* What "set" cannot do; NULL: nothing. */
 static const char *obstacle(const struct cmdline *line, const struct service_change *c)
 {
 	const struct group_config *group = group_config(c->objects, c->service->group);
-	bool is_plain = !service_has_joined(c->service) && !streq(group_prop(group, "RG_mode"), "Scalable");
+	bool is_plain = !service_has_joined(c->objects, c->service) &&
+			!streq(group_prop(group, "RG_mode"), "Scalable");
 	_cleanup_(strlist_done) struct strlist masters = { 0 };
 
 	group_masters(c->objects, group->name, &masters);
@@ -209,10 +203,11 @@ static const char *obstacle(const struct cmdline *line, const struct service_cha
 		return "a new address needs --port";
 	if (cmdline_has(line, OPT_ROUTED) && !c->adds_address)
 		return "--routed is only for a new address; remove the service and add it again";
-	if (cmdline_has(line, OPT_HEALTH_PORT) && has_part(c, "health"))
+	if (cmdline_has(line, OPT_HEALTH_PORT) &&
+	    service_part(c->objects, c->service->name, PART_HEALTH)->json)
 		return "the service has a health port; first delete its group NAME-health-rg with clrg "
 		       "delete -F";
-	if (cmdline_has(line, OPT_DATA) && has_part(c, "fs"))
+	if (cmdline_has(line, OPT_DATA) && service_part(c->objects, c->service->name, PART_STORAGE)->json)
 		return "the service has a data directory, and can have only one";
 	if (cmdline_has(line, OPT_DISK) && !cmdline_has(line, OPT_DATA))
 		return "--disk needs --data";

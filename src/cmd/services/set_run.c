@@ -56,7 +56,7 @@ static int try_disabled(const struct cmdline *line, const struct service_change 
 /* Step by step, because Validate of the service needs the storage online. */
 static int add_data(const struct cmdline *line, struct service_change *c)
 {
-	_cleanup_free_ char *storage = xasprintf("%s-fs", c->service->name);
+	_cleanup_free_ char *storage = service_part_name(c->service->name, PART_STORAGE);
 	_cleanup_free_ char *depend =
 		xasprintf("clresource set -p Resource_dependencies_offline_restart+=%s", storage);
 	int r = service_data_plan(line, c->objects, &c->data), code;

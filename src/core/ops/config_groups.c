@@ -35,6 +35,8 @@ static json_t *group_table(const struct rgm_rg *rg)
 			ju_set_strf(data, json_string_value(v), "rs.%s.prop.%s", rs->name, key);
 		json_object_foreach(rs->ext, key, v)
 			ju_set_strf(data, json_string_value(v), "rs.%s.ext.%s", rs->name, key);
+		if (rs->member.is_stored)
+			service_member_store(&rs->member, data, rs->name);
 	}
 	return data;
 }
@@ -43,6 +45,18 @@ void change_group(struct op *op, const struct rgm_rg *rg)
 {
 	op->table = xasprintf("rgm_rg_%s", rg->name);
 	op->data = group_table(rg);
+}
+
+void store_service_parts(const struct rgm *rgm, struct op *op, const char *group)
+{
+	const struct rgm_rg *rg = rg_find(rgm, group);
+	_cleanup_json_ json_t *before = NULL;
+
+	if (!rgm->ccr || ops_require(FEATURE_SERVICE_PARTS, NULL, ccr_table(rgm->ccr, "infrastructure"),
+				     &(struct err){ 0 }) < 0)
+		return;
+	before = rg ? group_table(rg) : NULL;
+	service_keys_complete(group, before, op->data);
 }
 
 bool rgm_name_ok(const char *name)

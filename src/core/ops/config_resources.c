@@ -152,6 +152,7 @@ static int set_resource_props(struct rgm *rgm, struct op *op, const struct rt *r
 		}
 	}
 	note_ocf_defaults(op, rt, rs, args);
+	store_service_parts(rgm, op, rg->name);
 	return check_graph(rgm, op, rg->name, true);
 }
 

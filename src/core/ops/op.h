@@ -287,6 +287,8 @@ int check_enabled_needs(struct rgm *draft, struct op *op);      /* the same for 
 int check_new_resource(const struct rgm *rgm, struct op *op, const struct rt *rt, const char *name);
 
 void change_group(struct op *op, const struct rgm_rg *rg);      /* copies the table of the group to op->data */
+/* Completes op->data of a request that adds a resource, or may change its description (core/rgm/service_parts.h). */
+void store_service_parts(const struct rgm *rgm, struct op *op, const char *group);
 int need_not_system(struct op *op, const struct rgm_rg *rg);   /* policy.c */
 void warn_if_system(struct op *op, const struct rgm_rg *rg);
 

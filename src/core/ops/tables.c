@@ -399,6 +399,20 @@ static int copy_switches(struct change *c, const char *rs)
 	return 0;
 }
 
+static int copy_service_keys(struct change *c, const char *rs)
+{
+	_cleanup_(service_member_done) struct service_member member = service_member_of(c->name, c->after, rs);
+	struct err err = { 0 };
+
+	if (service_keys_check(c->after, rs, &err) < 0)
+		return op_fail(c->op, SCHA_ERR_INVAL, "%s", err.text);
+	if (member.is_stored && ops_require(FEATURE_SERVICE_PARTS, NULL, ccr_table(c->rgm->ccr, "infrastructure"), &err) < 0)
+		return op_fail(c->op, SCHA_ERR_STATE, "resource %s: %s", rs, err.text);
+	if (member.is_stored)
+		service_member_store(&member, c->op->data, rs);
+	return 0;
+}
+
 static int change_resource(struct change *c, const struct rgm_rg *rg, const char *rs, const char *type)
 {
 	const struct rgm_rs *existing = rg && !json_object_get(c->op->leaving, rs) ? rg_rs_find(rg, rs) : NULL;
@@ -414,7 +428,7 @@ static int change_resource(struct change *c, const struct rgm_rg *rg, const char
 	if (!existing && check_new_resource(c->rgm, c->op, rt, rs) < 0)
 		return -EINVAL;
 	put_rs(c->op->data, rt->name, rs, "type");
-	if (copy_switches(c, rs) < 0)
+	if (copy_switches(c, rs) < 0 || copy_service_keys(c, rs) < 0)
 		return -EINVAL;
 	args = existing ? json_copy(c->group_args) : json_array();
 	r = change_rs_properties(c, rt, existing, rs, args);
@@ -507,6 +521,8 @@ static int change_resources(struct change *c, const struct rgm_rg *rg)
 		if (streq(rest, "type") && change_resource(c, rg, name, json_string_value(v)) < 0)
 			return -EINVAL;
 	}
+	if (!json_equal(c->before, c->op->data))
+		store_service_parts(c->rgm, c->op, c->name);
 	if (!c->op->whole && check_all_enabled(c) < 0)
 		return -EINVAL;
 	return check_graph(c->rgm, c->op, c->name, !(checking(c->op) && json_array_size(c->op->args.groups)));

@@ -100,7 +100,7 @@ bool rg_has_files(const struct rgm_rg *rg)
 const struct rgm_rs *rg_service(const struct rgm_rg *rg)
 {
 	for (size_t i = 0; i < rg->rs_count; i++)
-		if (streq(text_after(rg->name, rg->rs[i]->name) ?: "", "-rg"))
+		if (rg->rs[i]->member.part == PART_PROGRAM)
 			return rg->rs[i];
 	return rg->rs[rg->rs_count - 1];
 }

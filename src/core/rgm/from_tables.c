@@ -140,6 +140,7 @@ static void rs_free(struct rgm_rs *rs)
 	free(rs->all.on);
 	json_decref(rs->props);
 	json_decref(rs->ext);
+	service_member_done(&rs->member);
 	deps_done(rs);
 	free(rs->all.found);
 	json_decref(rs->all.values);
@@ -315,6 +316,8 @@ static void load_resources(const struct rgm *rgm, struct rgm_rg *rg, const json_
 	if (rg->rs_count)
 		qsort(rg->rs, rg->rs_count, sizeof(struct rgm_rs *), compare_rs);
 	for (size_t i = 0; i < rg->rs_count; i++) {
+		service_member_done(&rg->rs[i]->member);
+		rg->rs[i]->member = service_member_of(rg->name, data, rg->rs[i]->name);
 		deps_read(rg->rs[i]);
 		forget_seen(rg->rs[i], json_object_get(identities, rg->rs[i]->name));
 	}

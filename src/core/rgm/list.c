@@ -361,6 +361,10 @@ static json_t *rs_config_json(const struct rgm *rgm, const struct rgm_rs *rs)
 	json = ju_pack("{ss,ss,ss,ss,so}", "name", rs->name, "type", rs->rt->name, "type_version", rs->rt->version, "group", rs->rg->name,
 		       "properties", props);
 	add_switches(json, rs);
+	if (rs->member.service)
+		ju_set_str(json, "service", rs->member.service);
+	if (rs->member.service || rs->member.is_stored)
+		ju_set_str(json, "service_part", service_part_names[rs->member.part]);
 	return json;
 }
 

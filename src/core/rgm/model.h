@@ -7,6 +7,7 @@
 #include "base/reason.h"
 #include "core/rgm/message.h"
 #include "core/rgm/rgm.h"
+#include "core/rgm/service_parts.h"
 
 #define FAILURES_PER_NODE 2             /* start failures within Pingpong_interval that rule a node out */
 #define TABLE_RG "rgm_rg_"
@@ -98,6 +99,7 @@ struct rgm_rs {
 	const struct rt *rt;
 	struct rs_switch enabled, monitored;
 	json_t        *props, *ext;             /* name -> text, as given; defaults come from the type */
+	struct service_member member;
 	struct rs_dep *deps;
 	size_t         dep_count;
 	struct rgm_rs **users;                  /* resources of other groups that depend on this one; by deps_index() */
