@@ -25,6 +25,7 @@ static void forget_scene(struct operation_driver *d)
 	shape_free(TAKE_PTR(d->scene.status));
 	shape_free(TAKE_PTR(d->operation));
 	shape_free(TAKE_PTR(d->work));
+	shape_free(TAKE_PTR(d->focus));
 }
 
 /* The first operation creates the table. */
@@ -57,6 +58,7 @@ int driver_look(struct operation_driver *d, struct err *err)
 	d->scene.now_ms = monotonic_ms();
 	d->operation = operation_table_get(d->table, d->scene.subject);
 	d->work = operation_work_get(d->table, d->scene.subject);
+	d->focus = operation_focus_read(d->work->facts);
 	return 0;
 }
 

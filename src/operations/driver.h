@@ -11,6 +11,7 @@ struct operation_driver {
 	/* As of the last look: */
 	const struct operation_status *operation;
 	const struct operation_work *work;
+	const struct operation_focus *focus;
 };
 
 int driver_look(struct operation_driver *d, struct err *err);

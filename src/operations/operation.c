@@ -52,7 +52,7 @@ static char *work_text(const struct operation_work *work)
 	struct operation_work copy = *work;
 	_cleanup_json_ json_t *json = NULL;
 
-	copy.json = copy.facts.json = NULL; /* so that changed members count */
+	copy.json = NULL; /* so that changed members count */
 	json = operation_work_json(&copy);
 	return ju_dump(json);
 }
@@ -232,6 +232,23 @@ static void walk(struct runner *r)
 	}
 }
 
+/* The steps change a copy of the facts.  Its first member, the JSON, is cleared so that changed members
+ * count. */
+static void take_turn(struct runner *r)
+{
+	const struct shape_info *type = r->kind->facts;
+	_cleanup_shape_ const void *stored = type ? shape_read(type, r->work.facts) : NULL;
+	_cleanup_free_ json_t **copy = type ? memcpy(xcalloc(1, type->size), stored, type->size) : NULL;
+	_cleanup_json_ json_t *changed = NULL;
+
+	if (copy)
+		*copy = NULL;
+	r->facts = (void *)copy;
+	walk(r);
+	r->work.facts = changed = type ? shape_write(type, (void *)copy) : NULL;
+	write_if_changed(r);
+}
+
 /* Until all members of a new cluster have joined, its groups look as if somebody had switched them off. */
 static bool is_forming(const struct status_reply *status)
 {
@@ -260,6 +277,7 @@ void operation_next(struct operation_memory *memory, const struct operation_scen
 	_cleanup_shape_ const struct operation_status *stored =
 		operation_table_get(scene->table, scene->subject);
 	_cleanup_shape_ const struct operation_work *work = operation_work_get(scene->table, scene->subject);
+	_cleanup_shape_ const struct operation_focus *focus = operation_focus_read(work->facts);
 	_cleanup_json_ json_t *lines = json_copy(work->lines) ?: json_array();
 	struct runner r = { .scene = scene,
 			    .memory = memory,
@@ -268,16 +286,15 @@ void operation_next(struct operation_memory *memory, const struct operation_scen
 			    .kind = operation_kind_find(stored),
 			    .step = operation_step_find(stored),
 			    .state = stored->state,
-			    .work = *work,
-			    .facts = &r.work.facts };
+			    .focus = focus,
+			    .work = *work };
 
 	*ret = (struct operation_effect){ operation_is_open(stored) ? OPERATION_PAUSE : OPERATION_ENDED,
 					  LOOK_MS };
 	if (!operation_is_open(stored) || !r.step || !can_judge(scene->status))
 		return;
 	r.work.lines = lines;
-	walk(&r);
-	write_if_changed(&r);
+	take_turn(&r);
 	if (ret->request)
 		memory->acted_ms = scene->now_ms;
 	ret->pause_ms =

@@ -33,6 +33,7 @@ struct operation_kind {
 	const char *name;
 	const char *verb;		    /* as in "VERB database NAME" */
 	const struct operation_step *steps; /* the last one has no name */
+	const struct shape_info *facts;	    /* their type; NULL: it has none */
 	/* True if the cluster has passed the point of no return, whatever the record says.  May be NULL. */
 	bool (*has_taken_effect)(const struct runner *r);
 	bool is_unrepeatable; /* a second one would lose commits, so its goal stays as `untold` */

@@ -17,12 +17,13 @@ struct runner {
 	const struct operation_kind *kind;
 	const char *resource;	 /* whose tools it runs; NULL: those of the roll */
 	struct database_view db; /* if that is its subject */
+	const struct operation_focus *focus; /* as the turn has begun */
 
 	/* The record as it is to be.  A step changes only the facts and the progress. */
 	const struct operation_step *step;
 	const char *state;
 	struct operation_work work;
-	struct operation_facts *facts;
+	void *facts; /* use RUNNER_FACTS() */
 
 	struct {
 		int64_t code;
@@ -32,6 +33,9 @@ struct runner {
 	struct strlist texts;
 	json_t *objects;
 };
+
+/* The facts as a struct TYPE.  That must be the type of this kind. */
+#define RUNNER_FACTS(r, type) (assert((r)->kind->facts == &type##_shape), (struct type *)(r)->facts)
 
 /* What the operations of one sort of subject have in common. */
 struct subject_class {

@@ -253,23 +253,14 @@ bool db_begin(const struct db_command *command, const char *node)
 	_cleanup_free_ char *id = xasprintf("%" PRIu64, w.now), *promotion = plan_promotion();
 	_cleanup_free_ char *plan =
 		kind == &operation_upgrade ? plan_upgrade() : xstrdup(database_value(&seen.view, "Upgrade"));
-	const char *groups[] = { ROLES, INSTANCES };
-	const struct operation_work work = { .goal = id,
-					     .facts = { .node = kind == &operation_restart ||
-										kind == &operation_verify ||
-										kind == &operation_encrypt
-									? NULL
-									: node,
-							.was_off = kind == &operation_encrypt,
-							.groups = { (char **)groups, 2 },
-							.id = id,
-							.is_reusable = true,
-							.is_new = true,
-							.may_lose = true,
-							.plan = plan,
-							.hosts = "peer",
-							.ticket = id,
-							.promotion = promotion } };
+	bool chooses = kind == &operation_restart || kind == &operation_verify || kind == &operation_encrypt;
+	/* By the names that are stored.  Each kind reads its own. */
+	_cleanup_json_ json_t *facts =
+		ju_pack("{ss*,sb,s[ss],ss,sb,sb,sb,ss,ss,ss,ss}", "node", chooses ? NULL : node, "was_off",
+			kind == &operation_encrypt, "groups", ROLES, INSTANCES, "id", id, "is_reusable", true,
+			"is_new", true, "may_lose", true, "plan", plan, "hosts", "peer", "ticket", id,
+			"promotion", promotion);
+	const struct operation_work work = { .goal = id, .facts = facts };
 	json_t *request;
 
 	note_data(command);

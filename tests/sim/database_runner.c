@@ -185,7 +185,7 @@ void db_cause(enum mishap mishap)
 	if (mishap == RUNNER_CRASHES)
 		crash(t.host, "power cut");
 	if (mishap == NODE_CRASHES)
-		crash((uint32_t)(status_machine(seen.scene.status, work->facts.node)->id
+		crash((uint32_t)(status_machine(seen.scene.status, ju_str(work->facts, "node", ""))->id
 					 ?: (int64_t)rnd_range(1, w.nodes)),
 		      "power cut");
 	if (mishap == RUNNER_ENDS)

@@ -1,8 +1,8 @@
 /* A roll of the cluster that has recovered, mostly with a fault just after one of its effects.  A sweep forks
  * instead, for a power cut after each effect.  The steps are those of src/operations/cluster/roll.c; this
  * file plays roll_task and check-stop. */
-#include "database_operations.h"
 #include "operations/cluster/roll.h"
+#include "database_operations.h"
 #include "scha_err.h"
 
 #define ROLL_MS 400000 /* with its faults */
@@ -194,16 +194,17 @@ static void check_done(void)
 static void check_stopped(void)
 {
 	_cleanup_shape_ const struct operation_work *work = operation_work_get(seen.scene.table, ROLL_RECORD);
-	const struct node_status *node = status_machine(seen.scene.status, work->facts.node);
+	_cleanup_shape_ const struct roll_facts *facts = roll_facts_read(work->facts);
+	const struct node_status *node = status_machine(seen.scene.status, facts->node);
 
 	FOR_EACH_READ(operation_line, line, work->lines) {
 		trace("the roll says: %s", line->text);
 		if (streq(line->tone, TONE_ERROR) && !t.may_stop && is_plain())
 			fail("the roll has stopped in the step %s: %s", line->step, line->text);
 	}
-	if (streq(seen.operation->state, OPERATION_UNDONE) && node->standby_by_roll && !work->facts.was_off)
+	if (streq(seen.operation->state, OPERATION_UNDONE) && node->standby_by_roll && !facts->was_off)
 		fail("the roll is undone, but %s is on standby", node->name);
-	if (work->facts.position == TURN_MAY_HAVE_RUN && !*node->standby)
+	if (facts->position == TURN_MAY_HAVE_RUN && !*node->standby)
 		fail("the command has failed on %s, but that node may run services", node->name);
 }
 
@@ -242,9 +243,10 @@ static void mend_cables(void)
 			say_net(id);
 }
 
-static void roll(const struct operation_facts *facts)
+static void roll(const struct roll_facts *facts)
 {
-	const struct operation_work work = { .goal = OPERATION_ROLL, .run = ++t.id, .facts = *facts };
+	_cleanup_json_ json_t *json = roll_facts_json(facts);
+	const struct operation_work work = { .goal = OPERATION_ROLL, .run = ++t.id, .facts = json };
 	uint64_t end = w.now + ROLL_MS;
 
 	if (db_ask(operation_begin_request(&operation_roll, ROLL_RECORD, &work, seen.operation)))
@@ -272,7 +274,8 @@ static void roll(const struct operation_facts *facts)
 static void go_on(void)
 {
 	_cleanup_shape_ const struct operation_work *last = operation_work_get(seen.scene.table, ROLL_RECORD);
-	struct operation_facts facts = last->facts;
+	_cleanup_shape_ const struct roll_facts *stored = roll_facts_read(last->facts);
+	struct roll_facts facts = *stored;
 
 	facts.is_checked = facts.has.is_checked = false;
 	t.may_stop = t.forks = t.fails_next = false;
@@ -290,7 +293,7 @@ static void roll_to_the_end(void)
 	FOR_ALL(node, seen.scene.status->nodes)
 		strlist_add(&names, node->name);
 	pending = strlist_join(&names, ",");
-	roll(&(struct operation_facts){ .command = command, .reboots = t.reboots, .pending = pending });
+	roll(&(struct roll_facts){ .command = command, .reboots = t.reboots, .pending = pending });
 	if (!w.failure[0] && t.may_stop && !streq(seen.operation->state, OPERATION_DONE))
 		go_on();
 	count_operation(streq(seen.operation->state, OPERATION_DONE));

@@ -387,10 +387,11 @@ static int configure_and_start(struct plan *p, const struct cmdline *patient)
 				 p->instances_group,
 				 cmdline_has(p->line, OPT_READERS) ? p->readers_group : "", NULL };
 	bool has_started = false;
-	const struct operation_order order = {
-		&operation_create, .replaces = true, .ret_is_final = &has_started,
-		.facts = { .node = p->first, .groups = { (char **)groups, ARRAY_SIZE(groups) - 1 } }
-	};
+	const struct create_facts facts = { .node = p->first,
+					    .groups = { (char **)groups, ARRAY_SIZE(groups) - 1 } };
+	const struct operation_order order = { &operation_create, .replaces = true,
+					       .facts = ORDER_FACTS(create_facts, &facts),
+					       .ret_is_final = &has_started };
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	int r = collect_steps(p, p->objects);
 	struct database_view db;

@@ -25,22 +25,33 @@ static int need_primary(const struct change *c)
 	return database_need_primary(c->line, c->order.kind->verb, &c->db);
 }
 
+static int begin(const struct change *c, struct order_facts facts)
+{
+	struct operation_order order = c->order;
+
+	order.facts = facts;
+	return operation_run(c->line, &c->db, &order);
+}
+
 static int add_node(struct change *c)
 {
 	const struct node_status *node = status_machine(c->db.cluster, c->node);
+	const struct add_node_facts facts = { .node = c->node,
+					      .is_new = !FIND(c->db.instances->nodes, node, c->node) };
 	int r = need_primary(c);
 
 	if (r == EXIT_OK && (!node->member || *node->standby))
 		return refuse(c, EXIT_STATE, "%s is %s", node->name,
 			      node->member ? "in standby; end that with clnode unstandby"
 					   : "not a member now; start it first");
-	c->order.facts.is_new = !FIND(c->db.instances->nodes, node, c->node);
-	return r ?: operation_run(c->line, &c->db, &c->order);
+	return r ?: begin(c, ORDER_FACTS(add_node_facts, &facts));
 }
 
 static int remove_node(struct change *c)
 {
 	const struct resource_status *const resources[] = { c->db.instances, c->db.role };
+	const struct remove_node_facts facts = { .node = c->node,
+						 .was_off = !instance_is_up(&c->db, c->node) };
 
 	for (size_t i = 0; i < ARRAY_SIZE(resources); i++)
 		if (FIND(resources[i]->nodes, node, c->node) && resources[i]->nodes.n <= 2)
@@ -55,8 +66,7 @@ static int remove_node(struct change *c)
 		return refuse(c, EXIT_STATE,
 			      "without %s it would have no replica now; see cluster database status",
 			      c->node);
-	c->order.facts.was_off = !instance_is_up(&c->db, c->node);
-	return operation_run(c->line, &c->db, &c->order);
+	return begin(c, ORDER_FACTS(remove_node_facts, &facts));
 }
 
 static int check_recopy(const struct change *c)
@@ -88,6 +98,7 @@ static int check_recopy(const struct change *c)
 
 static int recopy(struct change *c)
 {
+	const struct recopy_facts facts = { .node = c->node };
 	bool only_prints = cmdline_has(c->line, OPT_ONLY_PRINT);
 	int r = need_primary(c) ?: check_recopy(c);
 
@@ -96,7 +107,7 @@ static int recopy(struct change *c)
 	(void)printf("The data in %s on %s %s replaced by a copy from %s.\n",
 		     database_value(&c->db, "Data_dir"), c->node, only_prints ? "would be" : "will be",
 		     database_is_primary(&c->db, c->node) ? "the peer" : c->db.primary);
-	return only_prints ? EXIT_OK : operation_run(c->line, &c->db, &c->order);
+	return only_prints ? EXIT_OK : begin(c, ORDER_FACTS(recopy_facts, &facts));
 }
 
 static int change_node(const struct cmdline *line, const struct operation_kind *kind,
@@ -112,7 +123,7 @@ static int change_node(const struct cmdline *line, const struct operation_kind *
 	if (!*c.node)
 		return refuse(&c, EXIT_NO_OBJECT, "there is no node %s; name one that clnode list shows",
 			      cmdline_get(line, 'n'));
-	c.order.goal = c.order.facts.node = c.node;
+	c.order.goal = c.node;
 	return operation_preempts(line, &c.db, &c.order, &r) ? r : run(&c);
 }
 

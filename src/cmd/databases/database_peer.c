@@ -99,7 +99,7 @@ static int run_turn(const struct cmdline *given, const struct operation_kind *ki
 
 	if (r != EXIT_OK)
 		return r;
-	t.order.goal = t.order.facts.hosts = t.hosts = cmdline_get(&line, OPT_PEER) ?: property(&t, "Peer");
+	t.order.goal = t.hosts = cmdline_get(&line, OPT_PEER) ?: property(&t, "Peer");
 	t.order.replaces = kind == &operation_promote && database_follows(&t.db);
 	return operation_preempts(&line, &t.db, &t.order, &r) ? r : check_database(&t) ?: run(&t);
 }
@@ -139,7 +139,12 @@ static int check_change(const struct turn *t, struct strlist *words)
 /* The direction is right already, so the operation only waits. */
 static int finish(const struct turn *t)
 {
-	return cmdline_has(t->line, OPT_ONLY_PRINT) ? EXIT_OK : operation_run(t->line, &t->db, &t->order);
+	const struct follow_facts facts = { .hosts = t->hosts };
+	struct operation_order order = t->order;
+
+	if (order.kind != &operation_promote)
+		order.facts = ORDER_FACTS(follow_facts, &facts);
+	return cmdline_has(t->line, OPT_ONLY_PRINT) ? EXIT_OK : operation_run(t->line, &t->db, &order);
 }
 
 /* ---- follow and handover ---- */
@@ -176,10 +181,11 @@ static int need_link(const struct turn *t)
 static int begin_following(const struct turn *t, const char *handover)
 {
 	_cleanup_free_ char *ticket = new_ticket();
+	const struct follow_facts facts = { .hosts = t->hosts, .ticket = ticket };
 	struct operation_order order = t->order;
 	struct strlist words = { 0 };
 
-	order.facts.ticket = ticket;
+	order.facts = ORDER_FACTS(follow_facts, &facts);
 	if (!cmdline_has(t->line, OPT_ONLY_PRINT))
 		return operation_run(t->line, &t->db, &order);
 	step_words(&words, "clresource set");
@@ -337,7 +343,9 @@ static int begin_promotion(const struct turn *t)
 	promotion = anchor_format((struct anchor){
 		last.id + 1, MAX(t->report->timeline, primary ? primary->timeline : 0) + UNSEEN_TIMELINES,
 		t->db.role->election.record.term });
-	order.facts.promotion = promotion;
+	const struct promote_facts facts = { .promotion = promotion };
+
+	order.facts = ORDER_FACTS(promote_facts, &facts);
 	if (!cmdline_has(t->line, OPT_ONLY_PRINT))
 		return operation_run(t->line, &t->db, &order);
 	step_words(&words, "clresource set -p Follows=FALSE -p Handover= -p Ticket=0");
@@ -360,7 +368,7 @@ static int await_complete_copy(struct turn *t)
 		r = database_read(t->line, t->verb, &t->objects, &t->db);
 		if (r != EXIT_OK)
 			break;
-		t->order.goal = t->order.facts.hosts = t->hosts = property(t, "Peer");
+		t->order.goal = t->hosts = property(t, "Peer");
 		waits = holder(t).complete != SAID_YES || holder(t).role != INSTANCE_STANDBY_LEADER;
 	}
 	return r;

@@ -31,6 +31,7 @@ struct restore {
 	json_t *request;  /* for the tool: {id, to_us, into} */
 	const char *node; /* that prepares the data */
 	struct operation_order order;
+	struct restore_facts facts;
 	char *shown;
 };
 
@@ -39,7 +40,7 @@ static void restore_done(struct restore *p)
 	free(p->what);
 	objects_done(&p->objects);
 	json_decref(p->request);
-	json_decref(p->order.facts.change);
+	json_decref(p->facts.change);
 	free(p->shown);
 }
 
@@ -85,7 +86,7 @@ static int read_time(struct restore *p)
 	if (to_us)
 		ju_set_int(p->request, "to_us", to_us);
 	p->order.goal = ju_str(p->request, "id", "");
-	p->order.facts = (struct operation_facts){
+	p->facts = (struct restore_facts){
 		.id = p->order.goal, .to = text, .to_us = to_us, .into = p->into, .backup = backup
 	};
 	return EXIT_OK;
@@ -117,7 +118,7 @@ static int choose_node(struct restore *p)
 			best = on->node;
 	if (!p->node && !best)
 		return refuse(p, EXIT_STATE, "none of its nodes is a member; start one");
-	p->order.facts.node = p->node = p->node ?: best;
+	p->facts.node = p->node = p->node ?: best;
 	return EXIT_OK;
 }
 
@@ -207,10 +208,10 @@ static int collect_change(struct restore *p, const struct strlist *words)
 		buf_puts(&shown, shown.len ? " " : "");
 		template_shell_argument(&shown, word);
 	}
-	p->order.facts.shown = p->shown = buf_take(&shown);
+	p->facts.shown = p->shown = buf_take(&shown);
 	code = family_collect(p->line->family, (int)words->n, words->v, &batch);
-	p->order.facts.change = batch_request(&batch.steps);
-	ju_set_new(p->order.facts.change, "start", strings_json(&batch.start));
+	p->facts.change = batch_request(&batch.steps);
+	ju_set_new(p->facts.change, "start", strings_json(&batch.start));
 	return code ? EXIT_NUMBER + code : EXIT_OK;
 }
 
@@ -275,18 +276,18 @@ static int print_plan(struct restore *p)
 	(void)printf("%s recovers the backup %s (%" PRId64 " MiB, of %s) to %s.\n", p->node,
 		     ju_str(plan, "label", ""), ju_int(plan, "bytes", 0) >> 20, ended,
 		     cmdline_get(p->line, OPT_TO));
-	if (p->order.facts.to_us)
-		print_zone(p->order.facts.to_us);
+	if (p->facts.to_us)
+		print_zone(p->facts.to_us);
 	if (streq(ju_str(plan, "verdict", ""), "failed"))
 		(void)puts("Warning: that backup has failed its trial.");
 	if (streq(ju_str(plan, "verdict", ""), "damaged"))
 		(void)puts("Warning: that backup has damaged data.");
 	if (ju_bool(plan, "restored_since", false))
-		(void)puts(p->order.facts.backup ? "The database was restored after that backup; this is the "
-						   "state before that restore."
-						 : "A later restore was followed by no backup, so this is "
-						   "the state before that "
-						   "restore.");
+		(void)puts(p->facts.backup ? "The database was restored after that backup; this is the "
+					     "state before that restore."
+					   : "A later restore was followed by no backup, so this is "
+					     "the state before that "
+					     "restore.");
 	if (p->into)
 		(void)printf("The result becomes the new database %s; %s stays as it is.\n", p->into,
 			     p->db.config->name);
@@ -307,15 +308,14 @@ static int begin(struct restore *p)
 	_cleanup_free_ char *id = xasprintf("%s%" PRId64, p->order.goal, p->line->run);
 	bool has_own_id = !p->into && level_has(p->objects.status->level, FEATURE_OPERATIONS);
 	int r = (p->into ? plan_new_database(p) : EXIT_OK) ?: print_plan(p);
-	struct operation_order order = p->order;
 
 	if (r != EXIT_OK || cmdline_has(p->line, OPT_ONLY_PRINT))
 		return r;
 	if (!p->into && !cmdline_has(p->line, 'y') && !cluster_ask_to_continue())
 		return refuse(p, EXIT_REFUSED, "it was not confirmed; nothing was changed");
-	order.facts.id = has_own_id ? id : order.goal;
-	order.facts.is_reusable = has_own_id || order.facts.to_us;
-	return operation_run(p->line, &p->db, &order);
+	p->facts.id = has_own_id ? id : p->order.goal;
+	p->facts.is_reusable = has_own_id || p->facts.to_us;
+	return operation_run(p->line, &p->db, &p->order);
 }
 
 /* ---- the same restore as before ---- */
@@ -346,7 +346,7 @@ static int tell_earlier_end(const struct restore *p)
 {
 	(void)printf("Database %s has gone back to %s already, after the command was interrupted.\nNothing "
 		     "was changed now; " ONCE_MORE ".\n",
-		     p->db.config->name, p->order.facts.to);
+		     p->db.config->name, p->facts.to);
 	if (!cmdline_has(p->line, OPT_ONLY_PRINT))
 		operation_mark_told(p->line, database_operation(&p->db));
 	return database_need_primary(p->line, "restore", &p->db);
@@ -357,7 +357,7 @@ static int tell_earlier_end(const struct restore *p)
 static int find_interrupted(struct restore *p)
 {
 	const struct election_record *record = &p->db.role->election.record;
-	struct operation_facts *facts = &p->order.facts;
+	struct restore_facts *facts = &p->facts;
 
 	FOR_ALL(on, p->db.instances->nodes) {
 		bool is_asked =
@@ -388,7 +388,7 @@ static int resume(struct restore *p)
 	bool only_prints = cmdline_has(p->line, OPT_ONLY_PRINT);
 	int r = EXIT_OK;
 
-	if (!p->into && p->db.role->election.record.major > p->order.facts.major)
+	if (!p->into && p->db.role->election.record.major > p->facts.major)
 		return (only_prints ? EXIT_OK
 				    : backup_run_step(p->line, p->what, p->node, "finish", p->request, NULL))
 			       ?: refuse(p, EXIT_STATE,
@@ -417,7 +417,8 @@ int cluster_database_recover(const struct cmdline *given)
 	if (r != EXIT_OK)
 		return r;
 	p.order.kind = p.into ? &operation_restore_into : &operation_restore;
-	p.order.facts.idle = database_engine(&p.db)->idle.work;
+	p.order.facts = ORDER_FACTS(restore_facts, &p.facts);
+	p.facts.idle = database_engine(&p.db)->idle.work;
 	p.order.replaces = !p.into && is_stranded(&p.db) && !is_recovering(&p.db);
 	if (!p.order.replaces && operation_preempts(line, &p.db, &p.order, &r))
 		return r;
@@ -427,5 +428,5 @@ int cluster_database_recover(const struct cmdline *given)
 		return refuse(&p, EXIT_STATE,
 			      "its upgrade has not ended; confirm it or take it back first, or use --into");
 	r = take_named_node(&p) ?: find_interrupted(&p) ?: choose_node(&p);
-	return r ?: p.order.facts.is_stopped ? resume(&p) : begin(&p);
+	return r ?: p.facts.is_stopped ? resume(&p) : begin(&p);
 }

@@ -162,9 +162,9 @@ int databases_await_restored(const struct cmdline *line, const struct strlist *n
 
 static int begin_on(const struct cmdline *line, const struct database_view *db, const char *node)
 {
+	const struct restore_anew_facts facts = { .node = node, .is_new = !cmdline_has(line, OPT_ADOPT) };
 	const struct operation_order order = { &operation_restore_anew, node,
-					       .facts = { .node = node,
-							  .is_new = !cmdline_has(line, OPT_ADOPT) } };
+					       .facts = ORDER_FACTS(restore_anew_facts, &facts) };
 	int r;
 
 	return operation_preempts(line, db, &order, &r) ? r : operation_run(line, db, &order);

@@ -50,7 +50,8 @@ int cluster_database_encrypt_replication(const struct cmdline *line)
 	const char *verb = operation_encrypt.verb;
 	const struct cmdline patient = cmdline_without_deadline(line);
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	struct operation_order order = { &operation_encrypt };
+	struct restart_facts facts = { 0 };
+	struct operation_order order = { &operation_encrypt, .facts = ORDER_FACTS(restart_facts, &facts) };
 	struct database_view db;
 	int r = database_read(line, verb, &objects, &db);
 
@@ -58,7 +59,7 @@ int cluster_database_encrypt_replication(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	if (!operation_preempts(line, &db, &order, &r)) {
-		order.facts.was_off = wanted(&db) == TLS_OFF;
+		facts.was_off = wanted(&db) == TLS_OFF;
 		r = database_need_primary(line, verb, &db);
 		if (r == EXIT_OK && wanted(&db) != TLS_REQUIRED && database_engine(&db)->tls_needs_restart)
 			(void)puts("Servers that have started without TLS restart one by one, the primary by "

@@ -10,18 +10,18 @@ int cluster_database_verify(const struct cmdline *line)
 {
 	_cleanup_free_ char *what = xasprintf("verify database %s", line->operands.v[0]), *goal = NULL;
 	_cleanup_(objects_done) struct objects objects = { 0 };
+	struct verify_facts facts = { .of = line->operands.v[0], .backup = cmdline_get(line, OPT_BACKUP) };
 	struct operation_order order = { &operation_verify, .replaces = true,
-					 .facts = { .of = line->operands.v[0],
-						    .backup = cmdline_get(line, OPT_BACKUP) } };
+					 .facts = ORDER_FACTS(verify_facts, &facts) };
 	struct database_view db;
 	int r = database_read(line, "verify", &objects, &db) ?: backup_need_place(line, what, &objects, &db);
 
 	r = r ?: client_require(line, what, objects.status, FEATURE_BACKUP_LEDGER) ?: backup_need_writable(line, what, &db);
 	if (r == EXIT_OK && cmdline_has(line, 'n'))
-		r = database_named_node(line, "verify", &objects, &db, &order.facts.node);
+		r = database_named_node(line, "verify", &objects, &db, &facts.node);
 	if (r != EXIT_OK)
 		return r;
-	goal = xasprintf("%s on %s", order.facts.backup ?: "", order.facts.node ?: "");
+	goal = xasprintf("%s on %s", facts.backup ?: "", facts.node ?: "");
 	order.goal = goal;
 	return operation_preempts(line, &db, &order, &r) ? r : operation_run(line, &db, &order);
 }

@@ -10,7 +10,9 @@ const struct operation_status *database_operation(const struct database_view *db
 static struct operation_target target_of(const struct cmdline *line, const struct database_view *db,
 					 const struct operation_order *order)
 {
-	return (struct operation_target){ db->cluster, order->facts.of ? db->role_config->name : line->operands.v[0],
+	return (struct operation_target){ db->cluster,
+					  order->kind == &operation_verify ? db->role_config->name
+									   : line->operands.v[0],
 					  db->config->name };
 }
 

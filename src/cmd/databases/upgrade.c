@@ -47,15 +47,19 @@ static bool is_switched(const struct upgrade_run *run)
 }
 
 static int carry_out(const struct upgrade_run *run, struct operation_order order,
-		     const struct major_upgrade *plan)
+		     const struct major_upgrade *plan, bool may_lose)
 {
 	_cleanup_free_ char *text = upgrade_format(plan);
+	const struct upgrade_facts facts = {
+		.plan = text,
+		.title = run->title,
+		.term = run->db.role->election.record.term,
+		.limit_s =
+			cmdline_has(&run->line, OPT_DEADLINE) ? client_time_left(&run->line) / 1000 + 1 : 0,
+		.may_lose = may_lose,
+	};
 
-	order.facts.plan = text;
-	order.facts.title = run->title;
-	order.facts.term = run->db.role->election.record.term;
-	order.facts.limit_s =
-		cmdline_has(&run->line, OPT_DEADLINE) ? client_time_left(&run->line) / 1000 + 1 : 0;
+	order.facts = ORDER_FACTS(upgrade_facts, &facts);
 	return only_prints(run) ? EXIT_OK : operation_run(&run->line, &run->db, &order);
 }
 
@@ -108,7 +112,6 @@ int cluster_database_upgrade_back(const struct cmdline *line)
 			&run, EXIT_STATE,
 			"it has no unconfirmed upgrade, and so no old copy; only a backup leads back");
 	order.replaces = streq(database_operation(&run.db)->kind, operation_upgrade.name);
-	order.facts.may_lose = is_switched(&run);
 	if (operation_preempts(&run.line, &run.db, &order, &r))
 		return r;
 	if (is_switched(&run))
@@ -116,7 +119,7 @@ int cluster_database_upgrade_back(const struct cmdline *line)
 	else
 		(void)printf("Database %s goes on with %s %" PRId64 ".  This loses no commit.\n",
 			     run.db.config->name, run.title, run.state.from);
-	return r ?: carry_out(&run, order, &run.state);
+	return r ?: carry_out(&run, order, &run.state, is_switched(&run));
 }
 
 /* ---- forward ---- */
@@ -139,7 +142,7 @@ static int begin(const struct upgrade_run *run, const struct operation_order *or
 			plan.kept);
 	if (only_prints(run))
 		(void)puts("Nothing was changed.");
-	return carry_out(run, *order, &plan);
+	return carry_out(run, *order, &plan, false);
 }
 
 /* No operation is open: a command of a lower level has begun the upgrade, or its operation has failed. */
@@ -157,7 +160,7 @@ static int resume(const struct upgrade_run *run, const struct operation_order *o
 	}
 	(void)printf("The upgrade was interrupted after the switch, and %s finished.\n",
 		     only_prints(run) ? "would be" : "is now");
-	return carry_out(run, *order, &run->state);
+	return carry_out(run, *order, &run->state, false);
 }
 
 static int end_last(struct upgrade_run *run)
@@ -165,7 +168,7 @@ static int end_last(struct upgrade_run *run)
 	const struct operation_order order = { run->state.phase == UPGRADE_CONFIRMED
 						       ? &operation_upgrade_confirm
 						       : &operation_upgrade_back };
-	int r = carry_out(run, order, &run->state) ?: look(run);
+	int r = carry_out(run, order, &run->state, false) ?: look(run);
 
 	if (r == EXIT_OK && run->state.phase)
 		return upgrade_refuse(run, EXIT_STATE,
@@ -226,5 +229,5 @@ int cluster_database_upgrade_confirm(const struct cmdline *line)
 		return r;
 	(void)printf("The copy of %s %" PRId64 " on %s %s deleted.  Without it, only a backup leads back.\n",
 		     run.title, run.state.from, run.state.kept, only_prints(&run) ? "would be" : "is");
-	return carry_out(&run, order, &run.state);
+	return carry_out(&run, order, &run.state, false);
 }

@@ -12,14 +12,15 @@
 #include "cmd/operations/order.h"
 #include "operations/cluster/roll.h"
 
-#define ROLL_WHAT "roll the cluster"
+#define ROLL_WHAT     "roll the cluster"
 #define SAME_ROLL_MS  86400000 /* after this time, the same command is meant for new patches */
 #define COMMAND_BYTES 8192     /* each write of the record has the command */
 
 static bool has_same_goal(const struct cmdline *line, const struct operation_work *last)
 {
-	const struct strlist *command = &last->facts.command;
-	bool is_same = last->json && last->facts.reboots == cmdline_has(line, OPT_REBOOT) &&
+	_cleanup_shape_ const struct roll_facts *facts = roll_facts_read(last->facts);
+	const struct strlist *command = &facts->command;
+	bool is_same = last->json && facts->reboots == cmdline_has(line, OPT_REBOOT) &&
 		       command->n == line->operands.n;
 
 	for (size_t i = 0; is_same && i < command->n; i++)
@@ -27,15 +28,16 @@ static bool has_same_goal(const struct cmdline *line, const struct operation_wor
 	return is_same;
 }
 
-/* False: the last roll has stopped before it has changed any node. */
-static bool has_begun(const struct operation_driver *driver)
+/* Has the last roll stopped after it has changed a node, and before its end? */
+static bool is_half_done(const struct operation_driver *driver)
 {
-	const struct operation_facts *facts = &driver->work->facts;
+	_cleanup_shape_ const struct roll_facts *facts = roll_facts_read(driver->work->facts);
 	bool has_finished_node = false;
 
 	FOR_ALL(node, driver->scene.status->nodes)
 		has_finished_node |= !text_has_word(facts->pending, ",", node->name);
-	return has_finished_node || facts->position != TURN_IS_NEW || driver->work->is_final;
+	return *facts->pending &&
+	       (has_finished_node || facts->position != TURN_IS_NEW || driver->work->is_final);
 }
 
 static int check_nodes(const struct cmdline *line, const struct status_reply *status)
@@ -51,14 +53,14 @@ static int check_nodes(const struct cmdline *line, const struct status_reply *st
 	return EXIT_OK;
 }
 
-static int begin(const struct cmdline *line, struct operation_driver *driver,
-		 const struct operation_facts *facts)
+static int begin(const struct cmdline *line, struct operation_driver *driver, const struct roll_facts *facts)
 {
+	_cleanup_json_ json_t *json = roll_facts_json(facts);
 	const struct operation_work work = { .goal = OPERATION_ROLL,
 					     .run = line->run,
 					     .cmd = "cluster roll",
 					     .message = cmdline_get(line, OPT_MESSAGE),
-					     .facts = *facts };
+					     .facts = json };
 	int r = request_run(line,
 			    operation_begin_request(&operation_roll, ROLL_RECORD, &work, driver->operation),
 			    ROLL_WHAT)
@@ -79,19 +81,20 @@ static int begin_anew(const struct cmdline *line, struct operation_driver *drive
 {
 	_cleanup_free_ char *nodes = NAMES_JOINED(driver->scene.status->nodes, ",");
 
-	if (*driver->work->facts.pending && has_same_goal(line, driver->work) && has_begun(driver))
+	if (has_same_goal(line, driver->work) && is_half_done(driver))
 		command_note(
 			line,
 			"The last roll has stopped more than a day ago, so this one takes all nodes again");
 	return begin(line, driver,
-		     &(struct operation_facts){ .command = line->operands,
-						.reboots = cmdline_has(line, OPT_REBOOT),
-						.pending = nodes });
+		     &(struct roll_facts){ .command = line->operands,
+					   .reboots = cmdline_has(line, OPT_REBOOT),
+					   .pending = nodes });
 }
 
 static int go_on(const struct cmdline *line, struct operation_driver *driver)
 {
-	struct operation_facts facts = driver->work->facts;
+	_cleanup_shape_ const struct roll_facts *last = roll_facts_read(driver->work->facts);
+	struct roll_facts facts = *last;
 
 	(void)printf("The last roll has stopped. This one takes only the rest: %s\n", facts.pending);
 	facts.is_checked = facts.has.is_checked = false;
@@ -142,6 +145,5 @@ int cluster_roll(const struct cmdline *given)
 	r = check_nodes(&line, driver.scene.status);
 	if (r != EXIT_OK)
 		return r;
-	return is_repeated && *driver.work->facts.pending && has_begun(&driver) ? go_on(&line, &driver)
-										: begin_anew(&line, &driver);
+	return is_repeated && is_half_done(&driver) ? go_on(&line, &driver) : begin_anew(&line, &driver);
 }

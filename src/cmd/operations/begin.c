@@ -90,14 +90,21 @@ static int begin(const struct cmdline *given, const struct operation_target *tar
 		       ?: request_run(&line, json_incref(request), "%s", what);
 }
 
+static json_t *facts_json(const struct operation_order *order)
+{
+	assert(!order->facts.type || order->facts.type == order->kind->facts);
+	return order->facts.type ? shape_write(order->facts.type, order->facts.record) : NULL;
+}
+
 int operation_carry_out(const struct cmdline *line, const struct operation_target *target,
 			const struct operation_order *order, bool only_prints)
 {
+	_cleanup_json_ json_t *facts = facts_json(order);
 	const struct operation_work work = { .goal = order->goal,
 					     .run = line->run,
 					     .cmd = line->text,
 					     .message = cmdline_get(line, OPT_MESSAGE),
-					     .facts = order->facts };
+					     .facts = facts };
 	const char *name = target->subject;
 	enum feature feature = subject_of(name).sort == SUBJECT_SERVICE ? FEATURE_SERVICE_OPERATIONS : FEATURE_OPERATIONS;
 	_cleanup_json_ json_t *request = operation_begin_request(order->kind, name, &work, operation_last(target->status, name));

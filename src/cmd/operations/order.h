@@ -6,11 +6,18 @@
 
 /* ---- begin.c ---- */
 
+/* Borrowed, and of the type that the kind names: ORDER_FACTS(verify_facts, &facts).  { 0 }: empty ones. */
+struct order_facts {
+	const struct shape_info *type;
+	const void *record;
+};
+#define ORDER_FACTS(type, record) ((struct order_facts){ &type##_shape, (const struct type *){ record } })
+
 struct operation_order {
 	const struct operation_kind *kind;
 	const char *goal; /* equal in two commands that ask for the same; NULL: they all do */
 	bool replaces;	  /* an open operation of another kind or goal */
-	struct operation_facts facts;
+	struct order_facts facts;
 	bool *ret_is_final; /* it was seen past its point of no return; may be NULL */
 };
 

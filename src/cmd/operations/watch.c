@@ -105,7 +105,7 @@ static bool is_shown(const struct watch *w, enum step_shows shows, const struct 
 	if (shows == SHOWS_HOLDER)
 		return database_is_primary(db, node) && report.role != INSTANCE_PRIMARY;
 	return !report.protected &&
-	       (shows == SHOWS_REPLICAS || (shows == SHOWS_NODE && streq(node, w->driver->work->facts.node)));
+	       (shows == SHOWS_REPLICAS || (shows == SHOWS_NODE && streq(node, w->driver->focus->node)));
 }
 
 static void print_progress(const struct watch *w, const struct operation_step *step)
@@ -117,7 +117,7 @@ static void print_progress(const struct watch *w, const struct operation_step *s
 	if (subject_of(scene->subject).sort != SUBJECT_DATABASE)
 		return;
 	(void)database_view_find(scene->config, scene->status,
-				 step->is_of_copy ? w->driver->work->facts.into : scene->subject, &db);
+				 step->is_of_copy ? w->driver->focus->into : scene->subject, &db);
 	FOR_ALL(on, db.instances->nodes) {
 		const struct figure percent = report_read(on->values).copied_percent;
 		bool is_faulted = streq(on->status, "FAULTED");
@@ -210,7 +210,7 @@ static int pause_ms(struct watch *w)
 static char *purpose_of(const struct operation_driver *d)
 {
 	const struct operation_kind *kind = operation_kind_find(d->operation);
-	_cleanup_free_ char *title = subject_title(*d->work->facts.of ? d->work->facts.of : d->scene.subject);
+	_cleanup_free_ char *title = subject_title(*d->focus->of ? d->focus->of : d->scene.subject);
 
 	return xasprintf("%s %s", kind ? kind->verb : "change", title);
 }

@@ -55,8 +55,9 @@ void trials_survey(struct trials *t, const struct backups *backups, const struct
 static bool begin(const struct instance *in, const struct operation_driver *last, const char *goal)
 {
 	_cleanup_free_ char *cmd = xasprintf("cluster database verify %s", in->m->rs);
+	_cleanup_json_ json_t *facts = verify_facts_json(&(struct verify_facts){ .of = in->m->rs });
 	const struct operation_work work = {
-		.goal = goal, .run = (int64_t)clock_ns(CLOCK_REALTIME), .cmd = cmd, .facts.of = in->m->rs
+		.goal = goal, .run = (int64_t)clock_ns(CLOCK_REALTIME), .cmd = cmd, .facts = facts
 	};
 	json_t *request =
 		operation_begin_request(&operation_verify, last->scene.subject, &work, last->operation);

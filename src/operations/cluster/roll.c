@@ -21,21 +21,26 @@
 #define CHECK_AGAIN_MS 2000
 #define OWN_HOLD_MS    5000 /* a hold that lasts longer is not that of drain() */
 
+static struct roll_facts *facts(const struct runner *r)
+{
+	return RUNNER_FACTS(r, roll_facts);
+}
+
 /* ---- the nodes ---- */
 
 static const struct node_status *turn_of(const struct runner *r)
 {
-	return status_machine(r->scene->status, r->facts->node);
+	return status_machine(r->scene->status, facts(r)->node);
 }
 
 bool roll_is_pending(const struct runner *r, const char *node)
 {
-	return text_has_word(r->facts->pending, ",", node);
+	return text_has_word(facts(r)->pending, ",", node);
 }
 
 static bool has_pending_node(const struct runner *r)
 {
-	return *r->facts->pending;
+	return *facts(r)->pending;
 }
 
 bool roll_leaves_out(const struct node_status *node)
@@ -51,24 +56,24 @@ static void drop_pending(struct runner *r, const char *name)
 	FOR_ALL(node, r->scene->status->nodes)
 		if (roll_is_pending(r, node->name) && !streq(node->name, name))
 			rest = runner_text(r, "%s%s%s", rest, *rest ? "," : "", node->name);
-	r->facts->pending = rest;
+	facts(r)->pending = rest;
 }
 
 static void end_turn(struct runner *r)
 {
-	drop_pending(r, r->facts->node);
-	r->facts->node = r->facts->boot = "";
-	r->facts->position = TURN_IS_NEW;
+	drop_pending(r, facts(r)->node);
+	facts(r)->node = facts(r)->boot = "";
+	facts(r)->position = TURN_IS_NEW;
 }
 
 static const char *pending_nodes(const struct runner *r)
 {
-	return r->facts->pending;
+	return facts(r)->pending;
 }
 
 static const char *doing(struct runner *r)
 {
-	return text_ends_with(r->step->doing, " ") ? runner_text(r, "%s%s", r->step->doing, r->facts->node)
+	return text_ends_with(r->step->doing, " ") ? runner_text(r, "%s%s", r->step->doing, facts(r)->node)
 						   : r->step->doing;
 }
 
@@ -79,9 +84,9 @@ static enum step_result run_task(struct runner *r, const char *node, const char 
 {
 	const struct roll_task task = { .task = name,
 					.id = r->work.run,
-					.command = r->facts->command,
-					.reboots = r->facts->reboots,
-					.boot = r->facts->boot };
+					.command = facts(r)->command,
+					.reboots = facts(r)->reboots,
+					.boot = facts(r)->boot };
 	const struct tool_run run = { name, node, .input = runner_dump(r, roll_task_json(&task)) };
 	const json_t *json = NULL;
 	enum step_result result = runner_tool(r, &run, &json);
@@ -105,11 +110,11 @@ static enum step_result judge_stop(struct runner *r, const char *node)
 
 	if (result != STEP_DONE)
 		return result;
-	if (r->facts->reboots && !verdict->keeps_quorum)
+	if (facts(r)->reboots && !verdict->keeps_quorum)
 		return runner_fail(r, SCHA_ERR_STATE,
 				   "without %s the cluster would lose its quorum; see clnode check-stop %s",
 				   node, node);
-	if (r->facts->reboots && verdict->waits_for_disks.n)
+	if (facts(r)->reboots && verdict->waits_for_disks.n)
 		return runner_fail(
 			r, SCHA_ERR_STATE,
 			"without %s the cluster would wait for the system disk of %s; see cluster status",
@@ -141,7 +146,7 @@ static enum step_result await_verdict(struct runner *r, const char *node, int64_
 
 static bool is_checked(const struct runner *r)
 {
-	return r->facts->is_checked;
+	return facts(r)->is_checked;
 }
 
 /* While an earlier roll keeps a node empty, the verdicts about the others would be too strict. */
@@ -170,7 +175,7 @@ static enum step_result leave_out_absent(struct runner *r)
 		runner_note(r, "%s is left out, because it is down and on standby", node->name);
 		drop_pending(r, node->name);
 	}
-	if (!turn_of(r)->json || !roll_is_pending(r, r->facts->node))
+	if (!turn_of(r)->json || !roll_is_pending(r, facts(r)->node))
 		end_turn(r);
 	return STEP_DONE;
 }
@@ -182,12 +187,12 @@ static enum step_result prepare(struct runner *r)
 	result = leave_out_absent(r) ?: roll_take_baseline(r) ?: roll_await_whole(r) ?: check_all(r);
 	if (result != STEP_DONE)
 		return result;
-	if (r->facts->position == TURN_MAY_HAVE_RUN)
+	if (facts(r)->position == TURN_MAY_HAVE_RUN)
 		runner_note(r,
 			    "The last roll has started the command on %s, without a known success. It runs "
 			    "there again",
-			    r->facts->node);
-	r->facts->is_checked = true;
+			    facts(r)->node);
+	facts(r)->is_checked = true;
 	return STEP_DONE;
 }
 
@@ -231,9 +236,9 @@ static enum step_result choose(struct runner *r)
 	FOR_ALL(node, r->scene->status->nodes)
 		if (roll_is_pending(r, node->name) && (!best || cost_of(r, node) < cost_of(r, best)))
 			best = node;
-	if (best && !*r->facts->node)
-		r->facts->node = best->name;
-	r->facts->was_off = *turn_of(r)->standby;
+	if (best && !*facts(r)->node)
+		facts(r)->node = best->name;
+	facts(r)->was_off = *turn_of(r)->standby;
 	return STEP_DONE;
 }
 
@@ -241,12 +246,12 @@ static enum step_result choose(struct runner *r)
 
 static enum step_result check(struct runner *r)
 {
-	return roll_await_whole(r) ?: await_verdict(r, r->facts->node, ABSENCE_MS) ?: roll_await_work(r);
+	return roll_await_whole(r) ?: await_verdict(r, facts(r)->node, ABSENCE_MS) ?: roll_await_work(r);
 }
 
 static enum step_result set_standby(struct runner *r, bool enabled)
 {
-	const char *node = r->facts->node;
+	const char *node = facts(r)->node;
 
 	return runner_request(r,
 			      ju_pack("{ss,ss,sb}", "op", "roll_standby", "node", node, "enabled", enabled),
@@ -256,7 +261,7 @@ static enum step_result set_standby(struct runner *r, bool enabled)
 /* As clnode standby does it. */
 static enum step_result drain(struct runner *r)
 {
-	const char *node = r->facts->node;
+	const char *node = facts(r)->node;
 
 	runner_say(r, "%s: moving its groups away", node);
 	return set_standby(r, true)
@@ -268,51 +273,51 @@ static enum step_result drain(struct runner *r)
 /* A node that an earlier roll has left on standby may be half changed. */
 static enum step_result undo_drain(struct runner *r)
 {
-	return r->facts->was_off || !turn_of(r)->json ? STEP_DONE : set_standby(r, false);
+	return facts(r)->was_off || !turn_of(r)->json ? STEP_DONE : set_standby(r, false);
 }
 
 static bool has_run(const struct runner *r)
 {
-	return !r->facts->command.n || r->facts->position >= TURN_HAS_RUN;
+	return !facts(r)->command.n || facts(r)->position >= TURN_HAS_RUN;
 }
 
 /* A power cut may have come since the drain.  An answer that is there counts in any case. */
 static enum step_result run(struct runner *r)
 {
-	const char *node = r->facts->node;
+	const char *node = facts(r)->node;
 	enum step_result result = runner_has_run(r, &(struct tool_run){ "run", node })
 					  ? STEP_DONE
 					  : roll_await_node(r) ?: roll_await_empty(r);
 
 	if (result != STEP_DONE)
 		return result;
-	r->facts->position = TURN_MAY_HAVE_RUN;
+	facts(r)->position = TURN_MAY_HAVE_RUN;
 	runner_say(r, "%s: running the command; its output goes to " PATH_ROLL_OUTPUT " there", node);
 	result = run_task(r, node, "run", NULL);
 	if (result == STEP_DONE)
-		r->facts->position = TURN_HAS_RUN;
+		facts(r)->position = TURN_HAS_RUN;
 	return result;
 }
 
 static bool has_rebooted(const struct runner *r)
 {
-	return !r->facts->reboots || r->facts->position >= TURN_HAS_REBOOTED;
+	return !facts(r)->reboots || facts(r)->position >= TURN_HAS_REBOOTED;
 }
 
 /* The command may have taken long, so the stop is checked again.  The step begins anew when the node leaves,
  * and when it joins. */
 static enum step_result reboot(struct runner *r)
 {
-	const char *node = r->facts->node, *boot = "";
+	const char *node = facts(r)->node, *boot = "";
 	enum step_result result = roll_await_node(r) ?: run_task(r, node, "boot", &boot);
 
 	if (result != STEP_DONE)
 		return result;
-	if (*r->facts->boot && !streq(r->facts->boot, boot)) {
-		r->facts->position = TURN_HAS_REBOOTED;
+	if (*facts(r)->boot && !streq(facts(r)->boot, boot)) {
+		facts(r)->position = TURN_HAS_REBOOTED;
 		return STEP_DONE;
 	}
-	r->facts->boot = boot;
+	facts(r)->boot = boot;
 	result = roll_await_whole(r) ?: await_verdict(r, node, ABSENCE_MS);
 	if (result != STEP_DONE)
 		return result;
@@ -351,7 +356,7 @@ static enum step_result settle(struct runner *r)
 	result = result ?: await_end_of_hold(r);
 	if (result != STEP_DONE)
 		return result;
-	runner_say(r, "%s: finished%s", r->facts->node,
+	runner_say(r, "%s: finished%s", facts(r)->node,
 		   *turn_of(r)->standby ? "; it stays on the standby that an administrator has set" : "");
 	end_turn(r);
 	if (!has_pending_node(r))
@@ -362,8 +367,8 @@ static enum step_result settle(struct runner *r)
 static void tell_stop(struct runner *r)
 {
 	const struct node_status *node = turn_of(r);
-	bool is_given_back = r->step->undo && !runner_undoes(r) && !r->facts->was_off;
-	bool is_changed = r->work.is_final || r->facts->position != TURN_IS_NEW;
+	bool is_given_back = r->step->undo && !runner_undoes(r) && !facts(r)->was_off;
+	bool is_changed = r->work.is_final || facts(r)->position != TURN_IS_NEW;
 
 	if (node->standby_by_roll && !is_given_back)
 		runner_note(r, "%s stays on standby. To let it run services as it is: clnode unstandby %s",
@@ -376,7 +381,7 @@ static void tell_stop(struct runner *r)
 	runner_note(r,
 		    "The roll has not finished %s. To go on there, remove the cause, and repeat the command "
 		    "within a day",
-		    r->facts->pending);
+		    facts(r)->pending);
 }
 
 /* The name of the node follows a text that ends with a blank. */
@@ -393,9 +398,15 @@ static const struct operation_step steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_roll = {
-	OPERATION_ROLL,	       "roll", steps, .is_unrepeatable = true, .has_work_left = has_pending_node,
-	.tell_stop = tell_stop, .doing = doing, .pending = pending_nodes
-};
+const struct operation_kind operation_roll = { OPERATION_ROLL,
+					       "roll",
+					       steps,
+					       &roll_facts_shape,
+					       .is_unrepeatable = true,
+					       .has_work_left = has_pending_node,
+					       .tell_stop = tell_stop,
+					       .doing = doing,
+					       .pending = pending_nodes };
 
-const struct subject_class cluster_class = { (const struct operation_kind *const[]){ &operation_roll, NULL } };
+const struct subject_class cluster_class = { (const struct operation_kind *const[]){ &operation_roll,
+										     NULL } };

@@ -5,8 +5,8 @@
 #include "operations/cluster/busy.h"
 #include "operations/cluster/roll_steps.h"
 
-#define QUIET_MS 2000 /* a shorter wait is not shown */
-#define WORK_MS 3600000 /* for a job or a backup */
+#define QUIET_MS 2000	 /* a shorter wait is not shown */
+#define WORK_MS	 3600000 /* for a job or a backup */
 #define PROOF_MS 10000
 
 /* Each is a clause about the first case that was found; NULL: there is none. */
@@ -15,6 +15,11 @@ struct flaws {
 };
 
 #define FOUND(r, flaw, ...) ((flaw) = (flaw) ?: runner_text(r, __VA_ARGS__))
+
+static struct roll_facts *facts(const struct runner *r)
+{
+	return RUNNER_FACTS(r, roll_facts);
+}
 
 static enum step_result await_none(struct runner *r, const char *name, const struct flaws *f)
 {
@@ -41,7 +46,7 @@ static void look_at_cluster(struct runner *r, struct flaws *f)
 	const struct status_reply *status = r->scene->status;
 
 	FOR_ALL(node, status->nodes)
-		if (!roll_leaves_out(node) || streq(node->name, r->facts->node))
+		if (!roll_leaves_out(node) || streq(node->name, facts(r)->node))
 			look_at_node(r, node, f);
 	FOR_ALL(one, status->operations)
 		if (operation_is_open(one) && one->id != r->stored->id && !streq(one->kind, OPERATION_VERIFY))
@@ -53,11 +58,11 @@ static void look_at_cluster(struct runner *r, struct flaws *f)
 
 enum step_result roll_await_node(struct runner *r)
 {
-	const struct node_status *node = status_machine(r->scene->status, r->facts->node);
+	const struct node_status *node = status_machine(r->scene->status, facts(r)->node);
 	struct flaws f = { 0 };
 
 	if (!node->json)
-		return runner_fail(r, SCHA_ERR_NODE, "%s was removed from the cluster", r->facts->node);
+		return runner_fail(r, SCHA_ERR_NODE, "%s was removed from the cluster", facts(r)->node);
 	look_at_node(r, node, &f);
 	return await_none(r, "node", &f);
 }
@@ -109,7 +114,7 @@ static int64_t count_serving(const struct group_status *group)
  */
 static int64_t count_expected(const struct runner *r, const struct group_status *group)
 {
-	int64_t before = ju_int(r->facts->serving, group->name, 1), usable = 0;
+	int64_t before = ju_int(facts(r)->serving, group->name, 1), usable = 0;
 	const struct group_config *config = NULL;
 
 	if (before <= 1)
@@ -144,7 +149,7 @@ enum step_result roll_await_empty(struct runner *r)
 
 	FOR_ALL(group, groups)
 		FOR_ALL(on, group->nodes)
-			if (streq(status_machine(r->scene->status, on->node)->name, r->facts->node) &&
+			if (streq(status_machine(r->scene->status, on->node)->name, facts(r)->node) &&
 			    !streq(on->state, "OFFLINE"))
 				FOUND(r, f.fault, "group %s stays on %s; see clresourcegroup explain %s",
 				      group->name, on->node, group->name);
@@ -160,7 +165,7 @@ static bool needs_proof(const struct runner *r, const struct group_status *group
 	FOR_ALL(on, group->nodes) {
 		const char *machine = status_machine(r->scene->status, on->node)->name;
 
-		if (streq(machine, r->facts->node))
+		if (streq(machine, facts(r)->node))
 			is_listed = true;
 		else if (roll_is_pending(r, machine))
 			return false;
@@ -199,11 +204,14 @@ enum step_result roll_await_proof(struct runner *r)
 	const char *unproved = NULL;
 
 	FOR_ALL(group, groups)
-		if ((r->facts->command.n || r->facts->reboots) && needs_proof(r, group) && await_proof_of(r, group))
+		if ((facts(r)->command.n || facts(r)->reboots) && needs_proof(r, group) &&
+		    await_proof_of(r, group))
 			unproved = unproved ?: group->name;
 	if (runner_lasts(r, "unproved", unproved, ABSENCE_MS))
-		return runner_fail(r, SCHA_ERR_STATE,
-				   "group %s does not stay well on the changed nodes; see cluster timeline -g %s", unproved, unproved);
+		return runner_fail(
+			r, SCHA_ERR_STATE,
+			"group %s does not stay well on the changed nodes; see cluster timeline -g %s",
+			unproved, unproved);
 	return runner_await(r, !unproved);
 }
 
@@ -212,7 +220,7 @@ enum step_result roll_await_proof(struct runner *r)
 /* A job may run without a break.  So only the run counts that this step has seen first. */
 enum step_result roll_await_work(struct runner *r)
 {
-	_cleanup_json_ json_t *work = node_busy_with(r->scene->status, r->facts->node);
+	_cleanup_json_ json_t *work = node_busy_with(r->scene->status, facts(r)->node);
 	const char *name, *awaited = NULL;
 	json_t *run;
 
@@ -221,15 +229,16 @@ enum step_result roll_await_work(struct runner *r)
 
 		if (!json_object_get(r->memory->times, first))
 			json_object_set(r->memory->times, first, run);
-		if (json_equal(json_object_get(r->memory->times, first), run) && !runner_lasts(r, name, true, WORK_MS))
+		if (json_equal(json_object_get(r->memory->times, first), run) &&
+		    !runner_lasts(r, name, true, WORK_MS))
 			awaited = awaited ?: runner_text(r, "%s", name);
 	}
 	if (awaited) {
-		r->work.progress = runner_text(r, "Waiting: %s runs on %s", awaited, r->facts->node);
+		r->work.progress = runner_text(r, "Waiting: %s runs on %s", awaited, facts(r)->node);
 		return STEP_WAITS;
 	}
 	json_object_foreach(work, name, run)
-		runner_note(r, "Warning: %s still runs on %s, and is interrupted", name, r->facts->node);
+		runner_note(r, "Warning: %s still runs on %s, and is interrupted", name, facts(r)->node);
 	return STEP_DONE;
 }
 
@@ -314,8 +323,8 @@ enum step_result roll_await_fit(struct runner *r)
 	FOR_ALL(group, groups)
 		FOR_ALL(finding, group->findings)
 			if (finding->unfit &&
-			    streq(status_machine(r->scene->status, finding->node)->name, r->facts->node) &&
-			    !json_object_get(r->facts->unfit, finding_key(r, group, finding)))
+			    streq(status_machine(r->scene->status, finding->node)->name, facts(r)->node) &&
+			    !json_object_get(facts(r)->unfit, finding_key(r, group, finding)))
 				FOUND(r, f.fault, "%s is no longer fit for group %s: %s", finding->node,
 				      group->name, finding->text);
 	return result ?: await_none(r, "fit", &f);
@@ -328,13 +337,13 @@ static void note_baseline(struct runner *r, const struct group_status *group)
 	int64_t serving = count_serving(group);
 
 	if (serving != 1)
-		ju_set_int(r->facts->serving, group->name, serving);
+		ju_set_int(facts(r)->serving, group->name, serving);
 	if (!serving)
 		runner_note(r, "Warning: group %s does not serve now, so the roll does not wait for it",
 			    group->name);
 	FOR_ALL(finding, group->findings)
 		if (finding->unfit)
-			ju_set_bool(r->facts->unfit, finding_key(r, group, finding), true);
+			ju_set_bool(facts(r)->unfit, finding_key(r, group, finding), true);
 }
 
 /* A roll that goes on after a failure keeps its baseline.  Else it would excuse the damage that has stopped
@@ -345,7 +354,7 @@ enum step_result roll_take_baseline(struct runner *r)
 	struct flaws f = { 0 };
 	enum step_result result;
 
-	if (r->facts->serving)
+	if (facts(r)->serving)
 		return STEP_DONE;
 	look_at_cluster(r, &f);
 	FOR_ALL(group, groups)
@@ -353,8 +362,8 @@ enum step_result roll_take_baseline(struct runner *r)
 	result = await_none(r, "baseline", &f) ?: run_cluster_check(r);
 	if (result != STEP_DONE)
 		return result;
-	r->facts->serving = runner_object(r);
-	r->facts->unfit = runner_object(r);
+	facts(r)->serving = runner_object(r);
+	facts(r)->unfit = runner_object(r);
 	FOR_ALL(group, groups)
 		note_baseline(r, group);
 	return STEP_DONE;

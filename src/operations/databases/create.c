@@ -38,11 +38,12 @@ static enum step_result make_data(struct runner *r)
 
 static enum step_result remove_groups(struct runner *r)
 {
+	const struct create_facts *facts = RUNNER_FACTS(r, create_facts);
 	enum step_result result = STEP_DONE;
 
 	runner_say(r,
 		   "The database has not started, so its configuration is removed.  Data that exist stay.");
-	FOR_ALL(group, r->facts->groups)
+	FOR_ALL(group, facts->groups)
 		result = result ?: group_delete(r, group);
 	return result;
 }
@@ -55,21 +56,22 @@ static const struct operation_step steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_create = { "create", "create", steps, .creates = true };
+const struct operation_kind operation_create = { "create", "create", steps, &create_facts_shape,
+						 .creates = true };
 
 /* ---- "restore-anew": the first data of a database whose configuration was restored ---- */
 
 static bool has_first_node(const struct runner *r)
 {
-	return streq(database_value(&r->db, "First_node"), r->facts->node);
+	return streq(database_value(&r->db, "First_node"), r->focus->node);
 }
 
 /* Validate refuses if another node has data. */
 static enum step_result name_first_node(struct runner *r)
 {
 	return runner_set(r, r->db.config->name,
-			  ju_pack("{ss,ss}", "First_node", r->facts->node, "Adopt",
-				  r->facts->is_new ? "FALSE" : "TRUE"),
+			  ju_pack("{ss,ss}", "First_node", r->focus->node, "Adopt",
+				  RUNNER_FACTS(r, restore_anew_facts)->is_new ? "FALSE" : "TRUE"),
 			  true);
 }
 
@@ -80,4 +82,5 @@ static const struct operation_step anew_steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_restore_anew = { "restore-anew", "restore", anew_steps };
+const struct operation_kind operation_restore_anew = { "restore-anew", "restore", anew_steps,
+						       &restore_anew_facts_shape };

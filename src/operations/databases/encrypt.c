@@ -36,7 +36,8 @@ static enum step_result offer(struct runner *r)
 
 static enum step_result withdraw(struct runner *r)
 {
-	return r->facts->was_off && wanted(r) == TLS_OFFERED ? set_tls(r, "OFF") : STEP_DONE;
+	return RUNNER_FACTS(r, restart_facts)->was_off && wanted(r) == TLS_OFFERED ? set_tls(r, "OFF")
+										   : STEP_DONE;
 }
 
 static bool none_needs_restart(const struct runner *r)
@@ -56,7 +57,7 @@ static enum step_result choose_primary(struct runner *r)
 
 static bool primary_is_done(const struct runner *r)
 {
-	return !r->facts->term || restart_has_new_primary(r);
+	return !RUNNER_FACTS(r, restart_facts)->term || restart_has_new_primary(r);
 }
 
 static bool is_required(const struct runner *r)
@@ -88,4 +89,4 @@ static const struct operation_step steps[] = {
 };
 
 const struct operation_kind operation_encrypt = { "encrypt-replication", "encrypt the replication of", steps,
-						  is_required };
+						  &restart_facts_shape, is_required };

@@ -9,8 +9,8 @@ static bool is_for_node(const struct runner *r, const char *item)
 	int id = 0;
 
 	return at &&
-	       (streq(at + 1, r->facts->node) || (number_parse(at + 1, 1, INT32_MAX, &id) == 0 &&
-						  id == status_machine(r->db.cluster, r->facts->node)->id));
+	       (streq(at + 1, r->focus->node) || (number_parse(at + 1, 1, INT32_MAX, &id) == 0 &&
+						  id == status_machine(r->db.cluster, r->focus->node)->id));
 }
 
 static enum step_result set_items(struct runner *r, const struct resource_config *resource,
@@ -40,10 +40,10 @@ static enum step_result add_adapter(struct runner *r, const struct resource_conf
 	if (!same) {
 		runner_note(r,
 			    "%s will use any adapter in the subnet of %s; to choose one, add it to NetIfList",
-			    r->facts->node, address->name);
+			    r->focus->node, address->name);
 		return STEP_DONE;
 	}
-	strlist_take(&items, xasprintf("%.*s@%s", (int)len, items.v[0], r->facts->node));
+	strlist_take(&items, xasprintf("%.*s@%s", (int)len, items.v[0], r->focus->node));
 	return set_items(r, address, "NetIfList", &items);
 }
 
@@ -70,16 +70,16 @@ static enum step_result join_group(struct runner *r, const char *group)
 {
 	enum step_result result = STEP_DONE;
 
-	if (group_has_node(r, group, r->facts->node))
+	if (group_has_node(r, group, r->focus->node))
 		return STEP_DONE;
 	FOR_ALL(resource, database_group_config(&r->db, group)->resources)
 		result = result ?: add_adapter(r, resource);
-	return result ?: group_set_node(r, group, r->facts->node, true);
+	return result ?: group_set_node(r, group, r->focus->node, true);
 }
 
 static enum step_result leave_group(struct runner *r, const char *group)
 {
-	return group_set_node(r, group, r->facts->node, false) ?: remove_items(r, group, "NetIfList");
+	return group_set_node(r, group, r->focus->node, false) ?: remove_items(r, group, "NetIfList");
 }
 
 static enum step_result count_instances(struct runner *r, bool with_node)
@@ -87,7 +87,7 @@ static enum step_result count_instances(struct runner *r, bool with_node)
 	const struct group_config *group = database_group_config(&r->db, r->db.config->group);
 	const char *count = runner_text(r, "%zu",
 					r->db.instances->nodes.n -
-						group_has_node(r, group->name, r->facts->node) + with_node);
+						group_has_node(r, group->name, r->focus->node) + with_node);
 
 	if (streq(ju_str_nocase(group->properties, "Maximum_primaries") ?: "", count) &&
 	    streq(ju_str_nocase(group->properties, "Desired_primaries") ?: "", count))
@@ -104,13 +104,13 @@ static enum step_result count_instances(struct runner *r, bool with_node)
 /* The command has seen another replica.  After a switch it needs a moment. */
 static enum step_result await_other_replica(struct runner *r)
 {
-	bool is_needed = database_is_in_record(&r->db, r->facts->node) &&
-			 !database_other_replicas(&r->db, r->facts->node);
+	bool is_needed = database_is_in_record(&r->db, r->focus->node) &&
+			 !database_other_replicas(&r->db, r->focus->node);
 
 	if (runner_lasts(r, "replica", is_needed && !r->work.is_final, ABSENCE_MS))
 		return runner_fail(r, SCHA_ERR_STATE,
 				   "without %s it would have no replica now; see cluster database status",
-				   r->facts->node);
+				   r->focus->node);
 	return runner_await(r, !is_needed || runner_undoes(r));
 }
 
@@ -119,7 +119,7 @@ static enum step_result move_primary(struct runner *r)
 	const char *next = NULL;
 	enum step_result result;
 
-	if (!database_is_primary(&r->db, r->facts->node))
+	if (!database_is_primary(&r->db, r->focus->node))
 		return STEP_DONE;
 	result = runner_best_replica(r, &next);
 	if (!result && !instance_can_take_over(&r->db, next))
@@ -130,14 +130,14 @@ static enum step_result move_primary(struct runner *r)
 	if (!result && !r->scene->only_prints)
 		return runner_fail(r, SCHA_ERR_STATE,
 				   "the primary has returned to %s; see clresourcegroup explain %s",
-				   r->facts->node, r->db.role_config->group);
+				   r->focus->node, r->db.role_config->group);
 	return result;
 }
 
 static enum step_result move_group(struct runner *r, const char *group)
 {
 	FOR_ALL(on, r->db.instances->nodes)
-		if (group_is_on(r, group, r->facts->node) && !streq(on->node, r->facts->node) &&
+		if (group_is_on(r, group, r->focus->node) && !streq(on->node, r->focus->node) &&
 		    instance_is_online(&r->db, on->node))
 			return group_act_on(r, "switch", group, on->node);
 	return STEP_DONE;
@@ -150,15 +150,15 @@ static enum step_result vacate(struct runner *r)
 
 	result = result ?: move_primary(r) ?: move_group(r, database_readers_group(&r->db));
 	result = result ?: move_group(r, database_pooler(&r->db)->group);
-	result = result ?: group_set_online(r, r->db.config->group, r->facts->node, false);
-	return result ?: runner_await(r, !database_is_in_record(&r->db, r->facts->node));
+	result = result ?: group_set_online(r, r->db.config->group, r->focus->node, false);
+	return result ?: runner_await(r, !database_is_in_record(&r->db, r->focus->node));
 }
 
 static enum step_result start_again(struct runner *r)
 {
-	if (r->facts->was_off || !database_has_member(&r->db, r->facts->node))
+	if (RUNNER_FACTS(r, remove_node_facts)->was_off || !database_has_member(&r->db, r->focus->node))
 		return STEP_DONE;
-	return group_set_online(r, r->db.config->group, r->facts->node, true);
+	return group_set_online(r, r->db.config->group, r->focus->node, true);
 }
 
 /* The node leaves the record before it leaves the role: an election needs the answers of the record, and asks
@@ -179,7 +179,7 @@ static enum step_result remove_node(struct runner *r)
 
 	if (!result && !r->scene->only_prints)
 		runner_say(r, "%s is no longer a node of database %s.  Its data stay in %s there.",
-			   r->facts->node, r->db.config->name, database_value(&r->db, "Data_dir"));
+			   r->focus->node, r->db.config->name, database_value(&r->db, "Data_dir"));
 	return result;
 }
 
@@ -190,7 +190,8 @@ static const struct operation_step remove_steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_remove_node = { "remove-node", "remove a node from", remove_steps };
+const struct operation_kind operation_remove_node = { "remove-node", "remove a node from", remove_steps,
+						      &remove_node_facts_shape };
 
 /* ---- add-node ---- */
 
@@ -199,18 +200,18 @@ static enum step_result add_instance(struct runner *r)
 	const char *instances = r->db.config->group;
 	enum step_result result = join_group(r, database_readers_group(&r->db)) ?: join_group(r, instances);
 
-	return result ?: count_instances(r, true) ?: group_set_online(r, instances, r->facts->node, true);
+	return result ?: count_instances(r, true) ?: group_set_online(r, instances, r->focus->node, true);
 }
 
 static enum step_result remove_new_instance(struct runner *r)
 {
-	return r->facts->is_new ? leave_groups(r) : STEP_DONE;
+	return RUNNER_FACTS(r, add_node_facts)->is_new ? leave_groups(r) : STEP_DONE;
 }
 
 /* Commits do not wait for each replica: not for one in the site of the primary, for example. */
 static enum step_result join_role(struct runner *r)
 {
-	const char *node = r->facts->node;
+	const char *node = r->focus->node;
 	enum step_result result =
 		join_group(r, r->db.role_config->group) ?: join_group(r, database_pooler(&r->db)->group);
 
@@ -231,7 +232,8 @@ static const struct operation_step add_steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_add_node = { "add-node", "add a node to", add_steps };
+const struct operation_kind operation_add_node = { "add-node", "add a node to", add_steps,
+						   &add_node_facts_shape };
 
 /* ---- recopy ---- */
 
@@ -239,8 +241,8 @@ const struct operation_kind operation_add_node = { "add-node", "add a node to", 
  */
 static enum step_result ask_for_copy(struct runner *r)
 {
-	enum step_result result = runner_tool(r, &(struct tool_run){ "recopy", r->facts->node }, NULL);
-	const struct instance_report report = database_report(&r->db, r->facts->node);
+	enum step_result result = runner_tool(r, &(struct tool_run){ "recopy", r->focus->node }, NULL);
+	const struct instance_report report = database_report(&r->db, r->focus->node);
 
 	if (result || report.complete == SAID_NO)
 		return result;
@@ -248,7 +250,7 @@ static enum step_result ask_for_copy(struct runner *r)
 		return runner_fail(
 			r, SCHA_ERR_STATE,
 			"%s has become the primary meanwhile; switch to another node, and repeat the command",
-			r->facts->node);
+			r->focus->node);
 	return await_node(r);
 }
 
@@ -257,8 +259,8 @@ static enum step_result await_copy(struct runner *r)
 	enum step_result result = await_node(r);
 
 	if (!result)
-		runner_say(r, "%s is %s again.", r->facts->node,
-			   database_is_primary(&r->db, r->facts->node) ? "the standby leader" : "a replica");
+		runner_say(r, "%s is %s again.", r->focus->node,
+			   database_is_primary(&r->db, r->focus->node) ? "the standby leader" : "a replica");
 	return result;
 }
 
@@ -268,4 +270,5 @@ static const struct operation_step recopy_steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_recopy = { "recopy", "copy a replica of", recopy_steps };
+const struct operation_kind operation_recopy = { "recopy", "copy a replica of", recopy_steps,
+						 &recopy_facts_shape };

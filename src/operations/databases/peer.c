@@ -30,9 +30,9 @@ static enum step_result commit(struct runner *r, json_t *properties)
  */
 static enum step_result begin_following(struct runner *r, bool hands_over)
 {
+	const struct follow_facts *facts = RUNNER_FACTS(r, follow_facts);
 	int64_t term = r->db.role->election.record.term;
-	const struct tool_run run = { "peer", r->db.primary, runner_text(r, "%" PRId64, term),
-				      r->facts->hosts };
+	const struct tool_run run = { "peer", r->db.primary, runner_text(r, "%" PRId64, term), facts->hosts };
 	const json_t *output = NULL;
 	enum step_result result = await_primary(r) ?: runner_tool(r, &run, &output);
 	_cleanup_shape_ const struct peer_report *report = peer_report_read(output);
@@ -47,8 +47,8 @@ static enum step_result begin_following(struct runner *r, bool hands_over)
 		return runner_fail(r, SCHA_ERR_STATE, "%s", err.text);
 	handover = hands_over ? anchor_format((struct anchor){ server->ticket, report->timeline, term })
 			      : xstrdup("");
-	return commit(r, ju_pack("{ss,ss,ss,ss}", "Follows", "TRUE", "Peer", r->facts->hosts, "Ticket",
-				 r->facts->ticket, "Handover", handover));
+	return commit(r, ju_pack("{ss,ss,ss,ss}", "Follows", "TRUE", "Peer", facts->hosts, "Ticket",
+				 facts->ticket, "Handover", handover));
 }
 
 static enum step_result follow(struct runner *r)
@@ -64,7 +64,7 @@ static enum step_result hand_over(struct runner *r)
 static enum step_result promote(struct runner *r)
 {
 	return commit(r, ju_pack("{ss,ss,ss,ss}", "Follows", "FALSE", "Handover", "", "Ticket", "0",
-				 "Promotion", r->facts->promotion));
+				 "Promotion", RUNNER_FACTS(r, promote_facts)->promotion));
 }
 
 static enum step_result await_turn(struct runner *r)
@@ -122,6 +122,9 @@ static const struct operation_step promote_steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_follow = { "follow", "demote", follow_steps, follows };
-const struct operation_kind operation_handover = { "handover", "hand over", handover_steps, follows };
-const struct operation_kind operation_promote = { "promote", "promote", promote_steps, is_writable };
+const struct operation_kind operation_follow = { "follow", "demote", follow_steps, &follow_facts_shape,
+						 follows };
+const struct operation_kind operation_handover = { "handover", "hand over", handover_steps,
+						   &follow_facts_shape, follows };
+const struct operation_kind operation_promote = { "promote", "promote", promote_steps, &promote_facts_shape,
+						  is_writable };

@@ -3,6 +3,11 @@
 
 #define PROBE_ROUND_MS 3000 /* in this time the primary notices a new table */
 
+static struct restart_facts *facts(const struct runner *r)
+{
+	return RUNNER_FACTS(r, restart_facts);
+}
+
 void warn_of_loss(struct runner *r, const char *by)
 {
 	const struct instance_report primary = database_report(&r->db, r->db.primary);
@@ -14,24 +19,24 @@ void warn_of_loss(struct runner *r, const char *by)
 
 static enum step_result restart_node(struct runner *r)
 {
-	const char *node = r->facts->node;
+	const char *node = facts(r)->node;
 
 	if (!*node || !database_has_member(&r->db, node) || database_is_primary(&r->db, node))
 		return STEP_DONE;
-	return group_act_on(r, "restart", r->db.config->group, node) ?: await_node(r);
+	return group_act_on(r, "restart", r->db.config->group, node) ?: await_instance(r, node);
 }
 
 static enum step_result restart_in_turn(struct runner *r, bool all)
 {
 	enum step_result result = await_primary(r) ?: restart_node(r);
 
-	while (!result && (uint64_t)r->facts->position < r->db.instances->nodes.n) {
-		const char *node = r->db.instances->nodes.v[r->facts->position++]->node;
+	while (!result && (uint64_t)facts(r)->position < r->db.instances->nodes.n) {
+		const char *node = r->db.instances->nodes.v[facts(r)->position++]->node;
 		const struct instance_report report = database_report(&r->db, node);
 
 		if (all && report.role != INSTANCE_REPLICA && !database_is_primary(&r->db, node))
 			runner_say(r, "%s is left out, because it has no replica now.", node);
-		r->facts->node = report.role == INSTANCE_REPLICA && (all || report.restart) ? node : "";
+		facts(r)->node = report.role == INSTANCE_REPLICA && (all || report.restart) ? node : "";
 		result = restart_node(r);
 	}
 	return result;
@@ -58,27 +63,27 @@ enum step_result restart_choose_primary(struct runner *r)
 			   primary.left_behind);
 	else
 		warn_of_loss(r, "restart");
-	r->facts->node = !stays && instance_can_take_over(&r->db, next) ? next : r->db.primary;
-	r->facts->term = r->db.role->election.record.term;
-	r->facts->had_primary = database_is_primary(&r->db, r->facts->node);
+	facts(r)->node = !stays && instance_can_take_over(&r->db, next) ? next : r->db.primary;
+	facts(r)->term = r->db.role->election.record.term;
+	facts(r)->had_primary = database_is_primary(&r->db, facts(r)->node);
 	return STEP_DONE;
 }
 
 bool restart_has_new_primary(const struct runner *r)
 {
-	return r->db.primary && r->db.role->election.record.term != r->facts->term;
+	return r->db.primary && r->db.role->election.record.term != facts(r)->term;
 }
 
 enum step_result restart_primary(struct runner *r)
 {
-	return group_act_on(r, r->facts->had_primary ? "restart" : "switch", r->db.role_config->group,
-			    r->facts->node);
+	return group_act_on(r, facts(r)->had_primary ? "restart" : "switch", r->db.role_config->group,
+			    facts(r)->node);
 }
 
 enum step_result restart_await_all(struct runner *r)
 {
-	r->facts->node = "";
-	r->facts->position = 0;
+	facts(r)->node = "";
+	facts(r)->position = 0;
 	return await_replicas(r);
 }
 
@@ -98,4 +103,5 @@ static const struct operation_step steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_restart = { OPERATION_OF_OPERATORS, "restart", steps };
+const struct operation_kind operation_restart = { OPERATION_OF_OPERATORS, "restart", steps,
+						  &restart_facts_shape };

@@ -6,9 +6,14 @@
 
 #define OVERTAKEN "the database has had too many elections meanwhile; run the command again"
 
+static struct restore_facts *facts(const struct runner *r)
+{
+	return RUNNER_FACTS(r, restore_facts);
+}
+
 static json_t *tool_request(const struct runner *r)
 {
-	const struct operation_facts *f = r->facts;
+	const struct restore_facts *f = facts(r);
 
 	return ju_pack("{ss,ss*,ss*,so*,sI,sI}", "id", f->id, "backup", *f->backup ? f->backup : NULL, "into",
 		       *f->into ? f->into : NULL, "to_us", f->to_us ? json_integer(f->to_us) : NULL, "major",
@@ -20,31 +25,31 @@ static enum step_result run_tool(struct runner *r, const char *node, const char 
 	json_t *request = tool_request(r);
 
 	ju_set_str(request, "do", action);
-	if (streq(action, "undo") && r->facts->position == NONE_HAS_YIELDED)
+	if (streq(action, "undo") && facts(r)->position == NONE_HAS_YIELDED)
 		ju_set_int(request, "major", 0);
 	return runner_tool(r, &(struct tool_run){ "backup", node, action, runner_dump(r, request) }, ret);
 }
 
 static enum step_result need_node(struct runner *r)
 {
-	if (database_has_member(&r->db, r->facts->node))
+	if (database_has_member(&r->db, facts(r)->node))
 		return STEP_DONE;
 	return runner_fail(r, SCHA_ERR_STATE,
 			   "%s has gone down; start it, or repeat the command for another node",
-			   r->facts->node);
+			   facts(r)->node);
 }
 
 /* ---- while the database runs ---- */
 
 static bool is_recovered(const struct runner *r)
 {
-	return r->facts->major;
+	return facts(r)->major;
 }
 
 /* The archiver of the instance does the recovery. */
 static enum step_result start_instances(struct runner *r)
 {
-	if (r->db.primary && instance_is_online(&r->db, r->facts->node))
+	if (r->db.primary && instance_is_online(&r->db, facts(r)->node))
 		return STEP_DONE;
 	return need_node(r) ?: group_bring_online(r, r->db.config->group);
 }
@@ -70,10 +75,10 @@ static enum step_result survey(struct runner *r, int64_t *ret_used, int64_t *ret
 		if (result)
 			return result;
 		*ret_used = MAX(*ret_used, state->used);
-		if (streq(on->node, r->facts->node) && state->is_prepared)
+		if (streq(on->node, facts(r)->node) && state->is_prepared)
 			*ret_major = state->major;
 	}
-	if (!*r->facts->into && *ret_major <= *ret_used)
+	if (!*facts(r)->into && *ret_major <= *ret_used)
 		*ret_major = 0;
 	return STEP_DONE;
 }
@@ -84,18 +89,18 @@ static enum step_result recover(struct runner *r)
 	enum step_result result = need_node(r) ?: survey(r, &used, &major);
 	json_t *request;
 
-	if (result || (major && r->facts->is_reusable))
+	if (result || (major && facts(r)->is_reusable))
 		return result;
 	request = tool_request(r);
 	ju_set_int(request, "used", used);
-	return backup_task(r, r->facts->node, "restore", request);
+	return backup_task(r, facts(r)->node, "restore", request);
 }
 
 static enum step_result discard(struct runner *r)
 {
-	if (!instance_is_online(&r->db, r->facts->node))
+	if (!instance_is_online(&r->db, facts(r)->node))
 		return STEP_DONE;
-	return runner_only_warn(r, backup_task(r, r->facts->node, "discard", tool_request(r)));
+	return runner_only_warn(r, backup_task(r, facts(r)->node, "discard", tool_request(r)));
 }
 
 static enum step_result prove(struct runner *r)
@@ -108,11 +113,11 @@ static enum step_result prove(struct runner *r)
 		return result;
 	if (!major)
 		return runner_fail(r, SCHA_ERR_STATE, OVERTAKEN);
-	r->facts->major = major;
+	facts(r)->major = major;
 	/* The term in which a promotion would get the major of the recovered data. */
-	r->facts->term = MAX(election->term, election->record.term) + major - used;
-	r->facts->had_primary |= r->db.primary != NULL;
-	r->facts->was_off = database_group(&r->db, r->db.role_config->group)->admin_offline;
+	facts(r)->term = MAX(election->term, election->record.term) + major - used;
+	facts(r)->had_primary |= r->db.primary != NULL;
+	facts(r)->was_off = database_group(&r->db, r->db.role_config->group)->admin_offline;
 	return STEP_DONE;
 }
 
@@ -120,21 +125,21 @@ static enum step_result prove(struct runner *r)
 
 static bool is_stopped(const struct runner *r)
 {
-	return r->facts->is_stopped;
+	return facts(r)->is_stopped;
 }
 
 static bool has_had_election(const struct runner *r)
 {
-	return r->facts->is_stopped && r->db.role->election.record.term > r->facts->term;
+	return facts(r)->is_stopped && r->db.role->election.record.term > facts(r)->term;
 }
 
 /* Promotions of the former data give higher majors, too. */
 static bool is_elected(const struct runner *r)
 {
 	int64_t major = r->db.role->election.record.major;
-	bool has_no_rival = !runner_undoes(r) && r->facts->position == ALL_HAVE_YIELDED;
+	bool has_no_rival = !runner_undoes(r) && facts(r)->position == ALL_HAVE_YIELDED;
 
-	return has_had_election(r) && (has_no_rival ? major >= r->facts->major : major == r->facts->major);
+	return has_had_election(r) && (has_no_rival ? major >= facts(r)->major : major == facts(r)->major);
 }
 
 /* A reboot of the cluster starts the groups, whatever the step is. */
@@ -168,16 +173,16 @@ static enum step_result stop(struct runner *r)
 	if (result)
 		return result;
 	if (!term || !level_has(r->db.cluster->level, FEATURE_OPERATIONS))
-		r->facts->term = term;
-	else if (term >= r->facts->term)
+		facts(r)->term = term;
+	else if (term >= facts(r)->term)
 		return runner_fail(r, SCHA_ERR_STATE, OVERTAKEN);
-	r->facts->is_stopped = true;
+	facts(r)->is_stopped = true;
 	return STEP_DONE;
 }
 
 static bool is_in_own_term(const struct runner *r)
 {
-	return r->facts->is_stopped && r->db.role->election.record.term == r->facts->term;
+	return facts(r)->is_stopped && r->db.role->election.record.term == facts(r)->term;
 }
 
 /* From then on each promotion gives a major above that of the recovered data, also on a node that is down
@@ -188,7 +193,7 @@ static enum step_result skip_terms(struct runner *r)
 		return STEP_DONE;
 	return runner_request(r,
 			      ju_pack("{ss,ss,sI}", "op", "record_skip", "rs", r->db.role->name, "term",
-				      (json_int_t)r->facts->term),
+				      (json_int_t)facts(r)->term),
 			      NULL)
 		       ?: STEP_WAITS;
 }
@@ -205,19 +210,19 @@ static enum step_result go_back(struct runner *r)
 			result = stop_groups(r);
 		result = result ?: run_tool(r, on->node, "undo", NULL);
 	}
-	if (result || r->facts->was_off)
+	if (result || facts(r)->was_off)
 		return result ?: group_bring_online(r, r->db.config->group);
 	result = start_groups(r, NULL);
-	return result == STEP_WAITS && !r->facts->had_primary && !r->effect->request ? STEP_DONE : result;
+	return result == STEP_WAITS && !facts(r)->had_primary && !r->effect->request ? STEP_DONE : result;
 }
 
 static enum step_result install(struct runner *r)
 {
 	const json_t *output = NULL;
-	enum step_result result = run_tool(r, r->facts->node, "install", &output);
+	enum step_result result = run_tool(r, facts(r)->node, "install", &output);
 	_cleanup_shape_ const struct restore_state *state = restore_state_read(output);
 
-	r->facts->dir = runner_text(r, "%s", state->dir);
+	facts(r)->dir = runner_text(r, "%s", state->dir);
 	return result;
 }
 
@@ -233,13 +238,13 @@ static enum step_result exchange(struct runner *r)
 {
 	enum step_result result = need_no_election(r) ?: stop_groups(r) ?: skip_terms(r);
 
-	result = result ?: run_tool(r, r->facts->node, "commit", NULL);
+	result = result ?: run_tool(r, facts(r)->node, "commit", NULL);
 	if (!result)
-		r->facts->position = r->facts->position ?: SOME_MAY_HAVE_YIELDED;
+		facts(r)->position = facts(r)->position ?: SOME_MAY_HAVE_YIELDED;
 	FOR_ALL(on, r->db.instances->nodes)
 		result = result ?: yield(r, on->node);
 	if (!result)
-		r->facts->position = ALL_HAVE_YIELDED;
+		facts(r)->position = ALL_HAVE_YIELDED;
 	return result ?: install(r);
 }
 
@@ -247,8 +252,8 @@ static enum step_result exchange(struct runner *r)
  * this step. */
 static enum step_result elect(struct runner *r)
 {
-	const struct election_answer *answer = FIND(r->db.role->election.answers, node, r->facts->node);
-	const char *winner = answer && answer->major == r->facts->major ? answer->node : NULL;
+	const struct election_answer *answer = FIND(r->db.role->election.answers, node, facts(r)->node);
+	const char *winner = answer && answer->major == facts(r)->major ? answer->node : NULL;
 
 	return need_no_election(r) ?: start_groups(r, winner) ?: STEP_WAITS;
 }
@@ -260,18 +265,18 @@ static enum step_result announce(struct runner *r)
 
 	if (result)
 		return result;
-	runner_say(r, "Database %s is back at %s; its primary is %s.", r->db.config->name, r->facts->to,
+	runner_say(r, "Database %s is back at %s; its primary is %s.", r->db.config->name, facts(r)->to,
 		   r->db.primary);
-	if (*r->facts->dir)
+	if (*facts(r)->dir)
 		runner_say(r,
 			   "Its former data are in %s on %s; delete them when you do not need them any more.",
-			   r->facts->dir, r->facts->node);
+			   facts(r)->dir, facts(r)->node);
 	return STEP_DONE;
 }
 
 static enum step_result finish(struct runner *r)
 {
-	return runner_only_warn(r, run_tool(r, r->facts->node, "finish", NULL));
+	return runner_only_warn(r, run_tool(r, facts(r)->node, "finish", NULL));
 }
 
 /* No later time can be restored without the backup at the end. */
@@ -291,28 +296,29 @@ static const struct operation_step in_place[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_restore = { "restore", "restore", in_place, is_elected,
-						  .is_unrepeatable = true };
+const struct operation_kind operation_restore = { "restore",  "restore",
+						  in_place,   &restore_facts_shape,
+						  is_elected, .is_unrepeatable = true };
 
 /* ---- into a new database ---- */
 
 static enum step_result install_beside(struct runner *r)
 {
-	enum step_result result = runner_await(r, database_has_member(&r->db, r->facts->node));
+	enum step_result result = runner_await(r, database_has_member(&r->db, facts(r)->node));
 
-	return result ?: run_tool(r, r->facts->node, "commit", NULL) ?: install(r);
+	return result ?: run_tool(r, facts(r)->node, "commit", NULL) ?: install(r);
 }
 
 static enum step_result configure_copy(struct runner *r)
 {
 	struct database_view copy;
 
-	if (!database_view_find(r->scene->config, r->scene->status, r->facts->into, &copy))
-		return runner_command(r, json_copy(r->facts->change) ?: json_object(), "%s", r->facts->shown);
-	if (!streq(database_value(&copy, "Data_dir"), r->facts->dir))
+	if (!database_view_find(r->scene->config, r->scene->status, facts(r)->into, &copy))
+		return runner_command(r, json_copy(facts(r)->change) ?: json_object(), "%s", facts(r)->shown);
+	if (!streq(database_value(&copy, "Data_dir"), facts(r)->dir))
 		return runner_fail(r, SCHA_ERR_STATE,
 				   "there is another database %s now; adopt %s on %s under a new name",
-				   r->facts->into, r->facts->dir, r->facts->node);
+				   facts(r)->into, facts(r)->dir, facts(r)->node);
 	return STEP_DONE;
 }
 
@@ -323,7 +329,7 @@ static enum step_result finish_copy(struct runner *r)
 	if (!result)
 		runner_say(r,
 			   "Database %s has the data of %s as of %s.  It takes no backups, and runs no %s.",
-			   r->facts->into, r->db.config->name, r->facts->to, r->facts->idle);
+			   facts(r)->into, r->db.config->name, facts(r)->to, facts(r)->idle);
 	return result;
 }
 
@@ -343,4 +349,5 @@ static const struct operation_step into[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_restore_into = { "restore-into", "restore", into };
+const struct operation_kind operation_restore_into = { "restore-into", "restore", into,
+						       &restore_facts_shape };

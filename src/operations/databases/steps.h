@@ -24,8 +24,9 @@ enum step_result elect_first_primary(struct runner *r);
 step_fn await_primary;
 step_fn await_replicas;	  /* until each instance that runs is the primary or a replica */
 step_fn await_protection; /* the same, and until a replica could take over */
-step_fn await_node;	  /* the same for the node of the facts */
+step_fn await_node;	  /* the same for the node in focus */
 step_fn await_data;	  /* until that node can answer in an election */
+enum step_result await_instance(struct runner *r, const char *node); /* as await_node() */
 
 /* ---- backup_steps.c ---- */
 

@@ -2,19 +2,31 @@
 #include "operations/databases/steps.h"
 
 static const struct operation_kind *const kinds[] = {
-	&operation_create,  &operation_add_node,     &operation_remove_node,  &operation_recopy,
-	&operation_restart, &operation_upgrade,	     &operation_upgrade_back, &operation_upgrade_confirm,
-	&operation_restore, &operation_restore_into, &operation_restore_anew, &operation_follow,
-	&operation_promote, &operation_handover,     &operation_verify,	      &operation_encrypt,
+	&operation_create,
+	&operation_add_node,
+	&operation_remove_node,
+	&operation_recopy,
+	&operation_restart,
+	&operation_upgrade,
+	&operation_upgrade_back,
+	&operation_upgrade_confirm,
+	&operation_restore,
+	&operation_restore_into,
+	&operation_restore_anew,
+	&operation_follow,
+	&operation_promote,
+	&operation_handover,
+	&operation_verify,
+	&operation_encrypt,
 	NULL,
 };
 
 static bool look(struct runner *r)
 {
 	const struct operation_scene *scene = r->scene;
-	const char *name = *r->facts->of ? r->facts->of : scene->subject;
+	const char *name = *r->focus->of ? r->focus->of : scene->subject;
 	bool is_there = database_view_find(scene->config, scene->status,
-					   r->step->is_of_copy ? r->facts->into : name, &r->db);
+					   r->step->is_of_copy ? r->focus->into : name, &r->db);
 
 	r->resource = r->db.config->name;
 	return is_there;

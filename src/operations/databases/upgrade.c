@@ -6,11 +6,16 @@
 
 #define OLD_COPY_MS 5000 /* how long clients wait for the old copy after the conversion */
 
+static struct upgrade_facts *facts(const struct runner *r)
+{
+	return RUNNER_FACTS(r, upgrade_facts);
+}
+
 static struct major_upgrade plan_of(const struct runner *r)
 {
 	struct major_upgrade plan;
 
-	(void)upgrade_parse(r->facts->plan, &plan, NULL); /* upgrade_format() wrote the plan */
+	(void)upgrade_parse(facts(r)->plan, &plan, NULL); /* upgrade_format() wrote the plan */
 	return plan;
 }
 
@@ -149,7 +154,7 @@ static enum step_result start_old_version(struct runner *r)
 	result = result ?: runner_await(r, r->db.primary || !swaps) ?: start_primary(r, winner);
 	if (!result)
 		runner_say(r, "Database %s runs %s %" PRId64 " again, on %s.", r->db.config->name,
-			   r->facts->title, u.from, r->db.primary);
+			   facts(r)->title, u.from, r->db.primary);
 	return result;
 }
 
@@ -160,7 +165,7 @@ static bool is_off(const struct runner *r)
 
 static enum step_result prepare_turn(struct runner *r)
 {
-	r->facts->was_off = is_off(r);
+	facts(r)->was_off = is_off(r);
 	return backup_flush(r);
 }
 
@@ -172,7 +177,7 @@ static enum step_result turn_back(struct runner *r)
 
 	if (!is_switched(r))
 		return enter(r, UPGRADE_BACK);
-	if (!r->facts->may_lose && r->db.role->election.record.term != r->facts->term)
+	if (!facts(r)->may_lose && r->db.role->election.record.term != facts(r)->term)
 		return need_phase(r, false);
 	if (instance_is_up(&r->db, u.kept) && !instance_upgrade_step(&r->db, u.kept))
 		return STEP_WAITS;
@@ -185,7 +190,7 @@ static enum step_result turn_back(struct runner *r)
 
 static enum step_result undo_turn(struct runner *r)
 {
-	return r->facts->was_off || !is_off(r) ? STEP_DONE : elect_primary(r, NULL);
+	return facts(r)->was_off || !is_off(r) ? STEP_DONE : elect_primary(r, NULL);
 }
 
 static const struct operation_step back_steps[] = {
@@ -199,7 +204,7 @@ static const struct operation_step back_steps[] = {
 };
 
 const struct operation_kind operation_upgrade_back = { "upgrade-back", "take back the upgrade of", back_steps,
-						       is_back };
+						       &upgrade_facts_shape, is_back };
 
 /* ---- forward ---- */
 
@@ -245,7 +250,7 @@ static enum step_result await_conversion(struct runner *r, const struct major_up
 	if (step == UPGRADE_STEP_FAILED)
 		return runner_fail(r, SCHA_ERR_STATE, "%s: %s", u->node,
 				   resource_on(r->db.instances, u->node)->message);
-	if (r->facts->limit_s && r->scene->now_ms - r->memory->began_ms > r->facts->limit_s * 1000)
+	if (facts(r)->limit_s && r->scene->now_ms - r->memory->began_ms > facts(r)->limit_s * 1000)
 		return runner_fail(r, SCHA_ERR_TIMEOUT,
 				   "the time is over; repeat the command with a longer --deadline");
 	return runner_await(r, step == UPGRADE_STEP_CONVERTED);
@@ -272,7 +277,7 @@ static enum step_result convert(struct runner *r)
 
 	u.phase = UPGRADE_SWITCHED;
 	u.end = database_report(&r->db, u.node).upgrade_end;
-	runner_say(r, "Stopping %s %" PRId64 ".  Clients wait from now on.", r->facts->title, u.from);
+	runner_say(r, "Stopping %s %" PRId64 ".  Clients wait from now on.", facts(r)->title, u.from);
 	result = result ?: group_take_offline(r, r->db.role_config->group, false);
 	return result ?: await_conversion(r, &u) ?: await_old_copy(r, &u) ?: store(r, &u);
 }
@@ -302,7 +307,7 @@ static enum step_result start_new_version(struct runner *r)
 
 	result = result ?: start_primary(r, NULL);
 	if (!result)
-		runner_say(r, "%s %" PRId64 " is the primary, on %s.", r->facts->title, u.to, r->db.primary);
+		runner_say(r, "%s %" PRId64 " is the primary, on %s.", facts(r)->title, u.to, r->db.primary);
 	return result;
 }
 
@@ -342,7 +347,7 @@ static enum step_result offer_choice(struct runner *r)
 	enum step_result result = enter(r, UPGRADE_UNCONFIRMED) ?: await_phase_seen(r);
 
 	if (!result)
-		runner_say(r, UPGRADE_CHOICE_TEXT, r->db.config->name, r->facts->title, u.to, u.kept);
+		runner_say(r, UPGRADE_CHOICE_TEXT, r->db.config->name, facts(r)->title, u.to, u.kept);
 	return result;
 }
 
@@ -359,7 +364,8 @@ static const struct operation_step steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_upgrade = { "upgrade", "upgrade", steps, is_switched };
+const struct operation_kind operation_upgrade = { "upgrade", "upgrade", steps, &upgrade_facts_shape,
+						  is_switched };
 
 /* ---- the confirmation ---- */
 
@@ -381,4 +387,4 @@ static const struct operation_step confirm_steps[] = {
 };
 
 const struct operation_kind operation_upgrade_confirm = { "upgrade-confirm", "confirm the upgrade of",
-							  confirm_steps, is_confirmed };
+							  confirm_steps, &upgrade_facts_shape, is_confirmed };

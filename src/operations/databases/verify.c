@@ -5,6 +5,11 @@
 
 #define REPORT_MS 10000
 
+static struct verify_facts *facts(const struct runner *r)
+{
+	return RUNNER_FACTS(r, verify_facts);
+}
+
 static const char *choose_replica(const struct database_view *db)
 {
 	const char *last = NULL;
@@ -32,36 +37,36 @@ const char *verify_obstacle(const struct database_view *db)
 
 static enum step_result choose(struct runner *r)
 {
-	if (!*r->facts->node && verify_obstacle(&r->db))
+	if (!*facts(r)->node && verify_obstacle(&r->db))
 		return runner_fail(r, SCHA_ERR_STATE, "%s", verify_obstacle(&r->db));
-	r->facts->is_chosen |= !*r->facts->node;
-	r->facts->node = *r->facts->node ? r->facts->node : choose_replica(&r->db);
-	runner_say(r, "%s restores the backup beside its data; the database goes on.", r->facts->node);
+	facts(r)->is_chosen |= !*facts(r)->node;
+	facts(r)->node = *facts(r)->node ? facts(r)->node : choose_replica(&r->db);
+	runner_say(r, "%s restores the backup beside its data; the database goes on.", facts(r)->node);
 	return STEP_DONE;
 }
 
 static enum step_result try_backup(struct runner *r)
 {
-	const char *node = r->facts->node;
+	const char *node = facts(r)->node;
 
 	if (has_other_operation(&r->db))
 		return runner_fail(r, SCHA_ERR_STATE, "%s", verify_obstacle(&r->db));
 	if (!instance_is_online(&r->db, node))
 		return runner_fail(r, SCHA_ERR_STATE, "its instance on %s does not run; use another node",
 				   node);
-	if (r->facts->is_chosen && database_is_primary(&r->db, node))
+	if (facts(r)->is_chosen && database_is_primary(&r->db, node))
 		return runner_fail(r, SCHA_ERR_STATE, "%s has become the primary; run the command again",
 				   node);
 	return backup_task(r, node, "trial",
-			   ju_pack("{ss,ss}", "id", backup_task_id(r), "backup", r->facts->backup));
+			   ju_pack("{ss,ss}", "id", backup_task_id(r), "backup", facts(r)->backup));
 }
 
 /* If this fails, the trial has ended with its archiver, or ends by itself. */
 static enum step_result end_trial(struct runner *r)
 {
-	if (!instance_is_online(&r->db, r->facts->node))
+	if (!instance_is_online(&r->db, facts(r)->node))
 		return STEP_DONE;
-	return runner_await(r, backup_task(r, r->facts->node, "end-trial", json_object()) != STEP_WAITS);
+	return runner_await(r, backup_task(r, facts(r)->node, "end-trial", json_object()) != STEP_WAITS);
 }
 
 static enum step_result tell_primary(struct runner *r)
@@ -75,7 +80,7 @@ static enum step_result tell_primary(struct runner *r)
 static enum step_result report(struct runner *r)
 {
 	const struct instance_report primary = database_report(&r->db, r->db.primary);
-	bool is_late = primary.archive == ARCHIVE_OK && !*r->facts->backup &&
+	bool is_late = primary.archive == ARCHIVE_OK && !*facts(r)->backup &&
 		       primary.restored_at < r->stored->began / 1000;
 
 	return tell_primary(r) ?: runner_await(r, !is_late || runner_lasts(r, "report", is_late, REPORT_MS));
@@ -89,4 +94,4 @@ static const struct operation_step steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_verify = { OPERATION_VERIFY, "verify", steps };
+const struct operation_kind operation_verify = { OPERATION_VERIFY, "verify", steps, &verify_facts_shape };

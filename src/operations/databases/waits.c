@@ -3,7 +3,6 @@
 
 #define TROUBLE_MS 15000 /* an instance that is faulted so long will not mend by itself */
 
-
 typedef bool ready_fn(const struct database_view *db, const char *node, const struct instance_report *report);
 
 static bool is_protected(const struct database_view *db, const char *node,
@@ -83,12 +82,17 @@ enum step_result await_protection(struct runner *r)
 	return await_primary(r) ?: await_instances(r, NULL, is_protected);
 }
 
+enum step_result await_instance(struct runner *r, const char *node)
+{
+	return await_primary(r) ?: await_instances(r, node, instance_is_in_service);
+}
+
 enum step_result await_node(struct runner *r)
 {
-	return await_primary(r) ?: await_instances(r, r->facts->node, instance_is_in_service);
+	return await_instance(r, r->focus->node);
 }
 
 enum step_result await_data(struct runner *r)
 {
-	return await_instances(r, r->facts->node, can_be_elected);
+	return await_instances(r, r->focus->node, can_be_elected);
 }
