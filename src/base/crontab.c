@@ -6,7 +6,6 @@
 #include "base/shape.h"
 #include "base/text.h"
 
-#define STEP_MAX  1000 /* as in cron, a step beyond the field leaves only the first value */
 #define MINUTE_S  ((time_t)60)
 #define QUARTER_S (15 * MINUTE_S) /* each offset from UTC is a multiple of this */
 #define HOUR_S	  (60 * MINUTE_S)
@@ -42,20 +41,21 @@ static bool read_value(const struct field *f, const char *text, int *ret)
 	return number_parse(text, f->first, f->last, ret) == 0;
 }
 
-/* "*", "5" or "1-5"; a range may have "/STEP". */
+/* "*", "5" or "1-5"; a range may have "/STEP".  A step larger than the field is refused: cron would take 90
+ * minutes for an hour. */
 static bool read_range(const struct field *f, char *text, uint64_t *bits)
 {
 	char *step_text = text, *range = strsep(&step_text, "/"), *to_text = range,
 	     *from_text = strsep(&to_text, "-");
 	bool is_all = streq(from_text, "*") && !to_text;
-	int from = f->first, to = f->last, step = 1;
+	int from = f->first, to = f->last, step = 1, size = to - from + 1;
 
 	if (!is_all && (!read_value(f, from_text, &from) || !read_value(f, to_text ?: from_text, &to)))
 		return false;
 	if (f == &fields[WEEKDAY] && to == 0 && from > 0)
 		to = 7; /* "fri-sun" */
 	if (from > to ||
-	    (step_text && ((!is_all && !to_text) || number_parse(step_text, 1, STEP_MAX, &step) < 0)))
+	    (step_text && ((!is_all && !to_text) || number_parse(step_text, 1, size, &step) < 0)))
 		return false;
 	for (int value = from; value <= to; value += step)
 		*bits |= UINT64_C(1) << (f == &fields[WEEKDAY] ? value % 7 : value);
@@ -127,7 +127,7 @@ static time_t offset_at(time_t t)
 
 /* local: what the clock on the wall shows, as if that were UTC.  If both kinds of days are restricted, either
  * one is enough. */
-static bool matches_hour(const struct crontab *c, time_t local)
+static bool matches_day(const struct crontab *c, time_t local)
 {
 	struct tm tm = { 0 };
 	bool day, weekday;
@@ -135,8 +135,13 @@ static bool matches_hour(const struct crontab *c, time_t local)
 	(void)gmtime_r(&local, &tm);
 	day = has(c, DAY, tm.tm_mday);
 	weekday = has(c, WEEKDAY, tm.tm_wday);
-	return has(c, HOUR, tm.tm_hour) && has(c, MONTH, tm.tm_mon + 1) &&
+	return has(c, MONTH, tm.tm_mon + 1) &&
 	       (c->has_star[DAY] || c->has_star[WEEKDAY] ? day && weekday : day || weekday);
+}
+
+static bool matches_hour(const struct crontab *c, time_t local)
+{
+	return has(c, HOUR, (int)(local / HOUR_S % 24)) && matches_day(c, local);
 }
 
 static bool matches(const struct crontab *c, time_t local)
@@ -158,12 +163,26 @@ static bool is_due(const struct crontab *c, time_t t)
 	return matches(c, t + offset);
 }
 
+/* No run is due within 24 hours, even if the offset from UTC changes by a whole day. */
+static bool is_far_from_a_run(const struct crontab *c, time_t local)
+{
+	for (time_t days = -1; days <= 2; days++)
+		if (matches_day(c, local + days * DAY_S))
+			return false;
+	return true;
+}
+
 time_t crontab_next(const struct crontab *c, time_t after)
 {
 	time_t t = after - after % MINUTE_S + MINUTE_S;
 
-	while (!is_due(c, t) && t < after + RAREST_S)
-		t += matches_hour(c, t + offset_at(t)) ? MINUTE_S : QUARTER_S - t % QUARTER_S;
+	while (!is_due(c, t) && t < after + RAREST_S) {
+		time_t local = t + offset_at(t);
+
+		t += matches_hour(c, local)	   ? MINUTE_S
+		     : is_far_from_a_run(c, local) ? DAY_S
+						   : QUARTER_S - t % QUARTER_S;
+	}
 	return t;
 }
 
