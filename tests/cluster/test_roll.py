@@ -1,5 +1,7 @@
 """cluster roll: one node after the other is emptied, changed, and put back into service."""
 import json
+import pathlib
+import re
 import subprocess
 
 import pytest
@@ -16,6 +18,23 @@ while [ -e /shared/hold.$(hostname) ]; do sleep 0.05; done
 [ ! -e /shared/also.$(hostname) ] || . /shared/also.$(hostname)
 """
 SERVICE = "#!/bin/sh\necho $1 $(hostname) >>/shared/starts\nexec sleep 9990\n"
+# The node gets version 1 of a package with two conffiles, and a repository with version 2 as its only source.
+PACKAGE = """set -e; findmnt -no FSTYPE -T /var/lib/dpkg | grep -qx overlay
+rm -rf /etc/apt/sources.list /etc/apt/sources.list.d /etc/apt/apt.conf.d/* /etc/dpkg/dpkg.cfg.d/*
+mkdir -p /opt/demo/DEBIAN /opt/demo/etc /opt/repository; cd /opt/demo
+printf '%s\\n' /etc/edited.conf /etc/plain.conf >DEBIAN/conffiles
+for v in 1 2; do
+    printf '%s\\n' 'Package: demo' "Version: $v" 'Architecture: all' 'Maintainer: x' 'Description: x' >DEBIAN/control
+    echo $v | tee etc/edited.conf >etc/plain.conf
+    dpkg-deb -b . /opt/repository/demo.deb
+    [ $v = 2 ] || dpkg -i /opt/repository/demo.deb
+done
+cd /opt/repository
+{ dpkg-deb -f demo.deb; echo Filename: ./demo.deb; stat -c 'Size: %s' demo.deb
+  echo SHA256: $(sha256sum <demo.deb | cut -c-64); } >Packages
+echo 'deb [trusted=yes] file:/opt/repository ./' >/etc/apt/sources.list
+echo mine >/etc/edited.conf
+"""
 HOMES = {"a": "node1", "b": "node1", "c": "node2", "d": "node3", "e": "node3"}
 
 
@@ -214,6 +233,20 @@ def test_an_update_that_makes_services_crash_spares_the_last_node(cluster):
     spared = [node for node in NODES if "9990" in cluster.lab.sh(node, "cat /usr/local/bin/serve")]
     assert spared and not set(spared) & set(ran_on(cluster))
     assert not next(node for node in cluster.status()["nodes"] if node["name"] == spared[0])["standby"]
+    cluster.wait_for(lambda _: cluster.cmd(spared[0], "pgrep", "-cf", "^sleep 9990").stdout == "5\n",
+                     timeout=60, why="all services on the spared node")
+
+
+def test_the_line_of_the_manual_keeps_an_edited_conffile(cluster):
+    manual = (pathlib.Path(__file__).resolve().parents[2] / "docs/operate.md").read_text()
+    line = re.search(r"^    cluster roll --reboot (-- .*apt-get.*)$", manual, re.M)[1]
+    for node in NODES:
+        cluster.lab.sh(node, PACKAGE)
+    done = cluster.cmd("node1", "sh", "-c", f"cluster roll {line}", timeout=300)
+    assert done.returncode == 0, done.stderr + cluster.lab.sh("node2", "cat /var/cluster/roll/output")
+    for node in NODES:
+        assert cluster.lab.sh(node, "cd /etc; cat edited.conf edited.conf.dpkg-dist plain.conf; "
+                                    "dpkg -C demo") == "mine\n2\n2\n"
 
 
 def test_it_waits_for_a_job_that_runs(cluster):
