@@ -129,10 +129,10 @@ Times are local. The outcome of a run is running, ok, failed or interrupted. A j
 @more job log@
 As *service log*. The lines of the scheduler begin with two dashes.
 @more job remove@
-Removes the group of the job, and the record of its runs. Refuses if that group has other resources.
+Removes the group of the job. A new job with its name knows nothing of its runs. Refuses if that group has other resources.
 @more job run@
 The run starts within 5 s, on the node of the job, and goes on without this command. It does not replace a run of the schedule. Refused while the job is offline or runs.
-The exit code is 0 only if the run succeeds. It needs level 5, as *--time-limit* does.
+The command has no time limit unless *--deadline* is given. The exit code is 0 only if the run succeeds. It needs level 5, as *--time-limit* does.
 @more report@
 The archive has the state, the configuration, the history, the journal and the logs of this node. It includes another node if *ssh* logs in there
 without a password, as root or as a user with *sudo*(8) without a password. Under sudo, the user who ran it logs in; if that fails, root does. The command reports which nodes are missing. Passwords and keys are left out, but check the archive before you send it to

@@ -240,6 +240,21 @@ def test_maintenance_does_not_wait_for_a_failed_job(jobs):
     assert "first run: cluster job remove report" in refused(jobs, "cluster service remove app")
 
 
+@pytest.mark.parametrize("removal", ["cluster job remove report", "clrg delete -F report-rg"])
+def test_a_new_job_has_not_the_runs_of_an_earlier_one(jobs, removal):
+    jobs.add("-n node2")
+    jobs.do(f"cluster job run report; {removal}")
+    jobs.add("-n node2")
+    assert jobs.listed()["last"] is None
+
+
+def test_each_change_of_a_job_is_one_request(jobs):
+    add = "add report --schedule @yearly --run true"
+    for line in (add, "set report --time-limit 1m --run :", "run report", "remove report", add):
+        jobs.do(f"strace -fo /tmp/trace -s 999 -e trace=%network,write,writev cluster job {line}")
+        assert jobs.do("grep -c Cluster.Request /tmp/trace") == "1\n", line
+
+
 def test_the_removal_stops_a_run(jobs):
     jobs.add("-n node2", HELD)
     jobs.set_day(1)

@@ -1,4 +1,4 @@
-/* cluster job add, log and remove. */
+/* cluster job add, set, log and remove. */
 #include "cmd/jobs/job.h"
 
 #include <limits.h>
@@ -72,11 +72,13 @@ int job_records_read(const struct cmdline *line, const struct get_table_reply **
 				     ju_pack("{ss}", "table", SERVICE_TABLE), get_table_reply, ret);
 }
 
-/* A new job must not inherit the runs of an earlier one with its name. */
-static int forget_runs(const struct cmdline *line, const char *name)
+/* A new job must not inherit the runs of an earlier one with its name.  The commit that makes the job sees to
+ * that, but not under a president of 0.4.0. */
+static int forget_runs(const struct cmdline *line, const struct objects *objects, const char *name)
 {
 	_cleanup_shape_ const struct get_table_reply *table = NULL;
-	int r = cmdline_has(line, OPT_SHOW_ONLY) ? EXIT_OK : job_records_read(line, &table);
+	bool is_needless = cmdline_has(line, OPT_SHOW_ONLY) || level_has(objects->status->level, FEATURE_JOB_CONTROL);
+	int r = is_needless ? EXIT_OK : job_records_read(line, &table);
 
 	if (!table || !*ju_strf(table->data, "", JOB_KEY "%s", name))
 		return r;
@@ -234,7 +236,7 @@ int cluster_job_add(const struct cmdline *line)
 	r = r ?: client_need_current(line, what, objects.status);
 	r = r ?: check_level(line, what, &objects);
 	r = r ?: check_names(line, &objects, group, what);
-	r = r ?: forget_runs(line, name);
+	r = r ?: forget_runs(line, &objects, name);
 	return r ?: run_steps(line, &objects, group);
 }
 
@@ -298,6 +300,5 @@ int cluster_job_remove(const struct cmdline *line)
 		return command_failed(line, EXIT_STATE, what, why);
 	}
 	r = job_check_removal(line, &objects, group->name, what);
-	r = r ?: steps_delete_groups(line, &objects, (const char *[]){ group->name, NULL });
-	return r ?: forget_runs(line, name);
+	return r ?: steps_delete_groups(line, &objects, (const char *[]){ group->name, NULL });
 }

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "cmd/common/client.h"
+#include "cmd/databases/operation.h"
 #include "cmd/jobs/job.h"
 #include "core/ops/job_record.h"
 
@@ -32,14 +33,22 @@ static bool tell_end(const struct cmdline *line, const char *what, const struct 
 
 static int await_end(const struct cmdline *line, const char *what, int64_t due_ms)
 {
+	_cleanup_free_ char *key = xasprintf(JOB_KEY "%s", line->operands.v[0]);
+
 	for (;;) {
 		_cleanup_shape_ const struct get_table_reply *table = NULL;
-		int r = job_records_read(line, &table);
+		int r = CLIENT_READ(line, "watch the run", "GetTable",
+				    ju_pack("{ss,ss}", "table", SERVICE_TABLE, "key", key), get_table_reply, &table);
 		_cleanup_shape_ const struct job_record *record =
 			job_record_get(table ? table->data : NULL, line->operands.v[0]);
+		bool is_gone = false;
 
 		if (r != EXIT_OK || tell_end(line, what, record, due_ms, &r))
 			return r;
+		(void)client_probe(line, "org.parhelion.Cluster.GetResource",
+				   ju_pack("{ss}", "resource", line->operands.v[0]), &is_gone); /* the next look reports errors */
+		if (is_gone)
+			return command_failed(line, EXIT_NO_OBJECT, what, "the job was removed");
 		if (client_time_left(line) <= 2 * LOOK_MS)
 			return command_undecided(line, EXIT_TIMEOUT, what,
 						 "the run goes on; see cluster job list");
@@ -47,8 +56,9 @@ static int await_end(const struct cmdline *line, const char *what, int64_t due_m
 	}
 }
 
-int cluster_job_run(const struct cmdline *line)
+int cluster_job_run(const struct cmdline *given)
 {
+	const struct cmdline patient = cmdline_without_deadline(given), *line = &patient;
 	const char *name = line->operands.v[0];
 	_cleanup_free_ char *what = xasprintf("run job %s", name);
 	_cleanup_(objects_done) struct objects objects = { 0 };

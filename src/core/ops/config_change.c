@@ -311,6 +311,8 @@ static void commit_stage(struct rgm *rgm, struct op *op, struct core_update *u)
 
 		json_object_set(tables, table, (json_t *)ccr_table(rgm->ccr, table));
 	}
+	if (!c->code) /* a new job or group must not inherit the state of an earlier one with its name */
+		service_state_prune(rgm, tables);
 	op_commit_tables(op, tx, tables, json_object_size(online) ? online : NULL,
 			 ccr_tables_gen(rgm->ccr, tables), 0, u);
 	begin(c, AWAIT_COMMIT);

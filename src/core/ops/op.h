@@ -302,6 +302,8 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_operation_cancel, start_identity_set, start_roll_task, start_job_schedule, start_job_run, start_job_begin, start_job_end,
 	start_files_synced,
 	start_service_forget;
+/* Adds SERVICE_TABLE to the tables of a commit, if it has entries of jobs or groups that are gone. */
+void service_state_prune(const struct rgm *rgm, json_t *tables);
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
 	outcome_control, outcome_switch, outcome_restart;
 op_after_fn after_bring, after_suspend, after_resume;

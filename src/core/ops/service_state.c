@@ -7,20 +7,33 @@
 
 #define TEXT_MAX 256
 
-/* Puts a copy of the table into the request, without the jobs and groups that are gone. */
-static void copy_table(const struct rgm *rgm, struct op *op)
+/* A copy of the table, without the jobs and groups that are gone.  Caller decrefs. */
+static json_t *pruned_table(const struct rgm *rgm)
 {
+	json_t *data = json_copy((json_t *)ccr_table(rgm->ccr, SERVICE_TABLE)) ?: json_object(), *value;
 	const char *key;
-	json_t *value;
 	void *next;
 
-	op->rg[0] = '\0'; /* a method may wait for the answer, so the answer cannot wait for the group */
-	op->table = xstrdup(SERVICE_TABLE);
-	op->data = json_deep_copy(ccr_table(rgm->ccr, SERVICE_TABLE)) ?: json_object();
-	json_object_foreach_safe(op->data, next, key, value)
+	json_object_foreach_safe(data, next, key, value)
 		if ((text_after(key, JOB_KEY) && !rs_find(rgm, text_after(key, JOB_KEY))) ||
 		    (text_after(key, FILES_KEY) && !rg_find(rgm, text_after(key, FILES_KEY))))
-			json_object_del(op->data, key);
+			json_object_del(data, key);
+	return data;
+}
+
+void service_state_prune(const struct rgm *rgm, json_t *tables)
+{
+	_cleanup_json_ json_t *data = pruned_table(rgm);
+
+	if (json_object_size(data) < json_object_size(ccr_table(rgm->ccr, SERVICE_TABLE)))
+		json_object_set(tables, SERVICE_TABLE, data);
+}
+
+static void copy_table(const struct rgm *rgm, struct op *op)
+{
+	op->rg[0] = '\0'; /* a method may wait for the answer, so the answer cannot wait for the group */
+	op->table = xstrdup(SERVICE_TABLE);
+	op->data = pruned_table(rgm);
 }
 
 /* Only the node that has the job may change its record.  NULL: op_fail() was called. */
