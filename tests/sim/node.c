@@ -364,6 +364,7 @@ static void load_disk(struct sim_node *n, uint32_t id)
 }
 
 bool has_public_network(uint32_t id) { return (w.seed + id + w.node[id].net) % 5 != 0; }
+bool reports_impairment(uint32_t id) { return w.seed % 4 == 3 && (w.seed / 4 + id + w.node[id].net) % 3 == 0; }
 
 /* Reports the networks of a node; each report has a new adapter name.  Its cable may be out, and it may be impaired. */
 void say_net(uint32_t id)
@@ -373,7 +374,7 @@ void say_net(uint32_t id)
 	json_t *report = ju_pack("{s{},s[{ss,sb}]}", "links", "adapters", "name", name, "up", has_public_network(id));
 	struct engine_update u;
 
-	if (w.seed % 4 == 3 && (w.seed / 4 + id + n->net) % 3 == 0)
+	if (reports_impairment(id))
 		ju_set_new(report, "impairments", ju_pack("[{ss}]", "kind", impairment_codes[1 + (w.seed + n->net) % (IMPAIRMENT_COUNT - 1)]));
 	engine_net(n->engine, clock_of(n), report, &u);
 	json_decref(report);

@@ -6,6 +6,7 @@
 #include "scha_err.h"
 
 #define ROLL_MS 400000 /* with its faults */
+#define CRASH_MS 3000  /* at most so long runs an application that the update has broken */
 #define EFFECTS 22     /* about so many it has for each node */
 
 static struct trial {
@@ -14,12 +15,16 @@ static struct trial {
 		const char *result; /* of that run */
 		unsigned successes, reboots;
 		uint64_t ran_in, rebooted_in; /* lives */
+		uint64_t crashes_at;
+		bool gave_over;
 	} node[NODES_MAX + 1];
 	struct {
 		uint32_t first, holder;
 		unsigned moves;
 	} group[GROUPS];
 	bool reboots, forks, had_mishap, may_stop, fails_next;
+	bool was_left_out;	/* the node on standby was down */
+	int victim;		/* the update makes the application of this group crash; -1: of none */
 	uint32_t on_standby;	/* by an administrator */
 	nodeset first_nodes;	/* one of each site */
 	int64_t id, checked_in; /* an epoch */
@@ -63,6 +68,60 @@ static bool is_plain(void)
 	       !needs_each_copy() && !has_partly_disabled_resource();
 }
 
+/* ---- an update that makes an application crash ---- */
+
+static bool serves_victim(uint32_t id)
+{
+	_cleanup_free_ char *app = xasprintf("g%d-app", t.victim);
+
+	return w.node[id].up && ju_bool(w.node[id].serving, app, false);
+}
+
+static void choose_victim(void)
+{
+	t.victim = (int)rnd_upto(GROUPS);
+	for (uint32_t id = 1; id <= w.nodes && !t.forks && is_plain(); id++)
+		if (serves_victim(id)) {
+			t.may_stop = true;
+			return;
+		}
+	t.victim = -1;
+}
+
+/* Like a monitor, it asks for a restart if a giveover was refused. */
+static void crash_victim(void)
+{
+	_cleanup_free_ char *rg = xasprintf("g%d", t.victim), *app = xasprintf("%s-app", rg);
+
+	for (uint32_t id = 1; id <= w.nodes; id++) {
+		bool is_doomed = t.node[id].successes && serves_victim(id) && db_can_ask_cluster(id);
+
+		if (is_doomed && !t.node[id].crashes_at)
+			t.node[id].crashes_at = w.now + rnd_range(LOOK_MS, CRASH_MS);
+		if (is_doomed && w.now < t.node[id].crashes_at)
+			continue;
+		t.node[id].crashes_at = 0;
+		if (!is_doomed)
+			continue;
+		t.node[id].gave_over = !t.node[id].gave_over && chance(30);
+		trace("node%u: the update makes %s crash", id, app);
+		admin_request(id,
+			      ju_pack("{ss,ss,ss,ss}", "op", "control", "tag",
+				      t.node[id].gave_over ? "GIVEOVER" : "RESOURCE_RESTART", "rg", rg, "rs", app),
+			      NULL);
+	}
+}
+
+static void check_victim_keeps_node(uint32_t changed)
+{
+	_cleanup_free_ char *rg = xasprintf("g%d", t.victim);
+
+	FOR_ALL(on, FIND(seen.scene.status->groups, name, rg)->nodes)
+		if (id_of(on->node) != changed && !t.node[id_of(on->node)].successes)
+			return;
+	fail("the command runs on node%u, the last one on which %s does not crash", changed, rg);
+}
+
 /* ---- the nodes ---- */
 
 static void note_first_node(uint32_t id)
@@ -88,6 +147,8 @@ static const char *run_command(uint32_t id, int64_t roll, void (*meanwhile)(void
 		fail("the command runs on node%u again, after a success", id);
 	if (json_object_size(n->truth))
 		fail("the command runs on node%u beside a service", id);
+	if (t.victim >= 0)
+		check_victim_keeps_node(id);
 	note_first_node(id);
 	t.node[id].run_by = roll;
 	meanwhile();
@@ -149,6 +210,7 @@ static void check_always(void)
 
 	FOR_ALL(node, seen.scene.status->nodes) {
 		emptied += node->standby_by_roll;
+		t.was_left_out |= node->id == t.on_standby && !node->member;
 		if (node->id == t.on_standby && (!*node->standby || node->standby_by_roll))
 			fail("the roll has taken the standby that an administrator has set");
 	}
@@ -181,6 +243,8 @@ static void check_done(void)
 	FOR_ALL(node, seen.scene.status->nodes) {
 		uint32_t id = (uint32_t)node->id;
 
+		if (id == t.on_standby && t.was_left_out && !t.node[id].successes)
+			continue;
 		if (t.node[id].successes != 1)
 			fail("the roll is done, but the command has not succeeded on node%u", id);
 		if (t.reboots ? t.node[id].ran_in == w.node[id].life : t.node[id].reboots)
@@ -235,11 +299,11 @@ static bool has_all_members(void)
 	return true;
 }
 
-/* A node may boot without its public network.  The real check-stop would refuse then. */
+/* A node may boot without its public network, or impaired.  It takes no groups then, and the roll rightly stops. */
 static void mend_cables(void)
 {
 	for (uint32_t id = 1; id <= w.nodes; id++)
-		if (db_can_ask_cluster(id) && !has_public_network(id))
+		while (db_can_ask_cluster(id) && (!has_public_network(id) || reports_impairment(id)))
 			say_net(id);
 }
 
@@ -255,6 +319,8 @@ static void roll(const struct roll_facts *facts)
 		bool sees;
 
 		mend_cables();
+		if (t.victim >= 0)
+			crash_victim();
 		sees = db_look();
 		if (sees)
 			check_always();
@@ -294,7 +360,7 @@ static void roll_to_the_end(void)
 		strlist_add(&names, node->name);
 	pending = strlist_join(&names, ",");
 	roll(&(struct roll_facts){ .command = command, .reboots = t.reboots, .pending = pending });
-	if (!w.failure[0] && t.may_stop && !streq(seen.operation->state, OPERATION_DONE))
+	if (!w.failure[0] && t.may_stop && t.victim < 0 && !streq(seen.operation->state, OPERATION_DONE))
 		go_on();
 	count_operation(streq(seen.operation->state, OPERATION_DONE));
 	if (sweep_is_branch())
@@ -343,12 +409,15 @@ void try_roll(bool sweeps)
 	    (has_database() && (db.peer.server.promoted || db.is_gone)) || !plug_in_cables())
 		return;
 	t = (struct trial){ .forks = sweeps,
+			    .victim = -1,
 			    .mishap_at = sweeps || chance(25) ? UINT64_MAX
 							      : rnd_upto((uint64_t)EFFECTS * w.nodes) };
 	w.rolls = true;
 	db_record = ROLL_RECORD;
 	if (db_await(has_all_members, 1000) && (!has_database() || db_prepare_roll())) {
 		set_scene();
+		if (db_look() && chance(40))
+			choose_victim();
 		if (db_look() && sweeps)
 			sweep_run(roll_to_the_end);
 		else if (db_look())

@@ -268,6 +268,7 @@ void crash(uint32_t id, const char *why);
 void leave(uint32_t id);
 void boot(uint32_t id);
 bool has_public_network(uint32_t id);
+bool reports_impairment(uint32_t id);
 void node_off(struct sim_node *n);
 void say_net(uint32_t id);
 void ran(uint32_t id, uint64_t run);

@@ -173,21 +173,21 @@ static bool needs_proof(const struct runner *r, const struct group_status *group
 	return is_listed && count_expected(r, group);
 }
 
-/* Changes with each move and each restart. */
-static int64_t last_cure(const struct group_status *group)
+/* Changes with each move and each restart, also if the clock has stepped back. */
+static int64_t sum_of_cures(const struct group_status *group)
 {
-	int64_t at_ms = group->moved_at;
+	int64_t sum = group->moved_at;
 
 	FOR_ALL(resource, group->resources)
 		FOR_ALL(on, resource->nodes)
-			at_ms = MAX(at_ms, on->restarted_at);
-	return at_ms;
+			sum += on->restarted_at;
+	return sum;
 }
 
 /* A fault comes back within PROOF_MS after each cure, or else the group is well for that long. */
 static enum step_result await_proof_of(struct runner *r, const struct group_status *group)
 {
-	const char *name = runner_text(r, "proof %s %lld", group->name, (long long)last_cure(group));
+	const char *name = runner_text(r, "proof %s %lld", group->name, (long long)sum_of_cures(group));
 	struct flaws f = { 0 };
 
 	look_at_group(r, group, &f);
