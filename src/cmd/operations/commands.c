@@ -40,20 +40,43 @@ static void print_list(const struct status_reply *status)
 		(void)puts("There is no operation.");
 }
 
+/* clusterd gives the work of an operation only to those who may read its output. */
+static int print_list_json(const struct cmdline *line, const struct status_reply *status)
+{
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
+	_cleanup_json_ json_t *operations = json_array(), *json = NULL;
+	int r = status->operations.n && status_is_current(status) ? change_table(line, OPERATION_TABLE, &table)
+								  : EXIT_OK;
+
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(one, status->operations) {
+		_cleanup_shape_ const struct operation_work *work =
+			operation_work_get(table ? table->data : NULL, one->database);
+		json_t *copy = json_deep_copy(one->json), *output = json_array();
+
+		FOR_EACH_READ(operation_line, said, work->lines)
+			ju_push(output, ju_string(said->text));
+		if (*work->progress && operation_is_open(one))
+			ju_push(output, ju_string(work->progress));
+		ju_set_new(copy, "output", output);
+		ju_push(operations, copy);
+	}
+	json = ju_pack("{sO,sO?}", "operations", operations, "open_change", status->open_change.json);
+	print_json(json);
+	return EXIT_OK;
+}
+
 int cluster_operation_list(const struct cmdline *line)
 {
 	_cleanup_(view_done) struct view view = { 0 };
-	_cleanup_json_ json_t *json = NULL;
 	int r = view_read(line, false, &view);
 
 	if (r != EXIT_OK)
 		return r;
-	json = ju_pack("{so,sO?}", "operations", LIST_JSON(view.status->operations), "open_change",
-		       view.status->open_change.json);
 	if (cmdline_has(line, OPT_JSON))
-		print_json(json);
-	else
-		print_list(view.status);
+		return print_list_json(line, view.status);
+	print_list(view.status);
 	return EXIT_OK;
 }
 

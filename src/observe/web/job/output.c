@@ -5,6 +5,7 @@
 #include "base/paths.h"
 #include "base/shapes/cluster.h"
 #include "base/shapes/pmf.h"
+#include "base/type_name.h"
 #include "base/varlink.h"
 #include "observe/web/job/job.h"
 
@@ -31,6 +32,30 @@ static void add_tail(json_t *lines, const char *path)
 
 	if (fd >= 0 && pread(fd, text, TAIL_BYTES, from) > 0)
 		add_lines(lines, from ? text + strcspn(text, "\n") : text);
+}
+
+/* pmfd begins each line with its time.  Its own copy of the output is short, and a second late. */
+static bool add_kept_output(json_t *lines, const char *group, const char *resource)
+{
+	_cleanup_free_ char *path = xasprintf(PATH_RESOURCE_LOGS "/%s/%s/" OUTPUT_FILE, group, resource);
+	_cleanup_json_ json_t *stamped = json_array();
+
+	add_tail(stamped, path);
+	for (size_t i = 0; i < json_array_size(stamped); i++) {
+		const char *line = json_string_value(json_array_get(stamped, i));
+
+		add_lines(lines, text_after(line + strspn(line, "0123456789-T:."), "Z ") ?: line);
+	}
+	return json_array_size(stamped);
+}
+
+static void add_journal(json_t *lines, const char *unit)
+{
+	_cleanup_json_ json_t *said = job_run((const char *const[]){ "journalctl", "--quiet", "--no-hostname", "--lines=100", "--unit", unit, NULL });
+	const char *text = ju_str(said, ju_int(said, "exit", 0) ? "stderr" : "stdout", "");
+	const char *tail = text + strlen(text) - MIN(strlen(text), (size_t)TAIL_BYTES);
+
+	add_lines(lines, tail > text ? strchr(tail, '\n') ?: tail : tail);
 }
 
 /* False: pmfd is of release 0.1.0. */
@@ -78,7 +103,7 @@ struct answer job_output(const struct job *job)
 
 	_cleanup_json_ json_t *json = found.body;
 	_cleanup_shape_ const struct get_resource_reply *resource = get_resource_reply_read(json);
-	const char *group = resource->group, *name = resource->name;
+	const char *group = resource->group, *name = resource->name, *unit = type_name_after(resource->type, VENDOR_SYSTEMD);
 	json_t *lines = json_array();
 
 	for (size_t i = 0; i < ARRAY_SIZE(log_files); i++) {
@@ -86,6 +111,9 @@ struct answer job_output(const struct job *job)
 
 		add_tail(lines, path);
 	}
-	add_process_output(lines, group, name);
+	if (!add_kept_output(lines, group, name))
+		add_process_output(lines, group, name);
+	if (unit)
+		add_journal(lines, unit);
 	return answer_ok(ju_pack("{ss,so,so}", "node", resource->self, "lines", lines, "elsewhere", other_nodes(resource)));
 }

@@ -11,6 +11,7 @@ import { commandForm, eachLine } from '../parts/form.js';
 import { propertyEditor } from '../parts/properties.js';
 import { replicas } from '../parts/replicas.js';
 import { matching, searchBar } from '../parts/search.js';
+import { servicesAndJobs } from '../parts/services.js';
 import { badge, loaded, mark, output, table } from '../parts/widgets.js';
 
 const VERDICTS = { here: ['run', 'is here'], next: ['motion', 'goes here'], could: ['rest', 'could take it'], not: ['down', 'may not'] };
@@ -172,7 +173,7 @@ function details(group, groups, { explain, problems }, resourceName) {
       ${waits.map(({ what, cure }) => html`<p><b>Waits:</b> ${what}<br><span class="dim">Cure: ${cure}</span></p>`)}
     </div>
     ${replicas(group, groups)}
-    ${group.isDeviceGroup ? '' : graph(group, dependencies, groups)}
+    ${group.isDeviceGroup ? '' : [servicesAndJobs(group), graph(group, dependencies, groups)]}
     <div class="halves">
       ${explained && reasons(group, explained, config.value)}
       ${group.isDeviceGroup

@@ -7,8 +7,8 @@ import { isLive, store } from '../core/store.js';
 import { clock, count, duration, fewNames, list } from '../core/words.js';
 import { balance } from '../parts/balance.js';
 import { actionButton } from '../parts/command.js';
-import { operationNotice } from '../parts/database_operation.js';
 import { commandForm, eachLine, option } from '../parts/form.js';
+import { lastRoll } from '../parts/roll.js';
 import { badge, loaded, output, section, table } from '../parts/widgets.js';
 
 const SERVER = 'quorum_server';
@@ -154,7 +154,7 @@ export default function nodesView({ status }) {
       <div class="stack">${headline(status)}<p class="lead">Quorum needs ${needed} of ${count(possible, 'vote')}.</p>${upgrade(status)}</div>
       ${isLive() ? balance(status) : ''}
     </div>
-    ${operationNotice('cluster.roll', status)}
+    ${lastRoll(status)}
     ${machines(status)}
     ${isLive() ? fitness() : ''}
     ${quorumDevices(status)}

@@ -123,6 +123,7 @@ export default function overview(state) {
   const { status, problems } = state;
   return html`
     <div class="opening"><div class="stack">${summary(state)}</div>${isLive() ? balance(status) : ''}</div>
+    ${status.operations?.some(({ kind, ended }) => kind === 'roll' && !ended) ? html`<p><a href=${link('nodes')}>Watch the roll</a></p>` : ''}
     ${isLive() ? '' : html`<p><strong class="stamp">The last known state</strong></p>`}
     ${clusterMap({ status, problems, cardNote: forecast, laneEnd: (node) => (node.member ? nodeActions(node, status) : departures(node)) })}
     ${recent()}
