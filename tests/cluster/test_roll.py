@@ -24,7 +24,8 @@ rm -rf /etc/apt/sources.list /etc/apt/sources.list.d /etc/apt/apt.conf.d/* /etc/
 mkdir -p /opt/demo/DEBIAN /opt/demo/etc /opt/repository; cd /opt/demo
 printf '%s\\n' /etc/edited.conf /etc/plain.conf >DEBIAN/conffiles
 for v in 1 2; do
-    printf '%s\\n' 'Package: demo' "Version: $v" 'Architecture: all' 'Maintainer: x' 'Description: x' >DEBIAN/control
+    printf '%s\\n' 'Package: demo' "Version: $v" 'Architecture: all' 'Maintainer: x' \\
+        'Description: x' >DEBIAN/control
     echo $v | tee etc/edited.conf >etc/plain.conf
     dpkg-deb -b . /opt/repository/demo.deb
     [ $v = 2 ] || dpkg -i /opt/repository/demo.deb

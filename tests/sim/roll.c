@@ -5,9 +5,9 @@
 #include "database_operations.h"
 #include "scha_err.h"
 
-#define ROLL_MS 400000 /* with its faults */
-#define CRASH_MS 3000  /* at most so long runs an application that the update has broken */
-#define EFFECTS 22     /* about so many it has for each node */
+#define ROLL_MS	 400000 /* with its faults */
+#define CRASH_MS 3000	/* at most so long runs an application that the update has broken */
+#define EFFECTS	 22	/* about so many it has for each node */
 
 static struct trial {
 	struct {
@@ -107,7 +107,8 @@ static void crash_victim(void)
 		trace("node%u: the update makes %s crash", id, app);
 		admin_request(id,
 			      ju_pack("{ss,ss,ss,ss}", "op", "control", "tag",
-				      t.node[id].gave_over ? "GIVEOVER" : "RESOURCE_RESTART", "rg", rg, "rs", app),
+				      t.node[id].gave_over ? "GIVEOVER" : "RESOURCE_RESTART", "rg", rg, "rs",
+				      app),
 			      NULL);
 	}
 }
@@ -299,7 +300,8 @@ static bool has_all_members(void)
 	return true;
 }
 
-/* A node may boot without its public network, or impaired.  It takes no groups then, and the roll rightly stops. */
+/* A node may boot without its public network, or impaired.  It takes no groups then, and the roll rightly
+ * stops. */
 static void mend_cables(void)
 {
 	for (uint32_t id = 1; id <= w.nodes; id++)

@@ -18,8 +18,8 @@ JOURNALD = "[Journal]\nStorage=volatile\nReadKMsg=no\nAudit=no\n"
 def test_a_service_is_synced_and_reloaded(cluster, page, inspect):
     for node in cluster.nodes():
         cluster.lab.sh(node, "echo one >/etc/app.conf; cat >/opt/app", input=PROGRAM)
-    do(cluster, "cluster service add app -n node2,node1,node3 --files /etc/app.conf --run", "exec sh /opt/app",
-       "--reload", "pkill -HUP -f '^sh /opt/app'")
+    do(cluster, "cluster service add app -n node2,node1,node3 --files /etc/app.conf --run",
+       "exec sh /opt/app", "--reload", "pkill -HUP -f '^sh /opt/app'")
     page.go("groups/app-rg")
     page.click("Reload")
     run_it(page)

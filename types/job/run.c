@@ -76,8 +76,10 @@ static void await_grace(struct run *run)
 {
 	const sigset_t both = signals(true);
 
-	for (int64_t end_ms = monotonic_ms() + GRACE_MS; reap(&run->pid, &run->status) && monotonic_ms() < end_ms;)
-		got_term |= sigtimedwait(&both, NULL, &(struct timespec){ .tv_nsec = LOOK_MS * NS_PER_MS }) == SIGTERM;
+	for (int64_t end_ms = monotonic_ms() + GRACE_MS;
+	     reap(&run->pid, &run->status) && monotonic_ms() < end_ms;)
+		got_term |= sigtimedwait(&both, NULL, &(struct timespec){ .tv_nsec = LOOK_MS * NS_PER_MS }) ==
+			    SIGTERM;
 }
 
 bool run_begin(const struct method *m, struct run *run, struct run_end *ret)
@@ -85,7 +87,9 @@ bool run_begin(const struct method *m, struct run *run, struct run_end *ret)
 	*ret = stopped;
 	if (is_stopped(0))
 		return false;
-	*run = (struct run){ .pid = fork(), .began_ms = monotonic_ms(), .limit_s = method_int(m, "Time_limit", 0) };
+	*run = (struct run){ .pid = fork(),
+			     .began_ms = monotonic_ms(),
+			     .limit_s = method_int(m, "Time_limit", 0) };
 	if (run->pid == 0)
 		become_command(m);
 	if (run->pid > 0)
@@ -102,8 +106,10 @@ bool run_await(struct run *run, int64_t wait_ms, struct run_end *ret)
 	int64_t until_ms = MIN(monotonic_ms() + wait_ms, limit_ms);
 	bool is_over_limit;
 
-	for (int64_t ms; reap(&run->pid, &run->status) && run->pid && !got_term && (ms = until_ms - monotonic_ms()) > 0;)
-		got_term = sigtimedwait(&both, NULL, &(struct timespec){ ms / 1000, ms % 1000 * NS_PER_MS }) == SIGTERM;
+	for (int64_t ms;
+	     reap(&run->pid, &run->status) && run->pid && !got_term && (ms = until_ms - monotonic_ms()) > 0;)
+		got_term = sigtimedwait(&both, NULL,
+					&(struct timespec){ ms / 1000, ms % 1000 * NS_PER_MS }) == SIGTERM;
 	is_over_limit = run->pid && !got_term && until_ms == limit_ms;
 	if (run->pid && !got_term && !is_over_limit)
 		return false;
@@ -116,11 +122,13 @@ bool run_await(struct run *run, int64_t wait_ms, struct run_end *ret)
 	while (wait(NULL) > 0);
 	*ret = (struct run_end){ run->status || is_over_limit ? JOB_FAILED : JOB_OK };
 	if (is_over_limit)
-		text_printf(ret->how, sizeof ret->how, "stopped at its time limit of %" PRId64 " s", run->limit_s);
+		text_printf(ret->how, sizeof ret->how, "stopped at its time limit of %" PRId64 " s",
+			    run->limit_s);
 	else if (is_stopped(0))
 		*ret = stopped;
 	else
-		text_printf(ret->how, sizeof ret->how, WIFEXITED(run->status) ? "exit status %d" : "signal %d",
+		text_printf(ret->how, sizeof ret->how,
+			    WIFEXITED(run->status) ? "exit status %d" : "signal %d",
 			    WIFEXITED(run->status) ? WEXITSTATUS(run->status) : WTERMSIG(run->status));
 	return true;
 }

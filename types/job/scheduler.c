@@ -10,8 +10,8 @@
 #include "core/ops/job_record.h"
 #include "job/job.h"
 
-#define TURN_MS	 5000 /* so soon it notices new properties, and a step of the clock */
-#define AGAIN_MS 1000
+#define TURN_MS	   5000 /* so soon it notices new properties, and a step of the clock */
+#define AGAIN_MS   1000
 #define OVERDUE_MS 600000 /* a shorter run is never overdue */
 
 struct when {
@@ -119,8 +119,8 @@ static void publish(const struct method *m, const struct crontab *schedule, cons
 	set_number(values, "interruptions", r->interruptions);
 	if (overdue)
 		ju_set_str(values, "overdue", "yes");
-	method_publish(m, is_bad(r) || was_bad || overdue ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, text, NULL,
-		       values);
+	method_publish(m, is_bad(r) || was_bad || overdue ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, text,
+		       NULL, values);
 	if (is_new)
 		(void)dprintf(STDOUT_FILENO, "-- %s\n", text);
 	free(told);

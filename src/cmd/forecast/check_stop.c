@@ -8,8 +8,8 @@
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
 #include "cmd/forecast/simulate.h"
-#include "operations/cluster/busy.h"
 #include "observe/events/status.h"
+#include "operations/cluster/busy.h"
 
 #define WHAT "check the stop"
 

@@ -77,7 +77,8 @@ int job_records_read(const struct cmdline *line, const struct get_table_reply **
 static int forget_runs(const struct cmdline *line, const struct objects *objects, const char *name)
 {
 	_cleanup_shape_ const struct get_table_reply *table = NULL;
-	bool is_needless = cmdline_has(line, OPT_SHOW_ONLY) || level_has(objects->status->level, FEATURE_JOB_CONTROL);
+	bool is_needless =
+		cmdline_has(line, OPT_SHOW_ONLY) || level_has(objects->status->level, FEATURE_JOB_CONTROL);
 	int r = is_needless ? EXIT_OK : job_records_read(line, &table);
 
 	if (!table || !*ju_strf(table->data, "", JOB_KEY "%s", name))

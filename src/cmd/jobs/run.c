@@ -38,7 +38,8 @@ static int await_end(const struct cmdline *line, const char *what, int64_t due_m
 	for (;;) {
 		_cleanup_shape_ const struct get_table_reply *table = NULL;
 		int r = CLIENT_READ(line, "watch the run", "GetTable",
-				    ju_pack("{ss,ss}", "table", SERVICE_TABLE, "key", key), get_table_reply, &table);
+				    ju_pack("{ss,ss}", "table", SERVICE_TABLE, "key", key), get_table_reply,
+				    &table);
 		_cleanup_shape_ const struct job_record *record =
 			job_record_get(table ? table->data : NULL, line->operands.v[0]);
 		bool is_gone = false;
@@ -46,7 +47,8 @@ static int await_end(const struct cmdline *line, const char *what, int64_t due_m
 		if (r != EXIT_OK || tell_end(line, what, record, due_ms, &r))
 			return r;
 		(void)client_probe(line, "org.parhelion.Cluster.GetResource",
-				   ju_pack("{ss}", "resource", line->operands.v[0]), &is_gone); /* the next look reports errors */
+				   ju_pack("{ss}", "resource", line->operands.v[0]),
+				   &is_gone); /* the next look reports errors */
 		if (is_gone)
 			return command_failed(line, EXIT_NO_OBJECT, what, "the job was removed");
 		if (client_time_left(line) <= 2 * LOOK_MS)

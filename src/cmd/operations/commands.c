@@ -28,8 +28,8 @@ static void print_list(const struct status_reply *status)
 		_cleanup_free_ char *began = change_time(one->began);
 		bool has_step = operation_is_open(one) || streq(one->state, OPERATION_FAILED);
 
-		add_row(&table, (const char *[]){ operation_subject(one).name, one->kind, one->state, one->by, began,
-						  has_step ? one->doing : "-" });
+		add_row(&table, (const char *[]){ operation_subject(one).name, one->kind, one->state, one->by,
+						  began, has_step ? one->doing : "-" });
 	}
 	if (status->has.open_change)
 		add_row(&table, (const char *[]){ groups, "change", OPERATION_RUNNING, status->open_change.by,
@@ -45,8 +45,9 @@ static int print_list_json(const struct cmdline *line, const struct status_reply
 {
 	_cleanup_shape_ const struct get_table_reply *table = NULL;
 	_cleanup_json_ json_t *operations = json_array(), *json = NULL;
-	int r = status->operations.n && status_is_current(status) ? change_table(line, OPERATION_TABLE, &table)
-								  : EXIT_OK;
+	int r = status->operations.n && status_is_current(status)
+			? change_table(line, OPERATION_TABLE, &table)
+			: EXIT_OK;
 
 	if (r != EXIT_OK)
 		return r;
@@ -90,13 +91,15 @@ static int find_operation(const struct cmdline *line, const char *what, const ch
 	if (r != EXIT_OK)
 		return r;
 	FOR_ALL(one, view->status->operations)
-		if ((streq(one->database, name) || streq(operation_subject(one).name, name)) && (!last || one->id > last->id))
+		if ((streq(one->database, name) || streq(operation_subject(one).name, name)) &&
+		    (!last || one->id > last->id))
 			last = one;
 	if (!last)
 		return command_failed(line, EXIT_NO_OBJECT, what,
 				      subject_of(name).sort == SUBJECT_CLUSTER
 					      ? "there has been no roll"
-					      : "no database or service of this name has had one; see cluster operation list");
+					      : "no database or service of this name has had one; see "
+						"cluster operation list");
 	driver->scene.subject = last->database;
 	return operation_look(line, driver);
 }

@@ -81,9 +81,11 @@ int start_job_run(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (!text_after(rs->rt->name, JOB_TYPE) || op->args.due <= 0 || op->args.due == last->due)
 		return op_fail(op, SCHA_ERR_INVAL, "%s is no job, or due names no new run", rs->name);
 	if (!(rg_nodes_in(rs->rg, RG_MASK_ONLINE) & switch_nodes(rs, &rs->enabled)))
-		return op_fail(op, SCHA_ERR_STATE, "it is offline; see clresourcegroup explain %s", rs->rg->name);
+		return op_fail(op, SCHA_ERR_STATE, "it is offline; see clresourcegroup explain %s",
+			       rs->rg->name);
 	if (streq(last->outcome, JOB_RUNNING) || last->requested)
-		return op_fail(op, SCHA_ERR_STATE, "a run is under way, or about to begin; see cluster job list");
+		return op_fail(op, SCHA_ERR_STATE,
+			       "a run is under way, or about to begin; see cluster job list");
 	next = *last;
 	next.requested = op->args.due;
 	next.has.requested = true;

@@ -82,11 +82,15 @@ static bool check_resource(struct search *s, const struct group_status *group,
 		p.detail = text(s, "Clients may reach that machine instead of %s.", node);
 		p.cure = text(s, "Find the machine with the MAC address %s, and remove %s from it.",
 			      ju_str(resource->values, "claimed_by", ""), address);
-	} else if (settled && text_after(resource->type, JOB_TYPE) && json_object_get(resource->values, "overdue")) {
+	} else if (settled && text_after(resource->type, JOB_TYPE) &&
+		   json_object_get(resource->values, "overdue")) {
 		level = RISK;
 		p.title = text(s, "A run of job %s does not end", r);
 		p.detail = "The next run is due, and waits for it.";
-		p.cure = text(s, "If it hangs, end it: clrg restart %s. To limit each run: cluster job set --time-limit.", g);
+		p.cure = text(s,
+			      "If it hangs, end it: clrg restart %s. To limit each run: cluster job set "
+			      "--time-limit.",
+			      g);
 		p.command = text(s, "cluster job log %s", r);
 	} else if (settled && streq(on->status, "DEGRADED") && text_after(resource->type, JOB_TYPE)) {
 		level = RISK;
