@@ -12,7 +12,7 @@ signame = static_library('signame', 'agents/signame.c', 'agents/pmfadm_options.c
 signame_dep = declare_dependency(link_with: signame, dependencies: [base_dep])
 cluster_dtd = custom_target('cluster_dtd.h', input: meson.project_source_root() / 'packaging/xml/cluster.dtd', output: 'cluster_dtd.h',
   command: [embed_text, 'cluster_dtd', '@INPUT@'], capture: true)
-commands_deps = [engine_profiles_dep, operation_driver_dep, cfs_ask_dep, fence_dep, mirror_dep, foreign_dep, pacemaker_dep, signame_dep, pmf_wire_dep, scha_static_dep, varlink_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, hads_dep, mount_dep, pnm_dep, net_ip_dep, dependency('libxml-2.0')]
+commands_deps = [url_probe_dep, engine_profiles_dep, operation_driver_dep, cfs_ask_dep, fence_dep, mirror_dep, foreign_dep, pacemaker_dep, signame_dep, pmf_wire_dep, scha_static_dep, varlink_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, hads_dep, mount_dep, pnm_dep, net_ip_dep, dependency('libxml-2.0')]
 command_sources = files(command_files, 'commands.c', '../node/clusterd/disk/bundles.c', '../node/clusterd/disk/epoch_file.c')
 # The files that commands.inc does not name.
 foreach room, names : {

@@ -157,6 +157,9 @@ COMPARES = r'\s+(?:[<>]=?|[=!]==?|-(?:lt|le|gt|ge|eq|ne))\s+'
 OPERAND = r'(?:[\w.]|->)*'
 LEVEL_COMPARISON = re.compile(rf'{LEVEL}"?{COMPARES}{OPERAND}|\b\w*{COMPARES}(?:{OPERAND}|infra_cluster_number\([^;&|]*?){LEVEL}')
 
+FOREIGN_SUBJECTS = {'src/base/': re.compile(r'maria|mysql|postgres|pgsql|heartbeat\.|_replica"|curl|logout|x509', re.I),
+                    'src/core/': re.compile(r'maria|mysql|postgres|pgsql|recopy', re.I)}
+
 MAX_LINES = 1200
 README_ABOVE = 4                        # files in a folder of src/
 # Written in parts, so that these patterns do not match this file.
@@ -289,6 +292,16 @@ def check_cores():
                 find('core', f, n, f'a core must not access the outside world, but includes {m.group(1)}', m.group(1))
         for n, name in calls(f, CORE_CALLS):
             find('core', f, n, f'a core must not access the outside world, but calls {name}()', name)
+
+
+def check_subjects():
+    """Comments may give examples; code and texts must not know these subjects."""
+    for f in sources:
+        for prefix, pattern in FOREIGN_SUBJECTS.items():
+            if starts(f, [prefix]):
+                text = TOKENS.sub(lambda m: '\n' * m.group(0).count('\n') if m.group(0)[0] == '/' else m.group(0), texts[f])
+                for m in pattern.finditer(text):
+                    find('subject', f, text.count('\n', 0, m.start()) + 1, f'"{m.group(0)}" belongs to the folder of its subject', m.group(0))
 
 
 def layer_of(path):
@@ -442,7 +455,7 @@ def check_build():
 
 
 checks = [check_banned, check_blocking, check_cores, check_dependencies, check_headers, check_text, check_lines, check_sizes, check_readmes,
-          check_lease_clock, check_levels, check_references, check_executable, check_build]
+          check_subjects, check_lease_clock, check_levels, check_references, check_executable, check_build]
 for check in checks:
     check()
 for key in allowed:

@@ -1,7 +1,7 @@
 /* The fault monitor, and the methods that start and stop it. */
 #include "api/monitor/monitor.h"
 
-#include "base/url_probe.h"
+#include "api/monitor/url_probe.h"
 #include "gds/gds.h"
 
 #define URL_TIMEOUT_S 10 /* in Start, unless the user has chosen one */

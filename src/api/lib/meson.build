@@ -14,8 +14,8 @@ import('pkgconfig').generate(name: 'libscha', filebase: 'libscha', description: 
   install_dir: prefix / 'lib/pkgconfig')
 
 # Functions for our own methods, not part of the public interface.
-method_lib = static_library('method', 'group_watch.c', 'hosts.c', 'method.c', include_directories: inc, dependencies: [scha_static_dep], pic: true)
-method_dep = declare_dependency(link_with: method_lib, dependencies: [scha_static_dep])
+method_lib = static_library('method', 'group_watch.c', 'hosts.c', 'method.c', include_directories: inc, dependencies: [scha_static_dep, known_dep], pic: true)
+method_dep = declare_dependency(link_with: method_lib, dependencies: [scha_static_dep, known_dep])
 
 # libhads: the library of the 2.x API.  Old makefiles look for it, and for the libraries that were linked beside it, in /opt/SUNWcluster/lib.
 hads_map = meson.current_source_dir() / 'libhads.map'

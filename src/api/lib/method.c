@@ -7,9 +7,9 @@
 
 #include "base/dependency.h"
 #include "base/log.h"
-#include "base/neighbours.h"
 #include "api/lib/ask.h"
 #include "api/lib/optag.h"
+#include "compat/known/neighbours.h"
 
 static const char *const dependency_props[] = {
 	"Resource_dependencies", "Resource_dependencies_weak", "Resource_dependencies_restart",

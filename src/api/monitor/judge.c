@@ -4,11 +4,11 @@
 
 #include "api/dsdl/command.h"
 #include "api/monitor/surroundings.h"
+#include "api/monitor/url_probe.h"
 #include "api/monitor/words.h"
 #include "base/disk_trial.h"
 #include "base/json.h"
 #include "base/log.h"
-#include "base/url_probe.h"
 
 #define STEADY_MS 5000 /* a report stands at least so long, unless the next one is worse */
 

@@ -8,8 +8,8 @@
 #include <sys/wait.h>
 
 #include "api/dsdl/command.h"
+#include "api/monitor/url_probe.h"
 #include "base/paths.h"
-#include "base/url_probe.h"
 
 #define URL_PROBE  PREFIX_LIB "/sc/service_probe"
 #define OVERDUE_MS 3000 /* after its own limit, a probe has to kill its processes */

@@ -2,13 +2,13 @@
 #include <stdio.h>
 
 #include "base/json.h"
-#include "base/neighbours.h"
 #include "base/type_name.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/groups/client_steps.h"
 #include "cmd/groups/steps.h"
 #include "cmd/services/add.h"
+#include "compat/known/neighbours.h"
 
 /* The first start of a service that joins must not take the group of the other one away. */
 static bool is_on_trial(const struct cmdline *line, const struct service *s)

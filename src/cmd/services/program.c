@@ -1,9 +1,9 @@
 /* Translates --run, --user, --dir, --env-file, --probe and --reload into properties. */
 #include <signal.h>
 
+#include "api/monitor/url_probe.h"
 #include "base/feature.h"
 #include "base/type_name.h"
-#include "base/url_probe.h"
 #include "cmd/agents/signame.h"
 #include "cmd/agents/template.h"
 #include "cmd/common/client.h"

@@ -1,5 +1,5 @@
 /* The directive #$holds:  #$holds only disks=GlobalDevicePaths mounts=FilesystemMountPoints */
-#include "base/known_holds.h"
+#include "compat/known/directives.h"
 #include "core/rgm/rtr_parse.h"
 
 void rt_holds_done(struct rt_holds *holds)

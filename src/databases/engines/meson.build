@@ -40,7 +40,7 @@ foreach name, row : {
   endforeach
   sources += name / 'compare.c'
   executable(name + '_replica', sources, include_directories: inc, link_with: [database_shell, engine_profiles, dsdl_static],
-    dependencies: [method_dep, pmf_wire_dep, tls_dep, row[3]], install: true, install_dir: dir)
+    dependencies: [method_dep, pmf_wire_dep, tls_dep, certificate_dep, row[3]], install: true, install_dir: dir)
   foreach method : ['start', 'stop', 'archiver', 'backup', 'validate', 'position', 'keeper', 'probe', 'recopy']
     install_symlink(name + '_replica_' + method, install_dir: dir, pointing_to: name + '_replica')
   endforeach

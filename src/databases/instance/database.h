@@ -5,9 +5,9 @@
 
 #include "api/lib/method.h"
 #include "base/buf.h"
-#include "base/certificate.h"
 #include "base/json.h"
 #include "databases/core/facts.h"
+#include "network/certificates/certificate.h"
 
 #define REPLICATION_USER "parhelion"
 #define PEER_USER	 "parhelion_peer" /* between two clusters */

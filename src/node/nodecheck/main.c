@@ -5,11 +5,11 @@
 #include <unistd.h>
 
 #include "api/lib/ask.h"
-#include "base/neighbours.h"
 #include "base/paths.h"
 #include "base/program.h"
 #include "base/scan.h"
 #include "base/shapes/daemons.h"
+#include "compat/known/neighbours.h"
 #include "network/net/knock.h"
 #include "network/net/private.h"
 #include "node/nodecheck/listener.h"

@@ -10,7 +10,7 @@ executable('pmfd', 'main.c', 'caller.c', 'cgroup.c', 'covers.c', 'guard.c', 'kee
   'freeze.c', 'output_log.c', 'projects.c', 'reapers.c', 'remote.c', 'run.c', 'spawn.c', 'stuck.c', 'super.c', 'tag.c',
   'tag_adopt.c', 'tag_calls.c', 'tag_status.c', 'tag_waiters.c', 'tree.c', pmf_varlink,
   include_directories: [inc, include_directories('..')],
-  dependencies: [pmf_retry_dep, pmf_wire_dep, varlink_dep, failfast_client_dep, gate_page_dep, mount_dep, node_panic_dep, dependency('threads')],
+  dependencies: [pmf_retry_dep, pmf_wire_dep, logout_list_dep, varlink_dep, failfast_client_dep, gate_page_dep, mount_dep, node_panic_dep, dependency('threads')],
   link_args: '-Wl,-z,now',    # else each fork would look up the same symbols again
   install: true, install_dir: sc_dir)
 install_symlink('rpc.pmfd', install_dir: sc_dir, pointing_to: 'pmfd')

@@ -13,13 +13,13 @@
 
 #include "base/cluster_keys.h"
 #include "base/json.h"
-#include "base/logout_list.h"
 #include "base/paths.h"
 #include "base/pmf_wire.h"
 #include "base/secret.h"
 #include "base/secret_store.h"
 #include "base/tunnel.h"
 #include "node/pmfd/spawn.h"
+#include "observe/web/logout_list.h"
 
 #define VISITORS_MAX 16                 /* at a time; further ones wait in the backlog */
 #define BACKLOG      16

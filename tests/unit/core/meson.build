@@ -15,7 +15,7 @@ foreach name, parts : {
   'ccr_format': [[], [ccr_dep]],
   'schema':     [[], [ccr_dep]],
   'corosync_conf': [[], [cmm_dep]],
-  'health':     [['../../sim/patient.c'], [health_dep]],
+  'health':     [['../../sim/patient.c'], [health_dep, url_probe_dep]],
   'hint':       [[], [cmm_dep]],
   'frame':      [[], [bus_frame_dep]],
   'rgm':        [['rgm_world.c'], [ops_dep]],

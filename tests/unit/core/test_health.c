@@ -6,9 +6,9 @@
 #include <cmocka.h>
 
 #include "../../sim/patient.h"
+#include "api/monitor/url_probe.h"
 #include "base/feature.h"
 #include "base/macros.h"
-#include "base/url_probe.h"
 
 #define SEEDS	200
 #define NEVER	0

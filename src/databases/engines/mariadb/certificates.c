@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <gnutls/abstract.h>
 
-#include "base/p256_key.h"
+#include "network/certificates/p256_key.h"
 
 #define BEGINS	     1 /* a node with a wrong clock must replicate, too */
 #define NO_END	     ((time_t)-1)

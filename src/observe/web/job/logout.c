@@ -1,8 +1,8 @@
 /* Tells the other nodes which sessions and tickets have ended.  The job stays root; its order comes from webd
  * itself (root/logouts.c), not from a client. */
-#include "base/logout_list.h"
 #include "observe/web/job/job.h"
 #include "observe/web/job/peers.h"
+#include "observe/web/logout_list.h"
 
 /* A node of release 0.1.0 has no list of logouts.  Its answer counts, so that it is not asked again. */
 static unsigned count_listed(json_t *answers)

@@ -1,8 +1,8 @@
 #include "observe/web/root/broker.h"
 
 #include "base/log.h"
-#include "base/logout_list.h"
 #include "base/secret.h"
+#include "observe/web/logout_list.h"
 #include "observe/web/rate.h"
 #include "observe/web/root/jobs.h"
 #include "observe/web/root/logouts.h"

@@ -5,7 +5,7 @@
 #include <gnutls/abstract.h>
 #include <gnutls/x509.h>
 
-#include "base/p256_key.h"
+#include "network/certificates/p256_key.h"
 #include "observe/web/host.h"
 #include "observe/web/root/token.h"
 

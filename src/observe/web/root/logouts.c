@@ -1,7 +1,7 @@
 #include "observe/web/root/logouts.h"
 
 #include "base/log.h"
-#include "base/logout_list.h"
+#include "observe/web/logout_list.h"
 #include "observe/web/root/jobs.h"
 #include "observe/web/root/sessions.h"
 #include "observe/web/web.h"

@@ -4,13 +4,13 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 
-#include "base/certificate.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/varlink.h"
 #include "manager_varlink.h"
+#include "network/certificates/certificate.h"
 #include "observe/web/root/certificate.h"
 #include "observe/web/root/server.h"
 #include "observe/web/web.h"

@@ -1,9 +1,9 @@
-#include "base/neighbours.h"
+#include "compat/known/neighbours.h"
 
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/program.h"
-#include "base/twins.h"
+#include "compat/known/twins.h"
 
 #define NFS_TYPE     "SUNW.nfs"
 #define READ_LIMIT_S "5"

@@ -1,4 +1,4 @@
-#include "base/url_probe.h"
+#include "api/monitor/url_probe.h"
 
 #include <ctype.h>
 

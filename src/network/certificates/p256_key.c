@@ -1,5 +1,5 @@
 /* GnuTLS cannot compute the public point for a given secret number, so nettle does. */
-#include "base/p256_key.h"
+#include "network/certificates/p256_key.h"
 
 #include <nettle/bignum.h>
 #include <nettle/ecc-curve.h>

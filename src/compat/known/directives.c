@@ -1,4 +1,4 @@
-#include "base/known_holds.h"
+#include "compat/known/directives.h"
 
 #include "base/buf.h"
 #include "base/type_name.h"

@@ -1,4 +1,4 @@
-#include "base/twins.h"
+#include "compat/known/twins.h"
 
 #include <ctype.h>
 #include <sys/stat.h>

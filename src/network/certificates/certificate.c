@@ -1,4 +1,4 @@
-#include "base/certificate.h"
+#include "network/certificates/certificate.h"
 
 #include <errno.h>
 #include <gnutls/x509.h>

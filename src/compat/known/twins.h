@@ -1,7 +1,7 @@
 /* Finds twins: two resources whose OCF agent takes the server of one for that of the other.  On one node, the
  * later one is "online" without a server, or its stop ends the other server. */
 #pragma once
-#include "base/neighbours.h"
+#include "compat/known/neighbours.h"
 
 /* Whether it is known how the agent of this resource finds its server. */
 bool twins_are_possible(const struct neighbour *server);

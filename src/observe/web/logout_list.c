@@ -1,4 +1,4 @@
-#include "base/logout_list.h"
+#include "observe/web/logout_list.h"
 
 #include <errno.h>
 #include <fcntl.h>
