@@ -81,3 +81,12 @@ const char *known_holds(const char *vendor, const char *base)
 			return registered[i].holds;
 	return streq(vendor, VENDOR_OCF) && IS_ONE_OF(dot ? dot + 1 : base, kernel_agents) ? "kernel" : NULL;
 }
+
+/* Releases up to 0.4.0 have stored these types.  A new tool is only added to the RTR file. */
+const char *known_tools(const char *vendor, const char *base)
+{
+	bool is_replica = streq(base, "postgresql_replica") || streq(base, "mariadb_replica");
+
+	return streq(vendor, "PARHELION") && is_replica ? "backup compare log peer recopy slots upgrade"
+							: NULL;
+}

@@ -72,7 +72,7 @@ static const struct argument {
 	ARGUMENT(bases,    "[string]int", "base of these tables; the others may have any generation"),
 	ARGUMENT(start,    "[]string", "resource groups that come online with the change"),
 	ARGUMENT(stop,     "bool", "stop, move or create anew what is in the way of the change; a step may remove what runs"),
-	ARGUMENT(tool,     "string", "output or reload; of a replicated database also backup, compare, slots, log, peer, upgrade or recopy"),
+	ARGUMENT(tool,     "string", "output, reload, or one that the RTR file of the type names in #$tools"),
 	ARGUMENT(tool_input, "string", "what the tool is to do; the journal does not record it"),
 	ARGUMENT(kind,     "string", "of an operation, such as restore; how a run of a job has ended: ok, failed or interrupted"),
 	ARGUMENT(work,     "string", "arguments and progress of an operation, in an internal format; the journal does not record it"),

@@ -1,6 +1,6 @@
-/* The request resource_tool: a command runs a tool of a resource on other nodes.  A tool of a replicated
- * database is the program TYPE_TOOL in RT_basedir; those of all resources are service_TOOL.  A tool gets the
- * arguments of a method, and "-x Input=TEXT".  It does not wait for the methods, nor they for it.
+/* The request resource_tool: a command runs a tool of a resource on other nodes.  A tool that its type
+ * names in #$tools is the program TYPE_TOOL in RT_basedir; those of all resources are service_TOOL.  A tool
+ * gets the arguments of a method, and "-x Input=TEXT".  It does not wait for the methods, nor they for it.
  * The request roll_task runs a tool, too, but one without a resource. */
 #include <errno.h>
 
@@ -24,16 +24,12 @@ static int add_tool(struct op *op, const struct run *run)
 
 int start_resource_tool(struct rgm *rgm, struct op *op, struct core_update *u)
 {
-	static const char *const tools[] = {
-		"backup", "compare", "slots", "log", "peer", "upgrade", "recopy"
-	};
 	const struct rgm_rs *rs = need_rs(rgm, op);
 	struct run run = { .method = METHOD_COUNT, .program = TOOL, .mode = op->args.tool };
 
 	if (!rs || parse_nodes(rgm, op, rs->rg, &run.nodes) < 0)
 		return -EINVAL;
-	if (!tool_is_common(op->args.tool) &&
-	    (!IS_ONE_OF(op->args.tool, tools) || !text_ends_with(rs->rt->base, "_replica")))
+	if (!tool_is_common(op->args.tool) && !strlist_has(&rs->rt->tools, op->args.tool))
 		return op_fail(op, SCHA_ERR_INVAL, "resource %s has no tool \"%s\"", rs->name, op->args.tool);
 	if (op->args.seconds < 1)
 		return op_fail(op, SCHA_ERR_INVAL, "seconds must be at least 1");

@@ -41,6 +41,7 @@ struct rt *rt_free(struct rt *rt)
 	free(rt->description);
 	strlist_done(&rt->pkglist);
 	rt_holds_done(&rt->holds);
+	strlist_done(&rt->tools);
 	for (enum rt_method m = 0; m < METHOD_COUNT; m++)
 		free(rt->methods[m]);
 	for (size_t i = 0; i < rt->param_count; i++)
@@ -167,6 +168,8 @@ static void print_type(struct buf *out, const struct rt *rt)
 		print_given(out, rt_method_names[m], rt->methods[m]);
 	if (rt->holds.text)
 		buf_printf(out, "#$holds %s\n", rt->holds.text);
+	for (size_t i = 0; i < rt->tools.n; i++)
+		buf_printf(out, "#$tools %s\n", rt->tools.v[i]);
 	if (rt->has_upgrade)
 		buf_puts(out, "#$upgrade\n");
 	for (size_t i = 0; i < rt->upgrade_count; i++)

@@ -76,6 +76,7 @@ struct rt {
 	enum convention convention;
 	struct strlist pkglist;
 	struct rt_holds holds;
+	struct strlist tools;           /* the directive #$tools: the programs BASE_TOOL in basedir that the request resource_tool may run */
 	char  *methods[METHOD_COUNT];   /* as declared; NULL when not declared */
 	struct rt_param *params;        /* every property that can be set on resources of this type, system ones first in the
 					 * order of the table; Type_version and the query-only ones are not among them */

@@ -29,6 +29,7 @@ static void parser_done(struct rtr_parser *p)
 {
 	rtr_token_done(&p->token);
 	strlist_done(&p->lexer.holds);
+	strlist_done(&p->lexer.tools);
 	rt_free(p->rt);
 	free(p->statement_pos);
 	free(p->statements);
@@ -643,6 +644,7 @@ static void parse_text(const char *text, size_t len, const char *file, struct re
 	add_implied(&p);
 	collect_params(&p);
 	rtr_read_holds(&p);
+	rtr_read_tools(&p);
 	p.rt->has_wide_syntax |= reading->sun_values;
 	reading->rt = TAKE_PTR(p.rt);
 }

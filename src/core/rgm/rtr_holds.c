@@ -1,4 +1,7 @@
-/* The directive #$holds:  #$holds only disks=GlobalDevicePaths mounts=FilesystemMountPoints */
+/* The directives that are lists of words:
+ *
+ *   #$holds only disks=GlobalDevicePaths mounts=FilesystemMountPoints
+ *   #$tools log compare */
 #include "compat/known/directives.h"
 #include "core/rgm/rtr_parse.h"
 
@@ -74,4 +77,12 @@ void rtr_read_holds(struct rtr_parser *p)
 			 value_shown(shown, wrong, strlen(wrong)));
 	strlist_split(&known, known_holds(p->rt->vendor, p->rt->base) ?: "", " ");
 	(void)read_words(p->rt, &known); /* another type of the same name is watched */
+}
+
+void rtr_read_tools(struct rtr_parser *p)
+{
+	p->rt->tools = p->lexer.tools;
+	p->lexer.tools = (struct strlist){ 0 };
+	if (!p->rt->tools.n)
+		strlist_split(&p->rt->tools, known_tools(p->rt->vendor, p->rt->base) ?: "", " ");
 }

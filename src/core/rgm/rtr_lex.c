@@ -196,15 +196,14 @@ static int directive_condition(struct rtr_lexer *lexer, enum upgrade_cond *ret, 
 }
 
 /* It makes no token, because it may stand anywhere: for older releases it is a comment. */
-static void directive_holds(struct rtr_lexer *lexer, struct rtr_pos pos)
+static void directive_words(struct rtr_lexer *lexer, struct strlist *words)
 {
-	lexer->holds_pos = pos;
 	for (skip_blanks(lexer); !at_line_end(lexer->s, lexer->end) && *lexer->s != '#'; skip_blanks(lexer)) {
 		const char *word = lexer->s;
 
 		while (!at_line_end(lexer->s, lexer->end) && !is_blank(*lexer->s))
 			advance(lexer);
-		strlist_take(&lexer->holds, xstrndup(word, (size_t)(lexer->s - word)));
+		strlist_take(words, xstrndup(word, (size_t)(lexer->s - word)));
 	}
 	skip_to_line_end(lexer);
 }
@@ -232,10 +231,14 @@ static int lex_directive(struct rtr_lexer *lexer, struct rtr_token *ret, struct 
 		if (r < 0)
 			return r;
 	} else if (strieq(name, "holds")) {
-		directive_holds(lexer, token.pos);
+		lexer->holds_pos = token.pos;
+		directive_words(lexer, &lexer->holds);
+		return 0;
+	} else if (strieq(name, "tools")) {
+		directive_words(lexer, &lexer->tools);
 		return 0;
 	} else {
-		rtr_warn(lexer, token.pos, "unknown directive %s is ignored; known are #$upgrade, #$upgrade_from and #$holds",
+		rtr_warn(lexer, token.pos, "unknown directive %s is ignored; known are #$upgrade, #$upgrade_from, #$holds and #$tools",
 		     value_shown(shown, name, n));
 		skip_to_line_end(lexer);
 		return 0;

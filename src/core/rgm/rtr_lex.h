@@ -24,6 +24,7 @@ struct rtr_lexer {
 	unsigned warning_count;
 	struct strlist holds;           /* the words of all #$holds lines so far; the parser frees them */
 	struct rtr_pos holds_pos;
+	struct strlist tools;           /* the same of #$tools */
 	bool sun_values;                /* strings may span lines and have no escapes; bare values may contain = # { } */
 	bool in_value;                  /* between '=' and ';' */
 	unsigned statements;            /* number of ';' so far */

@@ -54,3 +54,4 @@ int rtr_parse_brackets(struct rtr_parser *p);
 
 /* rtr_holds.c: sets rt->holds, when the properties are known.  A wrong directive gives a warning, and the type is watched. */
 void rtr_read_holds(struct rtr_parser *p);
+void rtr_read_tools(struct rtr_parser *p);

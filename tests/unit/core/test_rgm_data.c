@@ -316,6 +316,32 @@ static void test_the_directive(void **state)
 	}
 }
 
+static void test_a_type_names_its_tools(void **state)
+{
+	static const struct {
+		const char *vendor, *base, *lines, *tools;
+	} cases[] = {
+		{ "ACME", "db", "#$tools log dump\n#$tools vacuum", "log dump vacuum" },
+		{ "ACME", "db_replica", "", "" },
+		{ "PARHELION", "mariadb_replica", "#$tools log", "log" },
+		{ "PARHELION", "postgresql_replica", "", "backup compare log peer recopy slots upgrade" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_free_ char *text =
+			xasprintf("RESOURCE_TYPE = %s; VENDOR_ID = %s; START = /a; STOP = /b;\n%s\n",
+				  cases[i].base, cases[i].vendor, cases[i].lines);
+		_cleanup_(rt_freep) struct rt *rt = NULL, *again = NULL;
+		_cleanup_free_ char *stored = NULL, *tools = NULL;
+
+		assert_int_equal(rtr_parse(text, strlen(text), "f", &rt, NULL, NULL), 0);
+		stored = rt_to_rtr(rt);
+		assert_int_equal(rtr_parse(stored, strlen(stored), "f", &again, NULL, NULL), 0);
+		tools = strlist_join(&again->tools, " ");
+		assert_string_equal(tools, cases[i].tools);
+	}
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -325,6 +351,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_a_watched_start_may_take_anything, begin, end),
 		cmocka_unit_test_setup_teardown(test_a_declared_disk_does_not_end_the_watch, begin, end),
 		cmocka_unit_test(test_the_directive),
+		cmocka_unit_test(test_a_type_names_its_tools),
 		cmocka_unit_test_setup_teardown(test_whom_a_group_waits_for, begin, end),
 		cmocka_unit_test_setup_teardown(test_a_shorter_nodelist_does_not_end_the_wait, begin, end),
 	};
