@@ -35,13 +35,13 @@ void put_job(json_t *disk)
 {
 	if (!has_job())
 		return;
-	put_table(disk, "rgm_rt_SIM.job",
+	put_table(disk, "rgm_rt_PARHELION.job",
 		  ju_pack("{ss}", "rtr",
-			  "RESOURCE_TYPE = job; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim; START = start; "
+			  "RESOURCE_TYPE = job; VENDOR_ID = PARHELION; RT_BASEDIR = /opt/sim; START = start; "
 			  "STOP = stop; INIT = init; BOOT = boot;\n#$holds nothing\n{ PROPERTY = "
 			  "Failover_mode; DEFAULT = SOFT; }"));
 	put_table(disk, "rgm_rg_job-rg",
-		  ju_pack("{ss,ss,ss}", "rg.managed", "TRUE", "rs.job.type", "SIM.job", "rs.job.enabled",
+		  ju_pack("{ss,ss,ss}", "rg.managed", "TRUE", "rs.job.type", "PARHELION.job", "rs.job.enabled",
 			  "TRUE"));
 }
 
@@ -101,7 +101,7 @@ void job_answered(uint32_t id, uint64_t request, int64_t code)
 	if (!request || request != schedulers[id].request)
 		return;
 	schedulers[id].request = 0;
-	if (!code && is_alive(id))
+	if (!code && is_alive(id) && can_act(id)) /* a node may park before it gives the answer */
 		start_run(id);
 }
 
@@ -143,6 +143,8 @@ static void take_step(uint32_t id)
 		ask_to_begin(id, runs[chance(50) ? run_count - 1 : rnd_upto(run_count)].due_ms, chance(30));
 	else if (streq(record->outcome, JOB_RUNNING))
 		ask_to_end(id, record->due, JOB_INTERRUPTED);
+	else if (record->requested)
+		ask_to_begin(id, record->requested, false);
 	else if (job_may_repeat(record) && chance(70))
 		ask_to_begin(id, record->due, true);
 	else if (job_may_begin(record, due_ms))
@@ -163,6 +165,11 @@ void job_step(void)
 	if (asker && chance(5))
 		admin_request(asker,
 			      ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", "job-rg", "nodes", node),
+			      NULL);
+	if (asker && chance(10))
+		admin_request(asker,
+			      ju_pack("{ss,ss,sI}", "op", "job_run", "rs", "job", "due",
+				      (json_int_t)w.now * (MINUTE_MS / 500) | 1),
 			      NULL);
 	for (uint32_t id = 1; id <= w.nodes; id++) {
 		const struct sim_node *n = &w.node[id];

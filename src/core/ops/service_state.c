@@ -68,6 +68,13 @@ int start_job_schedule(struct rgm *rgm, struct op *op, struct core_update *u)
 	return 0;
 }
 
+/* Only the runs of a schedule are due at a whole minute.  So a late job_begin for a requested run cannot pass
+ * for one of them. */
+static bool is_of_schedule(int64_t due_ms)
+{
+	return due_ms % 60000 == 0;
+}
+
 int start_job_run(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	const struct rgm_rs *rs = need_rs(rgm, op);
@@ -78,7 +85,8 @@ int start_job_run(struct rgm *rgm, struct op *op, struct core_update *u)
 		return -EINVAL;
 	copy_table(rgm, op);
 	last = job_record_get(op->data, rs->name);
-	if (!text_after(rs->rt->name, JOB_TYPE) || op->args.due <= 0 || op->args.due == last->due)
+	if (!text_after(rs->rt->name, JOB_TYPE) || op->args.due <= 0 || op->args.due == last->due ||
+	    is_of_schedule(op->args.due))
 		return op_fail(op, SCHA_ERR_INVAL, "%s is no job, or due names no new run", rs->name);
 	if (!(rg_nodes_in(rs->rg, RG_MASK_ONLINE) & switch_nodes(rs, &rs->enabled)))
 		return op_fail(op, SCHA_ERR_STATE, "it is offline; see clresourcegroup explain %s",
@@ -104,7 +112,7 @@ int start_job_begin(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (streq(last->outcome, JOB_RUNNING))
 		return op_fail(op, SCHA_ERR_STATE, "the last run of job %s has not ended", op->args.rs);
 	if (op->args.again ? op->args.due != last->due || !job_may_repeat(last)
-			   : !is_requested && !job_may_begin(last, op->args.due))
+			   : !is_requested && !(is_of_schedule(op->args.due) && job_may_begin(last, op->args.due)))
 		return op_fail(op, SCHA_ERR_SEQID, "this run of job %s has begun before", op->args.rs);
 	next = *last;
 	next.due = op->args.due;
