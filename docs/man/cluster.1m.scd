@@ -92,6 +92,7 @@ Shows the old and the new value of each changed key. A change that was reverted 
 options, an operand that is neither *+* nor the name of the cluster is a file for the text; write _./NAME_ for a file with the name of the cluster.
 An export follows symbolic links, and creates missing directories. It replaces a regular file in one step, and writes into a pipe or a device.
 *--short* leaves out each shipped resource type that is as its registration made it. *cluster apply* keeps these, and registers those that the file needs.
+A comment above the group of a service has the *cluster service add* commands that give the same groups. It is missing if no such command exists; *apply* ignores it.
 
 The text has a section for each table, with its generation and with sorted keys. The same configuration gives the same text on any node, so you can
 compare it and keep it under version control. Keep its lines "# export version" and "# end of export": *--exact* and *restore* refuse a file that has

@@ -1,5 +1,6 @@
 """A service is changed with the noun that made it: list, status, set, restart, move.  Also containers."""
 import json
+import shlex
 import shutil
 
 import pytest
@@ -175,6 +176,32 @@ def test_the_short_export_brings_a_service_back(cluster):
     sh(cluster, "cluster apply /root/short")
     cluster.wait_online("web-rg")
     assert (service(cluster)["run"], service(cluster)["nodelist"]) == (f"{WEB} 8000", "node1,node2,node3")
+
+
+RECIPES = [
+    f"web --run '{WEB} 8000' --address app1 --port 8000 --probe http://app1:8000/ -n node2,node1",
+    f"web --run '{WEB} 8000' --port 8000 --health-port 8008 --user nobody --dir /tmp --files /etc/hosts",
+    f"web --run '{WEB} 8000' --address app1 --port 8000 --scalable",
+    "web --run 'sleep 9999' -p Outage_limit=0 -p Retry_count=7\n"
+    "more --with web --run 'sleep 9998' --needs web",
+]
+
+
+@pytest.mark.parametrize("recipe", RECIPES, ids=["address", "health", "scalable", "joined"])
+def test_the_short_export_names_the_commands_that_give_the_same_groups(cluster, recipe):
+    def export():
+        lines = sh(cluster, "cluster export --short").splitlines()
+        return ([line.removeprefix("# the same as: ") for line in lines if "the same as" in line],
+                [line.partition(" generation")[0] for line in lines])
+
+    sh(cluster, "; ".join(f"cluster service add {line}" for line in recipe.splitlines()))
+    commands, before = export()
+    assert [shlex.split(line)[3] for line in commands] == [line.split()[0] for line in recipe.splitlines()]
+    attempt(cluster, "cluster service remove more")
+    sh(cluster, "; ".join(["cluster service remove web", *commands]))
+    assert export() == (commands, before)
+    sh(cluster, "clrg set -p Failback=TRUE web-rg")
+    assert export()[0] == []
 
 
 # The lab has no overlay file system, and may not raise limits.

@@ -16,6 +16,7 @@
 #include "cmd/config/config_text.h"
 #include "cmd/config/xml.h"
 #include "cmd/groups/rtr_file.h"
+#include "cmd/services/service.h"
 #include "core/ccr/schema.h"
 #include "core/rgm/compatibility.h"
 #include "core/rgm/record.h"
@@ -25,6 +26,7 @@
 #define VERSION_LINE "# export version "
 #define END_LINE     "# end of export"
 #define SHORT_LINE   "# short form: the usual resource types are left out"
+#define RECIPE_LINE  "# the same as: "
 #define OPT_SHORT    '6'
 #define OPT_TEXT     '5'
 
@@ -79,12 +81,15 @@ static bool is_implied(const char *table, const json_t *data)
 static int export_text(const struct cmdline *line, const char *path)
 {
 	_cleanup_json_ json_t *tables = NULL, *generations = NULL;
+	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(buf_done) struct buf b = { 0 };
 	struct err err = { 0 };
 	int r = tables_read(line, &tables, &generations);
 	const char *table;
 	json_t *data;
 
+	if (r == EXIT_OK && cmdline_has(line, OPT_SHORT))
+		r = objects_read(line, &objects);
 	if (r != EXIT_OK)
 		return r;
 	buf_printf(&b, HEAD "  A table that was changed since its\n# generation is not overwritten.\n");
@@ -97,6 +102,12 @@ static int export_text(const struct cmdline *line, const char *path)
 		if (cmdline_has(line, OPT_SHORT) && is_implied(table, data))
 			continue;
 		buf_puts(&b, "\n");
+		if (cmdline_has(line, OPT_SHORT) && text_after(table, GROUP_TABLE)) {
+			_cleanup_free_ char *recipe =
+				service_recipe(&objects, tables, text_after(table, GROUP_TABLE), RECIPE_LINE);
+
+			buf_puts(&b, recipe);
+		}
 		config_text_add(&b, table, ju_int(generations, table, 0), shown);
 	}
 	if (has_elections(tables))

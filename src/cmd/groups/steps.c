@@ -108,5 +108,5 @@ int steps_delete_groups(const struct cmdline *line, const struct objects *object
 void step_drain(struct strlist *words, const struct objects *objects)
 {
 	if (level_has(objects->status->level, FEATURE_DRAIN))
-		step_property(words, "Drain_timeout", "3");
+		step_property(words, "Drain_timeout", USUAL_DRAIN_S);
 }

@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/type_name.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
@@ -15,115 +14,9 @@
 #include "cmd/services/add.h"
 #include "core/rgm/rt.h"
 
-#define GENERIC_TYPE "SUNW.gds"
-
-/* A scalable service without an address only runs on several nodes; a load balancer distributes its clients. */
-static bool is_shared(const struct service *s) { return s->scalable && s->address; }
-
 bool service_is_unit(const struct service *s)
 {
-	_cleanup_free_ char *type = type_name_canonical(s->type);
-
-	return type_name_after(type, VENDOR_SYSTEMD);
-}
-
-/* drains: the objects of the cluster, if the group has clients to wait for; else NULL. */
-static int make_a_group(const struct cmdline *line, const char *command, const char *group, const char *usual_nodes, const struct objects *drains,
-			bool has_files)
-{
-	const char *nodes = cmdline_get(line, 'n') ?: usual_nodes;
-	struct strlist words = { 0 };
-
-	step_words(&words, command);
-	if (drains)
-		step_drain(&words, drains);
-	if (has_files)
-		service_files_words(line, false, &words);
-	if (nodes) {
-		strlist_add(&words, "-n");
-		strlist_add(&words, nodes);
-	}
-	strlist_add(&words, group);
-	return step_run(line, &words);
-}
-
-static int make_group(const struct cmdline *line, const struct objects *drains, const struct service *s)
-{
-	_cleanup_free_ char *command = is_shared(s) ? xasprintf("clresourcegroup create -S -p RG_dependencies=%s", s->address_group)
-						    : xstrdup(s->scalable ? "clresourcegroup create -S" : "clresourcegroup create");
-
-	return make_a_group(line, command, s->group, s->data.nodes, drains, true);
-}
-
-/* The group exists, so it only gets the further files. */
-static int join_group(const struct cmdline *line, const struct service *s)
-{
-	struct strlist words = { 0 };
-
-	if (!cmdline_has(line, OPT_FILES) && !cmdline_has(line, OPT_EXCLUDE))
-		return 0;
-	step_words(&words, "clresourcegroup set");
-	service_files_words(line, true, &words);
-	strlist_add(&words, s->group);
-	return step_run(line, &words);
-}
-
-static int make_address_group(const struct cmdline *line, const struct service *s)
-{
-	return make_a_group(line, "clresourcegroup create", s->address_group, NULL, NULL, false);
-}
-
-static int make_shared_address(const struct cmdline *line, const struct service *s)
-{
-	struct strlist words = { 0 };
-
-	step_words(&words, "clressharedaddress create -g");
-	strlist_add(&words, s->address_group);
-	strlist_add(&words, "-h");
-	strlist_add(&words, s->address);
-	strlist_add(&words, s->ip);
-	return step_run(line, &words);
-}
-
-static int make_application(const struct cmdline *line, const struct objects *objects, const struct service *s)
-{
-	const char *ip = s->host ? service_address(objects, s->host)->name : s->address ? s->ip : "";
-	_cleanup_free_ char *ports = cmdline_has(line, OPT_PORT) ? service_port_list(line, *ip) : NULL;
-	_cleanup_free_ char *mark = s->host ? xasprintf(JOINED_MARK "%s", s->host->name) : NULL;
-	_cleanup_free_ char *needed = service_dependencies(line, objects, s->scalable ? "" : ip);
-	const struct strlist *more = &line->values['p'];
-	struct strlist words = { 0 };
-
-	step_words(&words, "clresource create -g");
-	strlist_add(&words, s->group);
-	strlist_add(&words, "-t");
-	strlist_add(&words, s->type);
-	if (is_shared(s))
-		step_property(&words, "Scalable", "TRUE");
-	if (mark)
-		step_property(&words, "R_description", mark);
-	if (s->only_logs)
-		step_property(&words, "Failover_mode", "LOG_ONLY");
-	if (*ip && s->scalable)
-		step_property(&words, "Network_resources_used", ip);
-	if (*needed)
-		step_property(&words, "Resource_dependencies", needed);
-	if (ports)
-		step_property(&words, "Port_list", ports);
-	else if (!cmdline_has(line, 't'))
-		step_property(&words, "Network_aware", "FALSE");
-	if (s->data.directory && !s->is_trial)
-		step_property(&words, "Resource_dependencies_offline_restart", s->storage);
-	else if (s->data.directory && service_is_unit(s))
-		step_property(&words, "Local_files", s->data.directory);
-	service_program_words(line, s->is_trial ? s->data.directory : NULL, &words);
-	service_health_words(line, objects, s->type, &words);
-	for (size_t i = 0; i < more->n; i++) {
-		strlist_add(&words, "-p");
-		strlist_add(&words, more->v[i]);
-	}
-	strlist_add(&words, s->name);
-	return step_run(line, &words);
+	return service_type_is_unit(s->type);
 }
 
 /* What this node can tell without Validate, which not every user may run. */
@@ -181,42 +74,19 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 	return cmdline_has(line, '5') ? check_dry_run(line, objects->status->self, what) : EXIT_OK;
 }
 
-/* A group of their own, because each node answers them. */
-static int make_health_checks(const struct cmdline *line, const struct objects *objects, const struct service *s)
-{
-	int code;
-
-	if (!cmdline_has(line, OPT_HEALTH_PORT))
-		return 0;
-	code = make_a_group(line, "clresourcegroup create -S", s->health_group, s->data.nodes, NULL, false)
-	       ?: step_health_check(line, objects, s->name, s->health_group);
-	if (!code)
-		step_online(line, s->health_group);
-	return code;
-}
-
 int service_add_steps(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
-	bool has_clients = s->address || cmdline_has(line, OPT_PORT) || cmdline_has(line, OPT_HEALTH_PORT);
-	int code;
+	struct service_choice choice = service_choice_read(line);
+	_cleanup_(service_facts_done) struct service_facts facts = service_facts_read(objects, &choice, s->host, &s->data);
+	struct service_plan plan = { 0 };
 
+	choice.data = s->data.directory; /* in its canonical form */
+	facts.lacks_data = s->is_trial;
+	facts.only_logs = s->only_logs;
+	facts.can_limit_outage = service_can_limit_outage(line, objects, s->type);
+	service_plan_make(&choice, &facts, &plan);
 	steps_begin(line);
-	code = step_register(line, objects, s->type);
-	if (s->host)
-		return code ?: join_group(line, s) ?: make_application(line, objects, s);
-	if (is_shared(s))
-		code = code ?: make_address_group(line, s) ?: make_shared_address(line, s);
-	if (is_shared(s) && !code)
-		step_online(line, s->address_group);
-	code = code ?: make_group(line, has_clients ? objects : NULL, s);
-	if (has_clients && !s->scalable)
-		code = code ?: step_address(line, objects, s->name, s->group);
-	if (s->data.directory && !s->is_trial)
-		code = code ?: step_storage(line, objects, &s->data, s->group, s->storage);
-	code = code ?: make_application(line, objects, s);
-	if (!code)
-		step_online(line, s->group);
-	return code ?: make_health_checks(line, objects, s);
+	return step_plan(line, objects, &plan);
 }
 
 /* Sets host and group, for a service that joins another or has joined one. */
@@ -258,21 +128,18 @@ static void find_groups(const struct objects *objects, struct service *s)
 static int run_steps(const struct cmdline *line, bool adding)
 {
 	const char *name = line->operands.v[0];
-	_cleanup_free_ char *group = service_group_name(name, SERVICE_GROUP), *ip = service_part_name(name, PART_ADDRESS);
-	_cleanup_free_ char *address_group = service_group_name(name, SERVICE_ADDRESS_GROUP), *storage = service_part_name(name, PART_STORAGE);
+	_cleanup_free_ char *group = service_group_name(name, SERVICE_GROUP);
+	_cleanup_free_ char *address_group = service_group_name(name, SERVICE_ADDRESS_GROUP);
 	_cleanup_free_ char *health_group = service_group_name(name, SERVICE_HEALTH_GROUP);
-	struct service s = { .name = name, .address = cmdline_get(line, '3'), .scalable = cmdline_has(line, 'S'), .group = group, .ip = ip,
-			     .address_group = address_group, .health_group = health_group, .storage = storage,
+	struct service s = { .name = name, .address = cmdline_get(line, '3'), .scalable = cmdline_has(line, 'S'), .group = group,
+			     .address_group = address_group, .health_group = health_group,
 			     .type = cmdline_has(line, 't') ? cmdline_get(line, 't') : GENERIC_TYPE };
+	struct service_choice choice = service_choice_read(line);
 	struct objects objects = { 0 };
 	int r;
 
-	if (s.address && !cmdline_has(line, OPT_PORT) && (s.scalable || !(service_is_unit(&s) || cmdline_has(line, OPT_PROBE))))
-		return command_usage(line, "--address needs --port");
-	if (s.scalable && !s.address && !cmdline_has(line, OPT_HEALTH_PORT))
-		return command_usage(line, "--scalable needs --address and --port, or --health-port for a load balancer");
-	if (s.scalable && cmdline_has(line, OPT_ROUTED))
-		return command_usage(line, "the address of a scalable service cannot be routed; use --health-port and a load balancer");
+	if (service_choice_fault(&choice))
+		return command_usage(line, "%s", service_choice_fault(&choice));
 	r = client_options_check(line) ?: objects_read(line, &objects) ?: find_host(line, &objects, adding, &s);
 	if (r == EXIT_OK && !adding)
 		find_groups(&objects, &s);

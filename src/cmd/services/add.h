@@ -6,9 +6,9 @@
 struct service {
 	const char *name, *address, *type;
 	bool scalable;
-	const char *group, *ip;	   /* names of the group and the address resource */
+	const char *group;
 	const char *address_group; /* that of the address, if the service is scalable */
-	const char *health_group, *storage;
+	const char *health_group;
 	struct service_data data;
 	const struct resource_config *host; /* the service of --with; else NULL */
 	bool is_trial;			    /* leave out the storage, which does not exist yet */

@@ -10,7 +10,6 @@
 #include "cmd/services/service.h"
 #include "storage/mount/table.h"
 
-#define STORAGE_TYPE	"SUNW.HAStoragePlus"
 #define TABLE_BYTES_MAX (16u << 20)
 
 void service_data_done(struct service_data *data)
@@ -51,6 +50,24 @@ static bool is_in_fstab(const char *point)
 
 	return file_read_text("/etc/fstab", TABLE_BYTES_MAX, &text, NULL) == 0 &&
 	       mount_table_find(text, "/etc/fstab", point, &line, NULL) != -ENOENT;
+}
+
+bool service_data_find(const struct objects *objects, const char *directory, struct service_data *ret)
+{
+	const struct group_status *group = device_group_at(objects, directory);
+
+	ret->directory = xstrdup(directory);
+	if (mount_point_check(ret->directory, NULL) < 0)
+		return false;
+	ret->point = cluster_filesystem_of(objects, directory);
+	if (ret->point)
+		return true;
+	ret->point = xstrdup(directory);
+	if (!group)
+		return is_in_fstab(directory);
+	ret->nodes = xstrdup(device_group_property(group, "Nodelist"));
+	ret->device_group = xstrdup(group->name);
+	return true;
 }
 
 static int ask_for_disk(const struct cmdline *line, const struct objects *objects, const char *directory)
@@ -202,18 +219,11 @@ int step_device_group(const struct cmdline *line, const struct service_data *dat
 int step_storage(const struct cmdline *line, const struct objects *objects, const struct service_data *data,
 		 const char *group, const char *resource)
 {
-	int code = step_register(line, objects, STORAGE_TYPE);
-	struct strlist words = { 0 };
+	struct service_facts facts = { .mount_point = data->point, .device_group = data->device_group };
+	struct service_plan plan = { 0 };
 
-	if (code)
-		return code;
-	step_words(&words, "clresource create -t " STORAGE_TYPE " -g");
-	strlist_add(&words, group);
-	step_property(&words, "FilesystemMountPoints", data->point);
-	if (data->device_group)
-		step_property(&words, "GlobalDevicePaths", data->device_group);
-	strlist_add(&words, resource);
-	return step_run(line, &words);
+	service_plan_storage(resource, &facts, group, &plan);
+	return step_plan(line, objects, &plan);
 }
 
 void service_data_tell_kept(const struct cmdline *line, const struct objects *objects, const char *group)

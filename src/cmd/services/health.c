@@ -1,38 +1,15 @@
-/* How the health of a service is judged: Outage_limit, the times of its probes, and --needs. */
+/* What the health of a service needs from the cluster: a type with Outage_limit, and the targets of --needs.
+ */
 #include "base/feature.h"
 #include "base/json.h"
 #include "base/type_name.h"
 #include "cmd/common/client.h"
+#include "cmd/config/submit.h"
 #include "cmd/databases/database.h"
 #include "cmd/groups/rtr_file.h"
-#include "cmd/groups/steps.h"
 #include "cmd/services/service.h"
 #include "compat/foreign/foreign.h"
 #include "core/rgm/rt.h"
-
-#define PROBE_S	       "10"
-#define OUTAGE_LIMIT_S "45"
-#define NEEDS_SCOPE    "{ANY_NODE}"
-
-/* The types with a probe of their own that release 0.4.0 gives a limit, and those that log each probe or
- * start a process for it. */
-static const struct server {
-	const char *type;
-	bool has_limit_of_0_4, is_database, minds_probes;
-} servers[] = { { "PARHELION.nginx:1", true },
-		{ "PARHELION.samba:1", true, false, true },
-		{ "PARHELION.mariadb:1", true, true, true },
-		{ "PARHELION.postgresql:1", true, true, true },
-		{ NULL } };
-
-static const struct server *server_of(const char *type)
-{
-	const struct server *server = servers;
-
-	while (server->type && !type_fits(server->type, type))
-		server++;
-	return server;
-}
 
 static const struct type_config *registered_type(const struct objects *objects, const char *type)
 {
@@ -58,8 +35,9 @@ static bool would_declare_limit(const char *type)
 }
 
 /* A type that was registered from a user's file, or by an earlier release, may lack the property. */
-static bool can_limit_outage(const struct cmdline *line, const struct objects *objects, const char *type)
+bool service_can_limit_outage(const struct cmdline *line, const struct objects *objects, const char *given)
 {
+	_cleanup_free_ char *type = type_name_canonical(given);
 	const struct type_config *registered = registered_type(objects, type);
 	_cleanup_shape_ const struct get_type_reply *declared = NULL;
 
@@ -74,34 +52,6 @@ static bool can_limit_outage(const struct cmdline *line, const struct objects *o
 	       FIND(declared->params, name, "Outage_limit");
 }
 
-static void add_default(const struct cmdline *line, struct strlist *words, const char *name,
-			const char *value)
-{
-	if (!service_sets_property(line, name))
-		step_property(words, name, value);
-}
-
-/* The judge chooses the times of the probes itself. */
-void service_health_words(const struct cmdline *line, const struct objects *objects, const char *given,
-			  struct strlist *words)
-{
-	_cleanup_free_ char *type = type_name_canonical(given);
-	const struct server *server = server_of(type);
-	bool has_judge = level_has(objects->status->level, FEATURE_HEALTH);
-	bool is_probed = *(cmdline_get(line, OPT_PROBE) ?: "");
-	bool is_limited =
-		(has_judge || is_probed || server->has_limit_of_0_4) && can_limit_outage(line, objects, type);
-	bool is_judged = has_judge && is_limited && !strlist_has_nocase(&line->values['p'], "Outage_limit=0");
-	bool is_quick = !is_judged && (is_probed || (is_limited && server->has_limit_of_0_4));
-
-	if (is_quick || (is_limited && server->minds_probes))
-		add_default(line, words, "Thorough_probe_interval", PROBE_S);
-	if (is_quick && !server->is_database)
-		add_default(line, words, "Probe_timeout", PROBE_S);
-	if (is_limited)
-		add_default(line, words, "Outage_limit", OUTAGE_LIMIT_S);
-}
-
 int service_refresh_type(const struct cmdline *line, const struct objects *objects, const char *type)
 {
 	const struct type_config *registered = registered_type(objects, type);
@@ -112,7 +62,7 @@ int service_refresh_type(const struct cmdline *line, const struct objects *objec
 
 	if (!foreign_is_type(type) || !registered || *registered->path ||
 	    !level_has(objects->status->level, feature) || cmdline_has(line, OPT_SHOW_ONLY) ||
-	    (feature == FEATURE_HEALTH && can_limit_outage(line, objects, type)) ||
+	    (feature == FEATURE_HEALTH && service_can_limit_outage(line, objects, type)) ||
 	    rtr_table(type, &table, &data, &(struct err){ 0 }) < 0)
 		return EXIT_OK;
 	return request_run(line, ju_pack("{ss,ss}", "op", "type_refresh", "rtr", ju_str(data, "rtr", "")),
@@ -121,12 +71,6 @@ int service_refresh_type(const struct cmdline *line, const struct objects *objec
 
 /* ---- the option --needs ---- */
 
-static void needed_names(const struct cmdline *line, struct strlist *ret)
-{
-	FOR_ALL(list, line->values[OPT_NEEDS])
-		strlist_split_list(ret, list);
-}
-
 int service_needs_check(const struct cmdline *line, const struct objects *objects, const char *what)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
@@ -134,7 +78,8 @@ int service_needs_check(const struct cmdline *line, const struct objects *object
 	struct database_view db;
 	int r = EXIT_OK;
 
-	needed_names(line, &names);
+	FOR_ALL(list, line->values[OPT_NEEDS])
+		strlist_split_list(&names, list);
 	if (names.n)
 		r = client_require(line, what, objects->status, FEATURE_HEALTH);
 	for (size_t i = 0; i < names.n && r == EXIT_OK; i++) {
@@ -174,22 +119,13 @@ void service_warn_of_users(const struct cmdline *line, const struct objects *obj
 		}
 }
 
-char *service_dependencies(const struct cmdline *line, const struct objects *objects, const char *others)
+void service_needed(const struct objects *objects, const struct strlist *needs, struct strlist *ret)
 {
-	_cleanup_(strlist_done) struct strlist names = { 0 }, old = { 0 }, all = { 0 };
+	_cleanup_(strlist_done) struct strlist names = { 0 };
 	struct database_view db;
 
-	strlist_split(&old, others, ",");
-	FOR_ALL(name, old)
-		if (!text_ends_with(name, NEEDS_SCOPE))
-			strlist_add(&all, name);
-	needed_names(line, &names);
-	FOR_ALL(name, names) {
-		_cleanup_free_ char *word = xasprintf(
-			"%s" NEEDS_SCOPE, database_find(objects, name, &db) ? db.role_config->name : name);
-
-		if (!strlist_has(&all, word))
-			strlist_add(&all, word);
-	}
-	return strlist_join(&all, ",");
+	FOR_ALL(list, *needs)
+		strlist_split_list(&names, list);
+	FOR_ALL(name, names)
+		strlist_add(ret, database_find(objects, name, &db) ? db.role_config->name : name);
 }

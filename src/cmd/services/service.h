@@ -1,7 +1,7 @@
 /* The parts of "cluster service". */
 #pragma once
 #include "cmd/common/objects.h"
-#include "core/rgm/service_parts.h"
+#include "cmd/services/plan.h"
 
 #define OPT_PORT      '4'
 #define OPT_RUN	      '6'
@@ -62,13 +62,9 @@ int step_restart(const struct cmdline *line, const struct objects *objects,
 
 /* EXIT_OK, or the exit code after an error message. */
 int service_container_check(const struct cmdline *line);
-bool service_is_container(const struct resource_config *service);
-void service_container_words(const struct cmdline *line, struct strlist *words);
 
 /* ---- sync.c: the options --files and --exclude ---- */
 
-/* Appends the properties to the words of a command for a group.  adding: to the values that the group has. */
-void service_files_words(const struct cmdline *line, bool adding, struct strlist *words);
 /* A new group must not get the files of an earlier one with its name. */
 int service_forget_sync(const struct cmdline *line, const struct objects *objects, const char *group);
 
@@ -83,32 +79,25 @@ int service_check_copy(const struct cmdline *line, const char *what, const char 
 
 /* EXIT_OK, or the exit code after an error message. */
 int service_program_check(const struct cmdline *line, const struct objects *objects, const char *type);
-/* "80, 443/tcp" -> "80/tcp,443/tcp".  Without an address the ports are on all addresses of the node:
- * "80/tcp/0.0.0.0".  Caller frees. */
+/* plan_port_list() of --port. */
 char *service_port_list(const struct cmdline *line, bool has_address);
-/* Appends the properties to the words of "clresource create".  absent: a directory that the nodes do not have
- * yet, so what needs it is left out; NULL: none. */
-void service_program_words(const struct cmdline *line, const char *absent, struct strlist *words);
 /* Has the user given -p NAME=...? */
 bool service_sets_property(const struct cmdline *line, const char *name);
 
 /* ---- health.c: how its health is judged ---- */
 
-/* Appends Outage_limit and the times of the probes to the words of a command.  given: its type. */
-void service_health_words(const struct cmdline *line, const struct objects *objects, const char *given,
-			  struct strlist *words);
+bool service_can_limit_outage(const struct cmdline *line, const struct objects *objects, const char *given);
 /* Gives the type of a unit or an OCF agent the properties that an earlier release has not declared. */
 int service_refresh_type(const struct cmdline *line, const struct objects *objects, const char *type);
 /* EXIT_OK, or the exit code after an error message. */
 int service_needs_check(const struct cmdline *line, const struct objects *objects, const char *what);
 /* The resources, with commas.  Caller frees. */
 char *service_needs(const struct resource_config *service);
+/* Appends the resources that the values of --needs stand for. */
+void service_needed(const struct objects *objects, const struct strlist *needs, struct strlist *ret);
 /* Before the removal of a group. */
 void service_warn_of_users(const struct cmdline *line, const struct objects *objects,
 			   const struct group_config *group);
-/* The value of Resource_dependencies: those of --needs, and those of `others` that it has not made.  Caller
- * frees. */
-char *service_dependencies(const struct cmdline *line, const struct objects *objects, const char *others);
 
 /* ---- data.c: the option --data ---- */
 
@@ -121,6 +110,8 @@ struct service_data {
 };
 /* EXIT_OK, or the exit code after an error message.  Call service_data_done() in both cases. */
 int service_data_plan(const struct cmdline *line, const struct objects *objects, struct service_data *ret);
+/* What --data without --disk would use.  False: no file system has the directory. */
+bool service_data_find(const struct objects *objects, const char *directory, struct service_data *ret);
 void service_data_done(struct service_data *data);
 /* These are steps, and return the exit code of their commands.  The first is no part of a batch. */
 int step_device_group(const struct cmdline *line, const struct service_data *data);
@@ -128,3 +119,26 @@ int step_storage(const struct cmdline *line, const struct objects *objects, cons
 		 const char *group, const char *resource);
 /* After the removal of a group: says where the files of its device group are. */
 void service_data_tell_kept(const struct cmdline *line, const struct objects *objects, const char *group);
+
+/* ---- choice.c ---- */
+
+/* It borrows from the line. */
+struct service_choice service_choice_read(const struct cmdline *line);
+/* The reverse: appends the name and the options. */
+void service_choice_words(const struct service_choice *choice, struct strlist *words);
+/* Those that all callers need.  beside: the service itself, or the one that it joins; NULL: neither exists.
+ */
+struct service_facts service_facts_read(const struct objects *objects, const struct service_choice *choice,
+					const struct resource_config *beside,
+					const struct service_data *data);
+void service_facts_done(struct service_facts *facts);
+/* Both return the exit code of the command that has failed, or 0.  The second empties the plan. */
+int step_planned(const struct cmdline *line, const struct objects *objects, const struct planned *item);
+int step_plan(const struct cmdline *line, const struct objects *objects, struct service_plan *plan);
+
+/* ---- recipe.c ---- */
+
+/* The commands "cluster service add" that give this group and its helper groups again, one on each line,
+ * after the prefix.  "": none does.  Caller frees. */
+char *service_recipe(const struct objects *objects, const json_t *tables, const char *group,
+		     const char *prefix);

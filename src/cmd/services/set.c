@@ -15,38 +15,30 @@ static void change_done(struct service_change *c)
 	service_data_done(&c->data);
 }
 
-static void wanted_properties(const struct cmdline *line, const struct service_change *c, struct strlist *ret)
+static void make_plan(const struct cmdline *line, const struct service_change *c, struct service_plan *ret)
 {
-	bool is_generic = type_fits(c->service->type, "SUNW.gds");
+	struct service_choice choice = service_choice_read(line);
+	_cleanup_(service_facts_done) struct service_facts facts =
+		service_facts_read(c->objects, &choice, c->service, &c->data);
+	const struct resource_config *check = service_part(c->objects, choice.name, PART_HEALTH);
+	_cleanup_free_ char *usual = service_group_name(choice.name, SERVICE_HEALTH_GROUP);
+	const struct group_config *health = group_config(
+		c->objects, check->has.service && !streq(check->group, facts.group) ? check->group : usual);
 
-	if (cmdline_has(line, OPT_PORT)) {
-		_cleanup_free_ char *ports = service_port_list(line, c->address->json || c->adds_address);
+	facts.program = c->service;
+	facts.health_group = health->json ? health : NULL;
+	facts.can_limit_outage = choice.probe && service_can_limit_outage(line, c->objects, c->service->type);
+	service_plan_make(&choice, &facts, ret);
+}
 
-		step_property(ret, "Port_list", ports);
-		if (is_generic)
-			step_property(ret, "Network_aware", *ports ? "TRUE" : "FALSE");
-	}
-	if (cmdline_has(line, OPT_RUN) && service_is_container(c->service)) {
-		step_property(ret, "Stop_command", "");
-		step_property(ret, "Validate_command", "");
-	}
-	if (cmdline_has(line, OPT_NEEDS)) {
-		_cleanup_free_ char *needed = service_dependencies(
-			line, c->objects, resource_prop(c->service, "Resource_dependencies")->value);
+static bool is_program(const struct planned *item)
+{
+	return item->part == PART_PROGRAM;
+}
 
-		step_property(ret, "Resource_dependencies", needed);
-	}
-	if (c->adds_address) {
-		strlist_add(ret, "-p");
-		strlist_take(ret, xasprintf("Resource_dependencies+=%s-ip", c->service->name));
-	}
-	service_program_words(line, NULL, ret);
-	if (*(cmdline_get(line, OPT_PROBE) ?: "") && !*resource_prop(c->service, "Probe_command")->value)
-		service_health_words(line, c->objects, c->service->type, ret);
-	FOR_ALL(given, line->values['p']) {
-		strlist_add(ret, "-p");
-		strlist_add(ret, given);
-	}
+static bool is_own_group(const struct planned *item)
+{
+	return item->action == PLAN_GROUP && item->part == PART_NONE;
 }
 
 /* A first probe leaves a limit that the service has. */
@@ -57,31 +49,36 @@ static bool is_unasked(const struct cmdline *line, const struct service_change *
 	       !strlist_has(&line->values['p'], word);
 }
 
-static void plan(const struct cmdline *line, struct service_change *c)
+/* Keeps a property of the program that differs, and notes what its change takes. */
+static void weigh_property(const struct cmdline *line, struct service_change *c, const char *word)
 {
-	_cleanup_(strlist_done) struct strlist wanted = { 0 };
+	_cleanup_free_ char *name = xstrndup(word, strcspn(word, "+-={"));
+	const struct property *now = resource_prop(c->service, name);
+	const char *value = text_after(word + strlen(name), "=");
+
+	if ((now->json && value && streq(value, now->value)) || is_unasked(line, c, name, word))
+		return;
+	strlist_add(&c->properties, "-p");
+	strlist_add(&c->properties, word);
+	c->mends_start |= text_has_word(PROPS_OF_RUNNING_SERVICES, " ", now->name);
+	c->needs_restart |= text_has_word(READ_AT_START, " ", now->name);
+	if (text_has_word(PROPS_OF_RUNNING_SERVICES, " ", now->name) && !streq(now->tunable, "ANYTIME"))
+		c->needs_running = true;
+	else
+		c->needs_disabling |= streq(now->tunable, "WHEN_DISABLED");
+}
+
+static void weigh(const struct cmdline *line, struct service_change *c)
+{
+	_cleanup_(service_plan_done) struct service_plan plan = { 0 };
 
 	c->needs_disabling = cmdline_has(line, OPT_DATA);
 	c->needs_restart = cmdline_has(line, OPT_RESTART);
-	wanted_properties(line, c, &wanted);
-	for (size_t i = 1; i < wanted.n; i += 2) {
-		const char *word = wanted.v[i];
-		_cleanup_free_ char *name = xstrndup(word, strcspn(word, "+-={"));
-		const struct property *now = resource_prop(c->service, name);
-		const char *value = text_after(word + strlen(name), "=");
-
-		if ((now->json && value && streq(value, now->value)) || is_unasked(line, c, name, word))
-			continue;
-		strlist_add(&c->properties, "-p");
-		strlist_add(&c->properties, word);
-		c->mends_start |= text_has_word(PROPS_OF_RUNNING_SERVICES, " ", now->name);
-		c->needs_restart |= text_has_word(READ_AT_START, " ", now->name);
-		if (text_has_word(PROPS_OF_RUNNING_SERVICES, " ", now->name) &&
-		    !streq(now->tunable, "ANYTIME"))
-			c->needs_running = true;
-		else
-			c->needs_disabling |= streq(now->tunable, "WHEN_DISABLED");
-	}
+	make_plan(line, c, &plan);
+	FOR_ALL(item, plan)
+		if (is_program(item))
+			FOR_ALL(word, item->properties)
+				weigh_property(line, c, word);
 	c->moves_address =
 		cmdline_has(line, OPT_ADDRESS) && !c->adds_address &&
 		!streq(cmdline_get(line, OPT_ADDRESS), resource_prop(c->address, "HostnameList")->value);
@@ -89,81 +86,13 @@ static void plan(const struct cmdline *line, struct service_change *c)
 
 int service_set_group(const struct cmdline *line, const struct service_change *c)
 {
-	const char *nodes = cmdline_get(line, 'n') ?: c->data.nodes;
-	struct strlist words = { 0 };
+	_cleanup_(service_plan_done) struct service_plan plan = { 0 };
 
-	if (!cmdline_has(line, OPT_FILES) && !cmdline_has(line, OPT_EXCLUDE) && !nodes)
-		return 0;
-	step_words(&words, "clresourcegroup set");
-	if (nodes)
-		step_property(&words, "Nodelist", nodes);
-	service_files_words(line, false, &words);
-	strlist_add(&words, c->service->group);
-	return step_run(line, &words);
-}
-
-/* A node that the service leaves keeps its health check, which says that the service is not there. */
-static int widen_health_checks(const struct cmdline *line, const struct group_config *group,
-			       const char *given)
-{
-	_cleanup_(strlist_done) struct strlist nodes = { 0 }, wanted = { 0 };
-	_cleanup_free_ char *list = NULL, *count = NULL;
-	struct strlist words = { 0 };
-	size_t before;
-
-	strlist_split_list(&nodes, group_prop(group, "Nodelist"));
-	strlist_split_list(&wanted, given);
-	before = nodes.n;
-	FOR_ALL(node, wanted)
-		if (!strlist_has(&nodes, node))
-			strlist_add(&nodes, node);
-	if (!before || nodes.n == before)
-		return 0;
-	list = strlist_join(&nodes, ",");
-	count = xasprintf("%zu", nodes.n);
-	step_words(&words, "clresourcegroup set");
-	step_property(&words, "Nodelist", list);
-	step_property(&words, "Maximum_primaries", count);
-	step_property(&words, "Desired_primaries", count);
-	strlist_add(&words, group->name);
-	return step_run(line, &words);
-}
-
-/* The health checks have a group of their own, on the nodes of the service. */
-static int set_health_checks(const struct cmdline *line, const struct service_change *c)
-{
-	_cleanup_free_ char *group = xasprintf("%s-health-rg", c->service->name);
-	const char *given = cmdline_get(line, 'n') ?: c->data.nodes;
-	const char *nodes = given ?: group_prop(group_config(c->objects, c->service->group), "Nodelist");
-	struct strlist words = { 0 };
-	int code;
-
-	if (group_config(c->objects, group)->json)
-		return given ? widen_health_checks(line, group_config(c->objects, group), given) : 0;
-	if (!cmdline_has(line, OPT_HEALTH_PORT))
-		return 0;
-	step_words(&words, "clresourcegroup create -S");
-	if (*nodes)
-		step_property(&words, "Nodelist", nodes);
-	strlist_add(&words, group);
-	code = step_run(line, &words) ?: step_health_check(line, c->objects, c->service->name, group);
-	if (!code)
-		step_online(line, group);
-	return code;
-}
-
-static int set_address(const struct cmdline *line, const struct service_change *c)
-{
-	struct strlist words = { 0 };
-
-	if (c->adds_address)
-		return step_address(line, c->objects, c->service->name, c->service->group);
-	if (!c->moves_address)
-		return 0;
-	step_words(&words, "clresource set");
-	step_property(&words, "HostnameList", cmdline_get(line, OPT_ADDRESS));
-	strlist_add(&words, c->address->name);
-	return step_run(line, &words);
+	make_plan(line, c, &plan);
+	FOR_ALL(item, plan)
+		if (is_own_group(item))
+			return step_planned(line, c->objects, item);
+	return 0;
 }
 
 static int set_resource(const struct cmdline *line, const struct service_change *c)
@@ -181,9 +110,18 @@ static int set_resource(const struct cmdline *line, const struct service_change 
 
 int service_set_steps(const struct cmdline *line, const struct service_change *c)
 {
-	int code = c->data.directory ? 0 : service_set_group(line, c);
+	_cleanup_(service_plan_done) struct service_plan plan = { 0 };
+	int code = 0;
 
-	return code ?: set_address(line, c) ?: set_resource(line, c) ?: set_health_checks(line, c);
+	make_plan(line, c, &plan);
+	FOR_ALL(item, plan) {
+		bool keeps_address = item->part == PART_ADDRESS && item->exists && !c->moves_address;
+
+		if (!code && !keeps_address && !(is_own_group(item) && c->data.directory))
+			code = is_program(item) ? set_resource(line, c)
+						: step_planned(line, c->objects, item);
+	}
+	return code;
 }
 
 /* What "set" cannot do; NULL: nothing. */
@@ -250,7 +188,7 @@ int cluster_service_set(const struct cmdline *line)
 	r = check(line, what, &c);
 	if (r != EXIT_OK)
 		return r;
-	plan(line, &c);
+	weigh(line, &c);
 	if (!c.properties.n && !c.moves_address && !c.needs_disabling && !c.needs_restart &&
 	    !cmdline_has(line, OPT_HEALTH_PORT) && !cmdline_has(line, OPT_FILES) &&
 	    !cmdline_has(line, OPT_EXCLUDE) && !cmdline_has(line, 'n')) {

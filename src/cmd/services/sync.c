@@ -15,23 +15,6 @@
 
 #define OPT_FORCE 'F'
 
-void service_files_words(const struct cmdline *line, bool adding, struct strlist *words)
-{
-	static const struct {
-		char option;
-		const char *property;
-	} lists[] = { { OPT_FILES, "Compared_files" }, { OPT_EXCLUDE, "Excluded_files" } };
-
-	for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
-		_cleanup_free_ char *paths = strlist_join(&line->values[(int)lists[i].option], ",");
-
-		if (!cmdline_has(line, lists[i].option))
-			continue;
-		strlist_add(words, "-p");
-		strlist_take(words, xasprintf("%s%s=%s", lists[i].property, adding ? "+" : "", paths));
-	}
-}
-
 /* "": there was none.  Caller frees. */
 static char *last_bundle(const struct cmdline *line, const char *group)
 {
