@@ -521,8 +521,7 @@ static int change_resources(struct change *c, const struct rgm_rg *rg)
 		if (streq(rest, "type") && change_resource(c, rg, name, json_string_value(v)) < 0)
 			return -EINVAL;
 	}
-	if (!json_equal(c->before, c->op->data))
-		store_service_parts(c->rgm, c->op, c->name);
+	store_service_parts(c->rgm, c->op, c->name);
 	if (!c->op->whole && check_all_enabled(c) < 0)
 		return -EINVAL;
 	return check_graph(c->rgm, c->op, c->name, !(checking(c->op) && json_array_size(c->op->args.groups)));

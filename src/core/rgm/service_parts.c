@@ -136,14 +136,17 @@ void service_member_store(const struct service_member *member, json_t *table, co
 		ju_set_strf(table, member->service, "rs.%s." SERVICE_KEY, rs);
 }
 
+/* An old resource gets no keys while the convention is right for it, so an undo gives exactly the old table.
+ */
 static void complete(const char *group, const json_t *before, json_t *after, const char *rs)
 {
 	bool is_new = !value_of(before, rs, "type"), is_marked = is_marked_joined(after, rs);
 	_cleanup_(service_member_done) struct service_member was = service_member_of(group, before, rs);
 	_cleanup_(service_member_done) struct service_member member =
 		by_convention(group, after, rs, is_new ? is_marked : was.part == PART_JOINED);
+	bool becomes_part = member.part != PART_NONE && (is_new || was.part == PART_NONE);
 
-	if (member.part != PART_NONE || is_marked)
+	if (becomes_part || is_marked != (member.part == PART_JOINED))
 		service_member_store(&member, after, rs);
 }
 

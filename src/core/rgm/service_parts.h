@@ -48,7 +48,8 @@ struct service_member service_member_of(const char *group, const json_t *table, 
 void service_member_done(struct service_member *member);
 void service_member_store(const struct service_member *member, json_t *table, const char *rs);
 
-/* Adds the keys that the new table of a group lacks.  before NULL: the group is new. */
+/* Adds the keys of new parts, and of resources whose description would mislead the convention.  before NULL:
+ * the group is new. */
 void service_keys_complete(const char *group, const json_t *before, json_t *after);
 /* -EINVAL: the keys of the resource do not fit together. */
 int service_keys_check(const json_t *table, const char *rs, struct err *err);

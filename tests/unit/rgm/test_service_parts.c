@@ -62,12 +62,9 @@ static const struct {
 	  { PART_PROGRAM, "web", true } },
 	{ "web-rg", WEB, WEB APP MARK, "app", { PART_JOINED, "app", true } },
 	{ "web-rg", WEB APP MARK, WEB APP NO_MARK, "app", { PART_JOINED, "app", true } },
-	{ "web-rg",
-	  WEB APP NO_MARK IS_JOINED,
-	  WEB APP MARK,
-	  "app",
-	  { PART_JOINED, "app", true } }, /* its undo */
+	{ "web-rg", WEB APP NO_MARK IS_JOINED, WEB APP MARK, "app", { PART_JOINED, "app" } }, /* its undo */
 	{ "web-rg", WEB APP, WEB APP MARK, "app", { PART_NONE, NULL, true } },
+	{ "web-rg", WEB, WEB APP, "web", { PART_PROGRAM, "web" } },
 	{ "web-rg", WEB APP, WEB APP NO_MARK, "app", { PART_NONE } },
 };
 
