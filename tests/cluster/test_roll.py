@@ -5,9 +5,11 @@ import re
 import subprocess
 
 import pytest
+from backup_lab import shared_directory
 from conftest import do
 from database_lab import Database, Writer, until
 from reboot_lab import Reboots
+from test_database_backup import begin_backup_and_hold_it, signal_backup
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(400)]
 NODES = ["node1", "node2", "node3"]
@@ -263,6 +265,23 @@ def test_it_waits_for_a_job_that_runs(cluster):
             assert "interrupted" not in rolling.stdout.read()
     assert (run.returncode, rolling.returncode) == (0, 0)
     do(cluster, "cluster job remove long")
+
+
+def test_it_waits_for_a_backup(cluster):
+    db = Database(cluster, "kept")
+    db.create(*shared_directory(db, "backups"))
+    primary = db.settle()
+    db.command("backup")
+    with begin_backup_and_hold_it(db, primary) as backup:
+        assert "would interrupt the backup of kept" in do(cluster, f"clnode check-stop {primary}")
+        with begin(cluster) as terminal:
+            assert any(f"Waiting: the backup of kept runs on {primary}" in line for line in terminal.stdout)
+            assert primary not in ran_on(cluster)
+            signal_backup(db, primary, "CONT")
+            assert "interrupted" not in terminal.stdout.read()
+        backup.communicate()
+    assert (backup.returncode, terminal.returncode) == (0, 0)
+    do(cluster, "cluster database remove kept")
 
 
 def test_what_cannot_end_well_does_not_begin(cluster):
