@@ -297,7 +297,7 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_group_unmanage, start_group_bring, start_group_switch, start_group_offline, start_group_restart, start_group_suspend,
 	start_group_resume, start_group_quiesce, start_group_remaster, start_evacuate, start_node_leave, start_reconfigure, start_cluster_shutdown,
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
-	start_resource_clear, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
+	start_resource_clear, start_resource_restart, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
 	start_record_skip, start_accept_loss, start_rehearse, start_resource_tool, start_operation_begin, start_operation_write,
 	start_operation_cancel, start_identity_set, start_roll_task, start_job_schedule, start_job_run, start_job_begin, start_job_end,
 	start_files_synced,
@@ -305,9 +305,9 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 /* Adds SERVICE_TABLE to the tables of a commit, if it has entries of jobs or groups that are gone. */
 void service_state_prune(const struct rgm *rgm, json_t *tables);
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
-	outcome_control, outcome_switch, outcome_restart;
+	outcome_control, outcome_switch, outcome_restart, outcome_resource_restart;
 op_after_fn after_bring, after_suspend, after_resume;
-op_settled_fn node_is_settled, control_is_settled;
+op_settled_fn node_is_settled, control_is_settled, resource_restart_is_settled;
 change_aim_fn aim_quorum_add, aim_quorum_set, aim_quorum_remove, aim_quorum_enable, aim_quorum_disable, aim_quorum_reset, aim_node_add,
 	aim_node_remove, aim_node_confirm_off, aim_new_nodes,
 	aim_node_maintain, aim_node_reset, aim_node_set, aim_limit_create, aim_limit_set, aim_limit_delete, aim_installmode, aim_cluster_set,

@@ -133,6 +133,9 @@ static const struct op_kind kinds[] = {
 	  start_resource_enable, outcome_enable, .is_step = true },
 	{ { "resource_disable", "names monitor? nodes? force?", "disables resources, or their monitors, on these nodes; no nodes: on all", OPERATES },
 	  start_resource_disable, outcome_offline, .is_step = true },
+	{ { "resource_restart", "rs node", "drains the group there, and restarts this resource and those of the group that depend on it; "
+	    "needs level 5", OPERATES },
+	  start_resource_restart, outcome_resource_restart, .settled = resource_restart_is_settled, .feature = FEATURE_SERVICE_OPERATIONS },
 	{ { "resource_clear", "rs nodes", "clears the state STOP_FAILED of a resource", OPERATES }, start_resource_clear, outcome_none },
 	{ { "resource_tool", "rs tool nodes tool_input? seconds?", "runs a tool of the resource's type on these nodes, and returns its output; "
 	    "seconds: its timeout; needs level 3", CONFIG }, start_resource_tool, outcome_none, .feature = FEATURE_TOOLS },
@@ -145,9 +148,9 @@ static const struct op_kind kinds[] = {
 	    CONFIG }, start_accept_loss, outcome_online, .feature = FEATURE_ELECTIONS },
 	{ { "record_skip", "rs term", "raises the term of the record while its group is switched off; needs level 4", CONFIG }, start_record_skip,
 	  outcome_none, .feature = FEATURE_OPERATIONS, .ignores_group = true },
-	{ { "operation_begin", "rs kind work base force?", "begins an operation of a database, of service:NAME, or a roll; base: the serial of its last one, or 0; "
-	    "force: replaces an open one; cluster-operate may begin a restart; needs level 4", CONFIG }, start_operation_begin, outcome_none,
-	  .feature = FEATURE_OPERATIONS, .ignores_group = true },
+	{ { "operation_begin", "rs kind work base force?", "begins an operation of a database, of service:NAME, or a roll; base: the serial of "
+	    "its last one, or 0; force: replaces an open one; cluster-operate may begin a restart; needs level 4", CONFIG },
+	  start_operation_begin, outcome_none, .feature = FEATURE_OPERATIONS, .ignores_group = true },
 	{ { "operation_write", "rs base data work?", "its runner notes state, step, doing, pending or untold; base: its serial; needs level 4",
 	    CONFIG }, start_operation_write, outcome_none, .feature = FEATURE_OPERATIONS, .ignores_group = true },
 	{ { "operation_cancel", "rs base force?", "asks its runner to undo it; base: its id; force: ends it where it is; needs level 4", CONFIG },

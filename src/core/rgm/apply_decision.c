@@ -202,7 +202,7 @@ static void do_rs_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_d
 
 	if (!rs)
 		return;
-	dropped = add_restart(rs, &rs->all.on[d->node].restarts, d->at);
+	dropped = d->by_hand ? 0 : add_restart(rs, &rs->all.on[d->node].restarts, d->at);
 	rs->all.on[d->node].forgiven -= MIN(dropped, rs->all.on[d->node].forgiven);
 	if (d->done) {
 		exec_follow_restart(rgm, rs, d->node, u);
@@ -210,6 +210,8 @@ static void do_rs_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_d
 	}
 	rs->all.on[d->node].state = RS_STOPPING; /* else the restart would look done before it has begun */
 	rs->all.on[d->node].since_ms = d->at;
+	if (d->node == rgm->self && d->by_hand)
+		exec_prepare_restart(rs);
 	if (d->node == rgm->self)
 		exec_restart(rgm, rs, d->fail_over, u);
 }

@@ -77,6 +77,13 @@ bool drain_is_wanted(const struct rgm_rg *rg)
 	return !is_recovery(rg, rgm->self, LINK_DEPTH);
 }
 
+/* The other servers of the group may pass their clients on to it, so all wait.  A worker has no clients. */
+bool drain_precedes_restart(const struct rgm_rs *rs)
+{
+	return (*(rs_prop(rs, "Port_list") ?: "") || *(rs_prop(rs, "Probe_command") ?: "")) &&
+	       drain_is_wanted(rs->rg);
+}
+
 /* ---- groups that use this one ---- */
 
 /* The group itself, and all that it depends on, also through others. */
@@ -195,7 +202,8 @@ static json_t *order_of(const struct rgm_rg *rg)
 		else if (!rs->rt->is_shared_address)
 			add_addresses(rs, addresses);
 		add_ports(server, ports);
-		if (!rs_is_address(rs) && !in_container)
+		if (!rs_is_address(rs) && !in_container &&
+		    (rs->here.restart || rg->here.directive != DIRECTIVE_ONLINE))
 			ju_push(tools, tool_of(server));
 	}
 	if (!is_scalable && json_array_size(addresses))

@@ -12,6 +12,7 @@
 bool rg_has_drain_timeout(const struct rgm_rg *rg);
 /* For the decision that stops the group on this node, before it changes the state. */
 bool drain_is_wanted(const struct rgm_rg *rg);
+bool drain_precedes_restart(const struct rgm_rs *rs); /* by an administrator */
 void drain_advance(struct rgm_rg *rg, struct core_update *u);
 /* Takes the result of a run.  False: the run was no drain of this group. */
 bool drain_ran(struct rgm_rg *rg, uint64_t run, const struct method_result *result, struct core_update *u);

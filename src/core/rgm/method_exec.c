@@ -82,7 +82,7 @@ static enum rs_state state_of(const struct rgm_rs *rs)
 		return RS_STARTING;
 	case METHOD_MONITOR_STOP: case METHOD_STOP: case METHOD_POSTNET_STOP:
 		/* Only the monitor stops; the resource stays online. */
-		if (l->running == METHOD_MONITOR_STOP && rs_goal_here(rs) == PHASE_UP)
+		if (l->running == METHOD_MONITOR_STOP && rs_goal_here(rs) == PHASE_UP && !l->restart)
 			return RS_ONLINE_NOT_MONITORED;
 		return RS_STOPPING;
 	default:
@@ -400,7 +400,7 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 		l->fail_over = false;   /* the restart has ended, or was cancelled */
 	l->promoted &= l->phase == PHASE_PRENET;
 	l->undone &= l->phase == PHASE_PRENET;
-	if (l->restart && l->phase <= goal) {
+	if (l->restart && l->phase <= goal && !rs->rg->here.drain) {
 		l->restart = false;     /* stopped; now start it again */
 		l->start_failed = l->monitor_failed = false;
 		return true;
@@ -441,7 +441,7 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 
 static bool is_yet_to_start(const struct rgm_rs *rs)
 {
-	return rs->here.phase < PHASE_UP && rs_goal_here(rs) >= PHASE_UP;
+	return rs->here.restart || (rs->here.phase < PHASE_UP && rs_goal_here(rs) >= PHASE_UP);
 }
 
 /* Clients need not wait for the monitors. */
@@ -552,6 +552,28 @@ void exec_container_ended(struct rgm *guest, struct core_update *u)
 			drain_kill(guest->rgs[g], u);
 			exec_run_next(guest, guest->rgs[g], u);
 		}
+}
+
+static void restart_users(const struct rgm_rs *rs)
+{
+	for (size_t i = 0; i < rs->rg->rs_count; i++) {
+		struct rgm_rs *user = rs->rg->rs[i];
+
+		if (user->here.restart || user->here.phase < PHASE_UP || rs_dep_declared(user, rs) < DEP_STRONG)
+			continue;
+		user->here.restart = true;
+		restart_users(user);
+	}
+}
+
+void exec_prepare_restart(struct rgm_rs *rs)
+{
+	if (rs->rg->here.directive != DIRECTIVE_ONLINE || rs->here.phase == PHASE_OFF)
+		return;
+	deps_index(rs->rg->rgm);
+	if (drain_precedes_restart(rs))
+		rs->rg->here.drain = DRAIN_DUE;
+	restart_users(rs);
 }
 
 void exec_restart(struct rgm *rgm, struct rgm_rs *rs, bool fail_over, struct core_update *u)

@@ -9,6 +9,8 @@ void exec_wake_waiting(struct rgm *rgm, struct core_update *u); /* after events:
 /* The agent has restarted rs on `node` itself: restart the resources here that have a restart dependency on it. */
 void exec_follow_restart(struct rgm *rgm, struct rgm_rs *rs, uint32_t node, struct core_update *u);
 void exec_direct(struct rgm *rgm, struct rgm_rg *rg, enum directive directive, struct core_update *u);
+/* Before a restart by an administrator: the group drains, and its resources that depend on this one restart, too. */
+void exec_prepare_restart(struct rgm_rs *rs);
 void exec_restart(struct rgm *rgm, struct rgm_rs *rs, bool fail_over, struct core_update *u);
 void exec_kill(struct rgm_rg *rg, struct core_update *u);
 void exec_ignore_failed_start(struct rgm_rs *rs);

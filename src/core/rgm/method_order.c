@@ -159,8 +159,10 @@ static bool holds_stop(const struct rgm_rs *other, const struct rgm_rs *rs, enum
 	case DEP_OFFLINE_RESTART:
 		return is_up(other, least);
 	case DEP_STRONG: case DEP_RESTART:
-		if (rs->here.restart || (rs->rg->here.directive == DIRECTIVE_ONLINE && rs_enabled(rs, rs->rg->rgm->self)))
-			return !rs->here.restart && is_up(other, least) && rs_goal_here(other) < l->phase;
+		if (rs->here.restart)
+			return l->restart && !l->stop_failed && is_up(other, least);
+		if (rs->rg->here.directive == DIRECTIVE_ONLINE && rs_enabled(rs, rs->rg->rgm->self))
+			return is_up(other, least) && rs_goal_here(other) < l->phase;
 		return goes_down(other, least);
 	case DEP_WEAK:
 		return !rs->here.restart && !l->stop_failed && is_up(other, least) && rs_goal_here(other) < PHASE_UP;

@@ -129,7 +129,7 @@ static void test_rights(void **state)
 	static const char *const operates[] = {
 		"group_manage", "group_unmanage", "group_bring", "group_switch", "group_offline", "group_restart", "group_suspend", "group_resume",
 		"group_quiesce", "group_remaster", "evacuate", "resource_enable", "resource_disable", "resource_clear", "control",
-		"status", "node_unquarantine", "reconfigure", "cluster_check",
+		"resource_restart", "status", "node_unquarantine", "reconfigure", "cluster_check",
 	};
 	const struct op_description *d;
 	size_t found = 0;
