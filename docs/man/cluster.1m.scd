@@ -282,18 +282,19 @@ First warns of what is not replicated, such as the rows of unlogged tables; *--d
 A node that *check* has found unfit needs *--force*, unless the primary is unfit, too.
 @more operation wait@
 *database create*, *add-node*, *remove-node*, *recopy*, *restart*, *encrypt-replication*, *restore*, *upgrade*, *follow*, *promote* and *handover* begin an operation, which the cluster carries out, and watch it.
-It goes on without them. They and this subcommand have no time limit unless *--deadline* is given. A database has one operation at a time.
+It goes on without them. They and this subcommand have no time limit unless *--deadline* is given. So may *service add*, *set*, *sync* and *remove*.
+A database or a service has one operation at a time.
 For *roll*, give *cluster.roll* in the place of the database.
 
 This prints the output of the last operation from its beginning, and exits with its code. The output needs root or the group cluster-admin.
-Until an upgrade from 0.3.0 is committed, each command carries out its steps itself; after an interruption, run it again. See /usr/share/doc/parhelion/databases.md.
+Until an upgrade from 0.3.0 is committed (for a service, from 0.4.0), each command carries out its steps itself; after an interruption, run it again. See /usr/share/doc/parhelion/databases.md.
 @more operation cancel@
 Returns when the operation is undone. After *--force* the database may be down; *database status* says what is left to do.
 
 A roll first finishes the node that it has begun to change. With *--force* it ends at once; its command runs on, and the node stays on standby.
 @more service add@
 Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg with the address and the program, and brings it online.
-If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can
+If a step is refused, nothing is changed. If the service is created but does not start, it stays in the configuration, so that you can
 fix the cause.
 
 *--user*, *--dir*, *--env-file* and *--reload* set the properties User, Working\_directory, Environment\_file and Reload\_command. *--probe* sets Probe\_command.
@@ -328,14 +329,22 @@ nginx, BIND, Samba, PostgreSQL and MariaDB get SIGHUP. Before that, the Validate
 Its groups are removed with all resources; a device group stays. A start that is under way is killed. Services that have joined it, and its jobs, must be removed first.
 For a replicated database, use *database remove*.
 @more service restart@
-Restarts its group, with draining. If the group has other services, only its resource is disabled and enabled; requests that it is serving are then cut off.
+Restarts its group, with draining. If the group has other services, only its resource restarts, with those of the group that depend on it. If it has a port or a probe,
+new clients of the whole group wait meanwhile. Until an upgrade from 0.4.0 is committed, that resource is disabled and enabled, without draining.
 @more service set@
 Each option replaces the whole setting, so *--port* and *--files* list the old values, too. A new command, container, user, directory or environment file restarts the service.
 For another address, for *--data*, or for a property that is tunable only when disabled, the service is disabled meanwhile. Everything else leaves it running.
 To take an address or the data away, or to change the type, remove the service and add it again. Needs level 4.
+
+A change that restarts the service, or changes its probe or ports, is an operation. It watches a service that was well for 10 s, and goes back if that fails; see /usr/share/doc/parhelion/services.md.
+@more service stop@
+Disables its resource, without draining. Resources that depend on it must be stopped first.
+@more service start@
+Enables its resource, and brings its group online if that is offline. Other services of the group that were stopped stay so.
 @more service sync@
 Copies the compared files of its group with content, mode, owner and links, and removes those that this node lacks. Each node keeps what was replaced below
 /var/cluster/files, also after *service remove*. _SERVICE_ may be any resource. The limits are 4 MiB and 2000 files. Needs level 4.
+With *--reload* it watches the service as *service set* does.
 @more show@
 Shows the cluster, its nodes, quorum devices, shared disks and resource types, and the resource groups with their resources.
 @more show-schema@

@@ -35,7 +35,7 @@ foreach room, names : {
   'jobs': ['job', 'list', 'run'],
   'network': ['cable'],
   'nodes': ['fence_test', 'force_quorum', 'force_remove', 'node_address', 'node_rename', 'quorum_disk', 'quorum_type', 'roll'],
-  'services': ['add', 'add_run', 'choice', 'container', 'copy', 'data', 'find', 'health', 'list', 'move', 'plan', 'plan_program',
+  'services': ['add', 'add_run', 'choice', 'container', 'copy', 'data', 'find', 'health', 'list', 'move', 'order', 'plan', 'plan_program',
     'program', 'recipe', 'set', 'set_run', 'sync',
     'tools', 'trial'],
   'operations': ['begin', 'commands', 'watch'],

@@ -11,7 +11,6 @@
 
 #define METHOD(name) "org.parhelion.Cluster." name
 #define QUERY_MS     60000
-#define LAUNCH_MS    1000 /* for the answer to a launched request */
 #define AGAIN_MS     500 /* after a request without an answer */
 
 static int query(const char *method, json_t *params, json_t **ret, struct err *err)
@@ -62,16 +61,19 @@ int driver_look(struct operation_driver *d, struct err *err)
 	return 0;
 }
 
-/* The history names the user who has begun the operation. */
+/* The history names the user who has begun the operation.  The commits for a service are one change there, so
+ * that "cluster undo" takes back all of them. */
 static json_t *request_params(const struct operation_driver *d, const struct operation_effect *effect)
 {
 	const char *by = d->operation->by;
+	int64_t run = subject_of(d->scene.subject).sort == SUBJECT_SERVICE
+			      ? d->work->run
+			      : (int64_t)clock_ns(CLOCK_REALTIME);
 
 	if (*d->work->message)
 		ju_set_str(effect->request, "message", d->work->message);
 	return ju_pack("{sO,ss,sI,ss*}", "request", effect->request, "cmd", effect->cmd ?: d->work->cmd,
-		       "run", (json_int_t)clock_ns(CLOCK_REALTIME), "person",
-		       *by && !text_after(by, "root@") ? by : NULL);
+		       "run", (json_int_t)run, "person", *by && !text_after(by, "root@") ? by : NULL);
 }
 
 static int call(struct operation_driver *d, const struct operation_effect *effect)
@@ -80,12 +82,16 @@ static int call(struct operation_driver *d, const struct operation_effect *effec
 	_cleanup_json_ json_t *reply = NULL;
 	struct err err = { 0 };
 	int r = vl_call_sync(path_state(PATH_CLUSTERD_SOCK), explains ? METHOD("Explain") : METHOD("Request"),
-			     explains ? json_incref(effect->request) : request_params(d, effect), effect->is_launched ? LAUNCH_MS : INT32_MAX,
-			     &reply, NULL, &err);
+			     explains ? json_incref(effect->request) : request_params(d, effect),
+			     (int)MIN(effect->limit_ms ?: INT32_MAX, (int64_t)INT32_MAX), &reply, NULL, &err);
 	int64_t code = r == 0 ? 0 : ju_int(reply, "code", SCHA_ERR_ACCESS);
 
+	if (r == -ETIMEDOUT && effect->limit_ms) {
+		operation_answered(&d->memory, effect, SCHA_ERR_TIMEOUT, "the time is over", NULL);
+		return 0;
+	}
 	if (r < 0 && (r != -EREMOTEIO || code == SCHA_ERR_RECONF || effect->kind == OPERATION_WRITE))
-		return effect->is_launched ? 0 : AGAIN_MS;
+		return AGAIN_MS;
 	if (effect->kind != OPERATION_WRITE)
 		operation_answered(&d->memory, effect, code, err.text, reply);
 	return 0;

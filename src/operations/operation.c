@@ -19,7 +19,7 @@ static const struct subject_class *class_of(const struct operation_status *opera
 {
 	static const struct subject_class *const classes[] = {
 		[SUBJECT_DATABASE] = &database_class,
-		[SUBJECT_SERVICE] = &cluster_class,
+		[SUBJECT_SERVICE] = &service_class,
 		[SUBJECT_CLUSTER] = &cluster_class,
 	};
 
@@ -62,8 +62,8 @@ json_t *operation_begin_request(const struct operation_kind *kind, const char *s
 {
 	_cleanup_free_ char *text = work_text(work);
 
-	return ju_pack("{ss,ss,ss,ss,sI}", "op", "operation_begin", "rs", subject, "kind", kind->name,
-		       "work", text, "base", (json_int_t)last->serial);
+	return ju_pack("{ss,ss,ss,ss,sI}", "op", "operation_begin", "rs", subject, "kind", kind->name, "work",
+		       text, "base", (json_int_t)last->serial);
 }
 
 const struct operation_work *operation_work_get(const json_t *table, const char *subject)
@@ -91,8 +91,8 @@ static void write_if_changed(struct runner *r)
 				     "data", "state", r->state, "step", r->step->name, "doing", doing,
 				     "pending", r->kind->pending ? r->kind->pending(r) : NULL, "untold",
 				     has_had_effect && r->kind->is_unrepeatable ? r->work.goal
-				     : r->kind->creates					       ? ""
-											       : NULL);
+				     : r->kind->creates				? ""
+										: NULL);
 }
 
 /* ---- the memory ---- */
@@ -216,7 +216,8 @@ static void walk(struct runner *r)
 		enum step_result result;
 
 		if (class->look && !class->look(r) && !(runner_undoes(r) && r->kind->creates)) {
-			(void)runner_fail(r, SCHA_ERR_RSRC, "the %s was removed", operation_subject(r->stored).noun);
+			(void)runner_fail(r, SCHA_ERR_RSRC, "the %s was removed",
+					  operation_subject(r->stored).noun);
 			give_up(r, false);
 			return;
 		}
@@ -245,7 +246,8 @@ static void take_turn(struct runner *r)
 		*copy = NULL;
 	r->facts = (void *)copy;
 	walk(r);
-	r->work.facts = changed = type ? shape_write(type, (void *)copy) : NULL;
+	changed = type ? shape_write(type, (void *)copy) : NULL;
+	r->work.facts = changed;
 	write_if_changed(r);
 }
 
@@ -291,7 +293,7 @@ void operation_next(struct operation_memory *memory, const struct operation_scen
 
 	*ret = (struct operation_effect){ operation_is_open(stored) ? OPERATION_PAUSE : OPERATION_ENDED,
 					  LOOK_MS };
-	if (!operation_is_open(stored) || !r.step || !can_judge(scene->status))
+	if (!operation_is_open(stored) || !r.kind || !r.step || !can_judge(scene->status))
 		return;
 	r.work.lines = lines;
 	take_turn(&r);

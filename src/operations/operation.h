@@ -96,7 +96,7 @@ enum operation_effect_kind {
 struct operation_effect {
 	enum operation_effect_kind kind;
 	int pause_ms;
-	bool is_launched; /* do not wait for its end: the step sees in the status that it has begun */
+	int64_t limit_ms; /* then its answer is SCHA_ERR_TIMEOUT, although the request may go on; 0: none */
 	json_t *request;
 	char *cmd; /* the request as a command, for the history; may be NULL */
 	char *key; /* of its answer */

@@ -160,22 +160,38 @@ enum step_result runner_command(struct runner *r, json_t *request, const char *f
 	return runner_request(r, request, cmd);
 }
 
-enum step_result runner_launch(struct runner *r, json_t *request, const char *cmd)
+enum step_result runner_request_within(struct runner *r, json_t *request, int64_t limit_ms)
 {
-	enum step_result result = runner_request(r, request, cmd);
+	enum step_result result = runner_request(r, request, NULL);
 
-	r->effect->is_launched = result == STEP_WAITS;
+	if (result == STEP_WAITS)
+		r->effect->limit_ms = limit_ms;
 	return result;
 }
 
-json_t *runner_reply(struct runner *r, json_t *request)
+static const char *key_of(struct runner *r, const json_t *request)
 {
-	return ju_obj(ju_obj(r->memory->answers, runner_dump(r, request)), "reply");
+	return keep(r, ju_dump(request));
+}
+
+bool runner_has_answer(struct runner *r, const json_t *request)
+{
+	return json_object_get(r->memory->answers, key_of(r, request));
+}
+
+json_t *runner_reply(struct runner *r, const json_t *request)
+{
+	return ju_obj(ju_obj(r->memory->answers, key_of(r, request)), "reply");
+}
+
+void runner_forget_answer(struct runner *r, const json_t *request)
+{
+	(void)json_object_del(r->memory->answers, key_of(r, request));
 }
 
 enum step_result runner_try(struct runner *r, json_t *request)
 {
-	(void)json_object_del(r->memory->answers, runner_dump(r, json_incref(request)));
+	runner_forget_answer(r, request);
 	return runner_request(r, request, NULL);
 }
 
@@ -216,8 +232,8 @@ static json_t *tool_request(const struct runner *r, const struct tool_run *run)
 {
 	if (!r->resource)
 		return ju_pack("{ss,ss,ss}", "op", "roll_task", "node", run->node, "tool_input", run->input);
-	return ju_pack("{ss,ss,ss,ss*,s[s],si}", "op", "resource_tool", "rs", r->resource, "tool",
-		       run->tool, "tool_input", run->input, "nodes", run->node, "seconds", TOOL_S);
+	return ju_pack("{ss,ss,ss,ss*,s[s],si}", "op", "resource_tool", "rs", r->resource, "tool", run->tool,
+		       "tool_input", run->input, "nodes", run->node, "seconds", TOOL_S);
 }
 
 static const char *tool_key(struct runner *r, const struct tool_run *run)
@@ -225,13 +241,12 @@ static const char *tool_key(struct runner *r, const struct tool_run *run)
 	return runner_text(r, "%s %s %s", run->tool, run->node, run->name ?: "");
 }
 
-enum step_result runner_tool(struct runner *r, const struct tool_run *run, const json_t **ret)
+enum step_result runner_tool_text(struct runner *r, const struct tool_run *run, const char **ret)
 {
 	json_t *json = NULL;
 	enum step_result result = call(r, OPERATION_REQUEST, tool_key(r, run), tool_request(r, run), &json);
 	_cleanup_shape_ const struct request_reply *reply = request_reply_read(json);
 	const struct tool_result *ran = FIND(reply->tool_output, node, run->node);
-	json_t *answer = ju_obj(r->memory->answers, tool_key(r, run));
 
 	if (result != STEP_DONE)
 		return result;
@@ -239,8 +254,20 @@ enum step_result runner_tool(struct runner *r, const struct tool_run *run, const
 		return refuse(r, SCHA_ERR_STATE,
 			      runner_text(r, "on %s: %s", run->node,
 					  ran ? ran->output : "the node is not a member of the cluster now"));
+	*ret = runner_text(r, "%s", ran->output);
+	return STEP_DONE;
+}
+
+enum step_result runner_tool(struct runner *r, const struct tool_run *run, const json_t **ret)
+{
+	const char *text = "";
+	enum step_result result = runner_tool_text(r, run, &text);
+	json_t *answer = ju_obj(r->memory->answers, tool_key(r, run));
+
+	if (result != STEP_DONE)
+		return result;
 	if (!json_object_get(answer, "output"))
-		ju_set_new(answer, "output", json_loads(ran->output, 0, NULL) ?: json_null());
+		ju_set_new(answer, "output", json_loads(text, 0, NULL) ?: json_null());
 	if (ret)
 		*ret = ju_obj(answer, "output");
 	return STEP_DONE;

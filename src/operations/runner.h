@@ -15,8 +15,8 @@ struct runner {
 	struct operation_effect *effect;
 	const struct operation_status *stored;
 	const struct operation_kind *kind;
-	const char *resource;	 /* whose tools it runs; NULL: those of the roll */
-	struct database_view db; /* if that is its subject */
+	const char *resource;		     /* whose tools it runs; NULL: those of the roll */
+	struct database_view db;	     /* if that is its subject */
 	const struct operation_focus *focus; /* as the turn has begun */
 
 	/* The record as it is to be.  A step changes only the facts and the progress. */
@@ -40,9 +40,9 @@ struct runner {
 /* What the operations of one sort of subject have in common. */
 struct subject_class {
 	const struct operation_kind *const *kinds; /* ends with NULL */
-	bool (*look)(struct runner *r);		   /* begins each turn; false: the subject is gone.  May be NULL */
+	bool (*look)(struct runner *r); /* begins each turn; false: the subject is gone.  May be NULL */
 };
-extern const struct subject_class database_class, cluster_class;
+extern const struct subject_class database_class, service_class, cluster_class;
 
 /* ---- runner.c ---- */
 
@@ -71,10 +71,11 @@ bool runner_is_due(struct runner *r, const char *name, int64_t period_ms);
 enum step_result runner_request(struct runner *r, json_t *request, const char *cmd);
 /* Also shows the command to the user. */
 enum step_result runner_command(struct runner *r, json_t *request, const char *fmt, ...) _printf_(3, 4);
-/* For a request that may take long, whose beginning shows in the status.  Only its refusal ends the wait. */
-enum step_result runner_launch(struct runner *r, json_t *request, const char *cmd);
-/* The reply of a request that has one; borrowed.  Takes the request. */
-json_t *runner_reply(struct runner *r, json_t *request);
+/* Fails with SCHA_ERR_TIMEOUT if the answer takes longer than limit_ms, unless that is 0. */
+enum step_result runner_request_within(struct runner *r, json_t *request, int64_t limit_ms);
+bool runner_has_answer(struct runner *r, const json_t *request);
+json_t *runner_reply(struct runner *r, const json_t *request); /* borrowed; may be NULL */
+void runner_forget_answer(struct runner *r, const json_t *request);
 /* For a request whose answer does not count.  It is sent whenever this is called. */
 enum step_result runner_try(struct runner *r, json_t *request);
 /* Changes a resource.  Takes the properties: {NAME: VALUE}. */
@@ -92,6 +93,8 @@ struct tool_run {
 };
 /* *ret (may be NULL): its output, or NULL if that is no JSON; borrowed. */
 enum step_result runner_tool(struct runner *r, const struct tool_run *run, const json_t **ret);
+/* The same for a tool that writes for people.  *ret lives as long as the turn. */
+enum step_result runner_tool_text(struct runner *r, const struct tool_run *run, const char **ret);
 bool runner_has_run(struct runner *r, const struct tool_run *run);
 void runner_forget(struct runner *r, const struct tool_run *run); /* it runs anew at the next call */
 const char *runner_dump(struct runner *r, json_t *json /* taken */);

@@ -95,7 +95,7 @@ def test_set_mends_a_start_that_hangs_or_has_failed(cluster):
     assert attempt(cluster, f"{ADD.replace('--port 8000', '--port 8009')} --deadline 5")[0]
     assert attempt(cluster, "timeout 30 cluster service move web --deadline 2")[0] not in (0, 124)
     sh(cluster, "cluster service set web --port 8000 --deadline 30; curl -sf http://app1:8000/")
-    assert attempt(cluster, "cluster service set web --run 'exit 1'")[0]
+    assert attempt(cluster, "cluster service set web --run 'exit 1' --keep")[0]
     until(cluster, "clrg status web-rg | grep -ci online", "0")
     sh(cluster, f"cluster service set web --run '{WEB} 8000'; curl -sf http://app1:8000/")
 

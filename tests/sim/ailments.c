@@ -7,7 +7,7 @@
 #define LASTS_MS 12000
 #define CURED_MS 9000 /* the patience, and methods that take up to 0.9 s each */
 
-static bool has_patient(void)
+bool has_patient(void)
 {
 	return w.seed % 16 == 3 && !w.mixed_levels && !w.rot;
 }
@@ -21,7 +21,9 @@ void put_patient(json_t *disk)
 			  "RESOURCE_TYPE = patient; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim; START = start; "
 			  "STOP = stop; INIT = init; BOOT = boot;\n#$holds nothing\n"
 			  "{ PROPERTY = Failover_mode; DEFAULT = SOFT; }\n"
-			  "{ PROPERTY = Outage_limit; EXTENSION; INT; DEFAULT = 45; }"));
+			  "{ PROPERTY = Outage_limit; EXTENSION; INT; DEFAULT = 45; }\n"
+			  "{ PROPERTY = Version; EXTENSION; INT; DEFAULT = 0; TUNABLE = ANYTIME; }\n"
+			  "{ PROPERTY = Fixed; EXTENSION; INT; DEFAULT = 0; TUNABLE = WHEN_DISABLED; }"));
 	put_table(disk, "rgm_rg_patient-rg",
 		  ju_pack("{ss,ss,ss}", "rg.managed", "TRUE", "rs.patient.type", "SIM.patient",
 			  "rs.patient.enabled", "TRUE"));

@@ -26,9 +26,10 @@ extern struct db_sight {
 	const struct operation_status *operation;
 } seen;
 
-extern const char *db_record; /* the name of the operation: INSTANCE, or ROLL_RECORD */
+extern const char *db_record; /* the name of the operation: INSTANCE, ROLL_RECORD, or that of a service */
 
-bool db_look(void); /* false: there is no president now */
+bool db_look(void);	    /* false: there is no president now */
+uint32_t runner_node(void); /* the president of the last look */
 bool db_await(bool (*holds)(void), uint64_t ms);
 int64_t db_ask(json_t *request); /* its code; SCHA_ERR_RECONF: no answer */
 /* Calls meanwhile() when the effect is on its way.  False: the operation only waits. */
@@ -50,6 +51,12 @@ _Noreturn void sweep_end_branch(void);
 
 /* The reply to roll_task or check-stop; NULL: there is none.  Calls meanwhile() once. */
 json_t *roll_answer(const struct operation_effect *effect, void (*meanwhile)(void));
+
+void mend_cables(void);
+
+/* ---- services.c ---- */
+
+json_t *service_tool_answer(const struct operation_effect *effect); /* NULL: there is none */
 
 /* ---- database_commands.c: when a kind may begin, and how its result looks ---- */
 

@@ -50,9 +50,14 @@ static bool runner_lives(void)
 	return t.host && w.node[t.host].up && w.node[t.host].life == t.life && !w.failure[0];
 }
 
-static bool is_roll(void)
+uint32_t runner_node(void)
 {
-	return streq(db_record, ROLL_RECORD);
+	return t.host;
+}
+
+static bool sees_all(void)
+{
+	return subject_of(db_record).sort != SUBJECT_DATABASE;
 }
 
 static json_t *with_groups(json_t *head, json_t *(*of)(const struct rgm *rgm, const char *name))
@@ -63,7 +68,7 @@ static json_t *with_groups(json_t *head, json_t *(*of)(const struct rgm *rgm, co
 	for (size_t i = 0; i < rgm->rg_count; i++) {
 		const char *name = rgm->rgs[i]->name;
 
-		if (is_roll() || streq(name, INSTANCES) || streq(name, ROLES))
+		if (sees_all() || streq(name, INSTANCES) || streq(name, ROLES))
 			ju_push(ju_arr(head, "groups"), of(rgm, name));
 	}
 	return head;
@@ -83,8 +88,8 @@ bool db_look(void)
 	t.host = id;
 	t.life = w.node[id].life;
 	config = with_groups(json_object(), rgm_group_config);
-	status = is_roll() ? engine_status(w.node[id].engine)
-			   : with_groups(engine_status_head(w.node[id].engine), rgm_group_status);
+	status = sees_all() ? engine_status(w.node[id].engine)
+			    : with_groups(engine_status_head(w.node[id].engine), rgm_group_status);
 	forget_scene();
 	seen.scene = (struct operation_scene){ db_record,
 					       ccr_table(engine_ccr(w.node[id].engine), OPERATION_TABLE),
@@ -117,18 +122,19 @@ static void send_request(json_t *request)
 }
 
 /* Its code; SCHA_ERR_RECONF: there is none. */
-static int64_t await_answer(void)
+static int64_t await_answer(int64_t limit_ms)
 {
-	for (uint64_t end = w.now + OPERATION_MS; !t.answer && runner_lives() && w.now < end;)
+	for (uint64_t end = w.now + ((uint64_t)limit_ms ?: OPERATION_MS);
+	     !t.answer && runner_lives() && w.now < end;)
 		run_until(w.now + 5);
 	t.request = 0;
-	return ju_int(t.answer, "code", SCHA_ERR_RECONF);
+	return ju_int(t.answer, "code", limit_ms && runner_lives() ? SCHA_ERR_TIMEOUT : SCHA_ERR_RECONF);
 }
 
 int64_t db_ask(json_t *request)
 {
 	send_request(request);
-	return await_answer();
+	return await_answer(0);
 }
 
 /* The answer of a tool comes through the ordered log, behind what its node has reported.  So does this
@@ -231,6 +237,11 @@ bool db_take_turn(void (*meanwhile)(void))
 		_cleanup_json_ json_t *told = rgm_explain(engine_rgm(w.node[t.host].engine), ROLES);
 
 		operation_answered(&t.memory, &effect, 0, "", told);
+	} else if (json_object_get(effect.request, "tool") && sees_all()) {
+		_cleanup_json_ json_t *reply = service_tool_answer(&effect);
+
+		if (reply)
+			operation_answered(&t.memory, &effect, 0, "", reply);
 	} else if (json_object_get(effect.request, "tool")) {
 		run_tool(&effect);
 	} else {
@@ -238,9 +249,9 @@ bool db_take_turn(void (*meanwhile)(void))
 		is_sent = true;
 	}
 	meanwhile();
-	code = is_sent ? await_answer() : SCHA_ERR_RECONF;
+	code = is_sent ? await_answer(effect.limit_ms) : SCHA_ERR_RECONF;
 	if (code != SCHA_ERR_RECONF && effect.kind == OPERATION_REQUEST)
-		operation_answered(&t.memory, &effect, code, ju_str(t.answer, "text", ""), NULL);
+		operation_answered(&t.memory, &effect, code, ju_str(t.answer, "text", ""), t.answer);
 	run_until(w.now + 1);
 	return true;
 }

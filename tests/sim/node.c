@@ -46,6 +46,7 @@ static void run_method(uint32_t id, const json_t *run)
 	check_storage_method(id, rs, method);
 	kernel_method_begins(id, rs, method);
 	job_method_begins(id, rs, method);
+	service_method_begins(id, rs, method);
 	if (streq(method, "Start") || streq(method, "Prenet_start")) {
 		ju_set_bool(n->truth, rs, true);
 		check_running(rs);
@@ -439,12 +440,14 @@ void ran(uint32_t id, uint64_t run)
 		return;
 	method = ju_str(r, "method", "");
 	rs = ju_bool(r, "round", false) || ju_bool(r, "last", false) ? "" : ju_str(r, "rs", "");
-	if (database_method_waits(id, run, rs, method, ju_bool(r, "killed", false)))
+	if (database_method_waits(id, run, rs, method, ju_bool(r, "killed", false)) ||
+	    service_method_waits(id, run, rs, method, ju_bool(r, "killed", false)))
 		return;
 	kernel_method_ends(id, rs, method);
 	if (!n->up)
 		return;
 	code = !w.calm && streq(method, "Start") && (chance(3) || ju_bool(r, "killed", false)) ? 1 : 0;
+	code |= streq(method, "Start") && service_start_fails(id, rs);
 	if (streq(method, NODECHECK) || streq(method, REHEARSE))
 		code = chance(20) && !(w.calm && has_database()) && !w.rolls;   /* an operation without a mishap must succeed */
 	else if (!end_storage_method(id, rs, method))

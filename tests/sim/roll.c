@@ -302,7 +302,7 @@ static bool has_all_members(void)
 
 /* A node may boot without its public network, or impaired.  It takes no groups then, and the roll rightly
  * stops. */
-static void mend_cables(void)
+void mend_cables(void)
 {
 	for (uint32_t id = 1; id <= w.nodes; id++)
 		while (db_can_ask_cluster(id) && (!has_public_network(id) || reports_impairment(id)))

@@ -1,7 +1,8 @@
 /* sim: whole clusters in one process, with the object code of the daemons, under seeded faults.
  *
- *   sim [-n SEEDS] [-s FIRST] [-e STEP] [-j JOBS] [-t SECONDS] [-w SECONDS] [-1] [-o] [-r] [-v]    every seed is one run; a failure prints the
+ *   sim [-n SEEDS] [-s FIRST] [-e STEP] [-j JOBS] [-t SECONDS] [-w SECONDS] [-1] [-c] [-o] [-r] [-v]    every seed is one run; a failure prints the
  *   command that repeats it.  -e: from one seed to the next; -o: sweep the operations of a database; -r: a power cut after each effect of a roll;
+ *   -c: the same for each change of a service;
  *   -t: duration of the faults; -w: start no new seed after this time; -1: stop at the first failure; -v: trace all events
  *
  * What is simulated: the ordered log with views (bus), disks, quorum devices, fence agents, method runs, clocks.
@@ -235,7 +236,7 @@ static void make_node(uint32_t id)
 struct options {
 	uint64_t n, first, step, faults_ms, wall_s;
 	unsigned jobs, failures_max;
-	bool verbose, sweeps, sweeps_roll;
+	bool verbose, sweeps, sweeps_roll, sweeps_services;
 };
 static struct options options = { .n = 1000, .first = 1, .step = 1, .faults_ms = 15000, .jobs = 2, .failures_max = 5 };
 
@@ -309,6 +310,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 			try_operations(options.sweeps);
 		if (!options.sweeps && !w.failure[0])
 			try_roll(options.sweeps_roll);
+		if (!options.sweeps && !options.sweeps_roll && !w.failure[0])
+			try_service_change(options.sweeps_services);
 	}
 	memcpy(failure, w.failure, sizeof w.failure);
 	totals[DELIVERIES] += w.deliveries;
@@ -351,7 +354,7 @@ static volatile uint64_t seed_now;
 static void say_failure(uint64_t seed, const char *failure)
 {
 	printf("seed %" PRIu64 ": %s\n  repeat: sim -n 1 -s %" PRIu64 " -t %" PRIu64 " -v%s\n", seed, failure, seed,
-	       options.faults_ms / 1000, options.sweeps ? " -o" : options.sweeps_roll ? " -r" : "");
+	       options.faults_ms / 1000, options.sweeps ? " -o" : options.sweeps_roll ? " -r" : options.sweeps_services ? " -c" : "");
 	fflush(stdout);
 }
 
@@ -396,7 +399,7 @@ static bool read_options(int argc, char **argv)
 {
 	int opt;
 
-	while ((opt = getopt(argc, argv, "1orn:s:e:j:t:w:v")) != -1) {
+	while ((opt = getopt(argc, argv, "1corn:s:e:j:t:w:v")) != -1) {
 		switch (opt) {
 		case '1': options.failures_max = 1; break;
 		case 'n': options.n = strtoull(optarg, NULL, 10); break;
@@ -405,12 +408,13 @@ static bool read_options(int argc, char **argv)
 		case 'j': options.jobs = (unsigned)strtoul(optarg, NULL, 10); break;
 		case 't': options.faults_ms = strtoull(optarg, NULL, 10) * 1000; break;
 		case 'w': options.wall_s = strtoull(optarg, NULL, 10); break;
+		case 'c': options.sweeps_services = true; break;
 		case 'o': options.sweeps = true; break;
 		case 'r': options.sweeps_roll = true; break;
 		case 'v': options.verbose = true; break;
 		default:
 			fprintf(stderr, "usage: sim [-n SEEDS] [-s FIRST] [-e STEP] [-j JOBS] [-t SECONDS OF FAULTS] [-w SECONDS TO STOP AFTER] "
-				"[-1] [-o] [-r] [-v]\n");
+				"[-1] [-c] [-o] [-r] [-v]\n");
 			return false;
 		}
 	}

@@ -290,7 +290,14 @@ void job_answered(uint32_t id, uint64_t request, int64_t code);                 
 
 /* ailments.c */
 void put_patient(json_t *disk);
+bool has_patient(void);
 void try_ailment(void);
+
+/* services.c */
+void service_method_begins(uint32_t id, const char *rs, const char *method);
+bool service_method_waits(uint32_t id, uint64_t run, const char *rs, const char *method, bool is_killed);       /* true: it ends later */
+bool service_start_fails(uint32_t id, const char *rs);
+void try_service_change(bool sweeps);
 
 /* kernel.c: what the kernels really hold */
 void kernel_method_begins(uint32_t id, const char *rs, const char *method);

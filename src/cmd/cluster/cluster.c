@@ -117,6 +117,8 @@ static const struct form report_forms[] = {
 #define CLIENT_OPTIONS { 'R', "routed", NULL, "the address is outside the subnets of the nodes; routers learn where it is" }, \
 	{ 'C', "route-command", "PROGRAM", "with --routed: a program that tells the routers" }, \
 	{ 'H', "health-port", "PORT", "answer the HTTP health checks of load balancers on this port of each node" }
+#define KEEP_OPTIONS   { 'K', "keep", NULL, "do not watch the service afterwards; the change stays, even if it fails" }, \
+	{ 'B', "go-back", NULL, "if it fails, go back even to an older program on its data" }
 static const struct option_info service_options[] = {
 	{ '3', "address", "HOST[,..]", "host name for the clients; its address moves with the service (default: none)" },
 	{ '4', "port", "PORT[,..]", "port of the service: PORT or PORT/PROTOCOL" },
@@ -135,6 +137,7 @@ static const struct option_info service_options[] = {
 	{ OPT_WITH, "with", "SERVICE", "join the group and the address of this service" },
 	{ OPT_NEEDS, "needs", "NAME[,..]", "a database or service that it uses: it starts after it, and is not blamed while that is away", true },
 	{ OPT_RESTART, "restart", NULL, "restart it, because the new port or probe works only then" },
+	KEEP_OPTIONS,
 	{ 'S', "scalable", NULL, "run on all nodes at once; the cluster distributes the clients" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	{ 'p', "property", "NAME=VALUE", "another property of the type or of SUNW.gds(5), such as Probe_command", true },
@@ -149,8 +152,9 @@ static const struct form service_add_forms[] = {
 	  .plans = true },
 };
 static const struct form service_set_forms[] = {
-	{ "", "346cuderPDkfxNRCHnpa5", "346cuderPDfxNHnp", PRIVILEGE_CHANGE,
-	  "change a service; an empty argument removes a setting.  Restarts it only if it must", cluster_service_set, NULL, { "SERVICE", 1, 1 } },
+	{ "", "346cuderPDkfxNRCHnpaKB5", "346cuderPDfxNHnp", PRIVILEGE_CHANGE,
+	  "change a service; an empty argument removes a setting.  Restarts it only if it must, and goes back if it then fails",
+	  cluster_service_set, NULL, { "SERVICE", 1, 1 } },
 };
 static const struct form service_list_forms[] = { { "", "2", NULL, PRIVILEGE_NONE, "list the services, and where they run", cluster_service_list } };
 static const struct form service_status_forms[] = {
@@ -167,13 +171,20 @@ static const struct form service_move_forms[] = {
 static const struct form service_restart_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "stop and start a service where it runs", cluster_service_restart, NULL, { "SERVICE", 1, 1 } },
 };
+static const struct form service_stop_forms[] = {
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "stop a service until it is started again; its address stays", cluster_service_stop, NULL,
+	  { "SERVICE", 1, 1 } },
+};
+static const struct form service_start_forms[] = {
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "start a service that was stopped or has failed", cluster_service_start, NULL, { "SERVICE", 1, 1 } },
+};
 static const struct option_info service_sync_options[] = {
 	{ '5', "dry-run", NULL, "only show the difference" },
 	{ 'F', "force", NULL, "also replace edits on other nodes, and copy files that the server refuses" },
-	{ 'r', "reload", NULL, "then reload the service, if it runs" },
+	{ 'r', "reload", NULL, "then reload the service, if it runs; go back to the last files if it fails" }, KEEP_OPTIONS,
 };
 static const struct form service_sync_forms[] = {
-	{ "", "5Fr", NULL, PRIVILEGE_CHANGE, "copy the files of a service from this node to the others", cluster_service_sync, NULL,
+	{ "", "5FrKB", NULL, PRIVILEGE_CHANGE, "copy the files of a service from this node to the others", cluster_service_sync, NULL,
 	  { "SERVICE", 1, 1 } },
 };
 static const struct form service_remove_forms[] = {
@@ -580,7 +591,9 @@ static const struct command_info subcommands[] = {
 	               TABLE(service_options, service_remove_forms) },
 	{ "cluster service restart", "stop and start a service", service_move_options, 1, service_restart_forms, 1, .manager = MANAGER_ANY },
 	{ "cluster service set",    "change a service",                           TABLE(service_options, service_set_forms) },
+	{ "cluster service start",  "start a service", service_move_options, 1, service_start_forms, 1, .manager = MANAGER_ANY },
 	{ "cluster service status", "show the state and the settings of services", TABLE(list_options, service_status_forms) },
+	{ "cluster service stop",   "stop a service", service_move_options, 1, service_stop_forms, 1, .manager = MANAGER_ANY },
 	{ "cluster service sync",   "copy the files of a service to its other nodes", TABLE(service_sync_options, service_sync_forms) },
 	{ "cluster set",           "set properties of the cluster",                  TABLE(set_options, set_forms) },
 	{ "cluster set-netprops",  "change the private network",                          TABLE(net_options, set_net_forms) },

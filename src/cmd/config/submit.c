@@ -248,19 +248,26 @@ static int print_plan_json(const struct cmdline *line, const json_t *request)
 	return r;
 }
 
+json_t *change_of_batch(const struct batch *batch)
+{
+	json_t *request = batch_request(&batch->steps);
+
+	ju_set_new(request, "start", strings_json(&batch->start));
+	if (batch->may_stop)
+		ju_set_bool(request, "stop", true);
+	return request;
+}
+
 int change_submit_batch(const struct cmdline *line)
 {
 	struct batch *batch = line->batch;
-	_cleanup_json_ json_t *request = batch_request(&batch->steps);
+	_cleanup_json_ json_t *request = change_of_batch(batch);
 	struct submission s = { .request = request, .steps = &batch->steps };
 	bool only_checks = cmdline_has(line, OPT_SHOW_ONLY);
 	int r;
 
 	batch->is_open = false;
-	ju_set_new(request, "start", strings_json(&batch->start));
 	ju_set_bool(request, "check", only_checks);
-	if (batch->may_stop)
-		ju_set_bool(request, "stop", true);
 	r = batch->steps.n ? change_submit(line, &s) : EXIT_OK;
 	batch->changed = s.changed;
 	if (r != EXIT_OK && !s.changed && !only_checks && s.outcome && !exit_is_hopeless(r) &&

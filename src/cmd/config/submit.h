@@ -21,6 +21,7 @@ struct submission {
 };
 /* Reports each failure, and returns the exit code of the first.  The caller releases `refused`. */
 int change_submit(const struct cmdline *line, struct submission *s);
+json_t *change_of_batch(const struct batch *batch); /* caller decrefs */
 /* The same for the open batch of the line, which is closed.  With OPT_SHOW_ONLY it only checks. */
 int change_submit_batch(const struct cmdline *line);
 

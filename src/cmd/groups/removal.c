@@ -46,8 +46,8 @@ static void forget(struct requests *steps, const struct group_config *user, cons
 	}
 }
 
-static int remove_forced(const struct cmdline *line, const struct objects *objects, const struct group_config_list *groups,
-			 const struct strlist *resources)
+void removal_collect(const struct cmdline *line, const struct objects *objects, const struct group_config_list *groups,
+		     const struct strlist *resources)
 {
 	_cleanup_json_ json_t *gone_groups = json_object(), *gone_resources = json_object();
 	struct requests *steps = &line->batch->steps;
@@ -67,7 +67,6 @@ static int remove_forced(const struct cmdline *line, const struct objects *objec
 	FOR_ALL(group, *groups)
 		requests_add(steps, ju_pack("{ss, ss}", "op", "group_remove", "rg", group->name), "delete resource group %s", group->name);
 	line->batch->may_stop = true;
-	return change_submit_batch(line);
 }
 
 static bool was_refused(const struct cmdline *line, const char *group)
@@ -83,8 +82,10 @@ static int remove_all_that_can(const struct cmdline *line, const struct objects 
 {
 	_cleanup_list_ struct group_config_list other_groups = { 0 };
 	_cleanup_(strlist_done) struct strlist other_resources = { 0 };
-	int r = remove_forced(line, objects, groups, resources);
+	int r;
 
+	removal_collect(line, objects, groups, resources);
+	r = change_submit_batch(line);
 	if (r == EXIT_OK || exit_is_hopeless(r) || line->batch->is_printed || line->batch->changed)
 		return r;
 	FOR_ALL(group, *groups)

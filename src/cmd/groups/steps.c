@@ -21,6 +21,15 @@ static void print_step(const struct cmdline *line, const struct strlist *words)
 	dialogue_print(stdout, words);
 }
 
+void step_print(const struct cmdline *line, const char *command, const char *names)
+{
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+
+	step_words(&words, command);
+	step_words(&words, names);
+	print_step(line, &words);
+}
+
 int step_run(const struct cmdline *line, struct strlist *words)
 {
 	int code = 0;
@@ -43,11 +52,12 @@ int step_in_time(const struct cmdline *line, struct strlist *words)
 
 void step_online(const struct cmdline *line, const char *group)
 {
-	_cleanup_(strlist_done) struct strlist words = { 0 };
+	step_print(line, "clresourcegroup online -eM", group);
+	step_start_group(line, group);
+}
 
-	step_words(&words, "clresourcegroup online -eM");
-	strlist_add(&words, group);
-	print_step(line, &words);
+void step_start_group(const struct cmdline *line, const char *group)
+{
 	requests_add(&line->batch->steps, ju_pack("{ss,ss}", "op", "group_manage", "rg", group), "bring online resource group %s", group);
 	strlist_add(&line->batch->start, group);
 }
@@ -86,23 +96,32 @@ void step_property(struct strlist *words, const char *name, const char *value)
 	strlist_take(words, xasprintf("%s=%s", name, value));
 }
 
+static void name_groups(const struct cmdline *line, const struct objects *objects, const char *const *names, struct group_config_list *ret)
+{
+	for (; *names; names++) {
+		if (!**names)
+			continue;
+		step_print(line, "clresourcegroup delete -F", *names);
+		LIST_ADD(*ret, group_config(objects, *names));
+		service_warn_of_users(line, objects, group_config(objects, *names));
+	}
+	steps_begin(line);
+}
+
 int steps_delete_groups(const struct cmdline *line, const struct objects *objects, const char *const *names)
 {
 	_cleanup_list_ struct group_config_list groups = { 0 };
 
-	for (; *names; names++) {
-		_cleanup_(strlist_done) struct strlist words = { 0 };
-
-		if (!**names)
-			continue;
-		step_words(&words, "clresourcegroup delete -F");
-		strlist_add(&words, *names);
-		print_step(line, &words);
-		LIST_ADD(groups, group_config(objects, *names));
-		service_warn_of_users(line, objects, group_config(objects, *names));
-	}
-	steps_begin(line);
+	name_groups(line, objects, names, &groups);
 	return groups_remove_forced(line, objects, &groups);
+}
+
+void steps_collect_deletion(const struct cmdline *line, const struct objects *objects, const char *const *names)
+{
+	_cleanup_list_ struct group_config_list groups = { 0 };
+
+	name_groups(line, objects, names, &groups);
+	removal_collect(line, objects, &groups, &(struct strlist) { 0 });
 }
 
 void step_drain(struct strlist *words, const struct objects *objects)

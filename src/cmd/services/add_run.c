@@ -1,13 +1,12 @@
 /* Carries out "cluster service add" and "remove". */
 #include <stdio.h>
 
-#include "base/json.h"
 #include "base/type_name.h"
-#include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/groups/client_steps.h"
 #include "cmd/groups/steps.h"
 #include "cmd/services/add.h"
+#include "cmd/services/order.h"
 #include "compat/known/neighbours.h"
 
 /* The first start of a service that joins must not take the group of the other one away. */
@@ -34,17 +33,6 @@ static int try_without_data(const struct cmdline *line, const struct objects *ob
 	if (code || !cmdline_has(line, 't') || service_is_unit(s))
 		code = steps_end(&trial, code);
 	batch_done(&batch);
-	return code;
-}
-
-static int make_storage(const struct cmdline *line, const struct objects *objects, const struct service *s)
-{
-	int code = try_without_data(line, objects, s);
-
-	if (!code && (code = step_device_group(line, &s->data)))
-		code += EXIT_NUMBER;
-	if (code && !cmdline_has(line, OPT_SHOW_ONLY))
-		(void)fputs("Nothing was changed.\n", stderr);
 	return code;
 }
 
@@ -89,67 +77,89 @@ static void warn_of_same_port(const struct cmdline *line, const struct service *
 	objects_done(&now);
 }
 
-/* code: of the first start of the service that joins. */
-static int end_trial(const struct cmdline *line, const struct service *s, int code)
+/* A disk is formatted only when the rest has been checked. */
+static int add_with_disks(const struct cmdline *line, const struct service *s, struct service_order *order)
 {
-	if (!code)
-		return step_exit(step_on(line, "clresource set -p Failover_mode=SOFT", s->name));
-	if (!line->batch->changed)
+	struct objects now = { 0 };
+	int code = try_without_data(line, order->objects, s) ?: order_device_group(line, order, &s->data);
+
+	if (code && !cmdline_has(line, OPT_SHOW_ONLY))
+		(void)fputs("Nothing was changed.\n", stderr);
+	if (code)
 		return code;
-	(void)cluster_service_log(line);
-	if (step_on(line, "clresource delete -F", s->name) == 0)
-		(void)fprintf(stderr, "It did not start, so it was removed again; %s goes on.\n",
-			      s->host->name);
+	code = service_add_steps(line, order->objects, s);
+	order_batch(line, order, true); /* the cluster cannot check it without the device group */
+	code = code ? step_exit(code) : order_run(line, order);
+	if (code && objects_read(line, &now) == EXIT_OK) {
+		line->batch->changed = resource_config(&now, s->name)->json;
+		if (line->batch->changed || FIND(now.status->device_groups, name, s->data.device_group))
+			tell_outcome(line, s, code);
+	}
+	objects_done(&now);
 	return code;
+}
+
+static int add_on_trial(const struct cmdline *line, const struct service *s, struct service_order *order)
+{
+	int code = service_add_steps(line, order->objects, s);
+
+	order->facts.mode = "SOFT";
+	order->facts.goes_back = true;
+	code = code ? steps_end(line, code) : order_checked_batch(line, order, true);
+	if (!code)
+		step_print(line, "clresource set -p Failover_mode=SOFT", s->name);
+	return code ?: order_run(line, order);
 }
 
 int service_add_run(const struct cmdline *line, const struct objects *objects, struct service *s)
 {
+	_cleanup_(service_order_done) struct service_order order = { &operation_service_add, objects, s->name,
+								     .facts.group = s->group };
 	_cleanup_free_ char *type = type_name_canonical(s->type);
-	int code = service_program_check(line, objects, type) ?: service_data_plan(line, objects, &s->data);
+	int code;
 
+	if (order_meets_open(line, &order, &code))
+		return code;
 	s->only_logs = is_on_trial(line, s);
+	code = service_program_check(line, objects, type) ?: service_data_plan(line, objects, &s->data);
 	code = code ?: service_container_check(line) ?: s->host ? EXIT_OK : service_forget_sync(line, objects, s->group);
-	code = code ?: service_refresh_type(line, objects, type) ?: s->data.disks ? make_storage(line, objects, s) : EXIT_OK;
+	code = code ?: service_refresh_type(line, objects, type);
 	if (code)
 		return code;
-	code = service_add_steps(line, objects, s);
-	if (s->data.disks && cmdline_has(line, OPT_SHOW_ONLY)) { /* the cluster would miss the device group */
-		batch_done(line->batch);
-		return step_exit(code);
+	if (s->only_logs)
+		return add_on_trial(line, s, &order);
+	if (s->data.disks) {
+		code = add_with_disks(line, s, &order);
+	} else {
+		code = steps_end(line, service_add_steps(line, objects, s));
+		tell_outcome(line, s, code);
 	}
-	code = steps_end(line, code);
-	if (is_on_trial(line, s))
-		return end_trial(line, s, code);
-	tell_outcome(line, s, code);
 	if ((!code || line->batch->changed) && cmdline_has(line, OPT_PORT))
 		warn_of_same_port(line, s);
 	return code;
 }
 
 /* A service with a wrong port starts for minutes on each node.  Its removal would wait for that, and so would
- * all later changes.  Both requests go at once, because a kill alone is followed by the next start.  If they
- * fail, the removal says why. */
-int service_end_start(const struct cmdline *line, const struct objects *objects, const char *group)
+ * all later changes. */
+static int remove_while_starting(const struct cmdline *line, struct service_order *order,
+				 const char *const *groups)
 {
-	_cleanup_(requests_done) struct requests both = { 0 };
-
-	if (cmdline_has(line, OPT_SHOW_ONLY) ||
-	    !FIND(group_status(objects, group)->nodes, state, "PENDING_ONLINE"))
-		return EXIT_OK;
-	requests_add(&both, ju_pack("{ss,ss}", "op", "group_offline", "rg", group), "take %s offline", group);
-	requests_add(&both, ju_pack("{ss,ss,sb}", "op", "group_quiesce", "rg", group, "kill", true),
-		     "end the start of %s", group);
-	return requests_send(line, &both);
+	order->facts.ends_start = true;
+	steps_collect_deletion(line, order->objects, groups);
+	order_batch(line, order, false);
+	return order_run(line, order);
 }
 
-static int remove_groups(const struct cmdline *line, const struct objects *objects, const struct service *s)
+static int remove_groups(const struct cmdline *line, struct service_order *order, const struct service *s)
 {
+	const struct objects *objects = order->objects;
 	const struct group_config *health = group_config(objects, s->health_group);
 	bool is_ours = health->resources.n == 1 && type_fits(health->resources.v[0]->type, HEALTH_CHECK_TYPE);
 	const char *groups[] = { is_ours ? health->name : "", s->group,
 				 group_config(objects, s->address_group)->name, NULL };
-	int code = service_end_start(line, objects, s->group) ?: steps_delete_groups(line, objects, groups);
+	bool starts = FIND(group_status(objects, s->group)->nodes, state, "PENDING_ONLINE");
+	int code = starts && !cmdline_has(line, OPT_SHOW_ONLY) ? remove_while_starting(line, order, groups)
+							       : steps_delete_groups(line, objects, groups);
 
 	if (!code && !cmdline_has(line, OPT_SHOW_ONLY))
 		service_data_tell_kept(line, objects, s->group);
@@ -158,6 +168,12 @@ static int remove_groups(const struct cmdline *line, const struct objects *objec
 
 int service_remove_run(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
+	_cleanup_(service_order_done) struct service_order order = { &operation_service_remove, objects,
+								     s->name, .facts.group = s->group };
+	int code;
+
+	if (order_meets_open(line, &order, &code))
+		return code;
 	return s->host ? step_exit(step_on(line, "clresource delete -F", s->name))
-		       : remove_groups(line, objects, s);
+		       : remove_groups(line, &order, s);
 }

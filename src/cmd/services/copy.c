@@ -6,8 +6,12 @@
 
 #include "base/paths.h"
 #include "base/scan.h"
+#include "base/shapes/pmf.h"
+#include "base/varlink.h"
 #include "cmd/services/service.h"
 #include "storage/mount/table.h"
+
+#define PMF_MS 5000
 
 static bool leads_into(pid_t pid, const char *name, const char *directory)
 {
@@ -32,6 +36,23 @@ static bool is_of_user(pid_t pid, const struct passwd *user)
 	struct stat st;
 
 	return user && user->pw_uid && stat(path, &st) == 0 && st.st_uid == user->pw_uid;
+}
+
+/* "cluster service set" stops the service before the copy. */
+static bool is_of_service(const struct cmdline *line, pid_t pid)
+{
+	_cleanup_free_ char *part = xasprintf(",%s,", line->operands.v[0]);
+	_cleanup_json_ json_t *reply = NULL;
+
+	(void)vl_call_sync(path_state(PATH_PMFD_SOCK), "org.parhelion.Pmf.Status",
+			   ju_pack("{ss}", "prefix", ""), PMF_MS, &reply, NULL, NULL);
+	_cleanup_shape_ const struct pmf_status_reply *status = pmf_status_reply_read(reply);
+
+	FOR_ALL(tag, status->tags)
+		for (size_t i = 0; i < tag->pids.n && strstr(tag->tag, part); i++)
+			if (tag->pids.v[i] == pid)
+				return true;
+	return false;
 }
 
 static bool is_the_program(const struct cmdline *line, pid_t pid, const char *directory,
@@ -64,7 +85,8 @@ int service_check_before_copy(const struct cmdline *line, const char *what, cons
 				program);
 	FOR_NAMES(name, "/proc")
 		if (!why && number_parse(name, 1, INT32_MAX, &pid) == 0 &&
-		    is_the_program(line, pid, directory, user) && !is_ancestor(pid) && scan_process(pid, &st))
+		    is_the_program(line, pid, directory, user) && !is_ancestor(pid) &&
+		    !is_of_service(line, pid) && scan_process(pid, &st))
 			why = xasprintf("process %d (%s) still uses %s, so a copy would miss its next "
 					"writes; stop it first",
 					pid, st.name, directory);

@@ -1,8 +1,7 @@
-/* cluster service move, and cluster service restart. */
-#include "base/dependency.h"
+/* cluster service move, restart, stop and start. */
 #include "cmd/common/client.h"
 #include "cmd/groups/steps.h"
-#include "cmd/services/service.h"
+#include "cmd/services/order.h"
 #include "observe/events/status.h"
 
 /* NULL: there is none. */
@@ -40,62 +39,68 @@ static int move(const struct cmdline *line, const char *what, const struct objec
 	return step_exit(code);
 }
 
-static int wait_for(const struct cmdline *line, const char *command, const struct strlist *names)
+static int run_command(const struct cmdline *line, const char *command, const char *name)
 {
 	struct strlist words = { 0 };
+	int code;
 
 	step_words(&words, command);
-	FOR_ALL(name, *names)
-		strlist_add(&words, name);
-	return step_in_time(line, &words);
+	strlist_add(&words, name);
+	code = step_in_time(line, &words);
+	return step_exit(code);
 }
 
-/* The resources that the cluster would not leave enabled without those in `names`. */
-static void add_dependents(const struct objects *objects, struct strlist *names)
-{
-	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
-
-	for (size_t i = 0; i < names->n; i++)
-		FOR_ALL(rs, all) {
-			_cleanup_(strlist_done) struct strlist needed = { 0 };
-
-			dependency_names(resource_prop(rs, "Resource_dependencies")->value, &needed);
-			dependency_names(resource_prop(rs, "Resource_dependencies_restart")->value, &needed);
-			if (rs->enabled && strlist_has(&needed, names->v[i]) && !strlist_has(names, rs->name))
-				strlist_add(names, rs->name);
-		}
-}
-
-/* Other services in its group go on, unless they depend on it.  A failure must not leave it disabled. */
-int step_restart(const struct cmdline *line, const struct objects *objects,
-		 const struct resource_config *service)
-{
-	_cleanup_(strlist_done) struct strlist names = { 0 };
-	bool is_alone = !service_companion(objects, service);
-	int stopped, started;
-
-	strlist_add(&names, is_alone ? service->group : service->name);
-	if (is_alone)
-		return wait_for(line, "clresourcegroup restart", &names);
-	add_dependents(objects, &names);
-	stopped = wait_for(line, "clresource disable", &names);
-	started = wait_for(line, "clresource enable", &names);
-	return stopped ?: started;
-}
-
+/* Other services in its group go on, unless they depend on it. */
 static int restart(const struct cmdline *line, const char *what, const struct objects *objects,
 		   const struct resource_config *service)
 {
+	_cleanup_(service_order_done) struct service_order order = { &operation_service_restart, objects,
+								     service->name,
+								     .facts.group = service->group };
 	_cleanup_(strlist_done) struct strlist masters = { 0 };
 	_cleanup_free_ char *why =
-		xasprintf("it runs on no node; start it: clresourcegroup online -e %s", service->group);
-	int code;
+		xasprintf("it runs on no node; start it: cluster service start %s", service->name);
 
 	group_masters(objects, service->group, &masters);
 	if (!masters.n || !service->enabled)
 		return command_failed(line, EXIT_STATE, what, why);
-	code = step_restart(line, objects, service);
-	return step_exit(code);
+	if (!service_companion(objects, service))
+		return run_command(line, "clresourcegroup restart", service->group);
+	order_restart(line, &order, service);
+	if (cmdline_has(line, OPT_SHOW_ONLY) || !order.facts.restarts || masters.n > 1)
+		return order_run(line, &order);
+	return request_run(
+		line,
+		ju_pack("{ss,ss,ss}", "op", "resource_restart", "rs", service->name, "node", masters.v[0]),
+		"%s", what);
+}
+
+/* It stays stopped, also after a reboot of the cluster.  Its address and its data stay. */
+static int stop(const struct cmdline *line, const char *what, const struct objects *objects,
+		const struct resource_config *service)
+{
+	return run_command(line, "clresource disable", service->name);
+}
+
+static int start(const struct cmdline *line, const char *what, const struct objects *objects,
+		 const struct resource_config *service)
+{
+	_cleanup_(strlist_done) struct strlist masters = { 0 };
+	const struct resource_status *status = resource_status(objects, service->name);
+	int code;
+
+	group_masters(objects, service->group, &masters);
+	if (masters.n && service->enabled && FIND(status->nodes, state, "START_FAILED"))
+		return restart(line, what, objects, service);
+	if (masters.n)
+		return run_command(line, "clresource enable", service->name);
+	if (service->enabled && !service->disabled_on.n)
+		return run_command(line, "clresourcegroup online -M", service->group);
+	steps_begin(line);
+	code = step_on(line, "clresource enable", service->name);
+	step_print(line, "clresourcegroup online -M", service->group);
+	step_start_group(line, service->group);
+	return steps_end(line, code);
 }
 
 static int on_service(const struct cmdline *line, const char *verb, typeof(move) *run)
@@ -116,4 +121,14 @@ int cluster_service_move(const struct cmdline *line)
 int cluster_service_restart(const struct cmdline *line)
 {
 	return on_service(line, "restart", restart);
+}
+
+int cluster_service_start(const struct cmdline *line)
+{
+	return on_service(line, "start", start);
+}
+
+int cluster_service_stop(const struct cmdline *line)
+{
+	return on_service(line, "stop", stop);
 }

@@ -24,11 +24,10 @@ int cluster_service_list(const struct cmdline *line);
 int cluster_service_move(const struct cmdline *line);
 int cluster_service_restart(const struct cmdline *line);
 int cluster_service_set(const struct cmdline *line);
+int cluster_service_start(const struct cmdline *line);
+int cluster_service_stop(const struct cmdline *line);
 int cluster_service_status(const struct cmdline *line);
 int cluster_service_sync(const struct cmdline *line);
-
-/* add_run.c: takes the group offline if it is starting.  EXIT_OK, or the exit code after an error message. */
-int service_end_start(const struct cmdline *line, const struct objects *objects, const char *group);
 
 /* trial.c: refuses a new port or URL that the running service does not answer.  ports: its next
  * Port_list. */
@@ -51,12 +50,6 @@ const struct resource_config *service_address(const struct objects *objects,
 /* EXIT_OK, or the exit code after an error message. */
 int service_find(const struct cmdline *line, const char *what, const struct objects *objects,
 		 const char *name, const struct resource_config **ret);
-
-/* ---- move.c ---- */
-
-/* Returns the exit code of the commands. */
-int step_restart(const struct cmdline *line, const struct objects *objects,
-		 const struct resource_config *service);
 
 /* ---- container.c: the option --container ---- */
 

@@ -1,39 +1,11 @@
-/* Carries out "cluster service set". */
+/* Carries out "cluster service set": as one request if the service goes on as it is, else as an operation. */
 #include "cmd/common/client.h"
 #include "cmd/groups/steps.h"
+#include "cmd/services/order.h"
 #include "cmd/services/set.h"
+#include "observe/events/status.h"
 
-/* One change, which is made as a whole or not at all.  A dry run has disabled nothing, so only try_disabled()
- * can check what needs that. */
-static int set_all(const struct cmdline *line, const struct service_change *c)
-{
-	int code;
-
-	steps_begin(line);
-	code = service_set_steps(line, c);
-	if (!line->batch->steps.n ||
-	    (cmdline_has(line, OPT_SHOW_ONLY) && (c->needs_disabling || c->moves_address))) {
-		batch_done(line->batch);
-		line->batch->is_open = false;
-		return step_exit(code);
-	}
-	return steps_end(line, code);
-}
-
-/* names: none runs nothing. */
-static int step_on_all(const struct cmdline *line, const char *command, const struct strlist *names)
-{
-	struct strlist words = { 0 };
-	int code;
-
-	if (!names->n)
-		return EXIT_OK;
-	step_words(&words, command);
-	FOR_ALL(name, *names)
-		strlist_add(&words, name);
-	code = step_run(line, &words);
-	return step_exit(code);
-}
+/* ---- while it is disabled ---- */
 
 /* A dry run, so that a mistake stops nothing. */
 static int try_disabled(const struct cmdline *line, const struct service_change *c,
@@ -41,104 +13,166 @@ static int try_disabled(const struct cmdline *line, const struct service_change 
 {
 	struct batch batch = { .is_trial = true, .may_stop = true };
 	struct cmdline trial = *line;
-	int code;
+	_cleanup_free_ char *names = strlist_join(enabled, " "),
+			    *disable = xasprintf("clresource disable %s", names);
+	struct strlist words = { 0 };
+	int code = 0;
 
 	trial.batch = &batch;
 	trial.count[OPT_SHOW_ONLY] = 1;
 	steps_begin(&trial);
-	code = step_on_all(&trial, "clresource disable", enabled);
-	if (!code)
-		code = steps_end(&trial, service_set_steps(&trial, c));
+	if (enabled->n) {
+		step_words(&words, disable);
+		code = step_run(&trial, &words);
+	}
+	code = steps_end(&trial, code ?: service_set_steps(&trial, c));
 	batch_done(&batch);
 	return code;
 }
 
-/* Step by step, because Validate of the service needs the storage online. */
-static int add_data(const struct cmdline *line, struct service_change *c)
+/* code: of the steps in the open batch. */
+static int take_batch(const struct cmdline *line, struct service_order *order, int code)
+{
+	order_batch(line, order, false);
+	return step_exit(code);
+}
+
+/* Request by request, because Validate of the service needs the storage online. */
+static int add_data(const struct cmdline *line, const struct service_change *c, struct service_order *order)
 {
 	_cleanup_free_ char *storage = service_part_name(c->service->name, PART_STORAGE);
 	_cleanup_free_ char *depend =
 		xasprintf("clresource set -p Resource_dependencies_offline_restart+=%s", storage);
-	int r = service_data_plan(line, c->objects, &c->data), code;
+	int r = c->data.disks ? order_device_group(line, order, &c->data) : EXIT_OK;
 
-	if (r != EXIT_OK || !c->data.directory)
-		return r;
-	code = c->data.disks ? step_device_group(line, &c->data) : 0;
-	code = code ?: service_set_group(line, c) ?: step_storage(line, c->objects, &c->data, c->service->group, storage);
-	code = code ?: step_on(line, depend, c->service->name);
-	return step_exit(code);
+	order->facts.is_one_way = true;
+	order->facts.why_kept = "it may have written to its new data directory";
+	steps_begin(line);
+	r = r ?: take_batch(line, order, service_set_group(line, c));
+	steps_begin(line);
+	r = r
+		    ?: take_batch(line, order,
+				  step_storage(line, c->objects, &c->data, c->service->group, storage));
+	steps_begin(line);
+	return r ?: take_batch(line, order, step_on(line, depend, c->service->name));
 }
 
-/* The resources are enabled again, also if the change is refused. */
-static int set_while_disabled(const struct cmdline *line, struct service_change *c)
+static int order_while_disabled(const struct cmdline *line, struct service_change *c,
+				struct service_order *order)
 {
 	_cleanup_list_ struct resource_config_list all = objects_resources(c->objects);
 	_cleanup_(strlist_done) struct strlist related = { 0 }, enabled = { 0 };
-	int r, again;
+	int r;
 
 	strlist_add(&related, c->moves_address ? c->address->name : c->service->name);
 	resources_add_related(&all, true, &related);
 	FOR_ALL(name, related)
 		if (resource_config(c->objects, name)->enabled)
 			strlist_add(&enabled, name);
-	r = try_disabled(line, c, &enabled);
+	r = try_disabled(line, c, &enabled) ?: service_data_plan(line, c->objects, &c->data);
 	if (r != EXIT_OK)
 		return r;
-	r = step_on_all(line, "clresource disable", &enabled) ?: add_data(line, c) ?: set_all(line, c);
-	again = step_on_all(line, "clresource enable", &enabled);
-	return r ?: again;
+	order_switch_resources(line, order, &enabled, false);
+	r = c->data.directory ? add_data(line, c, order) : EXIT_OK;
+	steps_begin(line);
+	r = r ?: take_batch(line, order, service_set_steps(line, c));
+	order_switch_resources(line, order, &enabled, true);
+	return r;
 }
 
-static int set_while_running(const struct cmdline *line, const struct service_change *c)
+/* ---- while it runs, or fails to start ---- */
+
+static bool runs(const struct service_change *c)
 {
 	_cleanup_(strlist_done) struct strlist masters = { 0 };
-	int code = set_all(line, c);
 
 	group_masters(c->objects, c->service->group, &masters);
-	if (code || !c->needs_restart || !masters.n || !c->service->enabled)
-		return code;
-	code = step_restart(line, c->objects, c->service);
-	if (code)
-		command_note(line,
-			     "The change is made, but the restart has failed; see cluster service log %s",
-			     c->service->name);
-	return step_exit(code);
-}
-
-/* The change may be the cure for a start that hangs, or that has failed everywhere. */
-static int set_and_start(const struct cmdline *line, const struct service_change *c)
-{
-	int r = service_end_start(line, c->objects, c->service->group) ?: set_all(line, c);
-	int code = step_on(line, "clresourcegroup online", c->service->group);
-
-	return r ?: step_exit(code);
+	return masters.n;
 }
 
 static bool fails_to_start(const struct service_change *c)
 {
 	const struct group_status *group = group_status(c->objects, c->service->group);
-	_cleanup_(strlist_done) struct strlist masters = { 0 };
 
-	group_masters(c->objects, group->name, &masters);
 	if (FIND(resource_status(c->objects, c->service->name)->nodes, state, "STARTING"))
 		return FIND(group->nodes, state, "PENDING_ONLINE");
-	return !masters.n && group->managed && !group->admin_offline && !group->suspended;
+	return !runs(c) && group_is_wanted(group) && !group->suspended;
+}
+
+/* The change may be the cure for a start that hangs, or that has failed everywhere.  The cluster checks no
+ * change during a start. */
+static int order_with_start(const struct cmdline *line, const struct service_change *c,
+			    struct service_order *order)
+{
+	const char *group = c->service->group;
+	int code;
+
+	steps_begin(line);
+	code = service_set_steps(line, c);
+	if (code || cmdline_has(line, OPT_SHOW_ONLY))
+		code = steps_end(line, code);
+	order_batch(line, order, false);
+	order->facts.ends_start = true;
+	step_print(line, "clresourcegroup online", group);
+	order_request(order, ju_pack("{ss,ss,sb}", "op", "group_switch", "rg", group, "preferred", true),
+		      true);
+	return code;
+}
+
+static int try_checks(const struct cmdline *line, const char *what, const struct service_change *c)
+{
+	_cleanup_free_ char *ports = cmdline_has(line, OPT_PORT) ? service_port_list(line, true) : NULL;
+
+	return service_try_checks(line, what, c->objects, c->service, ports && c->address->json ? ports : "");
+}
+
+/* Only a restart, or another way to check it, can make a service fail. */
+static bool can_fail(const struct cmdline *line, const struct service_change *c)
+{
+	bool checks_change =
+		cmdline_has(line, OPT_PROBE) || cmdline_has(line, OPT_PORT) || cmdline_has(line, 'p');
+
+	return runs(c) && c->service->enabled &&
+	       (c->needs_restart || (c->mends_start && checks_change && !cmdline_has(line, OPT_KEEP)));
+}
+
+static int order_while_running(const struct cmdline *line, const struct service_change *c,
+			       struct service_order *order)
+{
+	int code;
+
+	steps_begin(line);
+	code = service_set_steps(line, c);
+	code = code ? steps_end(line, code) : order_checked_batch(line, order, false);
+	if (!code && c->needs_restart)
+		order_restart(line, order, c->service);
+	return code;
 }
 
 int service_set_run(const struct cmdline *line, const char *what, struct service_change *c)
 {
-	int r = EXIT_OK;
+	_cleanup_(service_order_done) struct service_order order = {
+		&operation_service_set, c->objects, c->service->name,
+		.facts = { .group = c->service->group,
+			   .is_alone = !service_companion(c->objects, c->service),
+			   .sets_mode = service_sets_property(line, "Failover_mode") }
+	};
+	int r = order_check_options(line);
 
-	if (c->needs_disabling || c->moves_address)
-		return set_while_disabled(line, c);
-	if (c->mends_start && fails_to_start(c))
-		return set_and_start(line, c);
-	if (!c->needs_restart) {
-		_cleanup_free_ char *ports =
-			cmdline_has(line, OPT_PORT) ? service_port_list(line, true) : NULL;
-
-		r = service_try_checks(line, what, c->objects, c->service,
-				       ports && c->address->json ? ports : "");
+	if (r != EXIT_OK || order_meets_open(line, &order, &r))
+		return r;
+	if (c->needs_disabling || c->moves_address) {
+		r = order_while_disabled(line, c, &order);
+	} else if (c->mends_start && fails_to_start(c)) {
+		r = order_with_start(line, c, &order);
+	} else {
+		r = c->needs_restart ? EXIT_OK : try_checks(line, what, c);
+		if (r == EXIT_OK && !can_fail(line, c)) {
+			steps_begin(line);
+			return steps_end(line, service_set_steps(line, c));
+		}
+		r = r ?: order_while_running(line, c, &order);
 	}
-	return r ?: set_while_running(line, c);
+	order_watch(line, &order, c->needs_restart || cmdline_has(line, 'p'));
+	return r ?: order_run(line, &order);
 }

@@ -8,7 +8,7 @@
 #include "cmd/groups/resource_tool.h"
 #include "cmd/groups/steps.h"
 #include "cmd/jobs/job.h"
-#include "cmd/services/service.h"
+#include "cmd/services/order.h"
 #include "core/ops/service_state.h"
 #include "core/rgm/compatibility.h"
 #include "observe/events/status.h"
@@ -41,6 +41,7 @@ struct sync {
 	const struct resource_config *service;
 	struct strlist self, others, absent; /* its nodes */
 	char *id;
+	struct strlist differing; /* the others whose files would change */
 	size_t changes, edits;
 };
 
@@ -49,6 +50,7 @@ static void sync_done(struct sync *s)
 	strlist_done(&s->self);
 	strlist_done(&s->others);
 	strlist_done(&s->absent);
+	strlist_done(&s->differing);
 	free(s->id);
 }
 
@@ -99,6 +101,8 @@ static void take_plan(struct sync *s, const char *node, const char *output)
 	if (plan->unlisted)
 		(void)printf("%s: and %lld more\n", node, (long long)plan->unlisted);
 	s->changes += plan->changes.n;
+	if (plan->changes.n)
+		strlist_add(&s->differing, node);
 }
 
 static void take_result(struct sync *s, const char *node, const char *output)
@@ -148,11 +152,52 @@ static int install(struct sync *s, const char *last)
 		ju_pack("{ss,ss,ss,ss}", "op", "files_synced", "rg", group, "name", s->id, "other", last),
 		"%s", s->what);
 
-	r = r ?: order(s, &s->self, "install", s->id, NULL) ?: order(s, &s->others, "install", s->id, take_result);
-	FOR_ALL(node, s->absent)
-		if (r == EXIT_OK)
-			(void)printf("%s: gets the files when it is back\n", node);
-	return r;
+	return r ?: order(s, &s->self, "install", s->id, NULL) ?: order(s, &s->others, "install", s->id, take_result);
+}
+
+/* The files before the sync are those of a node that has others, best of one that serves.  NULL: there are
+ * none.  Caller frees. */
+static char *pack_old_files(const struct sync *s, const struct resource_status *service)
+{
+	_cleanup_shape_ const struct request_reply *reply = NULL;
+	_cleanup_(strlist_done) struct strlist one = { 0 };
+	const char *best = NULL;
+
+	FOR_ALL(node, s->differing)
+		if (!best || resource_runs_on(resource_on(service, node)))
+			best = node;
+	if (!best)
+		return NULL;
+	strlist_add(&one, best);
+	if (resource_tool_run(s->line, &(struct tool_call){ service->name, "files", "pack ", &one, s->what },
+			      &reply) != EXIT_OK ||
+	    !reply->tool_output.n || !reply->tool_output.v[0]->ok)
+		return NULL;
+	return xstrndup(reply->tool_output.v[0]->output, strcspn(reply->tool_output.v[0]->output, "\n"));
+}
+
+static int install_and_reload(const struct sync *s, struct service_order *order, const char *last)
+{
+	_cleanup_free_ char *before = NULL;
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+
+	FOR_ALL(node, s->self)
+		strlist_add(&nodes, node);
+	FOR_ALL(node, s->others)
+		strlist_add(&nodes, node);
+	if (resource_prop(s->service, "Reload_command")->json &&
+	    !*resource_prop(s->service, "Reload_command")->value)
+		order->facts.why_kept = "only the reload is missing; see cluster service restart";
+	order_watch(s->line, order, true);
+	if (order->facts.goes_back)
+		before = pack_old_files(s, resource_status(order->objects, s->service->name));
+	if (order->facts.goes_back && !before)
+		order->facts.why_kept = "no other node had the earlier files";
+	order->facts.goes_back = before;
+	order->facts.sync =
+		(struct service_sync){ .bundle = s->id, .last = last, .before = before, .nodes = nodes };
+	order->facts.has.sync = true;
+	return order_run(s->line, order);
 }
 
 /* Brings the findings in the status up to date. */
@@ -221,6 +266,8 @@ int cluster_service_sync(const struct cmdline *line)
 	_cleanup_free_ char *what = xasprintf("sync service %s", line->operands.v[0]), *last = NULL;
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(sync_done) struct sync s = { .line = line, .what = what };
+	_cleanup_(service_order_done) struct service_order reload = { &operation_service_sync, &objects,
+								      line->operands.v[0] };
 	bool is_suspect;
 	int r = objects_read(line, &objects) ?: client_need_current(line, what, objects.status)
 		?: client_require(line, what, objects.status, FEATURE_SERVICE_STATE);
@@ -231,6 +278,13 @@ int cluster_service_sync(const struct cmdline *line)
 	if (!s.service->json)
 		return command_failed(line, EXIT_NO_OBJECT, what,
 				      "there is no service of this name; cluster service list shows them");
+	if (!cmdline_has(line, OPT_RELOAD) && (cmdline_has(line, OPT_KEEP) || cmdline_has(line, OPT_GO_BACK)))
+		return command_usage(line, "--keep and --go-back need --reload");
+	r = order_check_options(line);
+	if (r != EXIT_OK || order_meets_open(line, &reload, &r))
+		return r;
+	reload.facts.group = s.service->group;
+	reload.facts.is_alone = !service_companion(&objects, s.service);
 	last = last_bundle(line, s.service->group);
 	r = need_files(&s, group_config(&objects, s.service->group)) ?: find_nodes(&s, &objects)
 		    ?: order(&s, &s.self, "pack", cmdline_has(line, OPT_FORCE) ? "force" : "", take_id);
@@ -246,11 +300,13 @@ int cluster_service_sync(const struct cmdline *line)
 
 		return r ?: dropped;
 	}
-	r = install(&s, last);
+	r = cmdline_has(line, OPT_RELOAD) && runs(resource_status(&objects, s.service->name))
+		    ? install_and_reload(&s, &reload, last)
+		    : install(&s, last);
+	FOR_ALL(node, s.absent)
+		if (r == EXIT_OK)
+			(void)printf("%s: gets the files when it is back\n", node);
 	if (r == EXIT_OK && (is_suspect || group_status(&objects, s.service->group)->findings.n))
 		r = check_group(&s);
-	return r == EXIT_OK && cmdline_has(line, OPT_RELOAD) &&
-			       runs(resource_status(&objects, s.service->name))
-		       ? cluster_service_reload(line)
-		       : r;
+	return r;
 }

@@ -3,11 +3,10 @@
 #include <time.h>
 
 #include "base/plain.h"
+#include "base/stamp.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/groups/resource_tool.h"
 #include "cmd/services/service.h"
-
-#define STAMP_BYTES (sizeof "2000-01-01T00:00:00.000000" - 1)
 
 /* A service is the resource of that name. */
 static int read_service(const struct cmdline *line, const char *what, struct objects *objects,
@@ -70,7 +69,7 @@ int cluster_service_reload(const struct cmdline *line)
 /* ---- log ---- */
 
 struct log_line {
-	char stamp[STAMP_BYTES + 1]; /* "": unknown */
+	int64_t at_us; /* 0: unknown */
 	const char *node;
 	char *text;
 	size_t place;
@@ -79,13 +78,6 @@ struct log {
 	struct log_line *v;
 	size_t n;
 };
-
-static bool read_stamp(const char *text, struct tm *ret)
-{
-	const char *rest = strptime(text, "%Y-%m-%dT%H:%M:%S.", ret);
-
-	return rest && rest + strspn(rest, "0123456789") == text + STAMP_BYTES;
-}
 
 /* A line without a time has that of the line before. */
 static void add_lines(struct log *log, const struct tool_result *result)
@@ -96,12 +88,8 @@ static void add_lines(struct log *log, const struct tool_result *result)
 	strlist_split(&lines, result->output, "\n");
 	log->v = xrealloc(log->v, (log->n + lines.n + 1) * sizeof entry);
 	for (size_t i = 0; i < lines.n && (*lines.v[i] || i + 1 < lines.n); i++) {
-		char *text = lines.v[i];
+		char *text = (char *)(stamp_read(lines.v[i], &entry.at_us) ?: lines.v[i]);
 
-		if (read_stamp(text, &(struct tm){ 0 }) && strchr(text, ' ')) {
-			memcpy(entry.stamp, text, STAMP_BYTES);
-			text = strchr(text, ' ') + 1;
-		}
 		if (text_ends_with(text, "\r"))
 			text[strlen(text) - 1] = '\0';
 		for (char *tab = text; (tab = strchr(tab, '\t'));)
@@ -116,7 +104,7 @@ static int by_time(const void *a, const void *b)
 {
 	const struct log_line *x = a, *y = b;
 
-	return strcmp(x->stamp, y->stamp) ?: x->place < y->place ? -1 : 1;
+	return (x->at_us != y->at_us ? x->at_us < y->at_us : x->place < y->place) ? -1 : 1;
 }
 
 static void print_line(const struct log_line *entry)
@@ -124,8 +112,8 @@ static void print_line(const struct log_line *entry)
 	char when[32] = "";
 	struct tm tm = { 0 };
 
-	if (read_stamp(entry->stamp, &tm))
-		(void)strftime(when, sizeof when, "%F %T ", localtime_r(&(time_t){ timegm(&tm) }, &tm));
+	if (entry->at_us)
+		(void)strftime(when, sizeof when, "%F %T ", localtime_r(&(time_t){ entry->at_us / 1000000 }, &tm));
 	(void)printf("%s%s %s\n", when, entry->node, entry->text);
 }
 

@@ -111,8 +111,9 @@ int start_job_begin(struct rgm *rgm, struct op *op, struct core_update *u)
 		return -EINVAL;
 	if (streq(last->outcome, JOB_RUNNING))
 		return op_fail(op, SCHA_ERR_STATE, "the last run of job %s has not ended", op->args.rs);
-	if (op->args.again ? op->args.due != last->due || !job_may_repeat(last)
-			   : !is_requested && !(is_of_schedule(op->args.due) && job_may_begin(last, op->args.due)))
+	if (op->args.again
+		    ? op->args.due != last->due || !job_may_repeat(last)
+		    : !is_requested && !(is_of_schedule(op->args.due) && job_may_begin(last, op->args.due)))
 		return op_fail(op, SCHA_ERR_SEQID, "this run of job %s has begun before", op->args.rs);
 	next = *last;
 	next.due = op->args.due;
@@ -158,7 +159,8 @@ int start_files_synced(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (!rg || op_check_name(op, "bundle", op->args.name) < 0)
 		return -EINVAL;
 	copy_table(rgm, op);
-	if (!streq(synced_bundle(op->data, rg->name), op->args.other))
+	if (!streq(synced_bundle(op->data, rg->name), op->args.other) &&
+	    !streq(synced_bundle(op->data, rg->name), op->args.name))
 		return op_fail(op, SCHA_ERR_SEQID, "another sync of %s has come between; repeat the command",
 			       rg->name);
 	ju_set_strf(op->data, op->args.name, FILES_KEY "%s", rg->name);

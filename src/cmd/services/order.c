@@ -1,0 +1,187 @@
+#include "cmd/services/order.h"
+
+#include <stdio.h>
+
+#include "base/dependency.h"
+#include "base/feature.h"
+#include "base/type_name.h"
+#include "cmd/disks/device_groups.h"
+#include "cmd/groups/steps.h"
+#include "cmd/operations/order.h"
+
+void service_order_done(struct service_order *order)
+{
+	json_decref(TAKE_PTR(order->facts.edits));
+}
+
+/* ---- collecting ---- */
+
+static void add_edit(struct service_order *order, const struct service_edit *edit)
+{
+	order->facts.edits = order->facts.edits ?: json_array();
+	ju_push(order->facts.edits, service_edit_json(edit));
+}
+
+void order_request(struct service_order *order, json_t *request, bool starts)
+{
+	add_edit(order, &(struct service_edit){ .request = request, .starts = starts });
+	json_decref(request);
+}
+
+void order_batch(const struct cmdline *line, struct service_order *order, bool starts)
+{
+	if (line->batch->steps.n)
+		order_request(order, change_of_batch(line->batch), starts);
+	batch_done(line->batch);
+}
+
+int order_checked_batch(const struct cmdline *line, struct service_order *order, bool starts)
+{
+	struct cmdline trial = *line;
+	int r;
+
+	if (line->batch->steps.n)
+		order_request(order, change_of_batch(line->batch), starts);
+	trial.count[OPT_SHOW_ONLY] = 1;
+	r = change_submit_batch(&trial);
+	if (r != EXIT_OK && !cmdline_has(line, OPT_SHOW_ONLY))
+		(void)fputs("Nothing was changed.\n", stderr);
+	return r;
+}
+
+void order_switch_resources(const struct cmdline *line, struct service_order *order,
+			    const struct strlist *names, bool enables)
+{
+	_cleanup_free_ char *list = strlist_join(names, " ");
+	json_t *steps;
+
+	if (!names->n)
+		return;
+	step_print(line, enables ? "clresource enable" : "clresource disable", list);
+	steps = json_array();
+	FOR_ALL(group, order->objects->config->groups) {
+		_cleanup_(strlist_done) struct strlist own = { 0 };
+
+		FOR_ALL(rs, group->resources)
+			if (strlist_has(names, rs->name))
+				strlist_add(&own, rs->name);
+		if (own.n)
+			ju_push(steps, change_step_json(&(struct change_step){
+					       .op = enables ? "resource_enable" : "resource_disable",
+					       .names = own }));
+	}
+	order_request(order, ju_pack("{ss,so}", "op", "config_change", "steps", steps), enables);
+}
+
+/* The resources that the cluster would not leave enabled without those in `names`. */
+static void add_dependents(const struct objects *objects, struct strlist *names)
+{
+	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
+
+	for (size_t i = 0; i < names->n; i++)
+		FOR_ALL(rs, all) {
+			_cleanup_(strlist_done) struct strlist needed = { 0 };
+
+			dependency_names(resource_prop(rs, "Resource_dependencies")->value, &needed);
+			dependency_names(resource_prop(rs, "Resource_dependencies_restart")->value, &needed);
+			if (rs->enabled && strlist_has(&needed, names->v[i]) && !strlist_has(names, rs->name))
+				strlist_add(names, rs->name);
+		}
+}
+
+/* Before the upgrade is committed, the cluster cannot restart a single resource. */
+void order_restart(const struct cmdline *line, struct service_order *order,
+		   const struct resource_config *service)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+
+	order->facts.restarts =
+		order->facts.is_alone || level_has(order->objects->status->level, FEATURE_SERVICE_OPERATIONS);
+	if (order->facts.restarts) {
+		step_print(line,
+			   order->facts.is_alone ? "clresourcegroup restart" : "cluster service restart",
+			   order->facts.is_alone ? service->group : service->name);
+		return;
+	}
+	strlist_add(&names, service->name);
+	add_dependents(order->objects, &names);
+	order_switch_resources(line, order, &names, false);
+	order_switch_resources(line, order, &names, true);
+}
+
+static bool has_data(const struct service_order *order)
+{
+	const struct resource_config *service = resource_config(order->objects, order->name);
+
+	FOR_ALL(rs, group_config(order->objects, service->group)->resources)
+		if (type_fits(rs->type, "SUNW.HAStoragePlus") || type_fits(rs->type, "SUNW.HAStorage"))
+			return true;
+	return false;
+}
+
+void order_watch(const struct cmdline *line, struct service_order *order, bool is_program)
+{
+	struct change_facts *f = &order->facts;
+
+	f->watch_ms = cmdline_has(line, OPT_KEEP) ? 0 : SERVICE_WATCH_MS;
+	if (!f->why_kept && is_program && has_data(order) && !cmdline_has(line, OPT_GO_BACK))
+		f->why_kept =
+			"the new version may have converted its data. If the old one can still read them, "
+			"change it back; with --go-back the cluster does that by itself";
+	f->goes_back = f->watch_ms && !f->why_kept;
+}
+
+int order_device_group(const struct cmdline *line, struct service_order *order,
+		       const struct service_data *data)
+{
+	const struct device_group_change wish = { .name = data->device_group,
+						  .Kind = strchr(data->disks, ':') ? "drbd" : "rawdisk",
+						  .Devices = data->disks,
+						  .Nodelist = cmdline_get(line, 'n') ?: data->nodes,
+						  .MountPoint = data->directory,
+						  .Owner = cmdline_get(line, OPT_USER) };
+	_cleanup_json_ json_t *requests = NULL;
+	struct cmdline printing = *line;
+	int r;
+
+	printing.count[OPT_SHOW_ONLY] = 1;
+	(void)step_device_group(&printing, data);
+	r = cmdline_has(line, OPT_SHOW_ONLY) ? EXIT_OK : device_group_copy_requests(line, &wish, &requests);
+	for (size_t i = 0; i < json_array_size(requests); i++)
+		add_edit(order, &(struct service_edit){ .request = json_array_get(requests, i),
+							.prepares = true,
+							.lasts = i + 1 == json_array_size(requests) });
+	return r;
+}
+
+/* ---- carrying out ---- */
+
+int order_check_options(const struct cmdline *line)
+{
+	if (cmdline_has(line, OPT_KEEP) && cmdline_has(line, OPT_GO_BACK))
+		return command_usage(line, "give --keep or --go-back, not both");
+	return EXIT_OK;
+}
+
+bool order_meets_open(const struct cmdline *line, const struct service_order *order, int *ret_code)
+{
+	_cleanup_free_ char *subject = xasprintf(SERVICE_SUBJECT "%s", order->name);
+
+	return operation_meets_open(
+		line, &(struct operation_target){ order->objects->status, subject, order->name },
+		&(struct operation_order){ order->kind, line->text }, ret_code);
+}
+
+int order_run(const struct cmdline *line, const struct service_order *order)
+{
+	_cleanup_free_ char *subject = xasprintf(SERVICE_SUBJECT "%s", order->name);
+	const struct cmdline patient = cmdline_without_deadline(line);
+
+	if (cmdline_has(line, OPT_SHOW_ONLY))
+		return EXIT_OK;
+	return operation_carry_out(
+		&patient, &(struct operation_target){ order->objects->status, subject, order->name },
+		&(struct operation_order){ order->kind, line->text,
+					   .facts = ORDER_FACTS(change_facts, &order->facts) },
+		false);
+}

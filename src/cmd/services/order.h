@@ -1,0 +1,42 @@
+/* A change of a service that needs more than one request.  The command collects the requests, and the cluster
+ * carries them out as an operation (src/operations/services). */
+#pragma once
+#include "cmd/services/service.h"
+#include "operations/services/kinds.h"
+
+#define OPT_KEEP    'K'
+#define OPT_GO_BACK 'B'
+
+struct service_order {
+	const struct operation_kind *kind;
+	const struct objects *objects;
+	const char *name;
+	struct change_facts facts; /* owns its edits */
+};
+void service_order_done(struct service_order *order);
+
+/* ---- collecting; the steps are printed, and nothing is sent ---- */
+
+void order_request(struct service_order *order, json_t *request /* taken */, bool starts);
+/* Closes the batch, and adds its steps as one request. */
+void order_batch(const struct cmdline *line, struct service_order *order, bool starts);
+void order_switch_resources(const struct cmdline *line, struct service_order *order,
+			    const struct strlist *names, bool enables);
+void order_restart(const struct cmdline *line, struct service_order *order,
+		   const struct resource_config *service);
+/* Decides whether the change is watched, and whether it goes back.  is_program: it may bring another version.
+ */
+void order_watch(const struct cmdline *line, struct service_order *order, bool is_program);
+/* These return EXIT_OK, or the exit code after an error message. */
+int order_device_group(const struct cmdline *line, struct service_order *order,
+		       const struct service_data *data);
+/* The same as order_batch(), but the cluster checks the request first.  So a mistake begins no operation. */
+int order_checked_batch(const struct cmdline *line, struct service_order *order, bool starts);
+
+/* ---- carrying out ---- */
+
+int order_check_options(const struct cmdline *line);
+/* True: another operation of the service is open, or this one is, and the command is over. */
+bool order_meets_open(const struct cmdline *line, const struct service_order *order, int *ret_code);
+/* Does nothing in a dry run. */
+int order_run(const struct cmdline *line, const struct service_order *order);

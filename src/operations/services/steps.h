@@ -1,0 +1,42 @@
+/* The parts of change.c.  Pure. */
+#pragma once
+#include "operations/runner.h"
+#include "operations/services/kinds.h"
+
+static inline struct change_facts *facts(const struct runner *r)
+{
+	return RUNNER_FACTS(r, change_facts);
+}
+
+/* ---- instances.c; a missing object is an empty record ---- */
+
+const struct group_status *service_group(const struct runner *r);
+const struct resource_status *service_resource(const struct runner *r);
+const struct resource_config *service_config(const struct runner *r, const char *resource);
+bool service_should_run(const struct runner *r); /* it exists, and nobody has switched it off */
+bool instance_is_well(const struct runner *r, const struct resource_on_node *on);
+bool service_is_well(const struct runner *r); /* it runs, and each instance is well */
+bool service_starts(const struct runner *r);
+const char *service_nodes(struct runner *r); /* where its group is online or starts, with commas */
+enum step_result restart_on(struct runner *r, const char *node); /* drained */
+step_fn service_bring_online;
+step_fn service_begin_start;	/* does not wait for its end */
+step_fn service_end_start;	/* takes its group offline */
+step_fn service_await_no_start; /* on the way back it kills the start, which may be that of a bad version */
+
+/* ---- edits.c ---- */
+
+step_fn edits_make, edits_take_back;
+
+/* ---- files.c ---- */
+
+step_fn files_change, files_take_back;
+
+/* ---- proof.c ---- */
+
+/* Notes the first fault of the service, and returns STEP_DONE.  node: "" is any that is not well. */
+enum step_result note_fault(struct runner *r, const char *node, int64_t code, const char *text);
+/* Does that for the failure of a start or a reload. */
+enum step_result blame_service(struct runner *r, const char *node, enum step_result result);
+step_fn proof_await;
+step_fn proof_quote; /* says what the program has written last */
