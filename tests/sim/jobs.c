@@ -41,8 +41,8 @@ void put_job(json_t *disk)
 			  "STOP = stop; INIT = init; BOOT = boot;\n#$holds nothing\n{ PROPERTY = "
 			  "Failover_mode; DEFAULT = SOFT; }"));
 	put_table(disk, "rgm_rg_job-rg",
-		  ju_pack("{ss,ss,ss}", "rg.managed", "TRUE", "rs.job.type", "PARHELION.job", "rs.job.enabled",
-			  "TRUE"));
+		  ju_pack("{ss,ss,ss}", "rg.managed", "TRUE", "rs.job.type", "PARHELION.job",
+			  "rs.job.enabled", "TRUE"));
 }
 
 void schedule_job(void)
