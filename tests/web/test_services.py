@@ -92,6 +92,12 @@ def test_an_operator_has_only_the_rights_of_the_commands(manager, page):
     page.see("This needs the role admin", ".roll")
     page.go("groups/app-rg")
     page.wait(lambda: {"Reload", "Sync from node1"} <= set(page.texts("button:disabled")), "disabled buttons")
+    page.click("Stop app")
+    page.confirm()
+    assert "app: offline" in do(manager.cluster, "cluster service status app")
+    page.click("Start app")
+    page.confirm()
+    assert "app: online" in do(manager.cluster, "cluster service status app")
     operator = manager.login("operate")
     for line in ("service reload app", "service sync app", "job run report"):
         assert operator.call("POST", "commands", {"argv": ["cluster", *line.split()]})[0] == 403

@@ -7,14 +7,16 @@ import { actionButton } from './command.js';
 import { badge, section, table } from './widgets.js';
 
 const isJob = ({ type }) => /^PARHELION\.job\b/.test(type);
-const runs = ({ nodes }) => nodes.some(({ state }) => state !== 'OFFLINE');
+const runs = ({ nodes }) => nodes.some(({ state }) => !['OFFLINE', 'START_FAILED', 'STOP_FAILED'].includes(state));
 
 // A sync takes the files of the node that serves the page.
 function serviceActions(resource) {
-  const { name } = resource;
+  const { name, enabled } = resource;
   const button = (label, title, role, ...words) => actionButton(label, { title, role, argv: ['cluster', 'service', ...words, name] });
   const copy = `Copy the files of ${name} from ${store.session.node} to the other nodes`;
   return [
+    runs(resource) ? '' : button(`Start ${name}`, `Start the service ${name}`, 'operate', 'start'),
+    enabled ? button(`Stop ${name}`, `Stop the service ${name}, until it is started again`, 'operate', 'stop') : '',
     runs(resource) ? button('Reload', `Make ${name} read its configuration again`, 'admin', 'reload') : '',
     button(`Sync from ${store.session.node}`, copy, 'admin', 'sync'),
     runs(resource) ? button('Sync and reload', `${copy}, and reload it`, 'admin', 'sync', '--reload') : '',
