@@ -92,11 +92,6 @@ void db_note_record(const struct replica_record *record)
 	for (size_t i = 0; winner->answered_term >= record->term && i < winner->answered.len; i++)
 		db.was_chosen[winner->answered.entry[i].id] |= winner->answered.entry[i].term < record->term;
 	db.newest_serial = MAX(db.newest_serial, record->serial);
-	if (db.takes_back && record->position.major == db.restored_major && record->term > db.loss_term) {
-		db.loss_term = record->term;
-		db.acked.len = db_common_length(&db.acked, &db.backup.log);
-		w.losses++;
-	}
 	if (db.goes_back && winner->answered_term == record->term &&
 	    winner->answered_version < db.backup.version) {
 		db.goes_back = false;
@@ -115,12 +110,25 @@ void db_note_record(const struct replica_record *record)
 	w.losses++;
 }
 
+/* Not at the election: a power cut may lose that commit, and the restore is then undone. */
+static void note_restore(const struct replica_record *record)
+{
+	if (db.takes_back && record->position.major == db.restored_major && record->term > db.loss_term) {
+		db.loss_term = record->term;
+		db.acked.len = db_common_length(&db.acked, &db.backup.log);
+		w.losses++;
+	}
+}
+
 /* A node that was replaced meanwhile may lack later commits. */
 void db_check_promotion(uint32_t id)
 {
 	const struct db_server *s = &db.node[id].server;
-	size_t kept = db_common_length(&db.acked, &db.node[id].data.log);
+	const struct replica_record record = record_of(db_role(id));
+	size_t kept;
 
+	note_restore(&record);
+	kept = db_common_length(&db.acked, &db.node[id].data.log);
 	if (kept < db.acked.len && db.acked.entry[kept].term <= s->term && s->term >= db.loss_term)
 		fail("node%u is promoted in term %u with %zu of %zu acknowledged commits", id, s->term, kept,
 		     db.acked.len);
