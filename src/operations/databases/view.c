@@ -120,11 +120,18 @@ bool instance_is_online(const struct database_view *db, const char *node)
 	return database_has_member(db, node) && text_after(resource_on(db->instances, node)->state, "ONLINE");
 }
 
+/* An instance whose group drains still reports that it is ready. */
+static bool is_ready(const struct database_view *db, const char *node, const struct instance_report *report)
+{
+	return report->ready != SAID_NO &&
+	       !streq(group_on(database_group(db, db->config->group), node)->state, "PENDING_OFFLINE");
+}
+
 bool instance_can_take_over(const struct database_view *db, const char *node)
 {
 	const struct instance_report report = database_report(db, node);
 
-	return report.role == INSTANCE_REPLICA && report.ready != SAID_NO &&
+	return report.role == INSTANCE_REPLICA && is_ready(db, node, &report) &&
 	       FIND(db->role->nodes, node, node);
 }
 
@@ -148,7 +155,7 @@ const char *database_best_replica(const struct database_view *db, const struct e
 		bool is_spare = !(FIND(told->nodes, node, on->node) ?: &no_node_verdict)->has.no_takeover;
 		bool is_fit = !group_is_unfit_on(database_group(db, db->config->group), on->node) &&
 			      report.certificate != EXPIRY_PAST;
-		int rank = 4 * (report.ready != SAID_NO) + 2 * is_spare + is_fit;
+		int rank = 4 * is_ready(db, on->node, &report) + 2 * is_spare + is_fit;
 
 		if (report.role != INSTANCE_REPLICA || *status_machine(db->cluster, on->node)->standby ||
 		    !FIND(db->role->nodes, node, on->node) || rank < best_rank ||
