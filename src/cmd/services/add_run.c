@@ -88,7 +88,7 @@ static int add_with_disks(const struct cmdline *line, const struct service *s, s
 	if (code)
 		return code;
 	code = service_add_steps(line, order->objects, s);
-	order_batch(line, order, true); /* the cluster cannot check it without the device group */
+	order_batch(line, order, (struct service_edit){ .starts = true }); /* the cluster cannot check it without the device group */
 	code = code ? step_exit(code) : order_run(line, order);
 	if (code && objects_read(line, &now) == EXIT_OK) {
 		line->batch->changed = resource_config(&now, s->name)->json;
@@ -146,7 +146,7 @@ static int remove_while_starting(const struct cmdline *line, struct service_orde
 {
 	order->facts.ends_start = true;
 	steps_collect_deletion(line, order->objects, groups);
-	order_batch(line, order, false);
+	order_batch(line, order, no_service_edit);
 	return order_run(line, order);
 }
 

@@ -28,10 +28,18 @@ void order_request(struct service_order *order, json_t *request, bool starts)
 	json_decref(request);
 }
 
-void order_batch(const struct cmdline *line, struct service_order *order, bool starts)
+static void add_batch(const struct cmdline *line, struct service_order *order, struct service_edit edit)
 {
+	_cleanup_json_ json_t *request = change_of_batch(line->batch);
+
+	edit.request = request;
 	if (line->batch->steps.n)
-		order_request(order, change_of_batch(line->batch), starts);
+		add_edit(order, &edit);
+}
+
+void order_batch(const struct cmdline *line, struct service_order *order, struct service_edit edit)
+{
+	add_batch(line, order, edit);
 	batch_done(line->batch);
 }
 
@@ -40,8 +48,7 @@ int order_checked_batch(const struct cmdline *line, struct service_order *order,
 	struct cmdline trial = *line;
 	int r;
 
-	if (line->batch->steps.n)
-		order_request(order, change_of_batch(line->batch), starts);
+	add_batch(line, order, (struct service_edit){ .starts = starts, .was_checked = true });
 	trial.count[OPT_SHOW_ONLY] = 1;
 	r = change_submit_batch(&trial);
 	if (r != EXIT_OK && !cmdline_has(line, OPT_SHOW_ONLY))

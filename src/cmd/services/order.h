@@ -18,8 +18,8 @@ void service_order_done(struct service_order *order);
 /* ---- collecting; the steps are printed, and nothing is sent ---- */
 
 void order_request(struct service_order *order, json_t *request /* taken */, bool starts);
-/* Closes the batch, and adds its steps as one request. */
-void order_batch(const struct cmdline *line, struct service_order *order, bool starts);
+/* Closes the batch, and adds its steps as the request of that edit. */
+void order_batch(const struct cmdline *line, struct service_order *order, struct service_edit edit);
 void order_switch_resources(const struct cmdline *line, struct service_order *order,
 			    const struct strlist *names, bool enables);
 void order_restart(const struct cmdline *line, struct service_order *order,

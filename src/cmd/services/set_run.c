@@ -33,7 +33,7 @@ static int try_disabled(const struct cmdline *line, const struct service_change 
 /* code: of the steps in the open batch. */
 static int take_batch(const struct cmdline *line, struct service_order *order, int code)
 {
-	order_batch(line, order, false);
+	order_batch(line, order, no_service_edit);
 	return step_exit(code);
 }
 
@@ -62,7 +62,7 @@ static int order_while_disabled(const struct cmdline *line, struct service_chang
 {
 	_cleanup_list_ struct resource_config_list all = objects_resources(c->objects);
 	_cleanup_(strlist_done) struct strlist related = { 0 }, enabled = { 0 };
-	int r;
+	int r, code;
 
 	strlist_add(&related, c->moves_address ? c->address->name : c->service->name);
 	resources_add_related(&all, true, &related);
@@ -75,9 +75,10 @@ static int order_while_disabled(const struct cmdline *line, struct service_chang
 	order_switch_resources(line, order, &enabled, false);
 	r = c->data.directory ? add_data(line, c, order) : EXIT_OK;
 	steps_begin(line);
-	r = r ?: take_batch(line, order, service_set_steps(line, c));
+	code = r ? 0 : service_set_steps(line, c);
+	order_batch(line, order, (struct service_edit){ .was_checked = true });
 	order_switch_resources(line, order, &enabled, true);
-	return r;
+	return r ?: step_exit(code);
 }
 
 /* ---- while it runs, or fails to start ---- */
@@ -111,7 +112,7 @@ static int order_with_start(const struct cmdline *line, const struct service_cha
 	code = service_set_steps(line, c);
 	if (code || cmdline_has(line, OPT_SHOW_ONLY))
 		code = steps_end(line, code);
-	order_batch(line, order, false);
+	order_batch(line, order, no_service_edit);
 	order->facts.ends_start = true;
 	step_print(line, "clresourcegroup online", group);
 	order_request(order, ju_pack("{ss,ss,sb}", "op", "group_switch", "rg", group, "preferred", true),

@@ -150,6 +150,15 @@ static enum step_result send(struct runner *r, json_t *json, int64_t limit_ms, s
 	return result;
 }
 
+static void tell_warnings(struct runner *r, const json_t *request)
+{
+	_cleanup_shape_ const struct request_reply *reply = request_reply_read(runner_reply(r, request));
+
+	FOR_ALL(part, reply->results)
+		if (!part->code)
+			runner_note(r, "%s", part->message);
+}
+
 static json_t *own_copy(struct runner *r, const json_t *array)
 {
 	json_t *holder = runner_object(r);
@@ -182,6 +191,8 @@ static enum step_result make(struct runner *r, const struct service_edit *edit)
 		ju_push(f->back, way_back(r, request));
 	}
 	result = send(r, edit->request, edit->starts ? f->limit_ms : 0, &part);
+	if (result == STEP_DONE && !edit->was_checked)
+		tell_warnings(r, edit->request);
 	if (result == STEP_FAILED &&
 	    ((edit->starts && !request->steps) || (f->limit_ms && r->failure.code == SCHA_ERR_TIMEOUT)))
 		return blame_service(r, "", result);
