@@ -4,6 +4,7 @@
 
 #define AWAKE_BEATS 2u	/* after a pause, the beats of all living nodes arrive within this many */
 #define STEP_MAX_MS 50u /* with long beats, four stand-ins still come before the long token */
+#define SLEEP_MAX_MS 250u /* the timers may become shorter meanwhile */
 
 static uint64_t silent_from_ms(const struct hint_event *e, uint32_t id)
 {
@@ -47,7 +48,7 @@ static uint64_t turn_ms(const struct hint *h, const struct hint_event *e, nodese
 {
 	uint64_t rank = (uint64_t)__builtin_popcountll(e->ring_nodes & ~silent & (node_bit(e->self) - 1));
 	uint64_t step_ms = MIN(e->timers->beat_ms, STEP_MAX_MS);
-	uint64_t first_ms = e->now_ms + e->timers->token_ms;
+	uint64_t first_ms = e->now_ms + MIN(e->timers->token_ms, SLEEP_MAX_MS);
 	/* consensus_ms grows with takeover_time, which may have been raised since looked_ms. */
 	uint64_t pause_ms = MAX(h->pause_until_ms, gather_end_ms(h->looked_ms, e->timers));
 
