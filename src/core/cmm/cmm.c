@@ -704,14 +704,17 @@ void cmm_begin_view(struct cmm *cmm, nodeset view, struct cmm_update *u)
 {
 	uint64_t now_ms = cmm->now_ms;
 	nodeset old = cmm->view;
+	bool was_whole = cmm->membership.ready && !(cmm->membership.ready & ~old);
 
 	u->view_changed = true;
 	cmm->view = view;
 	cmm->greeted = 0;
 	cmm->views++;
 	cmm->view_ms = now_ms;
-	if (cmm->in_force)
+	if (cmm->in_force || was_whole)
 		cmm->apart_ms = now_ms;
+	if (!was_whole)
+		cmm->lacked_ms = now_ms;
 	cmm->favoured = is_favoured(cmm);
 	cmm->proposed = cmm->in_force = cmm->synced = cmm->level = cmm->tail_asked = cmm->behind.asked = false;
 	cmm->meeting = (struct cmm_meeting) { 0 };

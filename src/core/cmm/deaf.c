@@ -40,7 +40,7 @@ void deaf_ask(struct cmm *cmm, struct cmm_update *u)
 		cmm->deaf.due_ms = cmm->deaf.leased = 0;
 	} else if (!cmm->deaf.due_ms) {
 		/* After a partition the ring may be back before the beats. */
-		cmm->deaf.due_ms = MAX(since_ms + period_ms(cmm), cmm->now_ms + period_ms(cmm) / 2);
+		cmm->deaf.due_ms = MAX(since_ms + period_ms(cmm), cmm->lacked_ms + period_ms(cmm) / 2);
 	} else if (cmm->now_ms >= cmm->deaf.due_ms) {
 		cmm->deaf.due_ms = cmm->now_ms + period_ms(cmm);
 		cmm->deaf.leased = 0;

@@ -92,7 +92,8 @@ struct cmm {
 	uint64_t ring;                  /* of this view; the same on all its members */
 	uint64_t views;                 /* number of views so far */
 	uint64_t view_ms;               /* when this view came */
-	uint64_t apart_ms;              /* when the last epoch in force ended, because a new view came */
+	uint64_t apart_ms;              /* when the last epoch in force ended, or a view with all members */
+	uint64_t lacked_ms;             /* when the last view without one of them ended */
 	bool     favoured;              /* in a race for a device this view starts at once */
 	bool     undoes;                /* this node has data, and can give them up without a reboot */
 	struct cmm_stakes stakes;
