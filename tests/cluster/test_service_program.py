@@ -236,6 +236,7 @@ def test_data_moves_to_a_disk_and_survives_a_crash(cluster):
     ).split() == ["app", "750", "41", "count", "open", "run"]
     until(cluster, "clrs status app", "Service is online.")
     assert "do not move" not in attempt(cluster, "cluster status --short")[1]
+    assert "--user app --dir /srv/app --data /srv/app -n " in sh(cluster, "cluster export --short")
     other = next(n for n in cluster.nodes() if n != there)
     cluster.lab.crash(there)
     cluster.wait_for(
