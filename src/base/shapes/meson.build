@@ -5,8 +5,14 @@ foreach name : ['Cluster', 'Pmf', 'Manager']
   descriptions += files(meson.project_source_root() / 'docs/api/org.parhelion.' + name + '.varlink')
   outputs += [name.to_lower() + '.h', name.to_lower() + '.c']
 endforeach
-foreach name : ['events', 'effects', 'daemons', 'journal', 'forecast', 'commands', 'install', 'web', 'operations', 'pooler']
+foreach name : ['events', 'effects', 'daemons', 'journal', 'forecast', 'commands', 'install', 'operations']
   descriptions += files(name + '.varlink')
+  outputs += [name + '.h', name + '.c']
+endforeach
+# These are in the folders of their subjects.
+foreach name, folder : {'web': 'observe/web', 'backups': 'databases/backups', 'pooler': 'databases/engines/postgresql',
+                        'pgbackrest': 'databases/engines/postgresql'}
+  descriptions += files(meson.project_source_root() / 'src' / folder / name + '.varlink')
   outputs += [name + '.h', name + '.c']
 endforeach
 shapes = custom_target('shapes', input: descriptions, output: outputs,

@@ -20,11 +20,10 @@ static json_t *differing(const struct converge *c)
 
 static void plan(struct converge *c, const json_t *tables)
 {
-	_cleanup_json_ json_t *request = change_of_tables(tables, c->generations, c->now, true),
-			      *planned = NULL;
+	_cleanup_json_ json_t *request = change_of_tables(tables, c->generations, c->now, true);
+	_cleanup_shape_ const struct change_plan *planned = NULL;
 	const char *table;
 	json_t *v;
-	size_t i;
 	int r;
 
 	json_object_foreach((json_t *)tables, table, v)
@@ -33,8 +32,8 @@ static void plan(struct converge *c, const json_t *tables)
 	planned = change_plan(c->line, request, &r);
 	if (!planned)
 		converge_failed(c, r, "read the resource groups");
-	json_array_foreach(ju_arr(planned, "steps"), i, v)
-		strlist_add(&c->steps, json_string_value(v));
+	FOR_ALL(step, (planned ?: &no_change_plan)->steps)
+		strlist_add(&c->steps, step);
 }
 
 /* Removes the tables that were refused.  False: the others cannot go on without them. */

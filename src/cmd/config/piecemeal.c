@@ -129,36 +129,35 @@ static int send_tables(struct sending *s, json_t *tables, struct strlist *refuse
 	return r;
 }
 
-static int switch_groups(const struct cmdline *line, const json_t *stage)
+static int switch_groups(const struct cmdline *line, const struct plan_stage *stage)
 {
 	_cleanup_(requests_done) struct requests requests = { 0 };
 	const char *group;
 	json_t *v;
 
-	json_object_foreach(ju_obj(stage, "online"), group, v)
+	json_object_foreach(stage->online, group, v)
 		requests_add(&requests,
 			     json_is_true(v) ? ju_pack("{ss,ss,sb}", "op", "group_switch", "rg", group,
 						       "preferred", true)
 					     : ju_pack("{ss,ss}", "op", "group_offline", "rg", group),
 			     "%s resource group %s", json_is_true(v) ? "bring online" : "take offline",
 			     group);
-	json_object_foreach(ju_obj(stage, "moves"), group, v)
+	json_object_foreach(stage->moves, group, v)
 		requests_add(&requests, ju_pack("{ss,ss,sO}", "op", "group_switch", "rg", group, "nodes", v),
 			     "switch resource group %s", group);
 	return requests_run(line, &requests);
 }
 
-int plan_send_piecemeal(const struct cmdline *line, const json_t *plan, json_t *generations,
+int plan_send_piecemeal(const struct cmdline *line, const struct change_plan *plan, json_t *generations,
 			struct submission *s)
 {
 	struct sending sending = { .line = line, .generations = generations };
-	json_t *stages = ju_arr(plan, "stages");
 	int r = EXIT_OK;
 
-	for (size_t i = 0; i < json_array_size(stages) && r == EXIT_OK; i++) {
-		r = send_tables(&sending, ju_obj(json_array_get(stages, i), "tables"), &s->refused);
-		s->changed = r == EXIT_OK && i + 1 == json_array_size(stages);
-		r = r ?: switch_groups(line, json_array_get(stages, i));
+	for (size_t i = 0; i < plan->stages.n && r == EXIT_OK; i++) {
+		r = send_tables(&sending, plan->stages.v[i]->tables, &s->refused);
+		s->changed = r == EXIT_OK && i + 1 == plan->stages.n;
+		r = r ?: switch_groups(line, plan->stages.v[i]);
 	}
 	return r;
 }
@@ -174,8 +173,8 @@ static int validate(const struct cmdline *line, json_t *request /* taken */, con
 						     : EXIT_OK;
 }
 
-int plan_check_piecemeal(const struct cmdline *line, const json_t *plan, const json_t *generations,
-			 const struct submission *s)
+int plan_check_piecemeal(const struct cmdline *line, const struct change_plan *plan,
+			 const json_t *generations, const struct submission *s)
 {
 	_cleanup_json_ json_t *so_far = json_array();
 	const char *table;
@@ -184,7 +183,7 @@ int plan_check_piecemeal(const struct cmdline *line, const json_t *plan, const j
 
 	for (size_t i = 0; s->steps && i < s->steps->n && r == EXIT_OK; i++) {
 		json_t *step = s->steps->v[i].body;
-		json_t *nodes = ju_arr(ju_obj(plan, "validates"), ju_str(step, "rs", ""));
+		json_t *nodes = ju_arr(plan->validates, ju_str(step, "rs", ""));
 
 		json_array_append(so_far, step);
 		if (nodes && streq(ju_str(step, "op", ""), "resource_add"))
@@ -193,7 +192,7 @@ int plan_check_piecemeal(const struct cmdline *line, const json_t *plan, const j
 					     nodes, "seconds", VALIDATE_S),
 				     s->steps->v[i].what);
 	}
-	json_object_foreach(r == EXIT_OK ? ju_obj(plan, "tables") : NULL, table, data) {
+	json_object_foreach(r == EXIT_OK ? plan->tables : NULL, table, data) {
 		_cleanup_free_ char *what = xasprintf("apply table %s", table);
 
 		if (json_is_object(data) && ju_int(generations, table, 0))

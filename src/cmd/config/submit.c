@@ -91,12 +91,12 @@ static int load_tables(const struct cmdline *line, const struct snapshot_reply *
 	return EXIT_OK;
 }
 
-json_t *change_plan(const struct cmdline *line, const json_t *request, int *ret_code)
+const struct change_plan *change_plan(const struct cmdline *line, const json_t *request, int *ret_code)
 {
 	_cleanup_shape_ const struct snapshot_reply *snapshot = NULL;
 	struct core_update notes = { 0 };
 	struct err err = { 0 };
-	json_t *plan = NULL;
+	_cleanup_json_ json_t *plan = NULL;
 
 	*ret_code = CLIENT_READ(line, "read the state of the cluster", "Snapshot", NULL, snapshot_reply,
 				&snapshot);
@@ -114,7 +114,7 @@ json_t *change_plan(const struct cmdline *line, const json_t *request, int *ret_
 	core_update_done(&notes);
 	rgm_free(rgm);
 	ccr_free(ccr);
-	return plan;
+	return plan ? change_plan_read(plan) : NULL;
 }
 
 /* ---- results ---- */
@@ -133,12 +133,13 @@ static char *describe(const struct submission *s, const struct part_result *part
 	return *part->table ? xasprintf("apply table %s", part->table) : NULL;
 }
 
-/* answer: a reply, a refusal, or a plan.  Returns the exit code of the first part that has failed. */
-static int report_parts(const struct cmdline *line, struct submission *s, const json_t *answer)
+/* Returns the exit code of the first part that has failed. */
+static int report_parts(const struct cmdline *line, struct submission *s,
+			const struct part_result_list *parts)
 {
 	int first = EXIT_OK;
 
-	FOR_EACH_READ(part_result, part, ju_arr(answer, "results")) {
+	FOR_ALL(part, *parts) {
 		_cleanup_free_ char *what = describe(s, part);
 		int code = part->code && what
 				   ? command_failed(line, refusal_code(part->code), what, part->message)
@@ -160,23 +161,22 @@ static const char *describe_all(const struct submission *s)
 
 /* ---- sending ---- */
 
-static int undo_piecemeal(const struct cmdline *line, const json_t *plan)
+static int undo_piecemeal(const struct cmdline *line, const struct change_plan *plan)
 {
-	_cleanup_json_ json_t *before = json_object(), *request = NULL, *back = NULL;
+	_cleanup_json_ json_t *before = json_object(), *request = NULL;
+	_cleanup_shape_ const struct change_plan *back = NULL;
 	struct submission s = { 0 };
 	const char *table;
 	json_t *data;
 	int r;
 
-	json_object_foreach(ju_obj(plan, "before"), table, data)
-		if (json_is_object(data) || ju_int(ju_obj(plan, "generations"), table, 0))
+	json_object_foreach(plan->before, table, data)
+		if (json_is_object(data) || ju_int(plan->generations, table, 0))
 			json_object_set(before, table, data);
-	request = ju_pack("{ss,sO,sO,sb}", "op", "config_change", "tables", before, "start",
-			  ju_arr(plan, "online"), "stop", true);
+	request = ju_pack("{ss,sO,so,sb}", "op", "config_change", "tables", before, "start",
+			  strings_json(&plan->online), "stop", true);
 	back = change_plan(line, request, &r);
-	r = !back		      ? r
-	    : ju_int(back, "code", 0) ? EXIT_REFUSED
-				      : plan_send_piecemeal(line, back, ju_obj(back, "generations"), &s);
+	r = !back ? r : back->code ? EXIT_REFUSED : plan_send_piecemeal(line, back, back->generations, &s);
 	strlist_done(&s.refused);
 	return r;
 }
@@ -185,16 +185,16 @@ static int undo_piecemeal(const struct cmdline *line, const json_t *plan)
 static int submit_piecemeal(const struct cmdline *line, struct submission *s, bool can_validate)
 {
 	int r;
-	_cleanup_json_ json_t *plan = change_plan(line, s->request, &r);
-	json_t *generations = ju_obj(plan, "generations");
+	_cleanup_shape_ const struct change_plan *plan = change_plan(line, s->request, &r);
+	json_t *generations = plan ? plan->generations : NULL;
 	_cleanup_json_ json_t *first = json_deep_copy(generations);
 
 	if (!plan)
 		return r;
-	if (ju_int(plan, "code", 0))
-		return report_parts(line, s, plan)
-			       ?: command_failed(line, refusal_code(ju_int(plan, "code", 0)), describe_all(s),
-						 ju_str(plan, "message", ""));
+	if (plan->code)
+		return report_parts(line, s, &plan->results)
+			       ?: command_failed(line, refusal_code(plan->code), describe_all(s),
+						 plan->message);
 	if (!can_validate)
 		command_note(line, "Validate has not run; that needs root or the group cluster-admin.");
 	if (ju_bool(s->request, "check", false) || ju_bool(s->request, "stop", false))
@@ -203,8 +203,7 @@ static int submit_piecemeal(const struct cmdline *line, struct submission *s, bo
 		return r;
 	client_finish_steps();
 	r = plan_send_piecemeal(line, plan, generations, s);
-	if (r != EXIT_OK && !s->changed &&
-	    (!json_equal(first, generations) || json_array_size(ju_arr(plan, "online"))))
+	if (r != EXIT_OK && !s->changed && (!json_equal(first, generations) || plan->online.n))
 		s->outcome = !exit_is_hopeless(r) && undo_piecemeal(line, plan) == EXIT_OK ? UNDONE : PARTIAL;
 	return r;
 }
@@ -213,6 +212,7 @@ int change_submit(const struct cmdline *line, struct submission *s)
 {
 	_cleanup_(requests_done) struct requests one = { 0 };
 	bool only_checks = ju_bool(s->request, "check", false);
+	_cleanup_shape_ const struct refused_error *answer = NULL;
 	const struct request *q;
 	int64_t level = feature_level(FEATURE_BUNDLES);
 	int r = cmdline_has(line, OPT_DRY_RUN) ? EXIT_OK : read_level(line, &level);
@@ -228,23 +228,23 @@ int change_submit(const struct cmdline *line, struct submission *s)
 	if (r == EXIT_OK && q->code == EXIT_PERMISSION && only_checks && s->steps)
 		return submit_piecemeal(line, s, false);
 	s->changed = r == EXIT_OK && q->code == EXIT_OK && !only_checks;
-	if (q->undecided || ju_str(q->answer, "outcome", NULL))
-		s->outcome = q->undecided					 ? NULL
-			     : streq(ju_str(q->answer, "outcome", ""), "undone") ? UNDONE
-										 : PARTIAL;
-	return r ?: report_parts(line, s, q->answer) ?: q->code ? requests_report(line, &one) : EXIT_OK;
+	answer = refused_error_read(q->answer); /* a reply has the same results */
+	if (q->undecided || answer->has.outcome)
+		s->outcome = q->undecided ? NULL : streq(answer->outcome, "undone") ? UNDONE : PARTIAL;
+	return r ?: report_parts(line, s, &answer->results) ?: q->code ? requests_report(line, &one) : EXIT_OK;
 }
 
 static int print_plan_json(const struct cmdline *line, const json_t *request)
 {
 	int r;
-	_cleanup_json_ json_t *plan = change_plan(line, request, &r);
-	_cleanup_json_ json_t *out =
-		ju_pack("{sb,sO?,sO?}", "changed", json_object_size(ju_obj(plan, "changes")) > 0, "tables",
-			ju_obj(plan, "changes"), "steps", ju_arr(plan, "steps"));
+	_cleanup_shape_ const struct change_plan *plan = change_plan(line, request, &r);
+	_cleanup_json_ json_t *out = NULL;
 
-	if (plan)
-		print_json(out);
+	if (!plan)
+		return r;
+	out = ju_pack("{sb,sO?,so?}", "changed", json_object_size(plan->changes) > 0, "tables", plan->changes,
+		      "steps", plan->has.steps ? strings_json(&plan->steps) : NULL);
+	print_json(out);
 	return r;
 }
 
@@ -280,4 +280,13 @@ int change_submit_batch(const struct cmdline *line)
 	batch_done(batch);
 	batch->refused = s.refused;
 	return r;
+}
+
+int change_end(const struct cmdline *line, int code)
+{
+	if (code == EXIT_OK)
+		return change_submit_batch(line);
+	batch_done(line->batch);
+	line->batch->changed = false;
+	return code;
 }

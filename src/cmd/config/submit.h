@@ -1,5 +1,6 @@
 /* Sends a change of the configuration that is made as a whole or not at all: the request config_change. */
 #pragma once
+#include "base/shapes/commands.h"
 #include "cmd/common/client.h"
 
 #define OPT_SHOW_ONLY '5' /* --dry-run, for a change whose effects are not simulated */
@@ -7,10 +8,9 @@
 /* tables: {TABLE: data, or null}.  Starts the groups that are new, or with may_stop also those that become
  * managed.  Caller decrefs. */
 json_t *change_of_tables(const json_t *tables, const json_t *bases, const json_t *present, bool may_stop);
-/* What the change would do, worked out here and without Validate: the result of ops_plan(), and "changes":
- * {TABLE: its differences, or null}.  Caller decrefs.  NULL after an error message, and *ret_code says why.
- */
-json_t *change_plan(const struct cmdline *line, const json_t *request, int *ret_code);
+/* What the change would do, worked out here and without Validate.  The caller calls shape_free().  NULL after
+ * an error message, and *ret_code says why. */
+const struct change_plan *change_plan(const struct cmdline *line, const json_t *request, int *ret_code);
 
 struct submission {
 	json_t *request;
@@ -24,11 +24,13 @@ int change_submit(const struct cmdline *line, struct submission *s);
 json_t *change_of_batch(const struct batch *batch); /* caller decrefs */
 /* The same for the open batch of the line, which is closed.  With OPT_SHOW_ONLY it only checks. */
 int change_submit_batch(const struct cmdline *line);
+/* The same, unless code, that of collecting the steps, is a failure: then the batch is dropped. */
+int change_end(const struct cmdline *line, int code);
 
 /* piecemeal.c: carries out a plan on a cluster whose upgrade is not committed.
  * Returns the exit code.  generations: {TABLE: generation}; it is kept up to date. */
-int plan_send_piecemeal(const struct cmdline *line, const json_t *plan, json_t *generations,
+int plan_send_piecemeal(const struct cmdline *line, const struct change_plan *plan, json_t *generations,
 			struct submission *s);
 /* Has Validate run as far as such a cluster can without a commit. */
-int plan_check_piecemeal(const struct cmdline *line, const json_t *plan, const json_t *generations,
-			 const struct submission *s);
+int plan_check_piecemeal(const struct cmdline *line, const struct change_plan *plan,
+			 const json_t *generations, const struct submission *s);

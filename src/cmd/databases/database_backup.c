@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/plain.h"
+#include "base/shapes/backups.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
@@ -92,9 +93,10 @@ static int run_task(const struct cmdline *line, const char *what, const char *no
 	_cleanup_json_ json_t *request = json_deep_copy(given);
 
 	for (;;) {
-		_cleanup_json_ json_t *report = NULL;
-		int r = backup_run_step(line, what, node, task, request, &report);
-		const char *state = ju_str(report, "state", ""), *text = ju_str(report, "text", "");
+		_cleanup_json_ json_t *json = NULL;
+		int r = backup_run_step(line, what, node, task, request, &json);
+		_cleanup_shape_ const struct task_answer *answer = task_answer_read(json);
+		const char *state = answer->state, *text = answer->text;
 
 		if (r != EXIT_OK || streq(state, "done"))
 			return r;
@@ -110,59 +112,59 @@ static int run_task(const struct cmdline *line, const char *what, const char *no
 /* ---- cluster database backup ---- */
 
 static int read_list(const struct cmdline *line, const char *what, const struct objects *objects,
-		     const struct database_view *db, json_t **ret)
+		     const struct database_view *db, const struct backup_listing **ret)
 {
-	_cleanup_json_ json_t *request = json_object();
+	_cleanup_json_ json_t *request = json_object(), *json = NULL;
 	const char *node = db->primary;
+	int r;
 
 	FOR_ALL(on, db->instances->nodes)
 		if (!node && (node_find(&objects->status->nodes, on->node) ?: &no_node_status)->member)
 			node = on->node;
 	if (!node)
 		return command_failed(line, EXIT_STATE, what, "none of its nodes is a member; start one");
-	return backup_run_step(line, what, node, "list", request, ret);
+	r = backup_run_step(line, what, node, "list", request, &json);
+	if (r == EXIT_OK)
+		*ret = backup_listing_read(json);
+	return r;
 }
 
-static void print_list(const struct database_view *db, const json_t *list)
+static void print_list(const struct database_view *db, const struct backup_listing *list)
 {
 	static const struct cl_column columns[] = { { "Backup", 35 }, { "Kind", 14 },	  { "Ended", 26 },
 						    { "Size", 12 },   { "Timeline", 10 }, { "Version", 9 },
 						    { "Trial", 7 } };
 	_cleanup_free_ char *title = xasprintf("Backups of %s in %s", db->config->name, place_of(db));
 	struct cl_table table = { columns, ARRAY_SIZE(columns) };
-	const json_t *backup;
-	size_t i;
 
 	cl_title(title);
-	json_array_foreach(ju_arr(list, "backups"), i, backup) {
-		_cleanup_free_ char *ended = backup_time_text(ju_int(backup, "ended", 0));
-		_cleanup_free_ char *size = xasprintf("%" PRId64 " MiB", ju_int(backup, "bytes", 0) >> 20);
-		_cleanup_free_ char *timeline = xasprintf("%" PRId64, ju_int(backup, "timeline", 0));
-		const char *const cells[] = {
-			ju_str(backup, "label", ""),   ju_str(backup, "kind", ""), ended, size, timeline,
-			ju_str(backup, "version", ""), ju_str(backup, "trial", "")
-		};
+	FOR_ALL(backup, list->backups) {
+		_cleanup_free_ char *ended = backup_time_text(backup->ended);
+		_cleanup_free_ char *size = xasprintf("%" PRId64 " MiB", backup->bytes >> 20);
+		_cleanup_free_ char *timeline = xasprintf("%" PRId64, backup->timeline);
+		const char *const cells[] = { backup->label, backup->kind,    ended,	    size,
+					      timeline,	     backup->version, backup->trial };
 
 		for (size_t cell = 0; cell < ARRAY_SIZE(cells); cell++)
 			cl_cell(&table, cells[cell]);
 	}
 	cl_table_print(&table);
-	if (ju_int(list, "left_out", 0))
-		(void)printf("%" PRId64 " older backups are not shown.\n", ju_int(list, "left_out", 0));
+	if (list->left_out)
+		(void)printf("%" PRId64 " older backups are not shown.\n", list->left_out);
 }
 
 int cluster_database_list_backups(const struct cmdline *line)
 {
 	_cleanup_free_ char *what = xasprintf("list the backups of database %s", line->operands.v[0]);
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	_cleanup_json_ json_t *list = NULL;
+	_cleanup_shape_ const struct backup_listing *list = NULL;
 	struct database_view db;
 	int r = database_read(line, "list the backups of", &objects, &db);
 
 	r = r ?: backup_need_place(line, what, &objects, &db) ?: read_list(line, what, &objects, &db, &list);
-	if (r == EXIT_OK && cmdline_has(line, OPT_JSON))
-		print_json(list);
-	else if (r == EXIT_OK)
+	if (list && cmdline_has(line, OPT_JSON))
+		print_json(list->json);
+	else if (list)
 		print_list(&db, list);
 	return r;
 }
@@ -173,8 +175,7 @@ int cluster_database_backup(const struct cmdline *line)
 	_cleanup_free_ char *id = xasprintf("%" PRId64, line->run);
 	_cleanup_json_ json_t *request = ju_pack("{ss,sb}", "id", id, "full", cmdline_has(line, OPT_FULL));
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	_cleanup_json_ json_t *list = NULL;
-	const json_t *backups;
+	_cleanup_shape_ const struct backup_listing *list = NULL;
 	struct database_view db;
 	int r = database_read(line, "back up", &objects, &db);
 
@@ -187,13 +188,12 @@ int cluster_database_backup(const struct cmdline *line)
 	(void)fflush(stdout);
 	if (cmdline_has(line, OPT_ONLY_PRINT))
 		return EXIT_OK;
-	json_decref(TAKE_PTR(list));
+	shape_free(TAKE_PTR(list));
 	r = run_task(line, what, db.primary, "backup", request)
 		    ?: read_list(line, what, &objects, &db, &list);
-	backups = ju_arr(list, "backups");
-	if (r == EXIT_OK)
+	if (list)
 		(void)printf("The backup %s is complete.\n",
-			     ju_str(json_array_get(backups, json_array_size(backups) - 1), "label", ""));
+			     list->backups.n ? list->backups.v[list->backups.n - 1]->label : "");
 	return r;
 }
 

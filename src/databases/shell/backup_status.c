@@ -1,5 +1,6 @@
 /* What the keeper says about the backups.  It only reads the reports of the archiver, in run_dir. */
 #include "base/clock.h"
+#include "base/shapes/backups.h"
 #include "databases/backups/backup.h"
 #include "databases/shell/shell.h"
 
@@ -44,17 +45,20 @@ static struct figure rounded(int64_t number)
 
 static void check_backlog(struct instance *in, bool has_trouble, char *problem)
 {
-	_cleanup_json_ json_t *backlog = run_file_read(in, "backlog", "report"), *rescue = NULL;
-	int64_t waited_s = ju_int(backlog, "waited_s", 0), left_s = ju_int(backlog, "seconds_left", 0);
-	bool is_full = ju_bool(backlog, "is_full", false);
+	_cleanup_json_ json_t *json = run_file_read(in, "backlog", "report"), *rescue_json = NULL;
+	_cleanup_shape_ const struct backlog_report *backlog = backlog_report_read(json);
+	_cleanup_shape_ const struct rescue_report *rescue = NULL;
+	int64_t waited_s = backlog->waited_s, left_s = backlog->seconds_left;
+	bool is_full = backlog->is_full;
 	_cleanup_free_ char *left = NULL;
 
 	if (!is_full && waited_s < (has_trouble || left_s < SOON_S ? MEASURED_S : LATE_S))
 		return;
-	in->report.backlog_bytes = rounded(ju_int(backlog, "bytes", 0));
+	in->report.backlog_bytes = rounded(backlog->bytes);
 	in->report.backlog_seconds_left = rounded(left_s);
 	left = backlog_time_text(left_s);
-	rescue = run_file_read(in, "rescue", "report");
+	rescue_json = run_file_read(in, "rescue", "report");
+	rescue = rescue_report_read(rescue_json);
 	if (is_full)
 		finding_add(
 			problem,
@@ -63,7 +67,7 @@ static void check_backlog(struct instance *in, bool has_trouble, char *problem)
 		finding_add(problem, "unarchived WAL %s in %s",
 			    method_int(in->m, "Backup_max_backlog", 0) ? "is given up" : "fills the disk",
 			    left);
-	finding_add(problem, "%s", ju_str(rescue, "problem", ""));
+	finding_add(problem, "%s", rescue->problem);
 }
 
 static enum backup_task running_task(const struct instance *in)
@@ -78,32 +82,31 @@ void backup_add_status(struct shell *s, const struct keeper_action *action,
 {
 	struct instance *in = s->in;
 	bool is_set = backup_is_active(in), is_primary = is_set && s->pulse.primary && !s->pulse.leads;
-	_cleanup_json_ json_t *report = is_set ? run_file_read(in, "archive", "report") : NULL;
+	_cleanup_json_ json_t *json = is_set ? run_file_read(in, "archive", "report") : NULL;
+	_cleanup_shape_ const struct archive_report *last = archive_report_read(json);
+	const struct archive_report *report = last->since_ms == s->pulse.since_ms ? last : &no_archive_report;
 	int64_t now_ms = monotonic_ms();
 	bool is_fresh;
 
 	if (is_set && !s->has_archiver)
 		s->has_archiver = archiver_start(in->m, NULL) == 0;
-	if (ju_int(report, "since_ms", 0) != s->pulse.since_ms)
-		json_decref(TAKE_PTR(report));
-	s->archiver_heard_ms = is_set ? MAX(s->archiver_heard_ms, ju_int(report, "at_ms", 0)) : now_ms;
+	s->archiver_heard_ms = is_set ? MAX(s->archiver_heard_ms, report->at_ms) : now_ms;
 	is_fresh = now_ms - MAX(s->archiver_heard_ms, s->pulse.since_ms) < SILENT_MS;
 	in->report.backlog_bytes = in->report.backlog_seconds_left = (struct figure){ 0 };
 	if (is_set)
-		check_backlog(in, archive_state_of(ju_str(report, "archive", "")) == ARCHIVE_FAILING,
-			      problem);
+		check_backlog(in, archive_state_of(report->archive) == ARCHIVE_FAILING, problem);
 	if (!is_fresh && s->pulse.server)
 		finding_add(problem, "%s has not answered for a minute", method_str(in->m, "Backup", ""));
-	finding_add(problem, "%s", ju_str(report, "problem", ""));
-	check_age(in, ju_int(report, "backup_at", 0), problem);
-	compare_marks(in, action, problem, ju_str(report, "mark", ""));
+	finding_add(problem, "%s", report->problem);
+	check_age(in, report->backup_at, problem);
+	compare_marks(in, action, problem, report->mark);
 
-	in->report.archive = !is_primary ? ARCHIVE_NONE : archive_state_of(is_fresh ? ju_str(report, "archive", "") : "") ?: ARCHIVE_UNKNOWN;
-	in->report.backup_at = ju_int(report, "backup_at", 0);
-	in->report.restored_at = ju_int(report, "restored_at", 0);
-	in->report.restore_seconds = ju_int(report, "restore_seconds", 0);
-	text_printf(in->report.untried, sizeof in->report.untried, "%s", ju_str(report, "untried", ""));
+	in->report.archive = !is_primary ? ARCHIVE_NONE : archive_state_of(is_fresh ? report->archive : "") ?: ARCHIVE_UNKNOWN;
+	in->report.backup_at = report->backup_at;
+	in->report.restored_at = report->restored_at;
+	in->report.restore_seconds = report->restore_seconds;
+	text_printf(in->report.untried, sizeof in->report.untried, "%s", report->untried);
 	text_printf(in->report.backup_mark, sizeof in->report.backup_mark, "%s",
-		    is_primary ? ju_str(report, "mark", "") : "");
+		    is_primary ? report->mark : "");
 	in->report.backup_task = is_set ? running_task(in) : TASK_NONE;
 }

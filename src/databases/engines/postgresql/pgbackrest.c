@@ -7,6 +7,7 @@
 
 #include "base/file.h"
 #include "base/scan.h"
+#include "base/shapes/pgbackrest.h"
 
 #define PROGRAM		"/usr/bin/pgbackrest"
 #define NO_RETENTION	"9999999" /* the highest value; schedule.c decides what expires */
@@ -98,83 +99,81 @@ static void add_config(const struct repository *repo, struct buf *text)
 
 /* ---- what it has ---- */
 
-/* A system identifier may be too large for a signed number, so it is made a string first. */
+/* A system identifier may be too large for a signed number, so it is made a string first.  Its key
+ * becomes a name that C allows. */
 static json_t *parse_info(const char *output)
 {
 	static const char key[] = "\"system-id\":";
 	_cleanup_(buf_done) struct buf text = { 0 };
 
 	for (const char *at; (at = strstr(output, key));) {
-		size_t digits = strspn(at += strlen(key), "0123456789");
+		const char *number = at + strlen(key);
+		size_t digits = strspn(number, "0123456789");
 
-		buf_printf(&text, "%.*s\"%.*s\"", (int)(at - output), output, (int)digits, at);
-		output = at + digits;
+		buf_printf(&text, "%.*s\"system_id\":\"%.*s\"", (int)(at - output), output, (int)digits,
+			   number);
+		output = number + digits;
 	}
 	buf_puts(&text, output);
 	return json_loads(text.s, 0, NULL);
 }
 
 /* The command info succeeds even if it cannot read the repository. */
-static int read_info(struct repository *repo, json_t **ret, struct err *err)
+static int read_info(struct repository *repo, const struct stanza **ret, struct err *err)
 {
 	_cleanup_free_ char *output = NULL;
 	int r = PGBACKREST(repo, &output, err, "info", "--output=json");
 	_cleanup_json_ json_t *all = r < 0 ? NULL : parse_info(output);
-	json_t *stanza = json_array_get(all, 0);
-	const json_t *status =
-		ju_obj(json_array_get(ju_arr(stanza, "repo"), 0), "status") ?: ju_obj(stanza, "status");
-	int64_t code = ju_int(status, "code", -1);
-	const char *why = ju_str(status, "message", "pgbackrest info has printed no status");
+	_cleanup_shape_ const struct stanza *stanza = stanza_read(json_array_get(all, 0));
+	const struct stanza_status *status = stanza->repo.n && stanza->repo.v[0]->has.status
+						     ? &stanza->repo.v[0]->status
+						     : &stanza->status;
+	const char *why = status->has.message ? status->message : "pgbackrest info has printed no status";
 	size_t len = strcspn(why, "\n");
 
-	if (r == 0 && (code < INFO_OK || code > INFO_NO_STANZA_DATA))
+	if (r == 0 && (!status->has.code || status->code < INFO_OK || status->code > INFO_NO_STANZA_DATA))
 		return err_set(err, -EIO, "%.*s", (int)(len - (len && why[len - 1] == ':')), why);
 	if (r == 0)
-		*ret = json_incref(stanza);
+		*ret = TAKE_PTR(stanza);
 	return r;
 }
 
-static const json_t *find_database(const json_t *info, int64_t id)
+static const struct stanza_database *find_database(const struct stanza *info, int64_t id)
 {
-	const json_t *database;
-	size_t i;
-
-	json_array_foreach(ju_arr(info, "db"), i, database)
-		if (ju_int(database, "id", 0) == id)
+	FOR_ALL(database, info->db)
+		if (database->id == id)
 			return database;
-	return NULL;
+	return &no_stanza_database;
 }
 
-static void name_series(const json_t *database, char series[static 64])
+static void name_series(const struct stanza_database *database, char series[static 64])
 {
-	text_printf(series, 64, "%s-%" PRId64, ju_str(database, "version", ""), ju_int(database, "id", 0));
+	text_printf(series, 64, "%s-%" PRId64, database->version, database->id);
 }
 
 static int list(struct repository *repo, struct backups *ret, struct err *err)
 {
-	_cleanup_json_ json_t *info = NULL;
+	_cleanup_shape_ const struct stanza *info = NULL;
 	int r = read_info(repo, &info, err);
-	const json_t *item;
-	size_t i;
 
-	json_array_foreach(ju_arr(info, "backup"), i, item) {
-		const json_t *database = find_database(info, ju_int(ju_obj(item, "database"), "id", 0));
+	FOR_ALL(item, (info ?: &no_stanza)->backup) {
+		const struct stanza_database *database = find_database(info, item->database.id);
 		struct backup backup = {
-			.full = streq(ju_str(item, "type", ""), "full"),
-			.has_bad_pages = ju_bool(item, "error", false),
-			.began = ju_int(ju_obj(item, "timestamp"), "start", 0),
-			.ended = ju_int(ju_obj(item, "timestamp"), "stop", 0),
-			.bytes = (uint64_t)ju_int(ju_obj(item, "info"), "size", 0),
-			.first = lsn_parse(ju_str(ju_obj(item, "lsn"), "start", "")),
-			.last = lsn_parse(ju_str(ju_obj(item, "lsn"), "stop", "")),
+			.full = streq(item->type, "full"),
+			.has_bad_pages = item->error,
+			.began = item->timestamp.start,
+			.ended = item->timestamp.stop,
+			.bytes = (uint64_t)item->info.size,
+			.first = lsn_parse(item->lsn.start),
+			.last = lsn_parse(item->lsn.stop),
 		};
 		char timeline[9];
 
-		text_printf(timeline, sizeof timeline, "%s", ju_str(ju_obj(item, "archive"), "stop", ""));
+		text_printf(timeline, sizeof timeline, "%s", item->archive.stop);
 		backup.major = strtoull(timeline, NULL, 16);
-		text_printf(backup.label, sizeof backup.label, "%s", ju_str(item, "label", ""));
-		text_printf(backup.identity, sizeof backup.identity, "%s", ju_str(database, "system-id", ""));
-		text_printf(backup.version, sizeof backup.version, "%s", ju_str(database, "version", ""));
+		text_printf(backup.label, sizeof backup.label, "%s", item->label);
+		text_printf(backup.identity, sizeof backup.identity, "%s", database->system_id);
+		text_printf(backup.version, sizeof backup.version, "%s", database->version);
 		name_series(database, backup.series);
 		backups_add(ret, &backup);
 	}
@@ -227,23 +226,22 @@ static int write_history(struct repository *repo, const struct source *source, s
 /* ---- changes ---- */
 
 /* pgBackRest gives each new version or identity a higher id, also one that the stanza has had before. */
-static const json_t *present_database(const json_t *info)
+static const struct stanza_database *present_database(const struct stanza *info)
 {
-	const json_t *database, *newest = NULL;
-	size_t i;
+	const struct stanza_database *newest = &no_stanza_database;
 
-	json_array_foreach(ju_arr(info, "db"), i, database)
-		if (ju_int(database, "id", 0) > ju_int(newest, "id", 0))
+	FOR_ALL(database, (info ?: &no_stanza)->db)
+		if (database->id > newest->id)
 			newest = database;
 	return newest;
 }
 
-static bool stanza_fits(const struct instance *in, const json_t *info)
+static bool stanza_fits(const struct instance *in, const struct stanza *info)
 {
-	const json_t *database = present_database(info);
+	const struct stanza_database *database = present_database(info);
 
-	return strtoull(ju_str(database, "system-id", ""), NULL, 10) == pg_read_control(in).system_id &&
-	       strtol(ju_str(database, "version", ""), NULL, 10) == pg_data_version(in);
+	return strtoull(database->system_id, NULL, 10) == pg_read_control(in).system_id &&
+	       strtol(database->version, NULL, 10) == pg_data_version(in);
 }
 
 static char *socket_option(const struct instance *in)
@@ -256,13 +254,13 @@ static char *socket_option(const struct instance *in)
 int pgbackrest_open_stanza(struct repository *repo, char series[static 64], struct err *err)
 {
 	_cleanup_free_ char *socket = socket_option(repo->in);
-	_cleanup_json_ json_t *info = NULL;
+	_cleanup_shape_ const struct stanza *info = NULL;
 	int r = read_info(repo, &info, err);
 
 	if (r == 0 && !stanza_fits(repo->in, info)) {
-		r = PGBACKREST(repo, NULL, err, present_database(info) ? "stanza-upgrade" : "stanza-create",
-			       socket);
-		json_decref(TAKE_PTR(info));
+		r = PGBACKREST(repo, NULL, err,
+			       present_database(info)->id ? "stanza-upgrade" : "stanza-create", socket);
+		shape_free(TAKE_PTR(info));
 		r = r ?: read_info(repo, &info, err);
 	}
 	if (r == 0)
