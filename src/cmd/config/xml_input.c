@@ -177,6 +177,8 @@ static void add_properties(const xmlNode *node, const struct cmdline *line, stru
 			_cleanup_free_ char *name = attribute(property, "name"), *value = attribute(property, "value");
 			_cleanup_free_ char *readonly = attribute(property, "readonly");
 
+			if (streq(name, "added_by"))    /* the cluster sets it, and an export of a quorum disk has it */
+				continue;
 			if (!streq(readonly, "true") && !(family_type(line) && add_address(sub, name, value)))
 				add_property(line, sub, name, value);
 		}
