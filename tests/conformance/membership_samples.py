@@ -78,3 +78,8 @@ OWN_TABLE = {
 def answers(status=WELL, table=TABLE):
     return {"Status": status, "Config": CONFIG, "GetTable": {"table": "infrastructure", "generation": 1, "data": table},
             "CheckDisks": {"notes": []}}
+
+
+def committed(status=WELL):
+    """The same at a level that has config_change."""
+    return answers(status, {**TABLE, "cluster.properties.level": "3"})

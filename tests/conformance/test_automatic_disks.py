@@ -6,7 +6,7 @@ import xml.etree.ElementTree as ET
 import pytest
 
 from clusterd_double import DESCRIPTION, ClusterdDouble
-from membership_samples import WELL, answers
+from membership_samples import WELL, committed
 from test_commands import root, run, words     # noqa: F401
 from test_device_commands import GROUPS, TYPE, bring, disk, group, switch
 
@@ -36,7 +36,7 @@ def command(root, run):     # noqa: F811
         def now(_):
             added = [{**STORED, "name": r["rg"]} for r in requests() if r["op"] == "group_add"]
             return {**status, "device_groups": status.get("device_groups", []) + added}
-        with ClusterdDouble(root, {**answers(), "Status": now, "GetType": TYPE}) as clusterd:
+        with ClusterdDouble(root, {**committed(), "Status": now, "GetType": TYPE}) as clusterd:
             return run(*words(line)), requests()
     return carry_out
 
@@ -60,7 +60,7 @@ CREATE = [
     CLAIM, {"op": "group_add", "rg": "disk-d7", "props": {"Nodelist": "alpha,beta"}},
     {"op": "resource_add", "rs": "disk-d7-devices", "rg": "disk-d7", "type": "DCS.devicegroup",
      "ext": {"Kind": "rawdisk", "Devices": "d7", "Preferenced": "FALSE"}, "enabled": True},
-    bring("disk-d7"), {"op": "group_offline", "rg": "disk-d7"}]
+    {"op": "group_manage", "rg": "disk-d7"}, {"op": "group_offline", "rg": "disk-d7"}]
 STORAGE = {"op": "resource_add", "rs": "r", "rg": "g", "type": "SUNW.HAStorage", "props": {},
            "ext": {"ServicePaths": "nfs-dg,disk-d7"}, "enabled": False}
 

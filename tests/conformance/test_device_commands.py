@@ -2,7 +2,7 @@
 import pytest
 
 from clusterd_double import ClusterdDouble
-from membership_samples import WELL, answers
+from membership_samples import WELL, answers, committed
 from test_commands import root, run, words     # noqa: F401
 
 OK, REFUSED, USAGE = 0, 1, 2
@@ -212,7 +212,7 @@ Device Group Name:                              old-dg
 """),
 ])
 def test_device_groups(line, want, root, run):
-    with ClusterdDouble(root, answers(GROUPS)):
+    with ClusterdDouble(root, committed(GROUPS)):
         got = run(*words(line))
     assert (got.returncode, got.stdout.rstrip("\n"), got.stderr) == (OK, want.rstrip("\n"), "")
 
@@ -277,8 +277,8 @@ TYPE = {"name": "DCS.devicegroup", "version": "1"}
     ("cldg online -e old-dg", [bring("old-dg")]), ("cldg online --enable -n beta old-dg", [bring("old-dg"), switch("old-dg", "beta")]),
     ("cldg enable old-dg", [bring("old-dg")]), ("cldg disable nfs-dg", DISABLE), ("cldg disable old-dg", []),
     ("cldg offline bad-dg", [{"op": "resource_clear", "rs": "bad-dg-devices", "nodes": ["alpha"]}, {"op": "group_offline", "rg": "bad-dg"}]),
-    ("cldg delete nfs-dg", DISABLE + DELETE), ("scswitch -m -D nfs-dg", DISABLE), ("scswitch -F -D nfs-dg", DISABLE[:1]),
-    ("scswitch -z -D old-dg -h beta", [bring("old-dg"), switch("old-dg", "beta")]), ("scconf -r -D name=nfs-dg", DISABLE + DELETE),
+    ("cldg delete nfs-dg", DELETE), ("scswitch -m -D nfs-dg", DISABLE), ("scswitch -F -D nfs-dg", DISABLE[:1]),
+    ("scswitch -z -D old-dg -h beta", [bring("old-dg"), switch("old-dg", "beta")]), ("scconf -r -D name=nfs-dg", DELETE),
     ("cldg set -p failback=enabled,numsecondaries=2 -d vg nfs-dg",
      [{"op": "group_change", "rg": "nfs-dg", "props": {"Failback": "TRUE"}},
       {"op": "resource_change", "rs": "nfs-dg-devices", "ext": {"Devices": "vg", "Numsecondaries": "2"}}]),
@@ -296,7 +296,7 @@ TYPE = {"name": "DCS.devicegroup", "version": "1"}
     ("scconf -r -D name=nfs-dg,nodelist=alpha", [{"op": "group_change", "rg": "nfs-dg", "props": {"Nodelist": "beta"}}]),
 ])
 def test_change_of_a_device_group(line, want, root, run):
-    with ClusterdDouble(root, answers(GROUPS)) as clusterd:
+    with ClusterdDouble(root, committed(GROUPS)) as clusterd:
         got = run(*words(line))
     assert (got.returncode, got.stdout, got.stderr) == (OK, "", "")
     assert [p["request"] for m, p in clusterd.calls if m == "Request"] == want
@@ -306,15 +306,14 @@ def test_change_of_a_device_group(line, want, root, run):
                                   "cldevicegroup create --type=rawdisk --node=alpha,beta --device=d4,d5 --property=failback=true new",
                                   "scconf -a -D type=rawdisk,name=new,nodelist=alpha:beta,globaldev=d4,globaldev=d5,failback=enabled"])
 def test_create_a_device_group(line, root, run):
-    new = {**GROUPS, "device_groups": [*GROUPS["device_groups"], group("new", {"alpha": "UNMANAGED", "beta": "UNMANAGED"}, managed=False)]}
-    replies = iter([GROUPS, new])
-    with ClusterdDouble(root, {**answers(), "Status": lambda _: next(replies), "GetType": TYPE}) as clusterd:
+    with ClusterdDouble(root, {**committed(GROUPS), "GetType": TYPE}) as clusterd:
         got = run(*words(line))
     assert (got.returncode, got.stderr) == (OK, "")
     assert [p["request"] for m, p in clusterd.calls if m == "Request" and p["request"]["op"] != "type_add"] == [
         {"op": "group_add", "rg": "new", "props": {"Nodelist": "alpha,beta", "Failback": "TRUE"}},
         {"op": "resource_add", "rs": "new-devices", "rg": "new", "type": "DCS.devicegroup", "ext": {"Kind": "rawdisk", "Devices": "d4,d5"},
-         "enabled": True}, bring("new")]
+         "enabled": True}, {"op": "group_manage", "rg": "new"}]
+    assert [change["start"] for change in clusterd.changes] == [["new"]]
 
 
 @pytest.mark.parametrize("line, code, text", [
@@ -341,7 +340,7 @@ PAIR = "cldg create -t drbd -d beta:/dev/sdb,alpha:/dev/sdc"
 def pair_answers(beta="UP"):
     old = group("old", {"alpha": "ONLINE", "beta": "OFFLINE"}, Kind="drbd", Devices="alpha:/dev/sda,beta:/dev/sda", Minor="100")
     nodes = [{**node, "state": beta if node["name"] == "beta" else "UP"} for node in SAMPLE["nodes"]]
-    return {**answers({**SAMPLE, "nodes": nodes, "device_groups": [old]}), "GetType": TYPE,
+    return {**committed({**SAMPLE, "nodes": nodes, "device_groups": [old]}), "GetType": TYPE,
             "Config": {"types": [], "groups": [{"name": "db-rg", "resources": []}]}}
 
 
@@ -376,7 +375,7 @@ def test_wrong_pair(line, code, text, root, run):
 
 
 @pytest.mark.parametrize("line, code, ops", [
-    (f"{PAIR} x", 9, []), ("cldg delete old", OK, ["group_offline", "resource_disable", "resource_remove", "group_remove"]),
+    (f"{PAIR} x", 9, []), ("cldg delete old", OK, ["resource_remove", "group_remove"]),
 ])
 def test_pair_while_a_node_is_down(line, code, ops, root, run):
     with ClusterdDouble(root, pair_answers(beta="DOWN")) as clusterd:

@@ -151,7 +151,7 @@ def test_create_a_logical_host(root, run):  # noqa: F811
     assert sent["lh-disks"]["ext"] == {"Disk_groups": "/dev/sdc"}
     assert sent["lh-net1"]["ext"] == {"HostnameList": "lh", "NetIfList": "eth0@alpha,eth1@beta"}
     assert sent["lh-net2"]["ext"] == {"HostnameList": "lh-b", "NetIfList": "eth2@alpha,eth2@beta"}
-    assert sent["group_bring"] == {"op": "group_bring", "rg": "lh"}
+    assert [change["start"] for change in clusterd.changes] == [["lh"]]
 
 
 def test_a_disk_set_gets_the_preferences_of_its_logical_host(root, run):  # noqa: F811
@@ -214,7 +214,7 @@ def test_a_registration_that_fails_is_undone(root, run):  # noqa: F811
         if request["op"] == "resource_add":
             config["groups"][0]["resources"].append({"name": request["rs"], "type": request["type"], "enabled": False, "properties": []})
         return {}
-    with ClusterdDouble(root, {**ANSWERS, "Request": answer, "Config": lambda p: config}):
+    with ClusterdDouble(root, {**ANSWERS, "Request": answer, "Config": lambda p: config}) as clusterd:
         got = run(*words("hareg -r new -m start_net=/x"))
     assert got.returncode == REFUSED and "nothing was changed" in got.stderr
-    assert sent == ["type_add", "resource_add", "resource_add", "resource_remove", "type_remove"]
+    assert sent == ["type_add", "resource_add", "resource_add"] and len(clusterd.changes) == 1

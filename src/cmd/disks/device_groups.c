@@ -184,11 +184,12 @@ static int claim_disks(const struct cmdline *line, const struct view *view, cons
 	return r;
 }
 
-static int start_formatted(const struct cmdline *line, const json_t *plan, const char *what)
+/* code: of the change that has created the group. */
+static int start_formatted(const struct cmdline *line, const json_t *plan, int code, const char *what)
 {
 	_cleanup_shape_ const struct device_group_change *change = device_group_change_read(plan);
 	_cleanup_json_ json_t *undo = ju_pack("{ss,ss}", "do", "delete", "name", change->name);
-	int r = disk_pair_start(line, change, what);
+	int r = code ?: disk_pair_start(line, change, what);
 
 	if (r != EXIT_OK && device_group_change(line, undo) == EXIT_OK)
 		command_note(line, "The creation was undone");
@@ -218,15 +219,15 @@ static int plan_creation(const struct cmdline *line, struct view *view, const st
 	return r != EXIT_OK || pair || cmdline_has(line, OPT_SHOW_ONLY) ? r : claim_disks(line, view, kind, change->Devices);
 }
 
-static json_t *group_request(const json_t *plan, const char *name)
+/* Collects the steps that create and manage the group.  The batch of the line is open. */
+static int collect_creation(const struct cmdline *line, const json_t *plan, const char *name, const char *what)
 {
-	return ju_pack("{ss,ss,so}", "op", "group_add", "rg", name, "props", properties(plan, of_group));
-}
+	_cleanup_free_ char *rs = xasprintf("%s-devices", name);
 
-static json_t *resource_request(const json_t *plan, const char *name)
-{
-	return ju_pack("{ss,so,ss,ss,so,sb}", "op", "resource_add", "rs", json_sprintf("%s-devices", name), "rg", name, "type", TYPE, "ext",
-		       properties(plan, of_resource), "enabled", true);
+	return rtr_register_once(line, TYPE) ?: ask(line, "group_add", "rg", name, ju_pack("{so}", "props", properties(plan, of_group)), what) ?:
+	       ask(line, "resource_add", "rs", rs,
+		   ju_pack("{ss,ss,so,sb}", "rg", name, "type", TYPE, "ext", properties(plan, of_resource), "enabled", true), what) ?:
+	       ask(line, "group_manage", "rg", name, NULL, what);
 }
 
 int device_group_copy_requests(const struct cmdline *line, const struct device_group_change *wish, json_t **ret)
@@ -243,51 +244,46 @@ int device_group_copy_requests(const struct cmdline *line, const struct device_g
 	ju_set_str(given, "Copy_from", "");     /* the plan chooses the node */
 	plan = json_deep_copy(given);
 	change = device_group_change_read(given);
-	r = view_read(line, false, &view) ?: plan_creation(line, &view, change, plan, what) ?: rtr_register_once(&collecting, TYPE);
+	r = view_read(line, false, &view) ?: plan_creation(line, &view, change, plan, what) ?:
+	    collect_creation(&collecting, plan, wish->name, what);
 	if (r != EXIT_OK)
 		return r;
 	planned = device_group_change_read(plan);
-	requests_add(&batch.steps, group_request(plan, wish->name), "%s", what);
-	requests_add(&batch.steps, resource_request(plan, wish->name), "%s", what);
-	requests_add(&batch.steps, ju_pack("{ss,ss}", "op", "group_manage", "rg", wish->name), "%s", what);
 	*ret = ju_pack("[o,{ss,ss,s[s]},{ss,so,s{ss}}]", batch_request(&batch.steps), "op", "group_switch", "rg", wish->name, "nodes",
 		       planned->Copy_from, "op", "resource_change", "rs", json_sprintf("%s-devices", wish->name), "ext", "Format", "FALSE");
 	return EXIT_OK;
 }
 
+/* If the batch is open, the creation is a part of the caller's change. */
 static int create(const struct cmdline *line, struct view *view, const struct device_group_change *change, const char *what)
 {
 	_cleanup_json_ json_t *plan = json_deep_copy(change->json);
-	const char *name = change->name;
-	bool pair = disk_pair_is(change->Kind, change->Devices);
-	int r = plan_creation(line, view, change, plan, what) ?: rtr_register_once(line, TYPE);
+	bool formats = disk_pair_is(change->Kind, change->Devices) || change->has.Copy_from;
+	int r = plan_creation(line, view, change, plan, what);
+	bool is_part = batch_set_open(line, true);
 
-	if (r != EXIT_OK)
+	r = r ?: collect_creation(line, plan, change->name, what);
+	if (r == EXIT_OK && !formats)
+		strlist_add(&line->batch->start, change->name);
+	if (is_part)
 		return r;
-	client_finish_steps();
-	r = request_run(line, group_request(plan, name), "%s", what);
-	if (r != EXIT_OK)
-		return r;
-	r = request_run(line, resource_request(plan, name), "%s", what);
-	if (r != EXIT_OK) {
-		(void)ask(line, "group_remove", "rg", name, NULL, "undo the creation");
-		return r;
-	}
-	return pair || change->has.Copy_from ? start_formatted(line, plan, what) : device_group_do(line, DG_ENABLE, name, NULL);
+	if (formats)
+		client_finish_steps();
+	r = change_end(line, r);
+	return formats && line->batch->changed ? start_formatted(line, plan, r, what) : r;
 }
 
 static int set(const struct cmdline *line, const json_t *change, const struct group_status *group, const char *what)
 {
-	json_t *props = properties(change, of_group), *ext = properties(change, of_resource);
+	_cleanup_json_ json_t *props = properties(change, of_group), *ext = properties(change, of_resource);
+	bool joins = json_object_size(props) && json_object_size(ext) && !batch_set_open(line, true);
 	int r = EXIT_OK;
 
 	if (json_object_size(props))
 		r = ask(line, "group_change", "rg", group->name, ju_pack("{sO}", "props", props), what);
 	if (r == EXIT_OK && json_object_size(ext))
 		r = ask(line, "resource_change", "rs", resource_of(group)->name, ju_pack("{sO}", "ext", ext), what);
-	json_decref(props);
-	json_decref(ext);
-	return r;
+	return joins ? change_end(line, r) : r;
 }
 
 static bool is_pair(const struct group_status *group)
@@ -295,36 +291,47 @@ static bool is_pair(const struct group_status *group)
 	return disk_pair_is(device_group_property(group, "Kind"), device_group_property(group, "Devices"));
 }
 
-/* Fini cleans up the nodes of a pair, and /etc/fstab.  It runs only if the group is managed when its resource is removed. */
-static int stop_formatted(const struct cmdline *line, const struct view *view, const struct group_status *group, const char *what)
+/* A group whose disks were in use when it had to give them up is tried again. */
+static int clear_failures(const struct cmdline *line, const struct group_status *group, const char *what)
 {
-	const char *name = group->name;
-	int r = group->managed ? device_group_do(line, DG_OFFLINE, name, NULL) : ask(line, "group_manage", "rg", name, NULL, what);
+	json_t *failed = json_array();
+	int r;
 
-	if (r != EXIT_OK)
-		return r;
+	FOR_ALL(node, group->nodes)
+		if (streq(node->state, "ERROR_STOP_FAILED"))
+			ju_push(failed, ju_string(node->node));
+	r = !json_array_size(failed) ? EXIT_OK : ask(line, "resource_clear", "rs", resource_of(group)->name, ju_pack("{sO}", "nodes", failed), what);
+	json_decref(failed);
+	return r;
+}
+
+/* Fini cleans up the nodes of a pair, and /etc/fstab, but only where it runs. */
+static void tell_leftovers(const struct cmdline *line, const struct view *view, const struct group_status *group)
+{
 	FOR_ALL(node, group->nodes)
 		if (!is_up(view, node->node) && is_pair(group))
 			command_note(line, "%s is down.  When it is back, remove there /etc/drbd.d/%s.* and any line of %s in /etc/fstab",
-				     node->node, name, name);
+				     node->node, group->name, group->name);
 		else if (!is_up(view, node->node))
 			command_note(line, "%s is down.  When it is back, remove there the line of %s in /etc/fstab", node->node,
 				     device_group_property(group, "MountPoint"));
-	return request_run(line, ju_pack("{ss,s[s]}", "op", "resource_disable", "names", resource_of(group)->name), "%s", what);
 }
 
 static int delete(const struct cmdline *line, struct view *view, const struct group_status *group, const char *what)
 {
-	const char *name = group->name, *rs = resource_of(group)->name;
-	int r = check_unused(line, view, name, what);
+	bool is_formatted = is_pair(group) || *device_group_property(group, "MountPoint");
+	int r = check_unused(line, view, group->name, what) ?: clear_failures(line, group, what);
 
-	if (r == EXIT_OK && (is_pair(group) || *device_group_property(group, "MountPoint")))
-		r = stop_formatted(line, view, group, what);
-	else if (r == EXIT_OK && group->managed)
-		r = device_group_do(line, DG_DISABLE, name, NULL);
-	if (r == EXIT_OK)
-		r = ask(line, "resource_remove", "rs", rs, NULL, what);
-	return r == EXIT_OK ? ask(line, "group_remove", "rg", name, NULL, what) : r;
+	if (r == EXIT_OK && is_formatted && !group->managed)    /* Fini runs only for a managed group */
+		r = ask(line, "group_manage", "rg", group->name, NULL, what);
+	if (r != EXIT_OK)
+		return r;
+	if (is_formatted)
+		tell_leftovers(line, view, group);
+	(void)batch_set_open(line, true);
+	line->batch->may_stop = true;
+	return change_end(line, ask(line, "resource_remove", "rs", resource_of(group)->name, NULL, what) ?:
+				ask(line, "group_remove", "rg", group->name, NULL, what));
 }
 
 /* "a,b" and "b,c" -> "a,b,c" or "a"; caller frees. */
@@ -388,13 +395,17 @@ static int change_stored(const struct cmdline *line, const json_t *json)
 	return r;
 }
 
-int device_group_change(const struct cmdline *line, const json_t *json)
+int device_group_change(const struct cmdline *given, const json_t *json)
 {
+	_cleanup_(batch_done) struct batch own = { 0 };
+	struct cmdline copy = *given, *line = &copy;
 	_cleanup_shape_ const struct device_group_change *change = device_group_change_read(json);
 	_cleanup_json_ json_t *renamed = NULL;
 	_cleanup_free_ char *stored = NULL;
 	int r;
 
+	if (!given->batch->is_open)     /* it may have steps that are sent later */
+		copy.batch = &own;
 	if (!automatic_group_is_name(change->name))
 		return change_stored(line, json);
 	if (streq(change->do_, "create"))
@@ -408,20 +419,6 @@ int device_group_change(const struct cmdline *line, const json_t *json)
 }
 
 /* ---- actions ---- */
-
-/* A group whose disks were in use when it had to give them up is tried again. */
-static int clear_failures(const struct cmdline *line, const struct group_status *group, const char *what)
-{
-	json_t *failed = json_array();
-	int r;
-
-	FOR_ALL(node, group->nodes)
-		if (streq(node->state, "ERROR_STOP_FAILED"))
-			ju_push(failed, ju_string(node->node));
-	r = !json_array_size(failed) ? EXIT_OK : ask(line, "resource_clear", "rs", resource_of(group)->name, ju_pack("{sO}", "nodes", failed), what);
-	json_decref(failed);
-	return r;
-}
 
 static int disable(const struct cmdline *line, const struct group_status *group, const char *what)
 {

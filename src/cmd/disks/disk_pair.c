@@ -120,10 +120,9 @@ static json_t *group_request(const char *op, const char *group) { return ju_pack
 static int format_disks(const struct cmdline *line, const char *name, const char *node, const char *what)
 {
 	_cleanup_free_ char *rs = xasprintf("%s-devices", name);
-	int r = request_run(line, group_request(node ? "group_manage" : "group_bring", name), "%s", what);
+	int r = request_run(line, node ? ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", name, "nodes", node) :
+					 group_request("group_bring", name), "%s", what);
 
-	if (r == EXIT_OK && node)
-		r = request_run(line, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", name, "nodes", node), "%s", what);
 	return r ? r : request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "resource_change", "rs", rs, "ext", "Format", "FALSE"), "%s", what);
 }
 
@@ -155,9 +154,7 @@ int disk_pair_start(const struct cmdline *line, const struct device_group_change
 	if (!change->has.MountPoint || change->has.Copy_from)
 		return format_disks(line, name, change->has.Copy_from ? change->Copy_from : NULL, what);
 	r = rtr_register_once(line, STORAGE_TYPE);
-	if (r == EXIT_OK)                       /* Init writes the line of /etc/fstab, which the resource needs */
-		r = request_run(line, group_request("group_manage", name), "%s", what);
-	if (r == EXIT_OK)
+	if (r == EXIT_OK)                       /* Init has written the line of /etc/fstab, which the resource needs */
 		r = request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "group_add", "rg", group, "props", "Nodelist", change->Nodelist), "%s", what);
 	if (r != EXIT_OK)
 		return r;

@@ -9,6 +9,6 @@ bool disk_pair_is(const char *kind, const char *devices);
 int disk_pair_plan(const struct cmdline *line, struct view *view, const struct device_group_change *change, json_t *plan, const char *what);
 /* The same for --data, also on a shared disk: adds Copy_from and Format. */
 int disk_copy_plan(const struct cmdline *line, const struct view *view, const struct device_group_change *change, json_t *plan, const char *what);
-/* Brings the new, unmanaged device group online, and with --mount also a new resource group that mounts it.  After a failure only the device
+/* Brings the new, managed device group online, and with --mount also a new resource group that mounts it.  After a failure only the device
  * group is left. */
 int disk_pair_start(const struct cmdline *line, const struct device_group_change *change, const char *what);

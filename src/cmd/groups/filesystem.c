@@ -229,34 +229,39 @@ static void undo(const struct cmdline *line, const struct objects *before, const
 			: "The new groups were removed again.  Remove the cause, then repeat the command that you typed.");
 }
 
-/* When a step fails, the earlier ones are undone.  Types stay registered.  The group comes first: if two nodes mount the same path at a time, only
- * one of them gets further, and the other has nothing to undo. */
+/* One change.  A file system without a server is only managed by it, and starts when the members have mounted it. */
+static int configure(const struct cmdline *line, const struct objects *objects, const struct filesystem *fs, bool has_server)
+{
+	bool only_prints = cmdline_has(line, OPT_SHOW_ONLY);
+	int code;
+
+	if (!only_prints)
+		steps_begin(line);
+	code = make_group(line, fs) ?: (fs->disk ? make_device_group(line, fs) : 0) ?: step_register(line, objects, TYPE) ?: make_resource(line, fs);
+	if (code == 0 && has_server)
+		step_online(line, fs->group);
+	else if (code == 0)
+		code = step_on(line, "clresourcegroup manage", fs->group);
+	return only_prints ? step_exit(code) : steps_end(line, code);
+}
+
+/* If the file system does not start, it is removed again.  Types stay registered. */
 static int add(const struct cmdline *line, const struct objects *objects, const struct filesystem *fs)
 {
-	bool has_server = fs->disks || fs->is_cdrom;
-	int code, r = EXIT_OK;
+	bool has_server = fs->disks || fs->is_cdrom, waits = !cmdline_has(line, OPT_SHOW_ONLY);
+	int r;
 
 	client_finish_steps();
-	code = make_group(line, fs);
-	if (code)
-		return EXIT_NUMBER + code;
-	if (fs->disk)
-		code = make_device_group(line, fs);
-	if (code == 0 && !FIND(objects->config->types, name, TYPE))
-		code = step_on(line, "clresourcetype register", TYPE);
-	if (code == 0)
-		code = make_resource(line, fs);
-	if (code == 0 && !has_server)
-		code = step_on(line, "clresourcegroup manage", fs->group);
-	if (code == 0 && !has_server && !cmdline_has(line, '5'))
-		r = wait_for_members(line, fs);
-	if (code == 0 && r == EXIT_OK)
-		code = step_on(line, "clresourcegroup online -eM", fs->group);
-	if (code == 0 && r == EXIT_OK && !cmdline_has(line, '5'))
+	r = configure(line, objects, fs, has_server);
+	bool is_made = line->batch->changed;
+
+	if (r == EXIT_OK && !has_server)
+		r = (waits ? wait_for_members(line, fs) : EXIT_OK) ?: step_exit(step_on(line, "clresourcegroup online -eM", fs->group));
+	if (r == EXIT_OK && waits)
 		r = wait_for_this_node(line, fs);
-	if (code || r != EXIT_OK)
+	if (r != EXIT_OK && is_made)
 		undo(line, objects, fs);
-	return r != EXIT_OK ? r : EXIT_NUMBER + code;
+	return r;
 }
 
 const struct resource_config *filesystem_find(const struct objects *objects, const char *path, const struct group_config **ret_group)

@@ -10,6 +10,7 @@
 #include "base/paths.h"
 #include "base/text.h"
 #include "cmd/cmd.h"
+#include "cmd/config/submit.h"
 #include "cmd/hads/actions.h"
 #include "cmd/hads/hads_client.h"
 #include "core/rgm/rt.h"
@@ -247,16 +248,15 @@ static void dependencies_of(const struct cmdline *line, const char *service, str
 
 /* ---- a service in a logical host ---- */
 
-int hads_attach(const struct cmdline *line, const struct hads *hads, const char *service, const char *host)
+static int attach(const struct cmdline *line, const struct hads *hads, const char *service, const struct strlist *depends, const char *host)
 {
 	_cleanup_free_ char *name = xasprintf("%s-%s", service, host), *type = xasprintf("%s.%s", HADS_VENDOR, service);
-	_cleanup_(strlist_done) struct strlist depends = { 0 }, after = { 0 };
+	_cleanup_(strlist_done) struct strlist after = { 0 };
 	const struct resource_config *disks = FIND(hads_host(hads, host)->group->resources, type, HADS_LOGHOST);
 	json_t *body;
 
-	dependencies_of(line, service, &depends);
-	for (size_t i = 0; i < depends.n; i++) {
-		const struct resource_config *rs = hads_resource(hads, depends.v[i], host);
+	for (size_t i = 0; i < depends->n; i++) {
+		const struct resource_config *rs = hads_resource(hads, depends->v[i], host);
 
 		if (rs)
 			strlist_add(&after, rs->name);
@@ -266,6 +266,14 @@ int hads_attach(const struct cmdline *line, const struct hads *hads, const char 
 	body = ju_pack("{ss,ss,ss,ss,sb,s{ss,ss}}", "op", "resource_add", "rs", name, "type", type, "rg", host, "enabled", false, "props",
 		       "Resource_dependencies", disks->name, "Resource_dependencies_weak", weak);
 	return request_run(line, body, "add service %s to logical host %s", service, host);
+}
+
+int hads_attach(const struct cmdline *line, const struct hads *hads, const char *service, const char *host)
+{
+	_cleanup_(strlist_done) struct strlist depends = { 0 };
+
+	dependencies_of(line, service, &depends);
+	return attach(line, hads, service, &depends, host);
 }
 
 int hads_detach(const struct cmdline *line, const struct hads *hads, const char *service, const char *host)
@@ -302,17 +310,15 @@ static int register_service(const struct cmdline *line, const struct registratio
 	struct hads hads = { 0 };
 	int r;
 
-	client_finish_steps();
-	r = request_run(line, ju_pack("{ss,ss,ss}", "op", "type_add", "rtr", text, "path", "hareg"), "register service %s", reg->name);
-
-	if (r != EXIT_OK)
-		return r;
-	r = hads_fetch(line, "read the logical hosts", &hads);
+	(void)batch_set_open(line, true);
+	r = request_run(line, ju_pack("{ss,ss,ss}", "op", "type_add", "rtr", text, "path", "hareg"), "register service %s", reg->name) ?:
+	    hads_fetch(line, "read the logical hosts", &hads);
 	for (size_t i = 0; r == EXIT_OK && i < reg->hosts.n; i++)
-		r = hads_need_host(line, &hads, "register a service", reg->hosts.v[i]) ? hads_attach(line, &hads, reg->name, reg->hosts.v[i])
-										       : EXIT_NO_OBJECT;
+		r = hads_need_host(line, &hads, "register a service", reg->hosts.v[i]) ?
+			    attach(line, &hads, reg->name, &reg->depends, reg->hosts.v[i]) : EXIT_NO_OBJECT;
 	hads_done(&hads);
-	if (r != EXIT_OK && remove_from_hosts(line, reg->name) == EXIT_OK && unregister_type(line, reg->name) == EXIT_OK)
+	r = change_end(line, r);
+	if (r != EXIT_OK && !line->batch->changed && !exit_is_hopeless(r))
 		command_note(line, "Service %s is not registered; nothing was changed.", reg->name);
 	return r;
 }
@@ -448,10 +454,8 @@ static int unregister(const struct cmdline *line)
 		r = command_failed(line, EXIT_STATE, what, why);
 	}
 	hads_done(&hads);
-	client_finish_steps();
-	if (r == EXIT_OK)
-		r = remove_from_hosts(line, name);
-	return r == EXIT_OK ? unregister_type(line, name) : r;
+	(void)batch_set_open(line, true);
+	return change_end(line, r ?: remove_from_hosts(line, name) ?: unregister_type(line, name));
 }
 
 /* ---- on and off ---- */

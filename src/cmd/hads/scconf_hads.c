@@ -12,6 +12,7 @@
 #include "cmd/install/machine.h"
 #include "cmd/cmd.h"
 #include "cmd/common/objects.h"
+#include "cmd/config/submit.h"
 #include "cmd/groups/removal.h"
 #include "cmd/groups/rtr_file.h"
 #include "cmd/hads/actions.h"
@@ -112,22 +113,30 @@ static int remove_group(const struct cmdline *line, const char *host)
 	return r;
 }
 
-static int make_host(const struct cmdline *line, const char *host, const struct strlist *nodes)
+static int make_host(const struct cmdline *line, const char *host, const struct strlist *nodes, bool starts)
 {
-	int r = rtr_register_once(line, HADS_LOGHOST);
+	int r;
 
-	if (r == EXIT_OK)
-		r = rtr_register_once(line, ADDRESS);
-	if (r == EXIT_OK)
-		r = add_group(line, host);
-	if (r != EXIT_OK)
-		return r;
-	r = add_disks(line, host);
+	(void)batch_set_open(line, true);
+	r = rtr_register_once(line, HADS_LOGHOST) ?: rtr_register_once(line, ADDRESS) ?: add_group(line, host) ?: add_disks(line, host);
 	for (size_t i = 0; r == EXIT_OK && i < line->values['i'].n; i++)
 		r = add_address(line, host, i, nodes);
-	if (r != EXIT_OK && remove_group(line, host) == EXIT_OK)
+	if (r == EXIT_OK && starts) {
+		r = request_run(line, ju_pack("{ss,ss}", "op", "group_manage", "rg", host), "bring logical host %s online", host);
+		strlist_add(&line->batch->start, host);
+	}
+	r = change_end(line, r);
+	if (r != EXIT_OK && !line->batch->changed && !exit_is_hopeless(r))
 		command_note(line, "Logical host %s was not created; nothing was changed.", host);
 	return r;
+}
+
+static bool names_device_group(const struct hads *hads, const char *disks)
+{
+	FOR_ALL(set, hads->status->device_groups)
+		if (text_has_word(disks, ",", set->name))
+			return true;
+	return false;
 }
 
 static int create_host(const struct cmdline *line)
@@ -143,18 +152,18 @@ static int create_host(const struct cmdline *line)
 		r = check_new_host(line, &hads, host, &nodes);
 	if (r == EXIT_OK)
 		r = disk_sets_check(line, &hads, disks, &nodes);
-	client_finish_steps();
-	if (r == EXIT_OK)
-		r = make_host(line, host, &nodes);
-	if (r != EXIT_OK) {
-		hads_done(&hads);
-		return r;
-	}
-	r = disk_sets_adopt(line, &hads, disks, &nodes, !cmdline_has(line, 'm'));
+	bool adopts = r == EXIT_OK && names_device_group(&hads, disks);         /* those move before it starts */
+
+	if (adopts)
+		client_finish_steps();
+	r = r ?: make_host(line, host, &nodes, !adopts);
+	bool is_made = line->batch->changed;
+
+	if (r == EXIT_OK && adopts)
+		r = disk_sets_adopt(line, &hads, disks, &nodes, !cmdline_has(line, 'm')) ?:
+		    request_run(line, ju_pack("{ss,ss}", "op", "group_bring", "rg", host), "bring logical host %s online", host);
 	hads_done(&hads);
-	if (r == EXIT_OK)
-		r = request_run(line, ju_pack("{ss,ss}", "op", "group_bring", "rg", host), "bring logical host %s online", host);
-	if (r != EXIT_OK)
+	if (r != EXIT_OK && is_made)
 		command_note(line, "Logical host %s is configured, but not online.  Remove the cause, then run: haswitch %s %s; or remove the "
 			     "logical host: scconf %s -L %s -r.", host, nodes.v[0], host, line->lead, host);
 	return r;
