@@ -160,6 +160,33 @@ LEVEL_COMPARISON = re.compile(rf'{LEVEL}"?{COMPARES}{OPERAND}|\b\w*{COMPARES}(?:
 FOREIGN_SUBJECTS = {'src/base/': re.compile(r'maria|mysql|postgres|pgsql|heartbeat\.|_replica"|curl|logout|x509', re.I),
                     'src/core/': re.compile(r'maria|mysql|postgres|pgsql|recopy', re.I)}
 
+# No command orders steps.  SENDS send a changing request; MAY_COLLECT do so unless a batch is open.
+OPENS_BATCH = {'steps_begin', 'batch_set_open'}
+CLOSES_BATCH = {'change_submit_batch', 'change_end', 'steps_end', 'batch_run'}
+SENDS = CLOSES_BATCH | {'change_submit', 'dialogue_run', 'operation_run', 'operation_carry_out', 'device_group_do', 'device_group_change'}
+MAY_COLLECT = {'request_run', 'requests_run', 'requests_each', 'step_run', 'step_on', 'step_in_time'}
+# The functions of src/cmd that have two such calls.  This list only shrinks.
+SENDS_TWICE = {
+    # one or the other is sent, or one for each operand
+    'cluster/scconf.c': 'run_step', 'groups/scrgadm.c': 'edit_resource', 'hads/hactl.c': 'give_up', 'nodes/clquorum.c': 'each',
+    # its form has as_one
+    'groups/clrg_config.c': 'delete_one',
+    # a kill can come between them
+    'cluster/cluster_change.c': 'cluster_set',
+    'databases/database_create.c': 'configure_and_start print_start',
+    'databases/database_restore.c': 'cluster_database_restore',
+    'disks/automatic_groups.c': 'store',
+    'disks/disk_pair.c': 'format_disks start_storage disk_pair_start',
+    'groups/filesystem.c': 'undo',
+    'hads/disk_sets.c': 'adopt',
+    'services/add_run.c': 'end_trial',
+}
+
+# A misspelt key reads as the default; a misspelt member of a shape does not compile.  This number only falls.
+READ_BY_KEY = re.compile(r'\bju_(?:str|int|obj|arr|bool)\(')
+READS_BY_KEY = 1016
+READS_SLACK = 25
+
 MAX_LINES = 1200
 README_ABOVE = 4                        # files in a folder of src/
 # Written in parts, so that these patterns do not match this file.
@@ -302,6 +329,53 @@ def check_subjects():
                 text = TOKENS.sub(lambda m: '\n' * m.group(0).count('\n') if m.group(0)[0] == '/' else m.group(0), texts[f])
                 for m in pattern.finditer(text):
                     find('subject', f, text.count('\n', 0, m.start()) + 1, f'"{m.group(0)}" belongs to the folder of its subject', m.group(0))
+
+
+def functions_of(f):
+    """(name, line, body) of each function of a source."""
+    for m in re.finditer(r'^\w[^\n;(=]*?\b(\w+)\([^;{]*?\)\s*(?:\{[^\n]*\}$|\{$.*?^\})', code[f], re.M | re.S):
+        yield m.group(1), code[f].count('\n', 0, m.start()) + 1, m.group(0)[m.group(0).index('{'):]
+
+
+def calls_and_batch(body):
+    """(name, is in a batch that this function has opened) of each call."""
+    is_open = False
+    for statement in body.split(';'):
+        names = re.findall(r'\b(\w+)\(', statement)
+        is_open |= bool(OPENS_BATCH & set(names))
+        yield from ((name, is_open) for name in names)
+        is_open &= not CLOSES_BATCH & set(names)
+
+
+def check_steps():
+    """A kill between two requests leaves a half state.  tests/cluster/test_killed_commands.py also finds those of different functions."""
+    found = {(str(f), name): (n, list(calls_and_batch(body))) for f in sources if f.suffix == '.c' and starts(f, ['src/cmd/'])
+             for name, n, body in functions_of(f)}
+    callers = {}
+    for key, (_, called) in found.items():
+        for name, is_open in called:
+            callers.setdefault((key[0], name) if (key[0], name) in found else name, set()).add((key, is_open))
+
+    def collects(key, seen=()):
+        """Does it run only while a batch is open?"""
+        above = callers.get(key, set()) | callers.get(key[1], set())
+        return bool(above) and key not in seen and all(is_open or collects(one, (*seen, key)) for one, is_open in above)
+
+    ordering = {key for key, (_, called) in found.items()
+                if sum(name in SENDS or name in MAY_COLLECT and not is_open and not collects(key) for name, is_open in called) > 1}
+    listed = {(f'src/cmd/{f}', name) for f, names in SENDS_TWICE.items() for name in names.split()}
+    for f, name in ordering - listed:
+        find('steps', f, found[f, name][0], f'{name}() sends more than one changing request: make them one config_change, or an operation')
+    for f, name in listed - ordering:
+        find('steps', 'tests/tidy/tidy.py', 1, f'SENDS_TWICE names {name}() of {f}, which does not any more')
+
+
+def check_reads_by_key():
+    count = sum(len(READ_BY_KEY.findall(code[f])) for f in sources if starts(f, ['src/']) and not starts(f, ['src/base/json.']))
+    if count > READS_BY_KEY:
+        find('key', 'tests/tidy/tidy.py', 1, f'src has {count} reads by key, more than {READS_BY_KEY}: describe the JSON in src/base/shapes')
+    elif count < READS_BY_KEY - READS_SLACK:
+        find('key', 'tests/tidy/tidy.py', 1, f'src has only {count} reads by key: lower READS_BY_KEY')
 
 
 def layer_of(path):
@@ -455,7 +529,7 @@ def check_build():
 
 
 checks = [check_banned, check_blocking, check_cores, check_dependencies, check_headers, check_text, check_lines, check_sizes, check_readmes,
-          check_subjects, check_lease_clock, check_levels, check_references, check_executable, check_build]
+          check_subjects, check_steps, check_reads_by_key, check_lease_clock, check_levels, check_references, check_executable, check_build]
 for check in checks:
     check()
 for key in allowed:
