@@ -26,7 +26,7 @@ ONE_REQUEST = [
           "set -p default_fencing=nofencing d1"),
     *each("cldevicegroup", "add-device -d d2 dg; remove-device -d d1 dg; add-node -n node3 dg; remove-node -n node2 dg; "
           "offline dg; online dg; switch -n node2 dg; set -p failback=true -p preferenced=true -p numsecondaries=1 dg"),
-    *each("clinterconnect", "add node1:eth7=172.16.7.1,node2:eth7=172.16.7.2; disable node1:priv1; enable node1:priv1; remove node1:priv1"),
+    *each("clinterconnect", "add node1:eth7=172.16.7.1,switch3; disable node1:priv1; enable node1:priv1; remove node1:priv1"),
     *each("clnode", "add -e 172.16.0.9,172.16.1.9 node9; add-container node1:box; remove-container node1:box; clear node3; "
           "confirm-off node3; create-loadlimit -p limitname=b -p softlimit=1 node1; delete-loadlimit -p limitname=a node1; "
           "set-loadlimit -p limitname=a -p softlimit=2 node1; evacuate node1; remove node3; "
@@ -138,8 +138,18 @@ KILLED = [
     Killed("cluster service add -t T.idle new"),
     Killed("cluster service set --run 'sleep 9997' svc"),
     Killed("cluster service restart svc"),
+    Killed("cluster service stop svc"),
+    Killed("cluster service start svc", "cluster service stop svc"),
+    Killed("cluster service sync svc", "echo 1 >/srv/files/a; cluster service sync svc; echo 2 >/srv/files/a"),
+    Killed("cluster service set --data /srv/new --disk d2 svc"),
+    Killed("cluster service add --run 'sleep 9998' --data /srv/new --disk d2 new"),
     Killed("cluster service remove svc"),
 ]
+
+# Other arguments give some of these forms further requests, between which a kill leaves a half state:
+#   clinterconnect add with two adapters; cluster set with installmode and another property; scconf with several changes;
+#   scconf -L with a device group; cluster mount of a file system without a server; cldevicegroup create with DRBD;
+#   a disk that is not claimed yet, such as at the first use of dsk/dN; a device group whose stop has failed.
 
 # The forms that this test does not run, by the reason.
 NOT_RUN = {
@@ -150,7 +160,7 @@ NOT_RUN = {
         "ccradm recover -o", "cldevice attach", "cldevice detach", "clnode add", "clnode copy-key", "clnode fence-test",
         "clnode rename -n", "clnode set-address -e", "cluster check-removal", "cluster remove-device",
         "cluster create --nodes", "cluster create --serve", "cluster create -i", "cluster force-quorum", "cluster report",
-        "cluster rotate-key", "cluster service sync", "pnmset", "pnmset -c -o", "scconf -F"],
+        "cluster rotate-key", "pnmset", "pnmset -c -o", "scconf -F"],
     "they stop nodes": ["cluster shutdown", "scshutdown", "scadmin -a"],
     "the scene has no backups, peer, pooler or second version of the database": each(
         "cluster database", "backup; backup -O; verify; restore -T; restore -T -I; follow; handover; promote; set -N; "

@@ -68,13 +68,13 @@ printf '[rgm_rg_a] new\\nrg.managed = TRUE\\n[rgm_rg_b] new\\nrg.managed = TRUE\
 
 
 def form_of(line, forms):
-    """The one whose needed options the line has; of several, that with the most."""
+    """The one whose needed options the line has; of several, that with the most, and then the first one."""
     words = shlex.split(line)
 
     def fits(form):
         command, options = form.split(" -")[0].split(), re.findall(r" (-\S+)", form)
         return words[:len(command)] == command and set(options) <= set(words)
-    return max(filter(fits, forms), key=lambda form: len(form.split()), default=line)
+    return max(filter(fits, forms), key=lambda form: (len(form.split()), -words.index(form.split()[-1])), default=line)
 
 
 def test_each_form_has_a_line():
@@ -113,6 +113,11 @@ class Scene:
         return None if is_busy else {f"{group} is on {node}" for (group, node), state in states.items()
                                      if state.startswith("ONLINE")}
 
+    def files(self):
+        """None while they differ: a node fetches a recorded sync by itself."""
+        texts = {self.lab.sh(node, "cat /srv/files/a || true") for node in ("node2", "node3")}
+        return texts if len(texts) == 1 else None
+
     def state(self):
         places = until(self.places, lambda: "the cluster does not come to rest")
         table, keys = "", set()
@@ -122,7 +127,7 @@ class Scene:
                 keys.add(table)
             elif line and not line.startswith("#") and ".added_by = " not in line:
                 keys.add(f"{table} {line}")
-        return places | keys
+        return places | keys | until(self.files, lambda: "the files of the nodes stay different")
 
     def prepare(self, case):
         self.shell(f"""clnode unstandby node1
@@ -162,7 +167,7 @@ def test_old_state_or_new(scene, case):
     for number in range(1, len(requests) + 1):
         assert scene.prepare(case) == old
         done, sent = scene.run(case.line, f"KILL_AFTER={number}")
-        assert done.returncode == 128 + 9 and sent == requests[:number], done.stderr
+        assert done.returncode == 128 + 9 and sent == requests[:number], (sent, requests, done.stderr)
         if (state := scene.state()) not in (old, new):
             halves.append(f"after {sent} of {requests}: {sorted(state ^ new)[:9]}")
             break

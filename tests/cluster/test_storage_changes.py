@@ -43,7 +43,7 @@ def test_a_mounted_disk_gets_no_device_group(cluster, by_id):
 
 def test_a_failed_mount_leaves_nothing(cluster):
     said = do(cluster, "cluster mount d1 /global/web", 10)
-    assert "mkfs.ext4 -b 4096" in said and "online -eM" not in said
+    assert "mkfs.ext4 -b 4096" in said and "Validate refused" in said and "steps were undone" in said
     assert do(cluster, "cldg list") == do(cluster, "clrg list") == ""
     do(cluster, "clrg create global-d1-rg")
     assert cluster.cmd("node1", "cldevice", "share", "d1").returncode != 0

@@ -16,7 +16,7 @@
 static bool is_change(const char *text, size_t length)
 {
 	static const char *const harmless[] = { "\"check\":true", "\"op\":\"rehearse\"",
-						"\"op\":\"resource_tool\"" };
+						"\"op\":\"cluster_check\"", "\"op\":\"resource_tool\"" };
 
 	if (!length || text[length - 1] || !strstr(text, "\"org.parhelion.Cluster.Request\""))
 		return false;

@@ -238,10 +238,8 @@ static int configure(const struct cmdline *line, const struct objects *objects, 
 	if (!only_prints)
 		steps_begin(line);
 	code = make_group(line, fs) ?: (fs->disk ? make_device_group(line, fs) : 0) ?: step_register(line, objects, TYPE) ?: make_resource(line, fs);
-	if (code == 0 && has_server)
-		step_online(line, fs->group);
-	else if (code == 0)
-		code = step_on(line, "clresourcegroup manage", fs->group);
+	if (code == 0)
+		(has_server ? step_online : step_manage)(line, fs->group);
 	return only_prints ? step_exit(code) : steps_end(line, code);
 }
 

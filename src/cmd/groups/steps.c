@@ -56,6 +56,12 @@ void step_online(const struct cmdline *line, const char *group)
 	step_start_group(line, group);
 }
 
+void step_manage(const struct cmdline *line, const char *group)
+{
+	step_print(line, "clresourcegroup manage", group);
+	requests_add(&line->batch->steps, ju_pack("{ss,ss}", "op", "group_manage", "rg", group), "manage resource group %s", group);
+}
+
 void step_start_group(const struct cmdline *line, const char *group)
 {
 	requests_add(&line->batch->steps, ju_pack("{ss,ss}", "op", "group_manage", "rg", group), "bring online resource group %s", group);

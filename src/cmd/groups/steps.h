@@ -7,6 +7,7 @@
 /* The steps from here to steps_end() are one change, which is made as a whole or not at all.  They do not see what the earlier ones create. */
 void steps_begin(const struct cmdline *line);
 void step_online(const struct cmdline *line, const char *group);        /* such a step, for a new group */
+void step_manage(const struct cmdline *line, const char *group);        /* the same, but the group stays offline */
 void step_start_group(const struct cmdline *line, const char *group);   /* the same, but not printed */
 /* code: of the last step; if it is 0, the change is made, or with --dry-run checked.  Returns the exit code. */
 int  steps_end(const struct cmdline *line, int code);
