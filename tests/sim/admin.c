@@ -244,8 +244,11 @@ void admin(bool again)
 		}
 		bool restarts = chance(50);
 
-		request(id, ju_pack("{ss,ss,ss,ss,sb}", "op", "control", "tag", restarts ? "RESOURCE_RESTART" : "GIVEOVER", "rg", rg,
-				    "rs", rs, "fail_over", restarts && id % 2), NULL);
+		if (restarts && w.seed % 7 == 5)
+			request(id, ju_pack("{ss,ss,so}", "op", "resource_restart", "rs", rs, "node", json_sprintf("node%u", id)), NULL);
+		else
+			request(id, ju_pack("{ss,ss,ss,ss,sb}", "op", "control", "tag", restarts ? "RESOURCE_RESTART" : "GIVEOVER", "rg", rg,
+					    "rs", rs, "fail_over", restarts && id % 2), NULL);
 		break;
 	case 7:
 		(void)snprintf(other, sizeof other, "node%u", (unsigned)rnd_range(1, w.nodes));

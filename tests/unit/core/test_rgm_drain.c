@@ -19,6 +19,8 @@ static const struct {
 	{ "without the property", "g: a svc", NULL, SWITCH("g", "node2"), "a.Stop | 2:a.Start" },
 	{ "switch", G, NULL, SWITCH("g", "node2"), "g.Drain | a.Stop | 2:a.Start" },
 	{ "restart", G, NULL, RESTART("'node1'"), "g.Drain | a.Stop | a.Start" },
+	{ "a worker restarts with its users", G "; b svc a; c svc", NULL,
+	  "{'op':'resource_restart','rs':'a','node':'node1'}", "b.Stop | a.Stop | a.Start | b.Start" },
 	{ "offline", G, NULL, OFF("g"), "g.Drain | a.Stop" },
 	{ "evacuation", G, NULL, EVACUATE, "g.Drain | a.Stop | 2:a.Start" },
 	{ "the monitors stop first", "g Drain_timeout=3: a app", NULL, OFF("g"),
