@@ -81,8 +81,10 @@ BROKEN = {
     "answers with errors": (deploy("errs"), "500"),
     "lacks its file": (deploy("typo"), "No such file"),
     "listens elsewhere": ("cluster service set web --env-file /opt/v2/env", "has not started within 15 s"),
-    "may not read its file": ("chmod 600 /etc/app/conf; cluster service set web --user nobody -p Stop_signal=2",
-                              "Permission denied"),
+    "may not read its file": (
+        "chmod 600 /etc/app/conf; cluster service set web --user nobody -p Stop_signal=2",
+        "Permission denied",
+    ),
     "exits at the reload": (sync("exits"), "v2 loads with exits"),
     "errs after the reload": (sync("errs"), "500"),
 }
@@ -128,7 +130,8 @@ def test_data_are_not_given_to_an_older_program_unasked(cluster, web):
     assert attempt(cluster, f"{deploy('crashes')} --go-back")[0] and version(cluster) == "v1"
     code, said = attempt(cluster, deploy("crashes"))
     assert code and "may have converted its data" in said, said
-    assert "/opt/v2/crashes" in sh(cluster, SETTINGS) and "SOFT" in sh(cluster, "clrs show -p Failover_mode web")
+    assert "/opt/v2/crashes" in sh(cluster, SETTINGS)
+    assert "SOFT" in sh(cluster, "clrs show -p Failover_mode web")
     sh(cluster, f"{deploy('well')}; cluster service remove web; cldevicegroup delete web-data")
 
 
@@ -150,8 +153,10 @@ def test_the_cluster_goes_back_without_the_terminal(cluster, web, mishap):
     if mishap == "the node crashes":
         cluster.boot_again("node1")
         cluster.wait_members()
+    elif mishap == "cancel":
+        sh(cluster, "cluster operation cancel web")
     else:
-        sh(cluster, "cluster operation cancel web" if mishap == "cancel" else "pkill -9 -f '^cluster service set'")
+        sh(cluster, "pkill -9 -f '^cluster service set'")
     assert attempt(cluster, "cluster operation wait web", "node2")[0]
     (last,) = [one for one in json.loads(sh(cluster, "cluster operation list --json"))["operations"]
                if one["database"] == "service:web"]
@@ -160,7 +165,8 @@ def test_the_cluster_goes_back_without_the_terminal(cluster, web, mishap):
 
 def test_a_restart_in_a_shared_group_fails_no_request(cluster, web):
     sh(cluster, f"cluster service add web --address app1 --port 80 --run '{nginx(cluster, 'front', 80)}'")
-    sh(cluster, f"cluster service add more --with web --port 81 --run 'sleep 1; {nginx(cluster, 'back', 81)}'")
+    slow = f"sleep 1; {nginx(cluster, 'back', 81)}"
+    sh(cluster, f"cluster service add more --with web --port 81 --run '{slow}'")
     front, back = (sh(cluster, f"cat /run/{name}.pid") for name in ("front", "back"))
     fails_no_request(cluster, ["cluster service restart more"] * 3, port=81)
     assert sh(cluster, "cat /run/front.pid") == front and sh(cluster, "cat /run/back.pid") != back

@@ -189,13 +189,13 @@ static void begin(void)
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	_cleanup_free_ char *bundle = xasprintf("v%d", c->version);
 	struct change_facts f = { .group = GROUP,
-				   .restarts = c->what <= SETS_SHARED,
-				   .is_alone = c->what != SETS_SHARED,
-				   .ends_start = c->what >= MENDS,
-				   .watch_ms = c->what == JOINS || c->what == REMOVES ? 0 : SERVICE_WATCH_MS,
-				   .goes_back = true,
-				   .mode = c->what == JOINS ? "SOFT" : NULL,
-				   .has.sync = c->what == SYNCS };
+				  .restarts = c->what <= SETS_SHARED,
+				  .is_alone = c->what != SETS_SHARED,
+				  .ends_start = c->what >= MENDS,
+				  .watch_ms = c->what == JOINS || c->what == REMOVES ? 0 : SERVICE_WATCH_MS,
+				  .goes_back = true,
+				  .mode = c->what == JOINS ? "SOFT" : NULL,
+				  .has.sync = c->what == SYNCS };
 	_cleanup_json_ json_t *facts = NULL;
 
 	FOR_ALL(node, seen.scene.status->nodes)

@@ -40,3 +40,20 @@ def test_the_services_of_0_4_are_recognised(start):
     assert listed() == {}
     run("cluster restore /shared/export")
     assert listed() == wanted
+
+
+def test_a_bad_version_is_taken_back_before_the_commit(start):
+    def run(script):
+        return cluster.lab.sh("node2", f"set -e; {script}", timeout=120)
+
+    cluster = start("1a9f64a3", 3)
+    cluster.lab.sh("node1", """set -e
+        cluster service add web --address app1 --port 8000 --run 'python3 -m http.server 8000'
+        cluster service add app --with web --run 'sleep 9999'""", timeout=120)
+    cluster.reboot_with("node2", "new")
+    cluster.wait_online("web-rg")
+    said = run("! cluster service set web --run 'python3 -m http.servr 8000' 2>&1")
+    assert "No module named" in said and "again, and serves" in said, said
+    run("cluster service restart app; cluster service stop app; cluster service start app")
+    assert "SOFT" in run("curl -sf http://app1:8000/ >/dev/null; clrs show -p Failover_mode web")
+    assert "There is no operation" in cluster.do("node1", "cluster operation list")

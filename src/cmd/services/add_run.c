@@ -88,7 +88,9 @@ static int add_with_disks(const struct cmdline *line, const struct service *s, s
 	if (code)
 		return code;
 	code = service_add_steps(line, order->objects, s);
-	order_batch(line, order, (struct service_edit){ .starts = true }); /* the cluster cannot check it without the device group */
+	order_batch(line, order,
+		    (struct service_edit){
+			    .starts = true }); /* the cluster cannot check it without the device group */
 	code = code ? step_exit(code) : order_run(line, order);
 	if (code && objects_read(line, &now) == EXIT_OK) {
 		line->batch->changed = resource_config(&now, s->name)->json;

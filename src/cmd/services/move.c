@@ -1,4 +1,5 @@
 /* cluster service move, restart, stop and start. */
+#include "base/feature.h"
 #include "cmd/common/client.h"
 #include "cmd/groups/steps.h"
 #include "cmd/services/order.h"
@@ -66,9 +67,11 @@ static int restart(const struct cmdline *line, const char *what, const struct ob
 		return command_failed(line, EXIT_STATE, what, why);
 	if (!service_companion(objects, service))
 		return run_command(line, "clresourcegroup restart", service->group);
-	order_restart(line, &order, service);
-	if (cmdline_has(line, OPT_SHOW_ONLY) || !order.facts.restarts || masters.n > 1)
+	if (cmdline_has(line, OPT_SHOW_ONLY) || masters.n > 1 ||
+	    !level_has(objects->status->level, FEATURE_SERVICE_OPERATIONS)) {
+		order_restart(line, &order, service);
 		return order_run(line, &order);
+	}
 	return request_run(
 		line,
 		ju_pack("{ss,ss,ss}", "op", "resource_restart", "rs", service->name, "node", masters.v[0]),

@@ -12,6 +12,8 @@
 void service_order_done(struct service_order *order)
 {
 	json_decref(TAKE_PTR(order->facts.edits));
+	json_decref(TAKE_PTR(order->facts.disable));
+	json_decref(TAKE_PTR(order->facts.enable));
 }
 
 /* ---- collecting ---- */
@@ -56,17 +58,15 @@ int order_checked_batch(const struct cmdline *line, struct service_order *order,
 	return r;
 }
 
-void order_switch_resources(const struct cmdline *line, struct service_order *order,
-			    const struct strlist *names, bool enables)
+/* Prints the command, too. */
+static json_t *switch_request(const struct cmdline *line, const struct objects *objects,
+			      const struct strlist *names, bool enables)
 {
 	_cleanup_free_ char *list = strlist_join(names, " ");
-	json_t *steps;
+	json_t *steps = json_array();
 
-	if (!names->n)
-		return;
 	step_print(line, enables ? "clresource enable" : "clresource disable", list);
-	steps = json_array();
-	FOR_ALL(group, order->objects->config->groups) {
+	FOR_ALL(group, objects->config->groups) {
 		_cleanup_(strlist_done) struct strlist own = { 0 };
 
 		FOR_ALL(rs, group->resources)
@@ -77,7 +77,14 @@ void order_switch_resources(const struct cmdline *line, struct service_order *or
 					       .op = enables ? "resource_enable" : "resource_disable",
 					       .names = own }));
 	}
-	order_request(order, ju_pack("{ss,so}", "op", "config_change", "steps", steps), enables);
+	return ju_pack("{ss,so}", "op", "config_change", "steps", steps);
+}
+
+void order_switch_resources(const struct cmdline *line, struct service_order *order,
+			    const struct strlist *names, bool enables)
+{
+	if (names->n)
+		order_request(order, switch_request(line, order->objects, names, enables), enables);
 }
 
 /* The resources that the cluster would not leave enabled without those in `names`. */
@@ -102,9 +109,8 @@ void order_restart(const struct cmdline *line, struct service_order *order,
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 
-	order->facts.restarts =
-		order->facts.is_alone || level_has(order->objects->status->level, FEATURE_SERVICE_OPERATIONS);
-	if (order->facts.restarts) {
+	order->facts.restarts = true;
+	if (order->facts.is_alone || level_has(order->objects->status->level, FEATURE_SERVICE_OPERATIONS)) {
 		step_print(line,
 			   order->facts.is_alone ? "clresourcegroup restart" : "cluster service restart",
 			   order->facts.is_alone ? service->group : service->name);
@@ -112,8 +118,8 @@ void order_restart(const struct cmdline *line, struct service_order *order,
 	}
 	strlist_add(&names, service->name);
 	add_dependents(order->objects, &names);
-	order_switch_resources(line, order, &names, false);
-	order_switch_resources(line, order, &names, true);
+	order->facts.disable = switch_request(line, order->objects, &names, false);
+	order->facts.enable = switch_request(line, order->objects, &names, true);
 }
 
 static bool has_data(const struct service_order *order)

@@ -11,7 +11,7 @@ struct service_order {
 	const struct operation_kind *kind;
 	const struct objects *objects;
 	const char *name;
-	struct change_facts facts; /* owns its edits */
+	struct change_facts facts; /* owns its JSON */
 };
 void service_order_done(struct service_order *order);
 

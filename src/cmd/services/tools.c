@@ -113,7 +113,8 @@ static void print_line(const struct log_line *entry)
 	struct tm tm = { 0 };
 
 	if (entry->at_us)
-		(void)strftime(when, sizeof when, "%F %T ", localtime_r(&(time_t){ entry->at_us / 1000000 }, &tm));
+		(void)strftime(when, sizeof when, "%F %T ",
+			       localtime_r(&(time_t){ entry->at_us / 1000000 }, &tm));
 	(void)printf("%s%s %s\n", when, entry->node, entry->text);
 }
 

@@ -2,8 +2,8 @@
 
 #include "base/macros.h"
 
-#define AWAKE_BEATS 2u	/* after a pause, the beats of all living nodes arrive within this many */
-#define STEP_MAX_MS 50u /* with long beats, four stand-ins still come before the long token */
+#define AWAKE_BEATS  2u	  /* after a pause, the beats of all living nodes arrive within this many */
+#define STEP_MAX_MS  50u  /* with long beats, four stand-ins still come before the long token */
 #define SLEEP_MAX_MS 250u /* the timers may become shorter meanwhile */
 
 static uint64_t silent_from_ms(const struct hint_event *e, uint32_t id)

@@ -226,8 +226,8 @@ static const struct operation_step steps[] = {
 	{ 0 },
 };
 
-#define KIND(name, verb)                                                                    \
-	{                                                                                   \
+#define KIND(name, verb)                                                                   \
+	{                                                                                  \
 		name, verb, steps, &change_facts_shape, is_one_way, .tell_stop = tell_stop \
 	}
 

@@ -27,6 +27,7 @@ step_fn service_await_no_start; /* on the way back it kills the start, which may
 /* ---- edits.c ---- */
 
 step_fn edits_make, edits_take_back;
+step_fn edits_restart; /* disables and enables it */
 
 /* ---- files.c ---- */
 
