@@ -384,7 +384,7 @@ int ops_check(const json_t *request, enum op_right *ret_right, struct err *err)
 		return op ? err_set(err, -EINVAL, "there is no request \"%s\"", op) : err_set(err, -EINVAL, "the request has no \"op\"");
 	*ret_right = kind->about.right;
 	if (kind->start == start_operation_begin && streq(ju_str(request, "kind", ""), OPERATION_OF_OPERATORS) && !ju_bool(request, "force", false) &&
-	    subject_of(ju_str(request, "rs", "")).sort == SUBJECT_DATABASE)
+	    subject_of(ju_str(request, "rs", "")).sort != SUBJECT_SERVICE)
 		*ret_right = OPERATES;
 	return op_check_args(kind, request, true, err) ?: kind->has_parts ? check_steps(request, ret_right, err)
 									 : check_values(ju_obj(request, "values"), err);
