@@ -148,7 +148,7 @@ static void pass_point_of_no_return(struct runner *r)
 {
 	if (r->work.is_final || !r->kind->has_taken_effect || !r->kind->has_taken_effect(r))
 		return;
-	if (runner_undoes(r))
+	if (runner_undoes(r) && !r->stored->is_abandoned)
 		runner_note(r, "The %s has taken effect after all, so it is finished", r->kind->name);
 	r->state = OPERATION_RUNNING;
 	r->work.code = 0;

@@ -163,6 +163,25 @@ def test_the_cluster_goes_back_without_the_terminal(cluster, web, mishap):
     assert (last["state"], version(cluster), sh(cluster, SETTINGS)) == ("undone", "v1", settings)
 
 
+@pytest.mark.parametrize("shared", [False, True])
+def test_a_start_that_hangs_does_not_block_its_cure(cluster, web, shared):
+    def hang(options=""):
+        each(cluster, "truncate -cs 0 /var/cluster/logs/DS/web-rg/web/output.txt")
+        sh(cluster, f"{deploy('deaf')} {options} >/dev/null 2>&1 &")
+        until(cluster, "cluster service log web", "v2 loads with deaf")
+
+    sh(cluster, ADD.replace("=15", "=120") + "; cluster service add more --with web --run 'sleep 9999'" * shared)
+    for options in ("", "--keep"):
+        hang(options)
+        sh(cluster, "timeout 20 cluster operation cancel web")
+        until(cluster, "curl -sm 1 http://app1:8000/", "v1", timeout=10)
+    hang()
+    sh(cluster, "cluster operation cancel --force web; ! timeout 20 cluster operation wait web")
+    assert "SOFT" in sh(cluster, "clrs show -p Failover_mode web") and "/deaf" in sh(cluster, SETTINGS)
+    sh(cluster, f"timeout 30 {deploy('well')}")
+    assert version(cluster) == "v2"
+
+
 def test_a_restart_in_a_shared_group_fails_no_request(cluster, web):
     sh(cluster, f"cluster service add web --address app1 --port 80 --run '{nginx(cluster, 'front', 80)}'")
     slow = f"sleep 1; {nginx(cluster, 'back', 81)}"

@@ -359,16 +359,17 @@ static const struct form database_log_forms[] = {
 	{ "", "nl", NULL, PRIVILEGE_NONE, "print the end of the log of a server, as an administrator", cluster_database_log, NULL, DATABASE },
 };
 static const struct form operation_list_forms[] = {
-	{ "", "2", NULL, PRIVILEGE_NONE, "list the last operation of each database, the last roll, and an open change of the configuration",
+	{ "", "2", NULL, PRIVILEGE_NONE, "list the last operation of each database and service, the last roll, and an open change",
 	  cluster_operation_list },
 };
 static const struct form operation_wait_forms[] = {
 	{ "", "", NULL, PRIVILEGE_NONE, "show its output until it has ended (default: wait for all open ones)", cluster_operation_wait, NULL,
-	  { "DATABASE", 0, 1 } },
+	  { "DATABASE|SERVICE", 0, 1 } },
 };
 static const struct option_info operation_cancel_options[] = { { 'F', "force", NULL, "end it where it is, and undo nothing" } };
 static const struct form operation_cancel_forms[] = {
-	{ "", "F", NULL, PRIVILEGE_CHANGE, "undo it, unless it is past its point of no return", cluster_operation_cancel, NULL, DATABASE },
+	{ "", "F", NULL, PRIVILEGE_CHANGE, "undo it, unless it is past its point of no return", cluster_operation_cancel, NULL,
+	  { "DATABASE|SERVICE", 1, 1 } },
 };
 static const struct option_info roll_options[] = { { OPT_REBOOT, "reboot", NULL, "reboot each node, after the command" } };
 static const struct form roll_forms[] = {
@@ -571,7 +572,8 @@ static const struct command_info subcommands[] = {
 	{ "cluster list-cmds",     "list the commands of this family",                    TABLE(cmds_options, cmds_forms) },
 	{ "cluster manager",       "show or change the address of the web page", TABLE(manager_options, manager_forms), .manager = MANAGER_NEVER },
 	{ "cluster mount",         "mount a file system on all members",       TABLE(mount_options, mount_forms) },
-	{ "cluster operation cancel", "cancel the operation of a database, or the roll", TABLE(operation_cancel_options, operation_cancel_forms) },
+	{ "cluster operation cancel", "cancel the operation of a database or service, or the roll",
+	  TABLE(operation_cancel_options, operation_cancel_forms) },
 	{ "cluster operation list", "list restores, upgrades and other operations", TABLE(database_status_options, operation_list_forms) },
 	{ "cluster operation wait", "watch an operation until it has ended", NULL, 0, operation_wait_forms, ARRAY_SIZE(operation_wait_forms) },
 	{ "cluster remove-device", "remove a device that the cluster does not need", NULL, 0, remove_device_forms, ARRAY_SIZE(remove_device_forms),

@@ -162,6 +162,7 @@ int service_set_run(const struct cmdline *line, const char *what, struct service
 
 	if (r != EXIT_OK || order_meets_open(line, &order, &r))
 		return r;
+	c->needs_restart |= c->mends_start && FIND(resource_status(c->objects, c->service->name)->nodes, state, "STARTING");
 	if (c->needs_disabling || c->moves_address) {
 		r = order_while_disabled(line, c, &order);
 	} else if (c->mends_start && fails_to_start(c)) {

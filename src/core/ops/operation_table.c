@@ -60,6 +60,7 @@ void operation_table_put(json_t *table, const struct operation_status *operation
 	copy.has.ended = copy.ended;
 	copy.has.untold = *(copy.untold ?: "");
 	copy.has.cancelled_by = *(copy.cancelled_by ?: "");
+	copy.has.is_abandoned = copy.is_abandoned;
 	copy.has.pending = copy.pending.n;
 	json = operation_status_json(&copy);
 	text = ju_dump(json);

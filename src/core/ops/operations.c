@@ -116,7 +116,9 @@ int start_operation_cancel(struct rgm *rgm, struct op *op, struct core_update *u
 	if (!operation_is_open(last) || last->id != op->args.base)
 		return op_fail(op, SCHA_ERR_STATE, "that operation has ended; see cluster operation list");
 	next.cancelled_by = op->by;
-	if (op->args.force) {
+	if (op->args.force && operation_subject(last).sort == SUBJECT_SERVICE && !last->is_abandoned) {
+		next.is_abandoned = true;
+	} else if (op->args.force) {
 		next.state = OPERATION_FAILED;
 		next.serial = next_serial(rgm);
 		next.ended = rgm->now_ms;

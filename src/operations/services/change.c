@@ -80,9 +80,11 @@ static enum step_result restart_next(struct runner *r)
 	const char *node = runner_text(r, "%.*s", (int)strcspn(f->waiting, ","), f->waiting);
 	enum step_result result;
 
-	if (*f->fault || !*node)
+	if (*f->fault)
 		return STEP_DONE;
-	result = blame_service(r, node, restart_on(r, node));
+	if (!*node)
+		return blame_service(r, "", service_start_if_down(r));
+	result = blame_service(r, node, restart_on(r, node) ?: service_start_if_down(r));
 	if (result == STEP_DONE)
 		f->waiting = text_after(f->waiting + strlen(node), ",") ?: "";
 	return result;
@@ -110,14 +112,20 @@ static enum step_result judge(struct runner *r)
 
 static enum step_result finish(struct runner *r)
 {
-	return end_guard(r) ?: *facts(r)->fault ? fail_by_fault(r) : STEP_DONE;
+	enum step_result result = end_guard(r);
+
+	if (result == STEP_DONE && r->stored->is_abandoned)
+		return runner_fail(r, SCHA_ERR_STATE, "%s has ended it, and nothing was undone", r->stored->cancelled_by);
+	return result ?: *facts(r)->fault ? fail_by_fault(r) : STEP_DONE;
 }
 
-static bool is_one_way(const struct runner *r)
+/* Then only the trial is ended. */
+static bool stays_as_it_is(const struct runner *r)
 {
 	const struct change_facts *f = facts(r);
 
-	return f->is_one_way && (size_t)f->done == json_array_size(f->edits) && *r->stored->cancelled_by;
+	return r->stored->is_abandoned ||
+	       (f->is_one_way && (size_t)f->done == json_array_size(f->edits) && *r->stored->cancelled_by);
 }
 
 /* ---- back ---- */
@@ -140,6 +148,8 @@ static enum step_result run_as_before(struct runner *r)
 
 	if (f->ends_start)
 		return service_group(r)->admin_offline ? service_begin_start(r) : STEP_DONE;
+	if (runner_only_warn(r, service_start_if_down(r)) == STEP_WAITS)
+		return STEP_WAITS;
 	if (is_ill && group_is_given_up(service_group(r)) &&
 	    runner_only_warn(r, service_bring_online(r)) == STEP_WAITS)
 		return STEP_WAITS;
@@ -158,6 +168,8 @@ static enum step_result report_return(struct runner *r)
 		return STEP_WAITS;
 	if (*f->fault && !service_resource(r)->json)
 		runner_note(r, "It did not start, so it was removed again; the rest of %s goes on", f->group);
+	else if (*f->fault && !service_should_run(r))
+		runner_note(r, "%s has its last %s again, and is stopped", r->resource, what);
 	else if (*f->fault && !is_ill)
 		runner_note(r, "%s has its last %s again, and serves. To keep such a change, add --keep",
 			    r->resource, what);
@@ -228,7 +240,7 @@ static const struct operation_step steps[] = {
 
 #define KIND(name, verb)                                                                   \
 	{                                                                                  \
-		name, verb, steps, &change_facts_shape, is_one_way, .tell_stop = tell_stop \
+		name, verb, steps, &change_facts_shape, stays_as_it_is, .tell_stop = tell_stop \
 	}
 
 const struct operation_kind operation_service_add = KIND("add", "add"),

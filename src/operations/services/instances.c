@@ -113,6 +113,13 @@ enum step_result service_bring_online(struct runner *r)
 	return runner_request(r, online_request(r), NULL);
 }
 
+enum step_result service_start_if_down(struct runner *r)
+{
+	if (!facts(r)->has_killed || !service_should_run(r) || *service_nodes(r))
+		return STEP_DONE;
+	return FIND(service_group(r)->nodes, state, "PENDING_OFFLINE") ? STEP_WAITS : service_bring_online(r);
+}
+
 enum step_result service_begin_start(struct runner *r)
 {
 	return runner_request_within(r, online_request(r), DECISION_MS) == STEP_WAITS ? STEP_WAITS
@@ -131,14 +138,22 @@ static enum step_result kill_start(struct runner *r)
 	return runner_try(r, request);
 }
 
-/* Only on trial does a start that is killed leave the group where it is. */
+/* A start that is killed is not followed by another one if the service is on trial, or if only the service
+ * starts.  The start of one that was ill before may hang, and a restart follows anyway. */
 enum step_result service_await_no_start(struct runner *r)
 {
-	const struct change_facts *f = facts(r);
+	struct change_facts *f = facts(r);
 	bool starts = service_starts(r);
+	bool stays = *f->mode || !FIND(service_group(r)->nodes, state, "PENDING_ONLINE");
 
-	if (runner_undoes(r))
-		return starts && *f->mode ? kill_start(r) : STEP_DONE;
+	if (starts && stays && (runner_undoes(r) || (f->restarts && !f->is_watched))) {
+		f->has_killed = true;
+		return kill_start(r);
+	}
+	if (runner_undoes(r)) {
+		f->ends_start |= starts;
+		return starts ? service_end_start(r) : STEP_DONE;
+	}
 	if (runner_lasts(r, "start", starts && f->limit_ms, f->limit_ms))
 		return runner_fail(r, SCHA_ERR_TIMEOUT, "the time is over");
 	return runner_await(r, !starts || !f->is_watched);

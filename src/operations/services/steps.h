@@ -20,6 +20,7 @@ bool service_starts(const struct runner *r);
 const char *service_nodes(struct runner *r); /* where its group is online or starts, with commas */
 enum step_result restart_on(struct runner *r, const char *node); /* drained */
 step_fn service_bring_online;
+step_fn service_start_if_down;	/* after a start that was killed */
 step_fn service_begin_start;	/* does not wait for its end */
 step_fn service_end_start;	/* takes its group offline */
 step_fn service_await_no_start; /* on the way back it kills the start, which may be that of a bad version */

@@ -16,6 +16,7 @@ struct runner_process {
 	struct runner_process *next;
 	struct runners *all;
 	int64_t id;
+	int cancellations; /* before its start */
 	bool is_wanted, has_ended;
 };
 
@@ -55,6 +56,14 @@ static void on_end(uv_process_t *process, int64_t status, int signal)
 	uv_close((uv_handle_t *)process, on_closed);
 }
 
+/* The runner of a service may wait minutes for a start that hangs.  A new one sees a cancellation at once. */
+static int cancellations(const struct operation_status *operation)
+{
+	if (operation_subject(operation).sort != SUBJECT_SERVICE)
+		return 0;
+	return (*operation->cancelled_by != '\0') + operation->is_abandoned;
+}
+
 static void start(struct runners *all, const struct operation_status *operation)
 {
 	_cleanup_free_ char *id = xasprintf("%" PRId64, operation->id), *title = subject_title(operation->database);
@@ -69,7 +78,7 @@ static void start(struct runners *all, const struct operation_status *operation)
 	struct runner_process *p = xcalloc(1, sizeof *p);
 
 	*p = (struct runner_process){
-		.process.data = p, .next = all->first, .all = all, .id = operation->id, .is_wanted = true
+		.process.data = p, .next = all->first, .all = all, .id = operation->id, .cancellations = cancellations(operation), .is_wanted = true
 	};
 	all->first = p;
 	log_notice("running the operation %s of %s for %s", operation->kind, title, operation->by);
@@ -84,7 +93,7 @@ static void keep_running(struct runners *all, const struct operation_status *ope
 {
 	for (struct runner_process *p = all->first; p; p = p->next)
 		if (p->id == operation->id) {
-			p->is_wanted = true;
+			p->is_wanted = p->cancellations == cancellations(operation);
 			return;
 		}
 	start(all, operation);
