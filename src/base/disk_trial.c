@@ -61,7 +61,8 @@ struct disk_trial disk_trial_ask(void)
 	return trial;
 }
 
-bool disk_trial_finds_stall(void)
+/* Returns an empty trial if none has ended in time. */
+static struct disk_trial await_trial(void)
 {
 	uint64_t asked_ns = clock_ns(CLOCK_MONOTONIC);
 
@@ -69,10 +70,33 @@ bool disk_trial_finds_stall(void)
 		struct disk_trial trial = disk_trial_ask();
 
 		if (trial.stalls || trial.began_ns >= asked_ns)
-			return trial.stalls;
+			return trial;
 		(void)poll(NULL, 0, LOOK_MS);
 	}
-	return false;
+	return (struct disk_trial){ 0 };
+}
+
+bool disk_trial_finds_stall(void)
+{
+	return await_trial().stalls;
+}
+
+/* Each member has this file.  The read must not come from the page cache. */
+static bool read_fails(void)
+{
+	_cleanup_close_ int fd = open(path_state(PATH_EPOCH), O_RDONLY | O_CLOEXEC);
+	char byte;
+
+	if (fd >= 0)
+		(void)posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+	return (fd < 0 || read(fd, &byte, 1) < 0) && errno == EIO;
+}
+
+bool disk_trial_finds_unreadable(void)
+{
+	struct disk_trial trial = await_trial();
+
+	return trial.error && !trial.stalls && read_fails();
 }
 
 /* The file stays when its owner ends, because other processes have it mapped. */

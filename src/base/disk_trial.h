@@ -18,6 +18,8 @@ struct disk_trial {
 struct disk_trial disk_trial_ask(void);
 /* The same for a caller that asks once: waits for the trial, DISK_STALL_MS and a little at most. */
 bool disk_trial_finds_stall(void);
+/* Waits as long.  True: reads fail, too; a file system that is only read-only still runs programs. */
+bool disk_trial_finds_unreadable(void);
 
 /* For failfastd: makes the file.  Negative errno.  After it, no call allocates memory. */
 int disk_trial_own(void);

@@ -187,6 +187,32 @@ def test_a_probe_that_waits_for_the_disk_stops_nothing(cluster, limit):
     assert pids(cluster, "node1", "nginx") == before
 
 
+def serve_with_probe_script(cluster, options=""):
+    for node in cluster.nodes():
+        cluster.lab.exec(node, "install", "/dev/stdin", "/opt/probe", input="#!/bin/sh\n! test -e /run/ill\n")
+        cluster.lab.sh(node, "sync -f /opt")
+    serve(cluster, f"--probe /opt/probe -p Thorough_probe_interval=1 {options}")
+
+
+@pytest.mark.parametrize("limit", [15, 0])
+def test_a_probe_that_cannot_be_read_stops_nothing(cluster, limit):
+    serve_with_probe_script(cluster, f"-p Outage_limit={limit}")
+    before = pids(cluster, "node1", "nginx")
+    cluster.lab.system_disk("node1", "fail")
+    cluster.lab.evict("node1")
+    assert not poll(lambda: cluster.lab.sh("node1", "pgrep -x nginx || :") != before, DEADLINES_S)
+    says(cluster, "node2", "The probe cannot run")
+    cluster.lab.sh("node1", "pkill -KILL -x nginx")
+    cluster.wait_online("web-rg", "node2", node="node2")
+
+
+def test_a_probe_counts_on_a_disk_that_is_only_read_only(cluster):
+    serve_with_probe_script(cluster)
+    cluster.lab.system_disk("node1", "read-only")
+    cluster.lab.sh("node1", "touch /run/ill")
+    cluster.wait_online("web-rg", "node2", node="node2")
+
+
 def test_a_stop_that_waits_for_the_disk_does_not_time_out(cluster):
     serve(cluster, "-p Stop_timeout=5 -p Failover_mode=HARD "
                    "-p 'Stop_command=touch /run/stops; sleep 1; date >/var/tmp/stop; pkill nginx'")

@@ -909,7 +909,7 @@ class Lab:
             SystemDisk(directory).release()
 
     def evict(self, name):
-        """Drops the clean pages of the node's system disk from memory, except locked ones.  Call it before the fault."""
+        """Drops the clean pages of the node's system disk from memory, except locked ones.  Call it before a stall."""
         with self._changing():
             namespace = os.readlink(f"/proc/{self.pid(name)}/ns/pid")
             self._system_disk(name).evict(list(_pids_in(namespace)))

@@ -218,9 +218,10 @@ class SystemDisk:
                 _page_out(pid, f"{LOOP_MAJOR:02x}:{self._cable()['loop']:02x}")
         for directory, _, names in os.walk(self.top):
             for path in (pathlib.Path(directory, name) for name in names):
-                if path.is_file() and not path.is_symlink():
-                    with contextlib.suppress(FileNotFoundError), _opened(path) as fd:
-                        os.posix_fadvise(fd, 0, 0, os.POSIX_FADV_DONTNEED)
+                with contextlib.suppress(OSError):      # the file is gone, or the disk has failed
+                    if not path.is_symlink() and path.is_file():
+                        with _opened(path) as fd:
+                            os.posix_fadvise(fd, 0, 0, os.POSIX_FADV_DONTNEED)
 
 
 def _page_out(pid: int, device: str) -> None:

@@ -1,8 +1,10 @@
 #include "api/monitor/monitor.h"
 
 #include "api/dsdl/command.h"
+#include "api/dsdl/work.h"
 #include "api/monitor/judge.h"
 #include "api/monitor/prober.h"
+#include "base/disk_trial.h"
 #include "base/log.h"
 #include "base/service_clock.h"
 
@@ -58,6 +60,24 @@ static scha_err_t count(struct monitor *m, const struct probe_result *result, bo
 	return m->service->count(m->service->ctx, result, is_anew);
 }
 
+static bool has_processes(const struct monitored *service)
+{
+	_cleanup_free_ char *cgroup = service->cgroup ? service->cgroup(service->ctx) : NULL;
+	_cleanup_(processes_done) struct processes list = { 0 };
+
+	return processes_of_resource(&service->s->m, cgroup ?: "", &list) && list.n;
+}
+
+/* A command that cannot read its programs or files may report any error, also that the service has ended. */
+static void doubt_on_failed_disk(const struct monitor *m, struct probe_result *result)
+{
+	enum probe_kind kind = m->policy->judges ? m->judge.config.kind : m->service->kind;
+
+	if (kind == PROBE_COMMAND && result->weight && result->outcome != PROBE_SILENT &&
+	    has_processes(m->service) && disk_trial_finds_unreadable())
+		*result = (struct probe_result){ PROBE_BLIND, .next_ms = result->next_ms };
+}
+
 /* ---- the policies that count each result ---- */
 
 static void probe_and_count(struct monitor *m)
@@ -66,6 +86,7 @@ static void probe_and_count(struct monitor *m)
 
 	m->s->parked_ns = service_clock_parked_ns();
 	m->service->probe(m->service->ctx, scds_get_ext_probe_timeout(m->s) * INT64_C(1000), &result);
+	doubt_on_failed_disk(m, &result);
 	rest(m, count(m, &result, false) != SCHA_ERR_NOERR);
 }
 
@@ -105,8 +126,10 @@ static int64_t probe_and_judge(struct monitor *m, bool is_urgent)
 	int64_t due_ms;
 
 	health->probe.is_urgent |= is_urgent;
-	if (prober_has_result(&m->prober, &result))
+	if (prober_has_result(&m->prober, &result)) {
+		doubt_on_failed_disk(m, &result);
 		take_result(m, &result);
+	}
 	if (clock_ms() < m->rest_until_ms)
 		return m->rest_until_ms;
 	if (clock_ms() >= health_look_due(health, config, clock_ms()))

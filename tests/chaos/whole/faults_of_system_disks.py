@@ -169,8 +169,7 @@ def bad_disks(fault: str, on_all: bool, companion: Companion, scene: Scene, rng:
     if fault not in system_disks.UNTIL_A_BOOT:
         disks.repair()
         scene.hold(services.PROBE_INTERVAL_S + services.PROBE_TIMEOUT_S)        # a late stop counts, too
-    if fault != "fail":         # there a probe may be unable to run, and that counts against its service
-        check_processes(scene, before, excused)
+    check_processes(scene, before, excused)
     if on_all and fault in system_disks.STALLS and excused != services.APPLICATIONS:
         check_primary(scene)
 

@@ -44,6 +44,8 @@ class BadDisks:
         scene.say(f"{fault}: the system disk of {', '.join(nodes)}")
         scene.repairs.callback(self.repair)
         self.lab.system_disk("all" if len(nodes) > 1 else nodes[0], fault)
+        for node in nodes if fault == "fail" else ():
+            self.lab.evict(node)        # else it depends on the memory of the host which files can be read
         self.since, self.is_noticed = time.time(), False
 
     def still_bad(self) -> list[str]:
