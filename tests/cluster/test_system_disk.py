@@ -323,3 +323,31 @@ def test_a_primary_changes_its_record_while_all_disks_are_slow(cluster):
     assert not poll(lambda: db.status()["election"]["record"]["serial"] > serial + 1, 30), "it writes on"
     assert "cannot change the record" not in db.story()
     assert "keeper does not answer" not in cluster.log(primary)
+
+
+def test_a_primary_crashes_while_all_disks_are_slow(cluster):
+    """The failover may take the time of its syncs, but no step may be given up and begun again."""
+    db = Database(cluster)
+    db.create()
+    lost, writer = db.settle(), Writer(db.lab, db.address, 2000, 300)
+    left = [node for node in cluster.nodes() if node != lost]
+
+    def servers():
+        return [cluster.lab.sh(node, f"head -1 {db.data_dir}/postmaster.pid") for node in left]
+
+    before, timeline = servers(), writer.commit_after(time.monotonic()).timeline
+    cluster.lab.system_disk("all", "slow")
+    says(cluster, lost, "system disk")
+    start = time.monotonic()
+    cluster.lab.crash(lost)
+    print(f"a commit after {writer.commit_after(start, timeline, 120).ended - start:.1f} s")
+    assert poll(lambda: "Replica of" in db.story(), 60), db.story()
+    for node in left:
+        cluster.lab.system_disk(node, "ok")
+    primary = db.settle(left)
+    assert servers() == before
+    output = cluster.lab.sh(primary, "cat /var/cluster/logs/DS/db-instances-rg/db/output.txt")
+    assert "cannot set up the user" not in output
+    assert "ERROR" not in cluster.lab.sh(primary, "cat /var/cluster/logs/db.log")
+    writer.stop()
+    assert not db.lost(writer)

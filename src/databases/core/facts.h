@@ -76,7 +76,7 @@ struct replicas {
 /* As a replica sees its primary. */
 struct upstream {
 	bool ready, streaming; /* it answers clients; it gets the log */
-	bool connecting;       /* it is logging in to the primary, and has not failed yet */
+	bool connecting;       /* its login to the primary, or its disk, is slow but has not failed */
 	pid_t receiver;	       /* another one is another connection; 0: unknown */
 	uint64_t major, flushed;
 	uint64_t received, applied; /* in the unit of `minor`; also while it is not streaming */

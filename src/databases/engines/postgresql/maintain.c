@@ -28,7 +28,7 @@ int pg_set_up_user(struct instance *in, struct err *err)
 			/* Replicas that have logged in as a user that was dropped would never count again. */
 			"select pg_terminate_backend(pid) from pg_stat_replication where usename is null",
 			PQntuples(row) ? "alter" : "create", verifier, settings);
-	return pg_ask(in, sql, NULL, err);
+	return pg_change(in, &pg.own, sql, err);
 }
 
 static int check_user(struct instance *in, struct findings *ret, struct err *err)

@@ -49,7 +49,8 @@ extern struct pg {
 	bool empty_timeline; /* at the last position, the server had the history of a later timeline */
 	bool set_up;	     /* the primary has its user for replication, and a checkpoint in its timeline */
 	int64_t set_up_ms;   /* when that is due */
-	int64_t eager_until_ms; /* so long it tries often to reach a primary that is being promoted */
+	int64_t eager_until_ms;	  /* so long it tries often to reach a primary that is being promoted */
+	int64_t held_up_until_ms; /* the receiver counts as waiting for its disk */
 	int64_t shut_down_ms;
 	int64_t end_delays_ms; /* during a promotion: when it looks next for readers that are in the way */
 	bool hurries;	   /* it must connect to its primary, and only does so when it has replayed its log */
@@ -86,6 +87,8 @@ int pg_next_result(const struct instance *in, PGconn *conn, int64_t end_ms, PGre
 int pg_query(struct instance *in, PGconn **conn, const char *sql, int64_t timeout_ms, PGresult **ret,
 	     struct err *err);
 int pg_ask(struct instance *in, const char *sql, PGresult **ret, struct err *err); /* this server */
+/* For a commit on this server.  It waits for a slow disk, because a second try would be late, too. */
+int pg_change(struct instance *in, PGconn **conn, const char *sql, struct err *err);
 /* 1: the statement that was sent on the connection has ended; 0: not yet. */
 int pg_has_ended(PGconn **conn, struct err *err);
 char *pg_pid_file_line(const struct instance *in, int number); /* "": none; caller frees */
@@ -182,6 +185,8 @@ void pg_ended(struct instance *in);
 int pg_configure(struct instance *in, struct err *err);
 /* A child of the server; 0: none.  *rest (may be NULL): what follows in its title; caller frees. */
 pid_t pg_find_process(const struct instance *in, const char *title, char **rest);
+/* Does this child of the server wait for a disk now?  0: any child. */
+bool pg_waits_for_disk(const struct instance *in, pid_t only);
 int pg_put_file(const struct instance *in, const char *name, const char *text,
 		struct err *err); /* in data_dir */
 

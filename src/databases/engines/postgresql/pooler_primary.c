@@ -171,7 +171,7 @@ int pooler_maintain(struct instance *in, struct findings *ret, struct err *err)
 		      : !PQntuples(row))
 		return 0;
 	create = create_sql(in, verifier);
-	r = pg_ask(in, is_wanted ? create : drop_sql, NULL, &why);
+	r = pg_change(in, &pg.own, is_wanted ? create : drop_sql, &why);
 	if (r == -EINTR)
 		return err_set(err, r, "%s", why.text);
 	if (r < 0)

@@ -12,6 +12,7 @@
 #define DISCONNECT_MS 10000
 #define DELAY_TRIES   5
 #define EAGER_MS      1000
+#define DISK_GAP_MS   2000 /* between two syncs of a replica that connects */
 
 /* Without the password no new receiver gets in, whenever the server reads its new setting. */
 int pg_disconnect(struct instance *in, struct err *err)
@@ -195,7 +196,8 @@ int pg_follow(struct instance *in, uint32_t primary, struct err *err)
 void pg_end_delays(struct instance *in)
 {
 	static const char sql[] =
-		"select pg_wal_replay_resume() where pg_is_in_recovery();"
+		"select pg_wal_replay_resume() where case when pg_is_in_recovery() then "
+		"pg_is_wal_replay_paused() end;"
 		"select (select count(pg_terminate_backend(pid)) from pg_stat_activity"
 		"  where backend_type = 'client backend' and state <> 'idle' and pid <> pg_backend_pid())"
 		" from pg_stat_activity where backend_type = 'startup'"
@@ -216,6 +218,15 @@ void pg_end_delays(struct instance *in)
 		if (replay)
 			(void)kill(replay, SIGHUP);
 	}
+}
+
+/* A new timeline takes several syncs before its first record.  To end the receiver then costs a restart of
+ * the server (pg_follow()). */
+static bool is_held_up_by_disk(const struct instance *in, const struct upstream *look)
+{
+	if (pg.upstream && pg_waits_for_disk(in, look->streaming ? look->receiver : 0))
+		pg.held_up_until_ms = monotonic_ms() + DISK_GAP_MS;
+	return monotonic_ms() < pg.held_up_until_ms;
 }
 
 /* The log that has arrived may end within a record.  Then the server waits for the rest, and has no lag. */
@@ -241,6 +252,7 @@ static int look_upstream(struct instance *in, struct upstream *ret, struct err *
 	 * history. */
 	ret->streaming =
 		*PQgetvalue(row, 0, 4) == 't' && !(in->peer.follows && *PQgetvalue(row, 0, 7) == 't');
+	ret->connecting = is_held_up_by_disk(in, ret);
 	ret->received = ret->applied = pg.replayed = lsn_parse(PQgetvalue(row, 0, 3));
 	if (pg.hurries != (pg.upstream && !ret->streaming)) {
 		pg.hurries = !pg.hurries;

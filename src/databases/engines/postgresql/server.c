@@ -66,6 +66,18 @@ pid_t pg_find_process(const struct instance *in, const char *title, char **rest)
 	return 0;
 }
 
+bool pg_waits_for_disk(const struct instance *in, pid_t only)
+{
+	FOR_WORDS(word, "/proc/%1$d/task/%1$d/children", in->server) {
+		pid_t pid = (pid_t)strtol(word, NULL, 10);
+		struct process_stat process;
+
+		if ((!only || pid == only) && scan_process(pid, &process) && process.state == 'D')
+			return true;
+	}
+	return false;
+}
+
 int pg_put_file(const struct instance *in, const char *name, const char *text, struct err *err)
 {
 	_cleanup_free_ char *path = xasprintf("%s/%s", in->data_dir, name);

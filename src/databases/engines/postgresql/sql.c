@@ -15,6 +15,7 @@
 #define REMOTE_OPTIONS "-c search_path=pg_catalog"
 
 #define LOCK_LOOK_MS 500
+#define SLOW_DISK_MS 60000 /* the longest wait for a change */
 
 enum { PID_FILE_SOCKET_DIR = 5, PID_FILE_STATUS = 8 };
 
@@ -248,10 +249,10 @@ static bool is_good(const PGresult *result)
 	return PQresultStatus(result) == PGRES_TUPLES_OK || PQresultStatus(result) == PGRES_COMMAND_OK;
 }
 
-int pg_query(struct instance *in, PGconn **conn, const char *sql, int64_t timeout_ms, PGresult **ret,
-	     struct err *err)
+/* After end_ms it waits only while the server waits for a disk, and until latest_ms at most. */
+static int run(struct instance *in, PGconn **conn, const char *sql, int64_t end_ms, int64_t latest_ms,
+	       PGresult **ret, struct err *err)
 {
-	int64_t end_ms = monotonic_ms() + timeout_ms;
 	_cleanup_rows_ PGresult *last = NULL;
 
 	if (!PQsendQuery(*conn, sql))
@@ -260,6 +261,10 @@ int pg_query(struct instance *in, PGconn **conn, const char *sql, int64_t timeou
 		PGresult *next;
 		int r = pg_next_result(in, *conn, end_ms, &next);
 
+		if (r == -ETIMEDOUT && end_ms < latest_ms && pg_waits_for_disk(in, 0)) {
+			end_ms = monotonic_ms() + PG_ANSWER_MS;
+			continue;
+		}
 		if (r < 0)
 			return fail(conn, r, err);
 		if (!next)
@@ -272,6 +277,20 @@ int pg_query(struct instance *in, PGconn **conn, const char *sql, int64_t timeou
 	if (ret)
 		*ret = TAKE_PTR(last);
 	return 0;
+}
+
+int pg_query(struct instance *in, PGconn **conn, const char *sql, int64_t timeout_ms, PGresult **ret,
+	     struct err *err)
+{
+	return run(in, conn, sql, monotonic_ms() + timeout_ms, 0, ret, err);
+}
+
+int pg_change(struct instance *in, PGconn **conn, const char *sql, struct err *err)
+{
+	int r = pg_connect_own(in, conn, err);
+	int64_t now_ms = monotonic_ms();
+
+	return r ?: run(in, conn, sql, now_ms + PG_ANSWER_MS, now_ms + SLOW_DISK_MS, NULL, err);
 }
 
 int pg_ask(struct instance *in, const char *sql, PGresult **ret, struct err *err)

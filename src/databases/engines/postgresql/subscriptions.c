@@ -19,7 +19,7 @@ static int make_durable(struct instance *in, const char *quoted_name, const char
 	_cleanup_(pg_close) PGconn *conn = NULL;
 
 	return pg_log_in(in, database, LOGIN_KEEPER, monotonic_ms() + PG_ANSWER_MS, &conn, err)
-		       ?: pg_query(in, &conn, sql, PG_ANSWER_MS, NULL, err);
+		       ?: pg_change(in, &conn, sql, err);
 }
 
 static void repair(struct instance *in, const char *quoted_name, const char *database, struct findings *ret)
