@@ -4,8 +4,10 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/varlink.h"
+#include "api/dsdl/command.h"
 #include "api/lib/ask.h"
 #include "api/lib/optag.h"
+#include "core/health/health.h"
 
 struct fm_config fm_config_of(const struct method *m)
 {
@@ -23,8 +25,23 @@ struct fm_config fm_config_of(const struct method *m)
 	return config;
 }
 
-static void send_request(struct status_sender *sender, const struct method *m, scha_rsstatus_t status, const char *text, json_t *values)
+/* Sets or removes HEALTH_VALUE_SILENT.  Caller decrefs.  NULL: the values of the resource stay. */
+static json_t *with_silence(struct status_sender *sender, const struct method *m, scha_rsstatus_t status, json_t *values)
 {
+	bool tells = sender->is_silent && status != SCHA_RSSTATUS_OK;
+	bool has_told = sender->told_silence || (!sender->known && json_object_get(m->resource->values, HEALTH_VALUE_SILENT));
+	json_t *copy = values || tells || has_told ? json_deep_copy(values ?: m->resource->values) ?: json_object() : NULL;
+
+	(void)json_object_del(copy, HEALTH_VALUE_SILENT);
+	if (tells)
+		ju_set_new(copy, HEALTH_VALUE_SILENT, json_sprintf("%lld", (long long)(clock_ms() - sender->served_ms)));
+	sender->told_silence = tells;
+	return copy;
+}
+
+static void send_request(struct status_sender *sender, const struct method *m, scha_rsstatus_t status, const char *text, json_t *given)
+{
+	_cleanup_json_ json_t *values = with_silence(sender, m, status, given);
 	_cleanup_free_ char *path = ask_path(PATH_CLUSTERD_SOCK);
 	struct err err = { 0 };
 	json_t *request;
@@ -59,6 +76,13 @@ void status_send_online(struct status_sender *sender, const struct method *m, co
 	if (is_new || !sender->known || sender->status != SCHA_RSSTATUS_OK)
 		send_request(sender, m, SCHA_RSSTATUS_OK, text, values);
 	sender->told = *found;
+}
+
+void status_publish(struct status_sender *sender, const struct method *m, scha_rsstatus_t status, const char *text)
+{
+	_cleanup_json_ json_t *values = with_silence(sender, m, status, NULL);
+
+	method_publish(m, status, text, NULL, values);
 }
 
 void status_sender_done(struct status_sender *sender)

@@ -131,6 +131,7 @@ void outage_publish(const struct method *m, scha_rsstatus_t status, const char *
 		   report && report->left_ms != HEALTH_NEVER ? now_ms + report->left_ms : 0);
 	put_number(values, HEALTH_VALUE_CURES, report ? report->cures : 0);
 	put_number(values, HEALTH_VALUE_CURED, report && report->is_cure ? now_ms : 0);
+	put_number(values, HEALTH_VALUE_SILENT, report ? report->silent_ms : 0);
 	method_publish(m, status, text, NULL, values);
 }
 
@@ -200,7 +201,9 @@ bool outage_cure_is_vain(const struct method *m, const struct start_progress *pr
 
 void outage_accept_start(const struct method *m)
 {
-	outage_publish(m, SCHA_RSSTATUS_DEGRADED, "The probe fails. " OUTAGE_SAME_TEXT,
-		       &(struct outage_report){ health_finding_names[FINDING_BROKEN], HEALTH_NEVER,
-						(unsigned)published(m, HEALTH_VALUE_CURES) });
+	outage_publish(
+		m, SCHA_RSSTATUS_DEGRADED, "The probe fails. " OUTAGE_SAME_TEXT,
+		&(struct outage_report){ health_finding_names[FINDING_BROKEN], HEALTH_NEVER,
+					 (unsigned)published(m, HEALTH_VALUE_CURES),
+					 .silent_ms = MAX(published(m, HEALTH_VALUE_SILENT), INT64_C(1)) });
 }

@@ -22,7 +22,8 @@ struct outage_report {
 	const char *finding;
 	int64_t left_ms;
 	unsigned cures;
-	bool is_cure; /* the last of them begins now */
+	bool is_cure;	   /* the last of them begins now */
+	int64_t silent_ms; /* since the last sign that it served; 0: it serves */
 };
 
 bool outage_is_limited(const struct method *m);

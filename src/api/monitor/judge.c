@@ -85,15 +85,25 @@ void judge_done(struct judge *j)
 
 /* ---- the verdict ---- */
 
+/* Since the last sign that it served; 0: it serves. */
+static int64_t silent_ms(const struct judge *j, const struct health_verdict *v)
+{
+	int64_t served_ms = MAX(j->health.probe.passed_ms, j->answered_ms);
+
+	if (v->action != HEALTH_CURE && (v->finding == FINDING_BUSY || v->finding == FINDING_UNSTEADY))
+		return 0;
+	return MAX(clock_ms() - served_ms, INT64_C(1));
+}
+
 static void report(struct judge *j, const struct health_verdict *v, const char *words)
 {
 	const struct method *m = &j->service->s->m;
 	_cleanup_free_ char *text = xasprintf("%s%s", words, j->health.cures ? " " OUTAGE_SAME_TEXT : "");
 
 	log_warn("%s", text);
-	outage_publish(
-		m, v->action == HEALTH_WITHDRAW ? SCHA_RSSTATUS_FAULTED : SCHA_RSSTATUS_DEGRADED, text,
-		&(struct outage_report){ health_finding_names[v->finding], v->left_ms, j->health.cures });
+	outage_publish(m, v->action == HEALTH_WITHDRAW ? SCHA_RSSTATUS_FAULTED : SCHA_RSSTATUS_DEGRADED, text,
+		       &(struct outage_report){ health_finding_names[v->finding], v->left_ms, j->health.cures,
+						.silent_ms = silent_ms(j, v) });
 }
 
 /* The status message becomes the cause of the incident. */
@@ -110,7 +120,7 @@ static void cure(struct judge *j, const struct health_verdict *v, const char *wo
 	log_err("%s", text);
 	outage_publish(&s->m, SCHA_RSSTATUS_FAULTED, text,
 		       &(struct outage_report){ health_finding_names[v->finding], HEALTH_NEVER,
-						j->health.cures + 1, true });
+						j->health.cures + 1, true, silent_ms(j, v) });
 	outage_note_hang(&s->m, v->finding == FINDING_HUNG && !j->config.has_data);
 	s->status.off = true;
 	(void)scds_cure(s); /* it has logged a refusal */
@@ -174,6 +184,8 @@ void judge_look(struct judge *j)
 		surroundings_look(&s->m, &e, j->awaited, sizeof j->awaited);
 	}
 	v = health_judge(&j->health, &j->config, clock_ms(), &e);
+	if (v.finding == FINDING_BUSY && e.answers)
+		j->answered_ms = clock_ms();
 	carry_out(j, &v, &e);
 	if (!health_suspects(&j->health, &j->config, clock_ms()))
 		witness_relax(&j->witness);

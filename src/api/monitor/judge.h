@@ -14,6 +14,7 @@ struct judge {
 	bool has_reported; /* the status is that of the judge */
 	struct health_verdict reported;
 	int64_t reported_ms;
+	int64_t answered_ms; /* the last look at which it was busy, and clients got answers */
 };
 
 void judge_init(struct judge *judge, const struct monitored *service);

@@ -87,6 +87,9 @@ static void probe_and_count(struct monitor *m)
 	m->s->parked_ns = service_clock_parked_ns();
 	m->service->probe(m->service->ctx, scds_get_ext_probe_timeout(m->s) * INT64_C(1000), &result);
 	doubt_on_failed_disk(m, &result);
+	m->s->status.is_silent = result.outcome > PROBE_GONE;
+	if (result.outcome < PROBE_GONE)
+		m->s->status.served_ms = clock_ms();
 	rest(m, count(m, &result, false) != SCHA_ERR_NOERR);
 }
 
@@ -177,6 +180,7 @@ int monitor_loop(const struct monitored *service, struct err *err)
 			     .prober = { .service = service, .fd = -1 } };
 	int wake;
 
+	m.s->status.served_ms = clock_ms();
 	choose_policy(&m);
 	outage_note_hang(&m.s->m, false);
 	if (service->is_well && !m.judge.has_reported) {

@@ -27,7 +27,7 @@ void verdict_report(struct verdict *verdict, struct scds *s, scha_rsstatus_t sta
 	if (is_new && status != SCHA_RSSTATUS_OK)
 		log_tagged(NULL, failure ? LOG_ERR : LOG_WARNING, "%s", text);
 	if (is_new)
-		method_status(&s->m, status, text);
+		status_publish(&s->status, &s->m, status, text);
 	text_printf(verdict->text, sizeof verdict->text, "%s", text);
 	if (failure)
 		e = scds_act_on_result(s, failure);

@@ -8,6 +8,7 @@
 #define HEALTH_VALUE_UNTIL   "health_until" /* the wall clock of the cure, if nothing changes */
 #define HEALTH_VALUE_CURES   "health_cures" /* since the last good probe, on any node */
 #define HEALTH_VALUE_CURED   "health_cured" /* the wall clock of the last one */
+#define HEALTH_VALUE_SILENT  "silent_ms"    /* from the last sign that it served to this report */
 
 #define HEALTH_DISK_BLOCKS "disk_blocks" /* the finding on which rgm/hung_disk.c acts */
 

@@ -15,6 +15,11 @@ const struct ailment *probe_ailment(const struct probe_report *probe, const stru
 	return probe->about_ms == keeper->since_ms && shows(&probe->server, now_ms) ? &probe->server : NULL;
 }
 
+int64_t probe_silent_ms(const struct probe_report *probe, int64_t now_ms)
+{
+	return probe->passed_ms ? now_ms - probe->passed_ms : 0;
+}
+
 bool probe_disk_hangs(const struct probe_report *probe, int64_t now_ms)
 {
 	return !probe->disk.code && shows(&probe->disk, now_ms);

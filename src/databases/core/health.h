@@ -38,5 +38,7 @@ struct probe_report {
 /* The disk or server whose check has failed, or takes too long; NULL: neither. */
 const struct ailment *probe_ailment(const struct probe_report *probe, const struct keeper_report *keeper,
 				    int64_t now_ms);
+/* Since the last sign that the instance was well; 0: there was none. */
+int64_t probe_silent_ms(const struct probe_report *probe, int64_t now_ms);
 /* True: a write has got no answer, so any access to the data directory may block for ever. */
 bool probe_disk_hangs(const struct probe_report *probe, int64_t now_ms);

@@ -82,8 +82,10 @@ static void of_primary(const struct keeper *k, struct status *s)
 			   "follow %2$s.  To write here, too: cluster database set -p Peer= %2$s",
 			   name_of(k, PEER), k->setup.name);
 	} else if (s->report.ready == SAID_NO) {
-		if (k->checks.probe.disk.since_ms || k->checks.probe.server.since_ms)
+		if (k->checks.probe.disk.since_ms || k->checks.probe.server.since_ms) {
 			s->level = LEVEL_FAULTED;
+			s->report.silent_ms = probe_silent_ms(&k->checks.probe, k->now_ms);
+		}
 		buf_printf(&s->text, "Primary, but %s", s->report.obstacle);
 	} else if (k->trouble.code) {
 		buf_printf(&s->text, "Primary: %s", k->trouble.text);

@@ -83,6 +83,7 @@ static void speak_for_keeper(const struct watchdog *w)
 	struct instance_report report = report_read(own ? own->values : NULL);
 	_cleanup_free_ char *text = xasprintf("%s: %s", busy ? "Not ready" : "Sick", why);
 
+	report.silent_ms = ailment ? probe_silent_ms(&w->probe, monotonic_ms()) : 0;
 	if (!own || !streq(report.obstacle, why) || !streq(own->message, text))
 		publish_obstacle(w, &report, why, busy ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_FAULTED,
 				 text);
