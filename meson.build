@@ -61,7 +61,7 @@ layers = [
   'network/gate', 'network/net', 'network/pnm', 'network/wake', 'network/drain', 'network/certificates',
   'api/hads', 'api/lib', 'api/dsdl', 'api/monitor',
   'compat/foreign', 'compat/pacemaker',
-  'observe/events', 'observe/web',
+  'observe/availability', 'observe/events', 'observe/web',
   'operations', 'databases/instance', 'databases/backups', 'databases/shell', 'databases/engines',
   'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/nodecheck', 'node/files', 'node/footprint', 'node/failfastd', 'node/pmfd', 'node/clusterd',
   'cmd',

@@ -49,6 +49,12 @@ cluster; that of *clresourcegroup export* or *cluster export -t* is refused.
 
 Unless the cluster's compatibility is 0.3.0, *--exact* ends no maintenance: a node stays on standby, a group suspended, and a device group or a quorum device disabled. A note names each one, and the
 command that ends it. A file that was exported during maintenance begins it again.
+@more availability@
+_NAME_ is a service, a database, or a group that has neither; it may have been removed. The percentage is the time in which it served, divided by
+that time and the time lost. Planned interruptions count as lost. Unknown time counts as neither.
+
+All members have the same record, for 400 days. A node that is no member shows the time since it left as unknown.
+An upgrade from 0.4.0 must be committed; the record begins then.
 @more create@
 With *--nodes*, run the command once, on one of the machines or on another one with the same release. It logs in to each other machine by *ssh*(1), with
 your keys and your configuration; a user other than root needs *sudo*(8) without a password there. If you run the command by sudo, it logs in with your own
@@ -393,11 +399,14 @@ Methods are timed by the cluster's clock, and other lines by this node's. The tw
 stop the group or to restart one of its resources. It ends with the last start method. Its phases are *detection*, *lease*, *stop*, *failed* (starts that
 failed), *wait* and *start*. With *--at* and *--json*, the output has the states before the incident, and the changes by each event.
 
-The length is "at least" if the time to notice the fault is not known, as when a fault monitor has found it.
+The length is "at least" if the time to notice the fault is not known, as when the monitor of another vendor has found it.
+
+Both also show the interruptions that only the record of *cluster availability* has: pauses, old ones, and those while this node was away. These have no
+phases. *--short* leaves out the good runs of jobs.
 
 A node that took part in forming the cluster anew shows that the whole cluster was down, from the loss of the quorum until the first node has joined.
-If it did not see that loss, or other nodes may have gone on, the length is "at most" the time since its last event. A node that joined later does not
-show the outage.
+If it did not see that loss, or other nodes may have gone on, the length is "at most" the time since its last event. A node that joined later shows
+the outage as an interruption of each service.
 @more timers@
 Then draws the steps after the crash of a node to scale. Last comes the inequality that prevents a service from running twice, with the actual
 numbers. *--takeover-time* needs no running cluster. A value that leaves no safe lease is refused.

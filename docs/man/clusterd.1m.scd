@@ -91,6 +91,9 @@ _/var/cluster/cmm/starts_
 _/var/cluster/.self_test_
 	Written every 5 seconds, to test the disk. _/etc/cluster_ has such a file if it is on another file system.
 
+_/var/cluster/availability_, _/var/cluster/availability.until_
+	The record that *cluster availability* reads; the last time at which this node knew it to be right, written every 5 seconds.
+
 _/var/cluster/journal_
 	Directory of the journal, which *cluster timeline* reads; at most four files of 8 MB.
 

@@ -8,7 +8,7 @@
 #include "cmd/cmd.h"
 #include "cmd/common/options.h"
 
-#define ROWS_MAX 512
+#define ROWS_MAX 1024
 
 /* ---- words ---- */
 

@@ -96,4 +96,5 @@ FEATURE(IMPAIRMENTS, 5, "the avoidance of impaired nodes", "the message `rgm.imp
 FEATURE(BEHIND, 5, "a member whose disk is behind", "the message `again`; `behind` of hellos and epochs; `keep` of `device.take`")
 FEATURE(JOB_CONTROL, 5, "a run of a job on request, or a time limit", "the request `job_run`; the property `Time_limit`")
 FEATURE(SERVICE_OPERATIONS, 5, "operations of a service", "the records `service:NAME` of the table `operations`; the request `resource_restart`")
+FEATURE(AVAILABILITY, 5, "the record of availability", "the messages `availability.lines` and `availability.summary`")
 FEATURE(SERVICE_PARTS, 5, "the stored parts of a service", "the keys `service` and `service_part` of a resource")

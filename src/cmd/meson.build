@@ -41,7 +41,7 @@ foreach room, names : {
   'operations': ['begin', 'commands', 'watch'],
   'setup': ['setup_menus', 'setup_values'],
   'status': ['cl_blocks', 'cluster_check', 'cluster_show', 'cluster_watch', 'overview', 'scconf_print'],
-  'timeline': ['timeline', 'timeline_interruptions', 'timeline_states', 'timeline_story'],
+  'timeline': ['availability', 'availability_figures', 'since', 'timeline', 'timeline_interruptions', 'timeline_record', 'timeline_states', 'timeline_story'],
 }
   foreach name : names
     command_sources += files(room / name + '.c')

@@ -903,7 +903,7 @@ def test_every_option_is_tested(family, run):
         words(line) for line in SIMULATED]
     for word in subcommands(run, family):
         if word in ("corosync-conf", "create", "timeline", "history", "diff", "undo", "export", "apply", "restore", "import", "manager", "mount", "umount") or (
-                family, word) == ("cluster", "check"):
+                family, word) in (("cluster", "check"), ("cluster", "availability")):
             continue            # tested elsewhere
         used = {w.split("=")[0] for line in tried if line[1:2] == [word] and family.startswith(line[0]) for w in line}
         for names in re.findall(r"^  (-.*?)(?:  | [A-Z\[]|$)", run(family, word, "--help").stdout, re.M):

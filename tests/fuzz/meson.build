@@ -3,6 +3,7 @@ keeper_headers = method_dep.partial_dependency(compile_args: true, includes: tru
 foreach name, row : {
   #               more sources, and libraries beside base
   'access_rules': [['scratch.c', replicas_rules, replicas_wal], [keeper_headers, engine_profiles_dep]],
+  'availability': [[], availability_dep],
   'binlog':       [['scratch.c', replicas_binlog, replicas_event_status, replicas_gtid], [keeper_headers, dependency('zlib')]],
   'cfs':          [[], cfs_link_dep],
   'cib':          [[], [pacemaker_dep, ccr_dep]],

@@ -196,6 +196,7 @@ void take(uint32_t id, struct engine_update *update)
 	if (!u.panic[0] && !u.stop[0] && !u.rejoin[0]) {
 		engine_check(n->engine, true);
 		check_watcher(id, u.journal);
+		check_observer(id);
 		check_level(id);
 	}
 	if (w.verbose)
@@ -257,6 +258,7 @@ void node_off(struct sim_node *n)
 	containers_off((uint32_t)(n - w.node));
 	database_off((uint32_t)(n - w.node));
 	n->watcher = watcher_free(n->watcher);
+	n->observed = observed_free(n->observed);
 	n->engine = engine_free(n->engine);
 	ring_forget(n);
 	for (uint32_t q = 0; q < QUEUES; q++) {

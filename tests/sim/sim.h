@@ -70,6 +70,7 @@ struct sim_node {
 	uint64_t incarnation;
 	struct engine *engine;
 	struct watcher *watcher;        /* NULL: none */
+	struct observed *observed;      /* the same */
 	json_t  *disk;          /* data reported as durable: file name -> text; "epoch", "keys" -> number */
 	json_t  *platter;       /* data that is really durable; NULL: the same as disk */
 	int64_t  epoch_forgotten;       /* newest epoch that the disk reported as durable and then lost */
@@ -254,6 +255,10 @@ void hints_timer(uint32_t id, uint64_t timer);
 void hints_look(uint32_t id);
 void note_gather(nodeset nodes);
 void long_token_ends(uint32_t id, uint64_t broke_at);
+
+/* observers.c: the record of availability */
+void check_observer(uint32_t id);       /* after each event of the engine */
+struct observed *observed_free(struct observed *observed);
 
 /* watcher.c: a client of Watch */
 bool is_watched(uint32_t id);

@@ -73,6 +73,8 @@ MAY_BLOCK = {
     'src/node/clusterd/jobs/boot_mounts.c': ('open access scan_text', 'on a worker; scan_text on /run, which is in memory'),
     'src/node/clusterd/ring/corosync_stats.c': ('cmap_initialize_map cmap_get', 'on a worker'),
     'src/node/clusterd/ring/delay_watch.c': ('file_read file_write rename', 'writing is on a worker; the rest is before the loop'),
+    'src/node/clusterd/disk/availability_file.c': ('open fdatasync file_read file_write file_write_fd rename unlink',
+                                                   'writing is on a worker; the rest is before the loop'),
     'src/node/clusterd/jobs/devices.c': ('access', 'before the loop'),
     'src/node/clusterd/disk/epoch_file.c': ('open fdatasync file_read file_write', 'the store writes on its worker; opening is before the loop'),
     'src/node/clusterd/jobs/fence.c': ('read', 'reads from a non-blocking pipe'),

@@ -25,15 +25,24 @@ static const struct form conf_forms[] = {
 
 static const struct option_info timeline_options[] = {
 	{ 'g', NULL, "RG",                  "only events of this group" },
-	{ '3', "since", "SECONDS|HH:MM:SS", "seconds ago, or a time of the last 24 hours" },
+	{ '3', "since", "SECONDS|HH:MM:SS", "seconds ago, also as 10m, 12h or 7d; or a time of the last 24 hours" },
 	{ '4', "at", "TIME",                "a time as for --since, or @MILLISECONDS since 1970" },
 	{ '5', "short", NULL,               "leave out the single events" },
 	{ OPT_JSON, "json", NULL,           "print as JSON" },
 };
 static const struct form timeline_forms[] = {
 	{ "", "g32", NULL, PRIVILEGE_NONE, "show past events from the journal of this node", cluster_timeline },
-	{ "5", "2", NULL, PRIVILEGE_NONE, "list the incidents, and how long each group was interrupted", cluster_timeline },
+	{ "5", "g32", NULL, PRIVILEGE_NONE, "list the incidents, and how long each group was interrupted", cluster_timeline },
 	{ "4", "2", NULL, PRIVILEGE_NONE, "show one incident with its interruptions", cluster_timeline },
+};
+
+static const struct option_info availability_options[] = {
+	{ '3', "since", "TIME",   "as 12h or 7d, seconds ago, or a time of the last 24 hours (default: 30d)" },
+	{ OPT_JSON, "json", NULL, "print as JSON, with each interruption and each day" },
+};
+static const struct form availability_forms[] = {
+	{ "", "32", NULL, PRIVILEGE_NONE, "the percentage, the time lost by cause, and the longest interruptions", cluster_availability, NULL,
+	  { "NAME", 0, 1 } },
 };
 
 static const struct option_info watch_options[] = {
@@ -526,6 +535,7 @@ static const struct form schema_forms[] = {
 #define TABLE(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)
 static const struct command_info subcommands[] = {
 	{ "cluster apply",         "apply a configuration file",          TABLE(apply_options, apply_forms) },
+	{ "cluster availability",  "show how available the services were", TABLE(availability_options, availability_forms) },
 	{ "cluster check",         "find what would strike at the next failover", TABLE(check_options, check_forms) },
 	{ "cluster check-removal", "check whether a device can be removed",     NULL, 0, removal_forms, ARRAY_SIZE(removal_forms) },
 	{ "cluster create", "make machines a cluster, or this machine a node", TABLE(create_options, create_forms), .manager = MANAGER_NEVER },

@@ -5,6 +5,7 @@
 int cluster_create(const struct cmdline *line);
 int cluster_corosync_conf(const struct cmdline *line);
 int cluster_timeline(const struct cmdline *line);
+int cluster_availability(const struct cmdline *line);
 int cluster_watch(const struct cmdline *line);
 int cluster_timers(const struct cmdline *line);
 int cluster_list(const struct cmdline *line);

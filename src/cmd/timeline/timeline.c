@@ -2,15 +2,14 @@
 #include "cmd/common/output.h"
 #include "cmd/timeline/timeline_story.h"
 
-#include <errno.h>
 #include <stdio.h>
-#include <time.h>
 
 #include "base/json.h"
 #include "base/plain.h"
 #include "cmd/common/client.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/print.h"
+#include "cmd/timeline/since.h"
 
 static const struct { const char *tone, *on; } colours[] = {
 	{ "good", "\033[32m" }, { "bad", "\033[31m" }, { "dim", "\033[2m" },
@@ -40,13 +39,13 @@ static void print_interruption(const struct interruption *gap)
 		print_outage(gap);
 		return;
 	}
-	if (!gap->has.to) {
+	if (!gap->has.to && !gap->recorded) {
 		(void)printf("  %s stopped (%s); the journal has no later start\n", gap->group, cause);
 		return;
 	}
 	(void)printf("  %s was interrupted", gap->group);
 	print_length(gap);
-	(void)printf(" (%s)", cause);
+	(void)printf("%s (%s)", gap->has.to ? "" : " so far", cause);
 	FOR_ALL(phase, gap->phases)
 		(void)printf("%s %s %.3f", phase == gap->phases.v[0] ? ":" : ",", phase->name, (double)phase->ms / 1000);
 	(void)printf("\n");
@@ -90,36 +89,8 @@ static void print_story(const json_t *story)
 	}
 }
 
-/* Parses seconds, or HH:MM:SS of the last 24 hours; -EINVAL: neither. */
-static int parse_since(const char *text, int64_t *ret_ms)
-{
-	struct tm tm;
-	int seconds, h, m, s, end = 0;
-	time_t now = time(NULL), t;
-
-	if (number_parse(text, 0, INT32_MAX, &seconds) == 0) {
-		*ret_ms = ((int64_t)now - seconds) * 1000;
-		return 0;
-	}
-	if (sscanf(text, "%2d:%2d:%2d%n", &h, &m, &s, &end) != 3 || text[end] || h < 0 || h > 23 || m < 0 || m > 59 || s < 0 ||
-	    s > 60 || !localtime_r(&now, &tm))
-		return -EINVAL;
-	tm.tm_hour = h;
-	tm.tm_min = m;
-	tm.tm_sec = s;
-	tm.tm_isdst = -1;
-	t = mktime(&tm);
-	if (t > now) {
-		tm.tm_mday--;
-		tm.tm_isdst = -1;
-		t = mktime(&tm);
-	}
-	*ret_ms = (int64_t)t * 1000;
-	return 0;
-}
-
-/* Each incident gets the interruptions that begin in it.  brief: it loses its facts, and they lose their methods. */
-static void add_interruptions(json_t *story, const struct status_reply *status, bool brief)
+/* Each incident gets the interruptions that begin in it. */
+static void add_interruptions(json_t *story, const struct status_reply *status)
 {
 	_cleanup_shape_ const struct timeline *timeline = timeline_read(story);
 	_cleanup_shape_ const struct interruption_list *gaps = NULL;
@@ -135,15 +106,45 @@ static void add_interruptions(json_t *story, const struct status_reply *status, 
 	FOR_ALL(incident, timeline->incidents) {
 		json_t *own = json_array();
 
-		for (; next < gaps->n && gaps->v[next]->decided_at <= TIMELINE_END(incident); next++) {
+		for (; next < gaps->n && gaps->v[next]->decided_at <= TIMELINE_END(incident); next++)
 			ju_push(own, json_incref(gaps->v[next]->json));
-			if (brief)
-				(void)json_object_del(gaps->v[next]->json, "methods");
-		}
 		ju_set_new(incident->json, "interruptions", own);
-		if (brief)
-			(void)json_object_del(incident->json, "facts");
 	}
+}
+
+/* Drops the facts, the methods, and the good runs of jobs.  group: also all that is about other groups; NULL: none. */
+static void shorten(json_t *story, const char *group)
+{
+	_cleanup_shape_ const struct timeline *timeline = timeline_read(story);
+	json_t *kept = json_array();
+
+	FOR_ALL(incident, timeline->incidents) {
+		json_t *own = json_array();
+		bool matters = false;
+
+		FOR_ALL(fact, incident->facts)
+			matters |= !fact->routine && (!group || streq(fact->group, group));
+		FOR_ALL(gap, incident->interruptions)
+			if (!group || !*gap->group || streq(gap->group, group)) {
+				(void)json_object_del(gap->json, "methods");
+				ju_push(own, json_incref(gap->json));
+			}
+		if (matters || json_array_size(own))
+			ju_push(kept, json_incref(incident->json));
+		ju_set_new(incident->json, "interruptions", own);
+		(void)json_object_del(incident->json, "facts");
+	}
+	ju_set_new(story, "incidents", kept);
+}
+
+/* An interruption may begin before the first event of its incident.  If one begins at this time, returns a time of its incident. */
+static int64_t into_incident(const struct timeline *timeline, int64_t at_ms)
+{
+	FOR_ALL(incident, timeline->incidents)
+		FOR_ALL(gap, incident->interruptions)
+			if (gap->at < incident->at && llabs(gap->at - at_ms) <= TIMELINE_SLACK_MS)
+				return incident->at;
+	return at_ms;
 }
 
 /* Keeps the incident at this time, and the others that its interruptions overlap.  Adds the states before them.  False: there is none.
@@ -152,7 +153,7 @@ static bool keep_incident(json_t *story, int64_t at_ms)
 {
 	_cleanup_shape_ const struct timeline *timeline = timeline_read(story);
 	json_t *kept = json_array(), *before = json_object();
-	int64_t from = at_ms - TIMELINE_GAP_MS / 2, until = at_ms + TIMELINE_GAP_MS / 2;
+	int64_t from = into_incident(timeline, at_ms) - TIMELINE_GAP_MS / 2, until = from + TIMELINE_GAP_MS;
 
 	FOR_ALL(incident, timeline->incidents)
 		if (TIMELINE_END(incident) >= from && incident->at <= until) {
@@ -178,24 +179,34 @@ int cluster_timeline(const struct cmdline *line)
 	const char *since = cmdline_get(line, '3'), *at = cmdline_get(line, '4');
 	_cleanup_shape_ const struct status_reply *status = NULL;
 	_cleanup_shape_ const struct journal_reply *journal = NULL;
+	_cleanup_shape_ const struct availability_reply *record = NULL;
 	_cleanup_json_ json_t *story = NULL;
+	bool is_short = cmdline_has(line, '5');
 	int64_t since_ms = 0, at_ms = 0;
 	int r;
 
-	if (since && parse_since(since, &since_ms) < 0)
-		return command_usage(line, "--since takes seconds or HH:MM:SS, not \"%s\"", since);
+	if (since && since_parse(since, &since_ms) < 0)
+		return command_usage(line, "--since takes " SINCE_FORMS ", not \"%s\"", since);
 	if (at && at[0] == '@' && at[1] && !at[1 + strspn(at + 1, "0123456789")] && strlen(at) < 16)
 		at_ms = strtoll(at + 1, NULL, 10);
-	else if (at && parse_since(at, &at_ms) < 0)
+	else if (at && since_parse(at, &at_ms) < 0)
 		return command_usage(line, "--at takes seconds, HH:MM:SS or @MILLISECONDS, not \"%s\"", at);
 	r = CLIENT_READ(line, "read the state of the cluster", "Status", NULL, status_reply, &status);
 	if (r == EXIT_OK)
 		r = CLIENT_READ(line, "read the journal", "Journal", ju_pack("{sI}", "since_ms", (json_int_t)since_ms), journal_reply, &journal);
+	if (r == EXIT_OK && (at || is_short) && level_has(status->level, FEATURE_AVAILABILITY))
+		r = CLIENT_READ(line, "read the record of availability", "Availability",
+				availability_params_json(&(struct availability_params) { .since_ms = since_ms, .spans = true }),
+				availability_reply, &record);
 	if (r != EXIT_OK)
 		return r;
-	story = timeline_story(journal->entries, status, cmdline_get(line, 'g'));
-	if (at || cmdline_has(line, '5'))
-		add_interruptions(story, status, cmdline_has(line, '5'));
+	story = timeline_story(journal->entries, status, is_short ? NULL : cmdline_get(line, 'g'));
+	if (at || is_short)
+		add_interruptions(story, status);
+	if (record)
+		timeline_add_record(story, record);
+	if (is_short)
+		shorten(story, cmdline_get(line, 'g'));
 	if (at && !keep_incident(story, at_ms))
 		return command_failed(line, EXIT_NO_OBJECT, "show the incident",
 				      "the journal of this node has none at that time; cluster timeline --short lists them");

@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/type_name.h"
 #include "cmd/common/view.h"
 #include "core/ccr/ccr.h"
 
@@ -36,6 +37,7 @@ struct story {
 	json_t *addresses;              /* resource -> true: it is a logical hostname */
 	json_t *owners;                 /* resource -> its group */
 	json_t *request_texts, *request_groups;         /* by id */
+	json_t *jobs, *job_requests;    /* sets: the resources; the ids of the requests of their schedulers */
 	json_t *states;                 /* "group node" -> last reported state */
 	const struct intlist *view;     /* node ids of the last view; NULL: none yet */
 	int64_t now_ms;                 /* time of the current entry */
@@ -60,8 +62,9 @@ static struct fact *fact_add(struct story *s, const char *kind, enum tone tone, 
 	return &s->facts[s->n++];
 }
 
-/* These two describe the event that was added last. */
+/* These describe the event that was added last. */
 static void fact_details(struct story *s, json_t *details /* taken */) { s->facts[s->n - 1].details = details; }
+static void fact_routine(struct story *s, bool is_routine) { fact_details(s, is_routine ? ju_pack("{sb}", "routine", true) : NULL); }
 static void fact_state(struct story *s, const char *state) { fact_details(s, ju_pack("{ss}", "state", state)); }
 
 /* ---- names ---- */
@@ -338,6 +341,7 @@ static void tell_status(struct story *s, int64_t from, const struct journal_mess
 	fact_add(s, "status", streq(m->status, "OK") ? TONE_DIM : is_bad_state(m->status) ? TONE_BAD : TONE_PLAIN,
 		 is_bad_state(m->status) ? WEIGHT_PROBLEM : WEIGHT_DETAIL, m->rg, node, "resource %s on %s says %s%s%s",
 		 m->rs, node, m->status, *m->msg ? " - " : "", m->msg);
+	fact_routine(s, json_object_get(s->jobs, m->rs) && streq(m->status, "OK"));
 }
 
 /* Validate, Update and Monitor_check: only a refusal is shown. */
@@ -374,6 +378,9 @@ static void tell_request(struct story *s, int64_t from, const struct journal_mes
 		return;
 	ju_set_str(s->request_groups, q->id, group);
 	fact_add(s, "request", TONE_PLAIN, WEIGHT_REQUEST, group, node_name(s, from), "%s: %s", q->has.by ? q->by : "somebody", text);
+	if (text_has_word("job_begin job_end job_schedule", " ", q->op))
+		ju_set_bool(s->job_requests, q->id, true);
+	fact_routine(s, json_object_get(s->job_requests, q->id));
 }
 
 static void tell_response(struct story *s, int64_t from, const struct journal_message *m)
@@ -387,6 +394,7 @@ static void tell_response(struct story *s, int64_t from, const struct journal_me
 		fact_add(s, "answer", TONE_GOOD, WEIGHT_DETAIL, group, "", "done: %s", what);
 	else
 		fact_add(s, "answer", TONE_BAD, WEIGHT_PROBLEM, group, "", "failed: %s%s%s", what, *m->text ? " - " : "", m->text);
+	fact_routine(s, m->code == 0 && json_object_get(s->job_requests, m->id));
 }
 
 static void tell_commit(struct story *s, int64_t from, const struct journal_message *m)
@@ -459,6 +467,8 @@ static void learn_names(struct story *s, const struct status_reply *status)
 	FOR_ALL(group, status->groups)
 		FOR_ALL(rs, group->resources) {
 			ju_set_str(s->owners, rs->name, group->name);
+			if (text_after(rs->type, JOB_TYPE))
+				ju_set_bool(s->jobs, rs->name, true);
 			if (strstr(rs->type, "LogicalHostname") || strstr(rs->type, "SharedAddress"))
 				ju_set_new(s->addresses, rs->name, json_true());
 		}
@@ -587,12 +597,15 @@ static void story_done(struct story *s)
 	json_decref(s->request_texts);
 	json_decref(s->request_groups);
 	json_decref(s->states);
+	json_decref(s->jobs);
+	json_decref(s->job_requests);
 }
 
 json_t *timeline_story(const json_t *entries, const struct status_reply *status, const char *group)
 {
 	_cleanup_(story_done) struct story s = { .names = json_object(), .addresses = json_object(), .owners = json_object(),
-						 .request_texts = json_object(), .request_groups = json_object(), .states = json_object() };
+						 .request_texts = json_object(), .request_groups = json_object(), .states = json_object(),
+						 .jobs = json_object(), .job_requests = json_object() };
 	_cleanup_shape_ const struct journal_entry_list *journal = journal_entry_list_read(entries);
 
 	learn_names(&s, status);

@@ -4,6 +4,7 @@
 #include "base/shapes/journal.h"
 
 #define TIMELINE_GAP_MS 2000    /* a longer time without an event ends an incident */
+#define TIMELINE_SLACK_MS 500   /* the journal and the record of availability may differ so much about one moment */
 #define TIMELINE_END(o) ((o)->at + (o)->ms)
 
 /* A struct timeline; the caller decrefs.  entries: of the reply of Journal.  status: for the names.  group: only incidents that affect this group,
@@ -19,3 +20,5 @@ bool timeline_is_on(const char *node, const char *machine);
 
 /* An array of struct interruption; the caller decrefs.  facts: with their changes. */
 json_t *timeline_interruptions(const json_t *facts);
+/* Adds the interruptions that only the record has, and the times before faults were found.  story: its incidents have interruptions. */
+void timeline_add_record(json_t *story, const struct availability_reply *record);

@@ -14,6 +14,7 @@
 #include "core/dev/disktable.h"
 #include "core/dev/inventory.h"
 #include "core/dev/unclaimed.h"
+#include "node/clusterd/api/availability.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "node/clusterd/disk/space_watch.h"
 #include "node/clusterd/jobs/boot_mounts.h"
@@ -304,6 +305,7 @@ void node_take(struct node *node, struct engine_update *u)
 	files_follow(node->files);
 	set_timer(node, update.timer_ms);
 	watch_look(node->watch, update.journal);
+	availability_look(node->availability, update.journal);
 	FOR_EACH_READ(client_answer, answer, update.answer) {
 		if (answer->client == STOP_CLIENT)
 			stop_answered(node, answer);
@@ -429,6 +431,7 @@ void node_connect_parts(struct node *node)
 	node->hinter = hinter_new(node);
 	node->store = store_queue_new(node->loop, on_stored, node);
 	node->journal = journal_new(node->loop);
+	node->availability = availability_new(node);
 	node->devices = devices_new(node->loop, node->self, on_device, node);
 	node->fence = fence_new(node->loop, on_fenced, node);
 	node->fence_watch = fence_watch_new(node->loop, node->self, on_fence_answers, node);

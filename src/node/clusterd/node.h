@@ -51,6 +51,7 @@ struct node {
 	struct store_queue *store;
 	struct journal *journal;
 	struct watch *watch;
+	struct availability *availability;
 	struct netstate *net;
 	struct delay_watch *delays;
 	struct scaler *scaler;

@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "node/bus/packing.h"
+#include "node/clusterd/api/availability.h"
 #include "node/clusterd/node.h"
 
 #define BUS_RETRY_MS 20 /* while corosync starts */
@@ -82,6 +83,10 @@ static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
 	m = read_message(data, len, &error);
 	if (!m) {
 		log_err("a message from node %u is not a JSON object: %s", from, error.text);
+		return;
+	}
+	if (availability_deliver(node->availability, from, m)) {
+		json_decref(m);
 		return;
 	}
 	now = node_time(node);

@@ -3,6 +3,7 @@
 #include "base/buf.h"
 #include "base/type_name.h"
 #include "databases/core/report.h"
+#include "observe/availability/states.h"
 #include "observe/events/status.h"
 
 static const double bounds_s[] = { 0.01, 0.05, 0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 10, 30, 60, 120, 300, 900 };
@@ -19,6 +20,7 @@ struct metrics {
 	unsigned failures[ARRAY_SIZE(methods)];
 	json_t  *last_gap_ms;           /* by group */
 	json_t  *interruptions;         /* by group; a planned move is none */
+	const struct availability_reply *availability;          /* NULL: not known */
 };
 
 /* ---- events ---- */
@@ -52,6 +54,12 @@ void metrics_event(struct metrics *m, const struct event *event)
 	}
 }
 
+void metrics_availability(struct metrics *m, const json_t *reply)
+{
+	shape_free(m->availability);
+	m->availability = reply ? availability_reply_read(reply) : NULL;
+}
+
 /* ---- the text format ---- */
 
 enum family {
@@ -62,6 +70,7 @@ enum family {
 	DATABASE_PEER, DATABASE_BACKLOG, DATABASE_TIME_LEFT, CERTIFICATE, MANAGER_CERTIFICATE,
 	DATABASE_SLOTS, DATABASE_SLOTS_UNSAFE, DATABASE_SLOT_BYTES, DATABASE_SLOT_LIMIT,
 	DATABASE_UPGRADE, NODE_IMPAIRED, NODE_PAUSES, NODE_PAUSED, NODE_PATIENCE, RESOURCE_SERVES, JOB_LAST, JOB_NEXT, JOB_OUTCOME, JOB_INTERRUPTIONS,
+	SERVICE_RATIO, SERVICE_LOST, SERVICE_UNKNOWN, SERVICE_INTERRUPTIONS,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -127,6 +136,10 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[JOB_NEXT]        = { "parhelion_job_next_run_timestamp_seconds", "When its next run is due." },
 	[JOB_OUTCOME]     = { "parhelion_job_outcome", "1 for how its last run has ended: ok, failed, interrupted; or running." },
 	[JOB_INTERRUPTIONS] = { "parhelion_job_interruptions_total", "Runs of the job that were interrupted.", "counter" },
+	[SERVICE_RATIO]   = { "parhelion_service_availability_ratio", "The share of the last 30 days, without unknown time, in which it served." },
+	[SERVICE_LOST]    = { "parhelion_service_lost_seconds", "The time of the last 30 days in which it did not, by cause." },
+	[SERVICE_UNKNOWN] = { "parhelion_service_unknown_seconds", "The time of the last 30 days of which that is not known." },
+	[SERVICE_INTERRUPTIONS] = { "parhelion_service_interruptions", "Number of its interruptions in the last 30 days, planned or not." },
 	[HA_QUORATE]      = { "ha_cluster_corosync_quorate", "1 if this node is in a cluster with quorum." },
 	[HA_VOTES]        = { "ha_cluster_corosync_quorum_votes", "Votes, by the names that corosync has for them." },
 	[HA_MEMBER_VOTES] = { "ha_cluster_corosync_member_votes", "Votes of each member." },
@@ -364,6 +377,22 @@ static void add_group(struct page *p, const struct metrics *m, const struct grou
 		add_resource(p, group, v);
 }
 
+static void add_availability(struct page *p, const struct service_availability *service)
+{
+	int64_t known_ms = service->served_ms;
+
+	for (enum availability_state cause = CAUSE_FIRST; cause < STATE_COUNT; cause++) {
+		int64_t ms = cause_ms(service->lost_ms, cause);
+
+		SAMPLE(p, SERVICE_LOST, (double)ms / 1000, "cause", availability_states[cause].name, "service", service->name);
+		known_ms += ms;
+	}
+	if (known_ms)
+		SAMPLE(p, SERVICE_RATIO, (double)service->served_ms / (double)known_ms, "service", service->name);
+	SAMPLE(p, SERVICE_UNKNOWN, (double)service->unknown_ms / 1000, "service", service->name);
+	SAMPLE(p, SERVICE_INTERRUPTIONS, (double)service->interruptions, "service", service->name);
+}
+
 /* Prometheus refuses two samples with the same labels. */
 static void add_problems(struct page *p, const struct mirror_state *state)
 {
@@ -409,6 +438,8 @@ static void add_state(struct page *p, const struct metrics *m, const struct mirr
 		add_group(p, m, v, state->explain);
 	FOR_ALL(v, p->status->device_groups)
 		add_group(p, m, v, state->explain);
+	FOR_ALL(v, (m->availability ?: &no_availability_reply)->services)
+		add_availability(p, v);
 }
 
 char *metrics_text(const struct metrics *m, const struct mirror_state *state)
@@ -455,6 +486,7 @@ struct metrics *metrics_free(struct metrics *m)
 		return NULL;
 	json_decref(m->last_gap_ms);
 	json_decref(m->interruptions);
+	shape_free(m->availability);
 	free(m);
 	return NULL;
 }

@@ -14,7 +14,7 @@ web_http_sources = files('http/sse.c', 'http/gzip.c', 'http/files.c', 'http/http
   'http/state_text.c')
 web_http_deps = [web_dep, ops_dep, dependency('libmicrohttpd'), dependency('zlib')]
 web_http_dep = declare_dependency(dependencies: web_http_deps, link_with: static_library('web_http', web_http_sources, dependencies: web_http_deps))
-executable('webd-http', 'http/last_state.c', 'http/main.c', dependencies: [web_http_dep, mirror_dep], install: true, install_dir: sc_dir)
+executable('webd-http', 'http/availability_poll.c', 'http/last_state.c', 'http/main.c', dependencies: [web_http_dep, mirror_dep], install: true, install_dir: sc_dir)
 
 pam_args = []
 if not cc.has_header('security/pam_appl.h')

@@ -2,6 +2,7 @@
 #include "core/ops/operation_table.h"
 #include "core/rgm/files.h"
 #include "node/clusterd/api/api.h"
+#include "node/clusterd/api/availability.h"
 #include "node/clusterd/api/output_filter.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "node/clusterd/engine/status.h"
@@ -523,6 +524,7 @@ int api_start(struct node *node, struct err *err)
 		{ "org.parhelion.Cluster.GetTable",    VL_READ,  method_get_table },
 		{ "org.parhelion.Cluster.History",     VL_READ,  method_history },
 		{ "org.parhelion.Cluster.Journal",     VL_READ,  method_journal },
+		{ "org.parhelion.Cluster.Availability", VL_READ, availability_call },
 		{ "org.parhelion.Cluster.Watch",       VL_READ,  method_watch },
 		{ "org.parhelion.Cluster.WatchGroups", VL_READ,  method_watch_groups },
 		{ "org.parhelion.Cluster.ConfirmAlert", VL_ADMIN, method_confirm_alert },

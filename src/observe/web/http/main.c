@@ -7,6 +7,7 @@
 #include "observe/events/metrics.h"
 #include "observe/events/mirror.h"
 #include "observe/web/channel.h"
+#include "observe/web/http/availability_poll.h"
 #include "observe/web/http/http.h"
 #include "observe/web/http/last_state.h"
 #include "observe/web/web.h"
@@ -21,6 +22,7 @@ struct app {
 	struct http    *http;
 	struct mirror  *mirror;
 	struct metrics *metrics;
+	struct availability_poll availability;
 	char           *state;          /* as it is shown */
 	struct last_state last;
 	struct files    files;
@@ -103,6 +105,7 @@ static void start_serving(struct app *app)
 	files_load(&app->files, PREFIX_LIB "/web");
 	last_state_init(&app->last, app->loop);
 	app->metrics = metrics_new();
+	availability_poll_start(&app->availability, app->loop, app->metrics);
 	app->mirror = mirror_new(&(struct mirror_config) {
 		.loop = app->loop, .on_event = on_event, .on_state = on_state, .on_reset = on_reset, .ctx = app,
 	});

@@ -6,6 +6,7 @@ import { clock } from './core/words.js';
 import { commandDialog } from './parts/command.js';
 import { moveCards } from './parts/map.js';
 import { badge } from './parts/widgets.js';
+import availability from './views/availability.js';
 import builder from './views/builder.js';
 import configuration from './views/configuration.js';
 import databases from './views/databases.js';
@@ -32,6 +33,7 @@ const VIEWS = [
   { id: 'whatif', title: 'What if', draw: whatif },
   { id: 'configuration', title: 'Configuration', draw: configuration },
   { id: 'builder', title: 'Agent Builder', draw: builder },
+  { id: 'availability', title: 'Availability', under: 'timeline', draw: availability },
   { id: 'replay', title: 'Replay', under: 'overview', draw: replay },
   { id: 'new', title: 'New service', under: 'configuration', draw: wizard },
 ];

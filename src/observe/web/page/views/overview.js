@@ -127,5 +127,6 @@ export default function overview(state) {
     ${isLive() ? '' : html`<p><strong class="stamp">The last known state</strong></p>`}
     ${clusterMap({ status, problems, cardNote: forecast, laneEnd: (node) => (node.member ? nodeActions(node, status) : departures(node)) })}
     ${recent()}
+    <p><a class="button" href=${link('availability')}>Availability</a></p>
     ${links(status)}`;
 }

@@ -13,7 +13,7 @@ const menu = { length: PAGE_LENGTH, showsAll: false };
 const nearest = (items, timeOf, at) => [...items].sort((a, b) => Math.abs(timeOf(a) - at) - Math.abs(timeOf(b) - at))[0];
 const countedFrom = (begin, items) => items.map((item) => ({ ...item, at: item.at - begin }));
 
-const lengthOrStop = (gap) => (gap.to ? lengthOf(gap) : 'stopped');
+const lengthOrStop = (gap) => (gap.to || gap.recorded ? lengthOf(gap) : 'stopped');
 
 // One entry for each cause of interruptions, and one for each incident without any. The group '' is the whole cluster.
 function entriesOf(incident) {
@@ -29,7 +29,7 @@ function incidentMenu(all, current) {
   const entries = all.filter((entry) => menu.showsAll || entry.length || entry === current);
   return html`
     <nav class="menu" aria-labelledby="incidents">
-      <h2 id="incidents">In the journal of ${store.session.node}</h2>
+      <h2 id="incidents">As ${store.session.node} knows them</h2>
       <label>
         <input type="checkbox" .checked=${menu.showsAll} @change=${(event) => update(menu, { showsAll: event.target.checked })}>
         <small>Also incidents without interruption</small>
@@ -52,8 +52,16 @@ function outage({ at, ms, bound }) {
     ${bound && html`<p class="dim">${store.session.node} cannot tell when the cluster stopped. The node that ran longest may know more.</p>`}`;
 }
 
+function recorded(gap) {
+  return html`
+    ${bigTime(gap.ms, `without ${gap.group}`)}
+    <p class="lead">${clock(gap.at)}: ${gap.cause}. ${gap.to ? `Then it served on ${gap.to}.` : ''}</p>
+    <p class="dim">This comes from the record of availability. The journal of ${store.session.node} does not have its steps.</p>`;
+}
+
 function interruption(gap) {
   if (!gap.group) return outage(gap);
+  if (gap.recorded) return recorded(gap);
   const methods = countedFrom(gap.at, gap.methods);
   const phases = countedFrom(gap.at, gap.phases);
   const address = methods.findLast((run) => run.address && run.method === 'Start' && run.ok);
@@ -95,14 +103,19 @@ function sameCause(gaps, current) {
 
 function story(reply, at, group) {
   const facts = reply.incidents.flatMap((incident) => incident.facts);
-  const gaps = reply.incidents.flatMap((incident) => incident.interruptions).filter((gap) => gap.group === group);
-  const gap = nearest(gaps, (candidate) => candidate.decided_at, at);
+  const gaps = reply.incidents.flatMap((incident) => incident.interruptions);
+  const nearestOf = (name) => nearest(gaps.filter((gap) => gap.group === name), (candidate) => candidate.decided_at, at);
+  const gap = nearestOf(group) ?? nearestOf('');
   const rows = facts.map((fact) => [((fact.at - (gap ?? facts[0]).at) / 1000).toFixed(3), html`<span class=${fact.tone}>${fact.text}</span>`]);
   return html`
     ${gap ? interruption(gap) : otherIncident(reply.incidents[0], facts)}
     ${sameCause(reply.incidents.flatMap(byCause).find((all) => all.includes(gap)) ?? [], gap)}
-    <p><a class="button primary" href=${link('replay', at)}>Replay on the overview</a></p>
-    <details class="facts" ?open=${!gap}><summary>${count(facts.length, 'event')}</summary>${table(['Second', 'Event'], rows)}</details>`;
+    <p class="row">
+      ${facts.length ? html`<a class="button primary" href=${link('replay', at)}>Replay on the overview</a>` : ''}
+      <a class="button" href=${link('availability')}>Availability</a>
+    </p>
+    ${facts.length ? html`
+      <details class="facts" ?open=${!gap}><summary>${count(facts.length, 'event')}</summary>${table(['Second', 'Event'], rows)}</details>` : ''}`;
 }
 
 export default function timeline(state, { name, params }) {

@@ -1,0 +1,232 @@
+#include "observe/availability/observer.h"
+
+#define CLOCK_SLACK_MS 5000 /* the clock of the last president may be so far ahead */
+
+struct watched {
+	char *name, *group;
+	enum availability_state state;
+	int64_t since_ms;
+	char *detail; /* may be NULL */
+	bool is_ill;
+	nodeset vital;	/* while it runs */
+	uint64_t round; /* of the last look that found it */
+};
+
+struct observer {
+	struct watched *services; /* by name */
+	size_t n;
+	uint64_t changes, round;
+	int64_t last_beat_ms[NODE_ID_MAX + 1], paused_ms[NODE_ID_MAX + 1];
+	const struct sighting *o; /* during a look */
+};
+
+/* ---- writing ---- */
+
+/* An interruption keeps its first cause, unless a person stops the service, or a start fails. */
+static bool is_new_state(enum availability_state was, enum availability_state state, bool is_ill)
+{
+	if (was == state)
+		return false;
+	if (!state_is_interruption(was) || !state_is_interruption(state) || state == CAUSE_STOPPED)
+		return true;
+	return is_ill && (state_is_planned(was) || was == CAUSE_CLUSTER_DOWN);
+}
+
+/* The record of a service begins when it first serves. */
+static void write_state(const struct sighting *o, const struct watched *w)
+{
+	const struct transition *last =
+		transitions_last(transitions_find(o->record, w->name), o->now_ms + CLOCK_SLACK_MS);
+	bool has_begun = last && last->state != STATE_REMOVED;
+
+	if (o->written &&
+	    (has_begun ? is_new_state(last->state, w->state, w->is_ill) : w->state == STATE_SERVING))
+		transitions_add(o->record, w->name, w->group, MAX(w->since_ms, last ? last->at + 1 : 0),
+				w->state, w->detail ?: "", o->written);
+}
+
+static void set_state(const struct sighting *o, struct watched *w, enum availability_state state,
+		      int64_t at_ms, const char *detail)
+{
+	w->state = state;
+	w->since_ms = MAX(at_ms, w->since_ms);
+	free(w->detail);
+	w->detail = xstrdup(detail);
+	write_state(o, w);
+}
+
+/* ---- looking ---- */
+
+static int by_name(const void *name, const void *watched)
+{
+	return strcmp(name, ((const struct watched *)watched)->name);
+}
+
+static struct watched *find_watched(const struct observer *observer, const char *name)
+{
+	return observer->n
+		       ? bsearch(name, observer->services, observer->n, sizeof *observer->services, by_name)
+		       : NULL;
+}
+
+static struct watched *add_watched(struct observer *observer, const char *name)
+{
+	size_t i = observer->n++;
+
+	observer->services = xrealloc(observer->services, observer->n * sizeof *observer->services);
+	for (; i && by_name(name, &observer->services[i - 1]) < 0; i--)
+		observer->services[i] = observer->services[i - 1];
+	observer->services[i] = (struct watched){ xstrdup(name), xstrdup(""), STATE_REMOVED };
+	return &observer->services[i];
+}
+
+static enum availability_state state_of(const struct service_view *view)
+{
+	static const enum availability_state causes[] = { [OBSTACLE_ILL] = CAUSE_SERVICE_FAILURE,
+							  [OBSTACLE_NEEDS] = CAUSE_DEPENDENCY,
+							  [OBSTACLE_SWITCHED_OFF] = CAUSE_STOPPED };
+	enum reason_kind kind = view->reason;
+
+	if (view->serving != SERVING_NO)
+		return view->serving == SERVING_YES ? STATE_SERVING : STATE_UNKNOWN;
+	if (view->obstacle != OBSTACLE_DECISION)
+		return causes[view->obstacle];
+	if (kind == REASON_NODE_DIED || kind == REASON_NODE_ENDED || kind == REASON_CONTAINER_ENDED ||
+	    kind == REASON_CONTAINER_STOPPED)
+		return CAUSE_NODE_FAILURE;
+	return reason_rows[kind].fault ? CAUSE_SERVICE_FAILURE : CAUSE_PLANNED;
+}
+
+static void lose_node(struct observer *observer, struct watched *w, uint32_t node)
+{
+	const struct sighting *o = observer->o;
+	_cleanup_free_ char *detail = xasprintf("%s was lost", rgm_node_name(o->rgm, node));
+
+	set_state(o, w, CAUSE_NODE_FAILURE, observer->last_beat_ms[node] ?: o->now_ms, detail);
+}
+
+static void on_view(void *ctx, const struct service_view *view)
+{
+	struct observer *observer = ctx;
+	const struct sighting *o = observer->o;
+	struct watched *w = find_watched(observer, view->name) ?: add_watched(observer, view->name);
+	enum availability_state state = state_of(view);
+	bool runs = !state_is_interruption(state);
+	int64_t silent_ms = view->silent_ms > 0 && view->silent_ms < o->now_ms ? view->silent_ms : 0;
+	nodeset lost = runs || !w->vital ? 0 : w->vital & ~rgm_running_nodes(o->rgm);
+
+	w->round = observer->round;
+	w->vital = runs ? view->vital : 0;
+	w->is_ill = !runs && view->obstacle == OBSTACLE_ILL;
+	if (!streq(w->group, view->group)) {
+		free(w->group);
+		w->group = xstrdup(view->group);
+	}
+	if (lost)
+		lose_node(observer, w, nodeset_next(lost, 0));
+	else if (is_new_state(w->state, state, w->is_ill))
+		set_state(o, w, state, o->now_ms - (runs ? 0 : silent_ms),
+			  runs ? rgm_node_name(o->rgm, view->node) : view->why);
+}
+
+static void watched_done(struct watched *w)
+{
+	free(w->name);
+	free(w->group);
+	free(w->detail);
+}
+
+static void drop_removed(struct observer *observer)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < observer->n; i++) {
+		struct watched *w = &observer->services[i];
+
+		if (w->round == observer->round) {
+			observer->services[kept++] = *w;
+			continue;
+		}
+		set_state(observer->o, w, STATE_REMOVED, observer->o->now_ms, "");
+		watched_done(w);
+	}
+	observer->n = kept;
+}
+
+static bool look(struct observer *observer, const struct sighting *o, uint64_t since)
+{
+	bool saw_all;
+
+	observer->o = o;
+	observer->round++;
+	saw_all = rgm_view_services(o->rgm, since, on_view, observer);
+	if (saw_all)
+		drop_removed(observer);
+	observer->changes = rgm_changes(o->rgm);
+	observer->o = NULL;
+	return saw_all;
+}
+
+void observer_look(struct observer *observer, const struct sighting *o)
+{
+	if (observer->changes != rgm_changes(o->rgm))
+		(void)look(observer, o, observer->changes);
+}
+
+void observer_review(struct observer *observer, const struct sighting *o)
+{
+	if (!look(observer, o, 0) || !o->written)
+		return;
+	for (size_t i = 0; i < observer->n; i++)
+		write_state(o, &observer->services[i]);
+	for (size_t i = 0; i < o->record->service_count; i++) {
+		const struct service_record *record = &o->record->services[i];
+
+		if (!find_watched(observer, record->name))
+			write_state(o, &(struct watched){ record->name, record->group, STATE_REMOVED,
+							  o->now_ms });
+	}
+}
+
+/* ---- nodes ---- */
+
+void observer_node_fell_silent(struct observer *observer, uint32_t node, int64_t last_beat_ms)
+{
+	observer->last_beat_ms[node] = last_beat_ms;
+}
+
+void observer_members_agree(struct observer *observer)
+{
+	memset(observer->last_beat_ms, 0, sizeof observer->last_beat_ms);
+}
+
+void observer_node_paused(struct observer *observer, const struct sighting *o, uint32_t node, int64_t ms)
+{
+	_cleanup_free_ char *detail = xasprintf("%s was silent, and went on", rgm_node_name(o->rgm, node));
+
+	if (o->now_ms - ms < observer->paused_ms[node]) /* a second witness of the same pause */
+		return;
+	observer->paused_ms[node] = o->now_ms;
+	for (size_t i = 0; i < observer->n; i++) {
+		struct watched *w = &observer->services[i];
+
+		if (w->state != STATE_SERVING || !nodeset_has(w->vital, node))
+			continue;
+		set_state(o, w, CAUSE_NODE_PAUSE, o->now_ms - ms, detail);
+		set_state(o, w, STATE_SERVING, o->now_ms, rgm_node_name(o->rgm, node));
+	}
+}
+
+struct observer *observer_new(void)
+{
+	return xcalloc(1, sizeof(struct observer));
+}
+
+struct observer *observer_free(struct observer *observer)
+{
+	for (size_t i = 0; observer && i < observer->n; i++)
+		watched_done(&observer->services[i]);
+	free(observer ? observer->services : NULL);
+	free(observer);
+	return NULL;
+}

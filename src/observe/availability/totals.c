@@ -1,0 +1,57 @@
+#include "observe/availability/totals.h"
+
+#include "base/shapes/cluster.h"
+
+struct totals {
+	const struct totals_query *query;
+	int64_t ms[STATE_COUNT];
+	int64_t interruptions;
+	enum availability_state last;
+	json_t *spans; /* NULL: not wanted */
+};
+
+static void add_span(struct totals *totals, enum availability_state state, const char *detail,
+		     int64_t from_ms, int64_t to_ms)
+{
+	const struct totals_query *q = totals->query;
+	struct availability_span span = { .at = MAX(from_ms, q->since_ms),
+					  .state = availability_states[state].name,
+					  .detail =
+						  q->hides_details && state != STATE_SERVING ? "" : detail };
+
+	span.ms = MIN(to_ms, q->until_ms) - span.at;
+	if (span.ms <= 0)
+		return;
+	totals->ms[state] += span.ms;
+	totals->interruptions += state_is_interruption(state) && !state_is_interruption(totals->last);
+	totals->last = state;
+	if (totals->spans && state != STATE_REMOVED)
+		ju_push(totals->spans, availability_span_json(&span));
+}
+
+json_t *totals_of(const struct service_record *record, const struct totals_query *q)
+{
+	struct totals totals = { q, .spans = q->wants_spans ? json_array() : NULL };
+	const struct transition *last = &record->v[record->n - 1];
+	int64_t known_ms = last->state == STATE_REMOVED ? q->until_ms : MAX(q->known_ms, last->at);
+	_cleanup_json_ json_t *lost = json_object();
+	json_t *json;
+
+	for (const struct transition *t = record->v; t <= last; t++)
+		add_span(&totals, t->state, t->detail, t->at, t == last ? known_ms : t[1].at);
+	add_span(&totals, STATE_UNKNOWN, "", known_ms, q->until_ms);
+	for (enum availability_state cause = CAUSE_FIRST; cause < STATE_COUNT; cause++)
+		if (totals.ms[cause])
+			ju_set_int(lost, availability_states[cause].name, totals.ms[cause]);
+	json = service_availability_json(
+		&(struct service_availability){ .name = record->name,
+						.group = record->group,
+						.since = MAX(record->v[0].at, q->since_ms),
+						.served_ms = totals.ms[STATE_SERVING],
+						.unknown_ms = totals.ms[STATE_UNKNOWN],
+						.lost_ms = lost,
+						.interruptions = totals.interruptions });
+	if (totals.spans)
+		ju_set_new(json, "spans", totals.spans);
+	return json;
+}
