@@ -11,10 +11,12 @@ import collections
 import os
 import shutil
 import sys
+import time
 from collections.abc import Collection
 
 from proving_lab import ProvingLab
 
+from .availability import print_comparison
 from .events import KINDS, MONTH, SERVER
 from .health import disks
 from .health import table as health
@@ -47,11 +49,13 @@ def play_month(service: Service, system: str, kinds: list[str], options: argpars
     before = processor_ticks()
     try:
         player = Player(SYSTEMS[system](lab, service, os.path.abspath(options.stage)))
+        began = time.monotonic()
         for event in (event for event in MONTH if event.kind in kinds):
             losses[event.kind].append(player.play(event))
             if options.each and event.seconds:
                 role = "serving" if event.node == SERVER else "idle"
                 print_loss(f"{event.kind} {event.seconds:g} s, {role}", losses[event.kind][-1])
+        print_comparison(player, began)
     finally:
         lab.down()
     for kind in kinds:

@@ -4,6 +4,7 @@
 Exits with 0 if all counts are 0.  README.md defines them.  The logs stay in BUILD/chaos-SEED.
 """
 import argparse
+import contextlib
 import fnmatch
 import itertools
 import os
@@ -36,6 +37,7 @@ def main():
     from chaos_lab import WholeLab
     from cluster_lab import Cluster
     from whole import build, judge, plan
+    from whole.availability import Visitors
     from whole.report import Report
     from whole.run import FAULTS, Run
 
@@ -53,10 +55,12 @@ def main():
         run = Run(cluster, report)
         run.recover()
         end = time.monotonic() + 60 * args.minutes
-        for kind, rng in itertools.islice(plan.faults(args.seed, set().union(*matches)), args.count):
-            if time.monotonic() > end:
-                break
-            run.play(kind, rng)
+        with contextlib.closing(Visitors(cluster.lab)) as visitors:
+            for kind, rng in itertools.islice(plan.faults(args.seed, set().union(*matches)), args.count):
+                if time.monotonic() > end:
+                    break
+                run.play(kind, rng)
+            visitors.check(report)
     except (Exception, KeyboardInterrupt):
         report.violation(judge.OTHER, f"the run ends early: {traceback.format_exc()}")
     finally:

@@ -7,7 +7,7 @@ executable('labfence', 'fence.c', include_directories: inc, install: true, insta
 
 fs.copyfile('clusterlab', install: true, install_dir: prefix / 'bin', install_mode: 'rwxr-xr-x')
 fs.copyfile('conda-tree', install: true, install_dir: sc_dir, install_mode: 'rwxr-xr-x')
-foreach module : ['bgp_lab.py', 'demo.py', 'cluster_lab.py', 'database_lab.py', 'database_upgrade_lab.py', 'database_writer.py', 'demo_database.py',
+foreach module : ['bgp_lab.py', 'demo.py', 'cluster_lab.py', 'availability_lab.py', 'database_lab.py', 'database_upgrade_lab.py', 'database_writer.py', 'demo_database.py',
     'peer_lab.py', 'pooler_lab.py', 'backup_lab.py', 'operation_lab.py', 'reboot_lab.py',
     'polling.py', 'waiting_clients.py', 'visitors.py', 'visitors_lab.py',
     'database_clients.py', 'database_disks.py', 'database_images.py', 'streams_lab.py',

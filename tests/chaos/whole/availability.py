@@ -1,0 +1,58 @@
+"""Does each node know what the clients have lost?"""
+import collections
+import itertools
+import pathlib
+import subprocess
+import threading
+import time
+
+import availability_lab
+import verdict
+from clusterlab_lib import Lab
+
+from whole import judge, services
+from whole.report import Report
+
+PROGRAM = (pathlib.Path(__file__).parent / "visitor_program.py").read_text()
+TARGETS = {"shop": f"{services.SHOP_ADDRESS}:{services.SHOP_PORT}", "ocf-rg": "10.88.0.204:8080",
+           "box-rg": "10.88.0.203:80"}
+INTERVAL_S = 0.2
+LEAST_GAP_S = 0.5       # a shorter one is the noise of the host
+
+
+class Visitors:
+    """The other clients wait for each answer, so they cannot tell when an interruption has ended."""
+
+    def __init__(self, lab: Lab) -> None:
+        self.lab, self.began = lab, time.time()
+        self.answers: dict[str, list[float]] = collections.defaultdict(lambda: [self.began])
+        self.process = lab.popen("client1", "python3", "-SIc", PROGRAM, str(INTERVAL_S),
+                                 *(f"{name}={address}" for name, address in TARGETS.items()),
+                                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
+        threading.Thread(target=self.read, daemon=True).start()
+
+    def read(self) -> None:
+        for name, at in (line.split() for line in self.process.stdout if line.endswith("\n")):
+            self.answers[name].append(float(at))
+
+    def gaps(self, name: str) -> list[tuple[float, float]]:
+        return [(a + INTERVAL_S / 2, b - INTERVAL_S / 2)
+                for a, b in itertools.pairwise([*self.answers[name], time.time()]) if b - a >= LEAST_GAP_S]
+
+    def check(self, report: Report) -> None:
+        report.fault = "the end"
+        for name in TARGETS:
+            gaps = self.gaps(name)
+            result = availability_lab.compare(self.lab, list(services.NODES), name, self.began,
+                                              sum(b - a for a, b in gaps))
+            if result.agrees():
+                report.say(str(result))
+                continue
+            record = availability_lab.recorded(self.lab, "node1", self.began).get(name, [])
+            report.violation(judge.WRONG_RECORD, str(result),
+                             {who: [f"{verdict.clock(a)} {b - a:.2f} s" for a, b in times]
+                              for who, times in (("clients", gaps), ("record", record))})
+
+    def close(self) -> None:
+        self.process.kill()
+        self.process.wait()
