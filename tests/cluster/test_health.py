@@ -2,6 +2,7 @@
 "cluster service add"."""
 import json
 import pathlib
+import re
 import time
 
 import pytest
@@ -104,7 +105,7 @@ def test_one_failed_probe_is_spared_and_a_deadlock_is_cured(cluster):
     is_spared(cluster, 1)
     sh(cluster, "echo deadlock >/run/mood")
     assert "Its processes do no work. Its threads:" in moves(cluster)
-    assert "of python3 sleeping in futex" in sh(cluster, "cluster timeline --json")
+    assert re.search("of python3 sleeping in _*futex", sh(cluster, "cluster timeline --json"))
     await_finding(cluster, None)
 
 
