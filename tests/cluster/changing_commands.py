@@ -10,7 +10,8 @@ def each(command, rest):
 def for_resources(command, on, off):
     """The forms that the three families of resources share."""
     verbs = {"disable": on, "enable": off, "monitor": off, "unmonitor": on}
-    return [f"{command} {verb} {nodes}{name}" for verb, name in verbs.items() for nodes in ("", "-n node1 ")] + each(
+    return [f"{command} {verb} {nodes}{name}" for verb, name in verbs.items()
+            for nodes in ("", "-n node1 ")] + each(
         command, f"delete {off}; delete -F {on}; set -p R_description=x -p Retry_count=1 {on}")
 
 
@@ -21,30 +22,42 @@ def for_device_ids(command):
 # Each of these sends at most one changing request.  Sun's commands treat each operand by itself, so the lines
 # have one.
 ONE_REQUEST = [
-    *each("cldevice", "add -t iscsi -p portal=10.0.0.1 -p target=iqn.2000-01.test:a -p lun=1 lun; clear -n node1 d1; "
-          "combine -d d2 d3; monitor d1; unmonitor d1; populate; refresh; remove d3; rename -d d9 d3; repair d1; "
+    *each("cldevice", "add -t iscsi -p portal=10.0.0.1 -p target=iqn.2000-01.test:a -p lun=1 lun; "
+          "clear -n node1 d1; "
+          "combine -d d2 d3; monitor d1; unmonitor d1; populate; refresh; remove d3; rename -d d9 d3; "
+          "repair d1; "
           "set -p default_fencing=nofencing d1"),
-    *each("cldevicegroup", "add-device -d d2 dg; remove-device -d d1 dg; add-node -n node3 dg; remove-node -n node2 dg; "
-          "offline dg; online dg; switch -n node2 dg; set -p failback=true -p preferenced=true -p numsecondaries=1 dg"),
-    *each("clinterconnect", "add node1:eth7=172.16.7.1,switch3; disable node1:priv1; enable node1:priv1; remove node1:priv1"),
-    *each("clnode", "add -e 172.16.0.9,172.16.1.9 node9; add-container node1:box; remove-container node1:box; clear node3; "
-          "confirm-off node3; create-loadlimit -p limitname=b -p softlimit=1 node1; delete-loadlimit -p limitname=a node1; "
+    *each("cldevicegroup", "add-device -d d2 dg; remove-device -d d1 dg; add-node -n node3 dg; "
+          "remove-node -n node2 dg; "
+          "offline dg; online dg; switch -n node2 dg; "
+          "set -p failback=true -p preferenced=true -p numsecondaries=1 dg"),
+    *each("clinterconnect", "add node1:eth7=172.16.7.1,switch3; disable node1:priv1; enable node1:priv1; "
+          "remove node1:priv1"),
+    *each("clnode", "add -e 172.16.0.9,172.16.1.9 node9; add-container node1:box; "
+          "remove-container node1:box; clear node3; "
+          "confirm-off node3; create-loadlimit -p limitname=b -p softlimit=1 node1; "
+          "delete-loadlimit -p limitname=a node1; "
           "set-loadlimit -p limitname=a -p softlimit=2 node1; evacuate node1; remove node3; "
           "set -p site=a -p reboot_on_path_failure=enabled node1; unstandby node1; unquarantine node1"),
-    *each("clquorum", "add -t quorum_server -p qshost=10.0.0.1 -p port=9000 qs; disable node3; enable node3; reset"),
+    *each("clquorum", "add -t quorum_server -p qshost=10.0.0.1 -p port=9000 qs; disable node3; "
+          "enable node3; reset"),
     *for_resources("clresource", "on", "off"),
     *for_resources("clreslogicalhostname", "app2", "app3"),
     *for_resources("clressharedaddress", "app4", "app5"),
     *each("clresource", "clear -n node1 on; create -g on-rg -t SUNW.gds -p Start_command=/bin/true new"),
     *each("clreslogicalhostname", "create -g on-rg app6; reset -n node1 app2"),
     *each("clressharedaddress", "create -g on-rg app6; reset -n node1 app4"),
-    *each("clresourcegroup", "add-node -n node3 on-rg; remove-node -n node2 on-rg; create -p Failback=true new-rg; "
-          "delete empty-rg; delete -F on-rg; evacuate -n node1; manage empty-rg; unmanage off-rg; offline on-rg; "
+    *each("clresourcegroup", "add-node -n node3 on-rg; remove-node -n node2 on-rg; "
+          "create -p Failback=true new-rg; "
+          "delete empty-rg; delete -F on-rg; evacuate -n node1; manage empty-rg; unmanage off-rg; "
+          "offline on-rg; "
           "quiesce on-rg; quiesce -k on-rg; remaster on-rg; restart on-rg; resume on-rg; "
-          "set -n node1 -p Failback=true on-rg; suspend on-rg; suspend -k on-rg; switch -n node2 on-rg; online off-rg"),
+          "set -n node1 -p Failback=true on-rg; suspend on-rg; suspend -k on-rg; switch -n node2 on-rg; "
+          "online off-rg"),
     *each("clresourcetype", "add-node -n node3 T.some; remove-node -n node2 T.some; register SUNW.nfs; "
           "register -N SUNW.nfs; set -n node1 -p RT_system=true T.some; set -N T.some; unregister T.some"),
-    *each("cluster", "rename -c other; restore-netprops; set -p global_fencing=nofencing -p quarantine_deaths=3; "
+    *each("cluster", "rename -c other; restore-netprops; "
+          "set -p global_fencing=nofencing -p quarantine_deaths=3; "
           "set-netprops -p private_netaddr=172.20.0.0; undo 3"),
     *each("cluster job", "add -s @daily --run /bin/true new; remove job; set -s @hourly -T 60 job; log job"),
     *each("cluster service", "log svc; move -n node2 svc; reload svc"),
@@ -56,26 +69,33 @@ ONE_REQUEST = [
     *each("hactl", "-t -s old -l app7; -g -s old -l app7; -t -s old -p node2; -g -s old -p node1; -r -s old"),
     *each("hareg", "-y old; -n old; -Y; -N"),
     *each("haswitch", "node2 app7; -r"),
-    *each("scconf", "-a -T node=node9; -c -C cluster=other; -r -h node=node3; {cluster} -l 200; {cluster} -T 800"),
+    *each("scconf", "-a -T node=node9; -c -C cluster=other; -r -h node=node3; {cluster} -l 200; "
+          "{cluster} -T 800"),
     "scha_control -O RESTART -G on-rg -R on",
     "scha_resource_setstatus -R on -G on-rg -s OK",
     "scha_record_set -R db-primary -t 1 -s 1 -a 0",
-    *each("scrgadm", "-a -t SUNW.nfs; -a -g new-rg; -a -j new -t SUNW.gds -g on-rg -x Start_command=/bin/true; "
-          "-a -L -g on-rg -l app6; -a -S -g on-rg -l app6; -c -t T.some -h node1; -c -g on-rg -y Failback=true; "
+    *each("scrgadm", "-a -t SUNW.nfs; -a -g new-rg; "
+          "-a -j new -t SUNW.gds -g on-rg -x Start_command=/bin/true; "
+          "-a -L -g on-rg -l app6; -a -S -g on-rg -l app6; -c -t T.some -h node1; "
+          "-c -g on-rg -y Failback=true; "
           "-c -j on -y Retry_count=1; -r -t T.some; -r -g empty-rg; -r -j off"),
-    *each("scswitch", "-z -g on-rg -h node2; -Z -g off-rg; -F -g on-rg; -S -h node1; -S -h node1 -K 5; -R -h node1 -g on-rg; "
+    *each("scswitch", "-z -g on-rg -h node2; -Z -g off-rg; -F -g on-rg; -S -h node1; -S -h node1 -K 5; "
+          "-R -h node1 -g on-rg; "
           "-e -j off; -n -j on; -e -j off -h node1; -n -j on -h node1; -o -g empty-rg; -u -g off-rg; "
-          "-c -h node1 -j on -f STOP_FAILED; -z -D dg -h node2; -F -D dg; -Q -g on-rg; -Q -k -g on-rg; -s -g on-rg; "
+          "-c -h node1 -j on -f STOP_FAILED; -z -D dg -h node2; -F -D dg; -Q -g on-rg; -Q -k -g on-rg; "
+          "-s -g on-rg; "
           "-s -k -g on-rg; -r -g on-rg"),
     "scversions -c",
-    *each("ccradm", "addkey -v x -k rg.prop.RG_description rgm_rg_on-rg; changekey -v node1 -k rg.prop.Nodelist rgm_rg_on-rg; "
+    *each("ccradm", "addkey -v x -k rg.prop.RG_description rgm_rg_on-rg; "
+          "changekey -v node1 -k rg.prop.Nodelist rgm_rg_on-rg; "
           "delkey -k rg.prop.Nodelist rgm_rg_on-rg; addtab rgm_rg_new; remtab rgm_rg_empty-rg"),
 ]
 
 # Each of these begins an operation with its only request, and then watches it.
 ONE_OPERATION = [
     "cluster roll -- true",
-    *each("cluster database", "add-node -n node3 db; encrypt-replication db; recopy --force -n node2 db; restart db"),
+    *each("cluster database", "add-node -n node3 db; encrypt-replication db; recopy --force -n node2 db; "
+          "restart db"),
 ]
 
 
@@ -100,7 +120,8 @@ KILLED = [
     Killed("cluster apply --exact /shared/exact.conf", "", TWO_TABLES),
     Killed("cluster restore /shared/exact.conf", "", TWO_TABLES),
     Killed("cldevicegroup create -t rawdisk -n node1,node2 -d d2 --data /srv/new new", "",
-           "it formats between two changes, and a device group is no subject of operations; delete it, and repeat"),
+           "it formats between two changes, and a device group is no subject of operations; "
+           "delete it, and repeat"),
 
     Killed("cldevicegroup create -t rawdisk -n node1,node2 -d d2 new"),
     Killed("cldevicegroup create -i /shared/dg.xml newdg"),
@@ -122,7 +143,8 @@ KILLED = [
     Killed("scadmin switch {cluster} node2 app7"),
     Killed("scconf {cluster} -L app6 -n node1,node2 -i eth0,eth0,app6"),
     Killed("scconf {cluster} -L app7 -r", "hareg -n old; hareg -u old"),
-    Killed("scconf {cluster} -s old app6", "hareg -n old; scconf {cluster} -L app6 -n node1,node2 -i eth0,eth0,app6"),
+    Killed("scconf {cluster} -s old app6", "hareg -n old; "
+           "scconf {cluster} -L app6 -n node1,node2 -i eth0,eth0,app6"),
     Killed("cluster apply /shared/two.conf"),
     Killed("clresourcegroup create -i /shared/new.xml new-rg"),
     Killed("clresourcetype register -i /shared/type.xml T.new"),
@@ -140,32 +162,39 @@ KILLED = [
     Killed("cluster service restart svc"),
     Killed("cluster service stop svc"),
     Killed("cluster service start svc", "cluster service stop svc"),
-    Killed("cluster service sync svc", "echo 1 >/srv/files/a; cluster service sync svc; echo 2 >/srv/files/a"),
+    Killed("cluster service sync svc", "echo 1 >/srv/files/a; cluster service sync svc; "
+           "echo 2 >/srv/files/a"),
     Killed("cluster service set --data /srv/new --disk d2 svc"),
     Killed("cluster service add --run 'sleep 9998' --data /srv/new --disk d2 new"),
     Killed("cluster service remove svc"),
 ]
 
 # Other arguments give some of these forms further requests, between which a kill leaves a half state:
-#   clinterconnect add with two adapters; cluster set with installmode and another property; scconf with several changes;
-#   scconf -L with a device group; cluster mount of a file system without a server; cldevicegroup create with DRBD;
-#   a disk that is not claimed yet, such as at the first use of dsk/dN; a device group whose stop has failed.
+#   clinterconnect add with two adapters; cluster set with installmode and another property;
+#   scconf with several changes; scconf -L with a device group; cldevicegroup create with DRBD;
+#   cluster mount of a file system without a server; a device group whose stop has failed;
+#   a disk that is not claimed yet, such as at the first use of dsk/dN.
 
 # The forms that this test does not run, by the reason.
 NOT_RUN = {
     "they send several requests, so a kill can leave a half state": [
-        "cluster database create", "cluster database restore", "cluster database restore -E", "clnode remove -F",
+        "cluster database create", "cluster database restore", "cluster database restore -E",
+        "clnode remove -F",
         "clnode clear -F", "cluster mount -a"],
     "they work on files, devices or other machines, and not by requests alone": [
-        "ccradm recover -o", "cldevice attach", "cldevice detach", "clnode add", "clnode copy-key", "clnode fence-test",
+        "ccradm recover -o", "cldevice attach", "cldevice detach", "clnode add", "clnode copy-key",
+        "clnode fence-test",
         "clnode rename -n", "clnode set-address -e", "cluster check-removal", "cluster remove-device",
-        "cluster create --nodes", "cluster create --serve", "cluster create -i", "cluster force-quorum", "cluster report",
+        "cluster create --nodes", "cluster create --serve", "cluster create -i", "cluster force-quorum",
+        "cluster report",
         "cluster rotate-key", "pnmset", "pnmset -c -o", "scconf -F"],
     "they stop nodes": ["cluster shutdown", "scshutdown", "scadmin -a"],
     "the scene has no backups, peer, pooler or second version of the database": each(
-        "cluster database", "backup; backup -O; verify; restore -T; restore -T -I; follow; handover; promote; set -N; "
+        "cluster database", "backup; backup -O; verify; restore -T; restore -T -I; follow; handover; "
+        "promote; set -N; "
         "remove-node -n; upgrade -t; upgrade --back; upgrade --confirm"),
     "the scene lacks their object or their input": [
-        "ccradm replace -i", "clnode add -i", "clquorum add -a", "clresource accept-loss", "cluster operation cancel",
+        "ccradm replace -i", "clnode add -i", "clquorum add -a", "clresource accept-loss",
+        "cluster operation cancel",
         "cluster import --from-pacemaker", "cluster service add -c"],
 }

@@ -1,7 +1,7 @@
 """Each changing command is killed after each of its requests: the result is the old state or the new one.
 
-The forms come from the tables of the commands, and each needs a line in changing_commands.py.  A line with one
-request needs no kill, so it is only counted, and its request does not reach the cluster."""
+The forms come from the tables of the commands, and each needs a line in changing_commands.py.  A line with
+one request needs no kill, so it is only counted, and its request does not reach the cluster."""
 
 import base64
 import json
@@ -18,7 +18,8 @@ from conftest import BUILD, needs_postgresql_15
 
 pytestmark = [pytest.mark.long, needs_postgresql_15]
 HELPERS = BUILD / "tests/conformance"
-RTR = "RESOURCE_TYPE = %s; VENDOR_ID = T; START = /bin/true; STOP = /bin/true;\n{ PROPERTY = Retry_count; DEFAULT = 2; }\n"
+RTR = ("RESOURCE_TYPE = %s; VENDOR_ID = T; START = /bin/true; STOP = /bin/true;\n"
+       "{ PROPERTY = Retry_count; DEFAULT = 2; }\n")
 SCENE = """
 cldevice populate
 mkfs.ext4 -q -b 4096 /dev/did/dsk/d3
@@ -74,7 +75,8 @@ def form_of(line, forms):
     def fits(form):
         command, options = form.split(" -")[0].split(), re.findall(r" (-\S+)", form)
         return words[:len(command)] == command and set(options) <= set(words)
-    return max(filter(fits, forms), key=lambda form: (len(form.split()), -words.index(form.split()[-1])), default=line)
+    return max(filter(fits, forms), default=line,
+               key=lambda form: (len(form.split()), -words.index(form.split()[-1])))
 
 
 def test_each_form_has_a_line():
@@ -91,7 +93,8 @@ class Scene:
         self.cluster, self.lab = cluster, cluster.lab
 
     def shell(self, script):
-        self.lab.exec("node1", "sh", "-exc", script.format(cluster=self.cluster.status()["cluster"]), timeout=300)
+        self.lab.exec("node1", "sh", "-exc", script.format(cluster=self.cluster.status()["cluster"]),
+                      timeout=300)
 
     def run(self, line, *variables):
         """Returns how it has ended, and the names of its changing requests."""
@@ -106,9 +109,11 @@ class Scene:
     def places(self):
         """Where each group runs; None while something is under way."""
         status = self.cluster.ask_status("node1")
-        states = {(group["name"], on["node"]): on["state"] for group in status["groups"] + status["device_groups"]
+        states = {(group["name"], on["node"]): on["state"]
+                  for group in status["groups"] + status["device_groups"]
                   for on in group["nodes"]}
-        is_busy = status.get("open_change") or any(state.startswith("PENDING") for state in states.values()) or any(
+        moves = any(state.startswith("PENDING") for state in states.values())
+        is_busy = status.get("open_change") or moves or any(
             one["state"] in ("running", "undoing") for one in status.get("operations", []))
         return None if is_busy else {f"{group} is on {node}" for (group, node), state in states.items()
                                      if state.startswith("ONLINE")}

@@ -170,7 +170,9 @@ def test_a_start_that_hangs_does_not_block_its_cure(cluster, web, shared):
         sh(cluster, f"{deploy('deaf')} {options} >/dev/null 2>&1 &")
         until(cluster, "cluster service log web", "v2 loads with deaf")
 
-    sh(cluster, ADD.replace("=15", "=120") + "; cluster service add more --with web --run 'sleep 9999'" * shared)
+    sh(cluster, ADD.replace("=15", "=120"))
+    if shared:
+        sh(cluster, "cluster service add more --with web --run 'sleep 9999'")
     for options in ("", "--keep"):
         hang(options)
         sh(cluster, "timeout 20 cluster operation cancel web")

@@ -16,5 +16,6 @@ step_fn roll_await_whole;   /* all nodes are members, all groups serve, and all 
 step_fn roll_await_node;    /* the node of the facts is a member */
 step_fn roll_await_empty;   /* the services are whole, and the node of the facts has no group */
 step_fn roll_await_work;    /* the jobs and backups that run on it have ended */
-step_fn roll_await_proof;   /* the groups that would have no unchanged node without it have been well for a while */
+step_fn roll_await_proof;   /* the groups that would have no unchanged node without it have been well for a
+			       while */
 step_fn roll_await_fit;	    /* cluster check finds nothing new on the node of the facts */
