@@ -337,10 +337,12 @@ For a replicated database, use *database remove*.
 @more service restart@
 Restarts its group, with draining. If the group has other services, only its resource restarts, with those of the group that depend on it. If it has a port or a probe,
 new clients of the whole group wait meanwhile. Until an upgrade from 0.4.0 is committed, that resource is disabled and enabled, without draining.
+With a hot standby it restarts a standby first, watches it for 10 s, and stops there if that fails.
 @more service set@
 Each option replaces the whole setting, so *--port* and *--files* list the old values, too. A new command, container, user, directory or environment file restarts the service.
 For another address, for *--data*, or for a property that is tunable only when disabled, the service is disabled meanwhile. Everything else leaves it running.
 To take an address or the data away, or to change the type, remove the service and add it again. Needs level 4.
+*--hot-standby* and *--no-hot-standby* take no other option, and need level 5; see /usr/share/doc/parhelion/hot-standby.md.
 
 A change that restarts the service, or changes its probe or ports, is an operation. It watches a service that was well for 10 s, and goes back if that fails; see /usr/share/doc/parhelion/services.md.
 @more service stop@

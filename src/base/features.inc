@@ -98,3 +98,4 @@ FEATURE(JOB_CONTROL, 5, "a run of a job on request, or a time limit", "the reque
 FEATURE(SERVICE_OPERATIONS, 5, "operations of a service", "the records `service:NAME` of the table `operations`; the request `resource_restart`")
 FEATURE(AVAILABILITY, 5, "the record of availability", "the messages `availability.lines` and `availability.summary`")
 FEATURE(SERVICE_PARTS, 5, "the stored parts of a service", "the keys `service` and `service_part` of a resource")
+FEATURE(HOT_STANDBY, 5, "a hot standby", "the group property `Hot_standby`")

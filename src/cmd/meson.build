@@ -36,7 +36,7 @@ foreach room, names : {
   'network': ['cable'],
   'nodes': ['fence_test', 'force_quorum', 'force_remove', 'node_address', 'node_rename', 'quorum_disk', 'quorum_type', 'roll'],
   'services': ['add', 'add_run', 'choice', 'container', 'copy', 'data', 'find', 'health', 'list', 'move', 'order', 'plan', 'plan_program',
-    'program', 'recipe', 'set', 'set_run', 'sync',
+    'program', 'recipe', 'set', 'set_run', 'standby', 'sync',
     'tools', 'trial'],
   'operations': ['begin', 'commands', 'watch'],
   'setup': ['setup_menus', 'setup_values'],

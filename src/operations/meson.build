@@ -4,7 +4,7 @@ operations = static_library('operations', 'operation.c', 'runner.c',
   'databases/backup_steps.c', 'databases/create.c', 'databases/encrypt.c', 'databases/groups.c', 'databases/nodes.c', 'databases/peer.c',
   'databases/peer_checks.c', 'databases/restart.c', 'databases/restore.c', 'databases/subject.c', 'databases/upgrade.c', 'databases/verify.c',
   'databases/view.c', 'databases/waits.c',
-  'services/change.c', 'services/edits.c', 'services/files.c', 'services/instances.c', 'services/proof.c',
+  'services/change.c', 'services/edits.c', 'services/files.c', 'services/instances.c', 'services/proof.c', 'services/standbys.c',
   include_directories: inc, dependencies: operations_deps)
 operations_dep = declare_dependency(link_with: operations, dependencies: operations_deps)
 

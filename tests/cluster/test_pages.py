@@ -34,7 +34,7 @@ def test_quickstart(lab):
 
 @pytest.mark.parametrize("page", ["operate", pytest.param("storage", marks=pytest.mark.long), "from-pacemaker", "from-sun-cluster",
                                   pytest.param("disks", marks=pytest.mark.long), pytest.param("containers", marks=pytest.mark.long),
-                                  pytest.param("services", marks=pytest.mark.long)])
+                                  pytest.param("services", marks=pytest.mark.long), pytest.param("hot-standby", marks=pytest.mark.long)])
 def test_page(lab, page):
     cluster = Cluster(lab, str(BUILD / "stage"))
     cluster.up(nodes=3)

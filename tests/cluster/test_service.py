@@ -3,6 +3,7 @@ import json
 import re
 
 import pytest
+import standby_tools
 from drain_tools import fails_no_request, nginx
 from job_tools import Jobs
 
@@ -147,3 +148,13 @@ def test_a_switch_fails_no_request(cluster):
     other = "node1" if cluster.wait_online("site-rg") == "node2" else "node2"
     fails_no_request(cluster, [f"clrg switch -n {other} site-rg"], "app5", 85)
     ok(cluster, "cluster", "service", "remove", "site")
+
+
+def test_the_address_goes_to_a_hot_standby(cluster):
+    standby_tools.install(cluster)
+    cluster.lab.sh("node1", standby_tools.ADD.replace("app1", "app3").replace(" web ", " hot "))
+    before = standby_tools.pids(cluster)
+    cluster.lab.sh("node1", "pkill -KILL -x app")
+    standby_tools.await_answer(cluster, "v1 node2", "http://app3:8000/")
+    assert standby_tools.pids(cluster)["node2"] == before["node2"]
+    ok(cluster, "cluster", "service", "remove", "hot")

@@ -82,6 +82,9 @@ static struct health_evidence observe(struct patient *p, int64_t now_ms)
 	e.reads = e.answers || (c == RECEIVES && !e.is_first);
 	e.awaits_server = c == AWAITS_BACKEND && now_ms >= p->since_ms + 500;
 	e.disk_stalls = p->disk_stalls && suspects;
+	e.has_clients = p->has_clients;
+	e.other_ill_ms = p->other && p->other->health.finding ? p->other->health.trouble_ms + 1 : 0;
+	e.has_well_instance = p->other && !e.other_ill_ms;
 	e.needed_is_away = c == LACKS_NEEDED && suspects;
 	return e;
 }

@@ -29,6 +29,8 @@ struct patient {
 	int64_t probe_limit_ms, probe_needs_ms; /* 0: none runs */
 	bool looked_closely, disk_stalls;
 	struct health_verdict verdict; /* the last one */
+	const struct patient *other;   /* with a hot standby: the other instance */
+	bool has_clients;
 };
 
 /* As "cluster service add" configures it. */

@@ -9,7 +9,10 @@
 #include "network/net/guard.h"
 #include "network/net/plumb.h"
 #include "network/net/syn_hold.h"
+#include "network/net/tcp_sockets.h"
 #include "network/wake/notify.h"
+
+#define RESET_MS 50     /* the next node wakes the other clients */
 
 /* An address that is up but not in the record was not added by this resource: it belongs to the node, or was added by hand. */
 static int check_not_foreign(const struct net *net, const struct lh_addresses *wanted, const struct lh_record *record,
@@ -246,6 +249,8 @@ static int give_up(struct method *m, bool is_stop, struct err *err)
 		record.metric = 0;
 		(void)lh_record_write(m->rs, &record, NULL);    /* after an error, Postnet_stop removes the routes */
 	}
+	if (r == 0 && method_given(m, "Reset_clients"))         /* core/rgm/standbys.h */
+		tcp_sockets_reset(record.v, record.n, RESET_MS);
 	return r < 0 ? r : remove_all(net, &record, err);
 }
 

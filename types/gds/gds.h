@@ -71,6 +71,8 @@ bool probe_explain(scds_handle_t h, const struct probe *probe);
 
 /* monitor.c, for Start.  True: the probe fails as it did before a move, so the application should stay. */
 bool gds_accept_failing_start(scds_handle_t h);
+char *gds_standby_command(scds_handle_t h, const char *command);        /* api/dsdl/standby.h */
+bool gds_is_out_of_reach(scds_handle_t h);
 int  gds_start_probe_timeout(scds_handle_t h, const struct probe *probe);
 
 /* log.c: writes to the log files of the resource, depending on Log_level, and to the system log. */

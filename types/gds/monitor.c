@@ -1,7 +1,8 @@
 /* The fault monitor, and the methods that start and stop it. */
 #include "api/monitor/monitor.h"
 
-#include "api/monitor/url_probe.h"
+#include "api/dsdl/standby.h"
+#include "api/dsdl/url_probe.h"
 #include "gds/gds.h"
 
 #define URL_TIMEOUT_S 10 /* in Start, unless the user has chosen one */
@@ -69,6 +70,16 @@ int gds_probe(scds_handle_t h)
 bool gds_accept_failing_start(scds_handle_t h)
 {
 	return scds_accept_failing_start(scds_of(h));
+}
+
+char *gds_standby_command(scds_handle_t h, const char *command)
+{
+	return standby_probe_command(&scds_of(h)->m, command);
+}
+
+bool gds_is_out_of_reach(scds_handle_t h)
+{
+	return standby_is_out_of_reach(&scds_of(h)->m);
 }
 
 int gds_start_probe_timeout(scds_handle_t h, const struct probe *probe)

@@ -42,9 +42,11 @@ bool probe_possible(const struct probe *probe)
 
 static int run_command(scds_handle_t h, struct probe *probe)
 {
+	char *detour = gds_standby_command(h, probe->command);
 	int code = 0;
-	scha_err_t e = gds_run(h, probe->command, probe->timeout_s, &code);
+	scha_err_t e = gds_run(h, detour ?: probe->command, probe->timeout_s, &code);
 
+	free(detour);
 	probe->is_late = e == SCHA_ERR_TIMEOUT;
 	if (probe->is_late)
 		return TIMED_OUT;
@@ -106,7 +108,7 @@ static int run_connect(scds_handle_t h, const struct probe *probe)
 
 int probe_run(scds_handle_t h, struct probe *probe)
 {
-	int status = *probe->command ? run_command(h, probe) : run_connect(h, probe);
+	int status = *probe->command ? run_command(h, probe) : gds_is_out_of_reach(h) ? 0 : run_connect(h, probe);
 
 	if (!*probe->command)
 		probe->is_late = status == TIMED_OUT;

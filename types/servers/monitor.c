@@ -27,7 +27,7 @@ static void run_probe(void *ctx, int64_t timeout_ms, struct probe_result *ret)
 	enum health health = probe_server(w->a, now_ms + timeout_ms, &why);
 
 	if (health == HEALTH_GOOD)
-		health = probe_pages(&w->uris, now_ms + timeout_ms, &why);
+		health = probe_pages(w->a, &w->uris, now_ms + timeout_ms, &why);
 	*ret = (struct probe_result) { results[health].outcome, results[health].weight, health };
 	text_printf(ret->cause, sizeof ret->cause, "%s", health == HEALTH_GOOD ? "" : why.text);
 	if (health != HEALTH_RECOVERING)

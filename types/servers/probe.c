@@ -6,6 +6,8 @@
 #include <sys/socket.h>
 
 #include "api/lib/hosts.h"
+#include "api/dsdl/handle.h"
+#include "api/dsdl/standby.h"
 #include "base/service_clock.h"
 #include "servers/server.h"
 
@@ -85,7 +87,7 @@ static enum health exchange(const struct addrinfo *to, const struct protocol *pr
 	return health;
 }
 
-static enum health ask(const struct addrinfo *to, const struct protocol *protocol, int64_t end_ms, struct err *why)
+static enum health ask_twice(const struct addrinfo *to, const struct protocol *protocol, int64_t end_ms, struct err *why)
 {
 	enum health health = exchange(to, protocol, end_ms, why);
 	struct protocol second = *protocol;
@@ -111,24 +113,30 @@ static bool is_udp(const scds_port_t *port)
 }
 
 /* tcp and udp mean the IPv4 addresses of the host, if it has any; tcp6 and udp6 mean all its addresses. */
-static enum health ask_host(const char *host, const scds_port_t *port, const struct protocol *protocol, int64_t end_ms, struct err *why)
+static enum health ask_host(const struct agent *a, const char *host, const scds_port_t *port, const struct protocol *protocol, int64_t end_ms,
+			    struct err *why)
 {
 	struct addrinfo hints = { .ai_socktype = is_udp(port) ? SOCK_DGRAM : SOCK_STREAM }, *list;
 	_cleanup_free_ char *service = xasprintf("%d", port->port);
-	int r = hosts_look_up(host, service, &hints, &list);
+	const struct method *m = &scds_of(a->h)->m;
 	enum health worst = HEALTH_GOOD;
 	struct err reason = { 0 };
 	bool only_ipv4 = false;
+	int r;
 
+	if (standby_is_out_of_reach(m))
+		return HEALTH_GOOD;
+	r = hosts_look_up(host, service, &hints, &list);
 	if (r != 0) {
 		err_set(why, -ENOENT, "cannot look up %s: %s", host, gai_strerror(r));
 		return HEALTH_SILENT;
 	}
+	standby_redirect(m, host, list);
 	for (const struct addrinfo *to = list; to; to = to->ai_next)
 		only_ipv4 |= to->ai_family == AF_INET && (port->proto == SCDS_IPPROTO_TCP || port->proto == SCDS_IPPROTO_UDP);
 	for (const struct addrinfo *to = list; to; to = to->ai_next)
 		if (!only_ipv4 || to->ai_family == AF_INET)
-			keep_worst(&worst, why, ask(to, protocol, end_ms, &reason), &reason);
+			keep_worst(&worst, why, ask_twice(to, protocol, end_ms, &reason), &reason);
 	freeaddrinfo(list);
 	if (worst != HEALTH_GOOD)
 		err_prefix(why, why->code, "port %d of %s", port->port, host);
@@ -145,7 +153,7 @@ enum health probe_address(const struct agent *a, const scds_netaddr_t *address, 
 	enum protocol_id id = probe_protocol(a->server, &address->port_proto);
 
 	assert(id != PROTOCOL_NONE);            /* Start has checked Port_list */
-	return ask_host(address->hostname, &address->port_proto, &protocols[id], end_ms, why);
+	return ask_host(a, address->hostname, &address->port_proto, &protocols[id], end_ms, why);
 }
 
 struct result { enum health health; struct err reason; };
@@ -174,7 +182,7 @@ enum health probe_server(const struct agent *a, int64_t end_ms, struct err *why)
 	return worst;
 }
 
-enum health probe_pages(const struct strlist *uris, int64_t end_ms, struct err *why)
+enum health probe_pages(const struct agent *a, const struct strlist *uris, int64_t end_ms, struct err *why)
 {
 	enum health worst = HEALTH_GOOD;
 
@@ -188,7 +196,7 @@ enum health probe_pages(const struct strlist *uris, int64_t end_ms, struct err *
 			return HEALTH_WRONG;
 		protocol.request = page.request;
 		protocol.request_len = strlen(page.request);
-		health = ask_host(page.host, &(scds_port_t) { page.port, SCDS_IPPROTO_TCP }, &protocol, end_ms, &reason);
+		health = ask_host(a, page.host, &(scds_port_t) { page.port, SCDS_IPPROTO_TCP }, &protocol, end_ms, &reason);
 		err_prefix(&reason, reason.code, "%s", uris->v[i]);
 		keep_worst(&worst, why, health, &reason);
 	}

@@ -83,7 +83,7 @@ void output_limit(const struct agent *a);
 
 enum health probe_address(const struct agent *a, const scds_netaddr_t *address, int64_t end_ms, struct err *why);
 enum health probe_server(const struct agent *a, int64_t end_ms, struct err *why);
-enum health probe_pages(const struct strlist *uris, int64_t end_ms, struct err *why);
+enum health probe_pages(const struct agent *a, const struct strlist *uris, int64_t end_ms, struct err *why);
 enum protocol_id probe_protocol(const struct server *server, const scds_port_t *port);
 
 /* ---- the methods: validate.c, service.c, monitor.c ---- */

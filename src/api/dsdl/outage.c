@@ -31,6 +31,8 @@ bool outage_is_limited(const struct method *m)
 
 const struct health_policy *outage_policy(const struct method *m)
 {
+	if (m->resource->has.standby && outage_is_limited(m))
+		return &policy_of_standbys;
 	return health_policy_for(outage_is_limited(m), m->resource->level);
 }
 
@@ -102,9 +104,14 @@ int outage_grace_ms(const struct method *m, int usual_ms)
 	return outage_has_failed(m) ? (int)MIN(ms, (int64_t)usual_ms) : usual_ms;
 }
 
+int64_t outage_number(const json_t *values, const char *name)
+{
+	return strtoll(ju_str(values, name, "0"), NULL, 10);
+}
+
 static int64_t published(const struct method *m, const char *name)
 {
-	return strtoll(ju_str(m->resource->values, name, "0"), NULL, 10);
+	return outage_number(m->resource->values, name);
 }
 
 static void put_number(json_t *values, const char *name, int64_t number)
@@ -123,12 +130,15 @@ void outage_publish(const struct method *m, scha_rsstatus_t status, const char *
 
 	(void)json_object_del(values, HEALTH_VALUE_FINDING);
 	(void)json_object_del(values, "serves");
-	if (report)
+	if (report && report->finding)
 		ju_set_str(values, HEALTH_VALUE_FINDING, report->finding);
+	put_number(values, HEALTH_VALUE_SINCE,
+		   report && m->resource->has.standby ? published(m, HEALTH_VALUE_SINCE) ?: now_ms : 0);
 	if (report && status == SCHA_RSSTATUS_FAULTED && method_bool(m, "Scalable", false))
 		ju_set_str(values, "serves", "last"); /* new clients go to the other instances */
 	put_number(values, HEALTH_VALUE_UNTIL,
 		   report && report->left_ms != HEALTH_NEVER ? now_ms + report->left_ms : 0);
+	put_number(values, HEALTH_VALUE_HOLDS, report && report->holds);
 	put_number(values, HEALTH_VALUE_CURES, report ? report->cures : 0);
 	put_number(values, HEALTH_VALUE_CURED, report && report->is_cure ? now_ms : 0);
 	put_number(values, HEALTH_VALUE_SILENT, report ? report->silent_ms : 0);

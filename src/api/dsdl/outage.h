@@ -19,11 +19,12 @@ struct start_progress {
 
 /* What the judge publishes.  It outlasts a move, so the next node knows whether the cure has helped. */
 struct outage_report {
-	const char *finding;
+	const char *finding; /* NULL: only a doubt, which the other instances must know */
 	int64_t left_ms;
 	unsigned cures;
 	bool is_cure;	   /* the last of them begins now */
 	int64_t silent_ms; /* since the last sign that it served; 0: it serves */
+	bool holds;	   /* as in the verdict */
 };
 
 bool outage_is_limited(const struct method *m);
@@ -50,5 +51,6 @@ void outage_accept_start(const struct method *m);
 /* Sets the status.  report NULL: the service is well. */
 void outage_publish(const struct method *m, scha_rsstatus_t status, const char *text,
 		    const struct outage_report *report);
+int64_t outage_number(const json_t *values, const char *name); /* a published one; 0: there is none */
 /* For a monitor that begins: the cures since the last good probe of a monitor. */
 unsigned outage_vain_cures(const struct method *m);

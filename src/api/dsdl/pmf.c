@@ -4,6 +4,7 @@
 #include <sys/wait.h>
 
 #include "base/json.h"
+#include "api/dsdl/standby.h"
 #include "base/log.h"
 #include "api/dsdl/handle.h"
 #include "api/dsdl/trees.h"
@@ -106,6 +107,8 @@ scha_err_t scds_pmf_start_env(scds_handle_t handle, scds_pmf_type_t program_type
 
 	if (!tag || !command || !command[strspn(command, " \t\n")] || child_monitor_level < -1)
 		return SCHA_ERR_INVAL;
+	if (program_type == SCDS_PMF_TYPE_SVC)
+		standby_plumb(&s->m);
 	spec = spec_new(s, program_type, tag, command, child_monitor_level);
 	if (env) {
 		json_t *list = json_array();
@@ -158,6 +161,8 @@ scha_err_t scds_pmf_stop(scds_handle_t handle, scds_pmf_type_t program_type, int
 
 	if (!tag || !signal_ok(signal) || timeout < -1)
 		return SCHA_ERR_INVAL;
+	if (program_type == SCDS_PMF_TYPE_SVC)
+		standby_unplumb(&scds_of(handle)->m);
 	return told(stop_tag(scds_of(handle), tag, signal, timeout, &err), tag, &err);
 }
 

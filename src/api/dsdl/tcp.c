@@ -9,6 +9,7 @@
 #include "base/service_clock.h"
 #include "api/dsdl/handle.h"
 #include "api/dsdl/command.h"
+#include "api/dsdl/standby.h"
 #include "api/lib/hosts.h"
 
 #define TIMEOUT_MAX_S 86400
@@ -98,12 +99,15 @@ static void slots_connect(struct slot *slots, size_t n, int64_t deadline)
 			slot_fail(&slots[i], SCHA_ERR_TIMEOUT);
 }
 
-static struct addrinfo *resolve(const char *hostname, int port)
+static struct addrinfo *resolve(scds_handle_t handle, const char *hostname, int port)
 {
 	_cleanup_free_ char *service = xasprintf("%d", port);
 	struct addrinfo hints = { .ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV }, *list;
 
-	return hosts_look_up(hostname, service, &hints, &list) == 0 ? list : NULL;
+	if (hosts_look_up(hostname, service, &hints, &list) != 0)
+		return NULL;
+	standby_redirect(&scds_of(handle)->m, hostname, list);
+	return list;
 }
 
 static bool port_ok(int port) { return port > 0 && port <= UINT16_MAX; }
@@ -117,7 +121,7 @@ scha_err_t scds_fm_tcp_connect(scds_handle_t handle, int *sock, const char *host
 
 	if (!scds_of(handle) || !sock || !hostname || !port_ok(port) || timeout <= 0)
 		return SCHA_ERR_INVAL;
-	list = resolve(hostname, port);
+	list = resolve(handle, hostname, port);
 	if (!list)
 		return SCHA_ERR_STATE;
 	slot.at = family_find(list, AF_INET);
@@ -239,7 +243,7 @@ scha_err_t scds_fm_net_connect(scds_handle_t handle, scds_socket_t *socklist, in
 
 	if (!net_arguments_ok(handle, socklist, count, &addr, timeout))
 		return SCHA_ERR_INVAL;
-	list = resolve(addr.hostname, addr.port_proto.port);
+	list = resolve(handle, addr.hostname, addr.port_proto.port);
 	for (int i = 0; i < count; i++) {
 		bool wanted = families[i] == AF_INET || addr.port_proto.proto == SCDS_IPPROTO_TCP6;
 

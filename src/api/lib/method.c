@@ -288,6 +288,8 @@ scha_err_t group_networks(const char *rg, const char *but, struct networks *ret,
 	FOR_ALL(name, group->resources)
 		if (!but || !streq(name, but))
 			add_network(name, false, ret);
+	FOR_ALL(name, group->front_addresses)
+		add_network(name, false, ret);
 	return SCHA_ERR_NOERR;
 }
 

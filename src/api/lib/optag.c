@@ -465,6 +465,7 @@ static const struct optag table[] = {
 	GPROP("SITE", STRING, "Site"),
 	GPROP("MAX_PATIENCE", INT, "Max_patience"),
 	GPROP("DRAIN_TIMEOUT", INT, "Drain_timeout"),
+	GPROP("HOT_STANDBY", BOOLEAN, "Hot_standby"),
 	GPROP("COMPARED_FILES", STRARRAY, "Compared_files"),
 	GPROP("EXCLUDED_FILES", STRARRAY, "Excluded_files"),
 	GPROP("COMPATIBILITY", STRING, "Compatibility"),

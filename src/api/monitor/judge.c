@@ -3,8 +3,8 @@
 #include <arpa/inet.h>
 
 #include "api/dsdl/command.h"
+#include "api/dsdl/url_probe.h"
 #include "api/monitor/surroundings.h"
-#include "api/monitor/url_probe.h"
 #include "api/monitor/words.h"
 #include "base/disk_trial.h"
 #include "base/json.h"
@@ -41,6 +41,7 @@ static void read_times(struct judge *j)
 	j->config.limit_ms = outage_decision_ms(m);
 	j->config.excuse_limit_ms = MAX(j->config.policy->excuse_limit_ms, j->config.limit_ms);
 	j->config.start_ms = m->resource->start_ms;
+	j->config.sessions_ms = m->resource->standby.sessions_ms;
 	j->config.interval_ms = has_own_pace ? 0 : method_int(m, "Thorough_probe_interval", 60) * 1000;
 	j->config.timeout_ms = method_int(m, "Probe_timeout", 30) * 1000;
 	j->config.timeout_is_chosen = method_has_chosen(m, "Probe_timeout");
@@ -64,7 +65,8 @@ void judge_init(struct judge *j, const struct monitored *service)
 		.config = { outage_policy(m), kind,
 			    .has_data = service->has_data || has_storage(service->s) },
 		.witness = { list_processes, j, .only_these_ports = kind == PROBE_CONNECT },
-		.has_reported = json_object_get(m->resource->values, HEALTH_VALUE_FINDING),
+		.has_reported = json_object_get(m->resource->values, HEALTH_VALUE_FINDING) ||
+				json_object_get(m->resource->values, HEALTH_VALUE_SINCE),
 	};
 	read_ports(&j->witness, m);
 	read_times(j);
@@ -103,7 +105,7 @@ static void report(struct judge *j, const struct health_verdict *v, const char *
 	log_warn("%s", text);
 	outage_publish(m, v->action == HEALTH_WITHDRAW ? SCHA_RSSTATUS_FAULTED : SCHA_RSSTATUS_DEGRADED, text,
 		       &(struct outage_report){ health_finding_names[v->finding], v->left_ms, j->health.cures,
-						.silent_ms = silent_ms(j, v) });
+						.silent_ms = silent_ms(j, v), .holds = v->holds });
 }
 
 /* The status message becomes the cause of the incident. */
@@ -132,6 +134,8 @@ static bool is_news(const struct judge *j, const struct health_verdict *v)
 {
 	if (j->health.cure_retry_ms) /* the status says that it has failed */
 		return false;
+	if (v->holds != j->reported.holds)
+		return true;
 	if (v->action == j->reported.action && v->finding == j->reported.finding)
 		return false;
 	return v->action > j->reported.action || v->finding >= FINDING_HUNG ||
@@ -142,12 +146,24 @@ static void end_report(struct judge *j)
 {
 	struct scds *s = j->service->s;
 
-	log_notice("The service is well again.");
+	if (!j->only_doubts)
+		log_notice("The service is well again.");
 	outage_publish(&s->m, SCHA_RSSTATUS_OK, "Service is online.", NULL);
 	outage_note_hang(&s->m, false);
 	outage_note(&s->m, false);
 	j->has_reported = false;
 	j->reported = (struct health_verdict){ 0 };
+}
+
+/* The other instances learn at once that this one may not be well.  People learn it only with a report. */
+static void publish_doubt(struct judge *j, const struct health_verdict *v)
+{
+	if (j->has_reported && !(j->only_doubts && v->holds != j->reported.holds))
+		return;
+	outage_publish(&j->service->s->m, SCHA_RSSTATUS_OK, "Service is online.",
+		       &(struct outage_report){ NULL, HEALTH_NEVER, j->health.cures, .holds = v->holds });
+	j->has_reported = j->only_doubts = true;
+	j->reported.holds = v->holds;
 }
 
 static void carry_out(struct judge *j, const struct health_verdict *v, const struct health_evidence *e)
@@ -157,6 +173,8 @@ static void carry_out(struct judge *j, const struct health_verdict *v, const str
 	if (v->action == HEALTH_WAIT) {
 		if (j->has_reported && v->finding == FINDING_WELL && j->has_passed)
 			end_report(j);
+		else if (v->finding != FINDING_WELL && j->config.policy->has_standbys)
+			publish_doubt(j, v);
 		return;
 	}
 	if (v->action != HEALTH_CURE && !is_news(j, v))
@@ -164,6 +182,7 @@ static void carry_out(struct judge *j, const struct health_verdict *v, const str
 	words = finding_in_words(v->finding, e, j->awaited, j->error);
 	(v->action == HEALTH_CURE ? cure : report)(j, v, words);
 	j->has_reported = true;
+	j->only_doubts = false;
 	j->reported = *v;
 	j->reported_ms = clock_ms();
 }

@@ -11,6 +11,7 @@ struct judge {
 	char error[sizeof((struct probe_result *)0)->cause]; /* of the last probe */
 	char awaited[256];
 	bool has_passed;   /* the last probe */
+	bool only_doubts;  /* the report has left the status as it is */
 	bool has_reported; /* the status is that of the judge */
 	struct health_verdict reported;
 	int64_t reported_ms;

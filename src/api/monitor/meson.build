@@ -1,5 +1,3 @@
-url_probe_dep = declare_dependency(dependencies: base_dep,
-  link_with: static_library('url_probe', 'url_probe.c', include_directories: inc, dependencies: base_dep))
 witness = static_library('witness', 'witness.c', 'words.c', include_directories: inc, dependencies: [dsdl_static_dep, tcp_sockets_dep])
 witness_dep = declare_dependency(link_with: witness, dependencies: [dsdl_static_dep, tcp_sockets_dep])
 monitor = static_library('monitor', 'judge.c', 'monitor.c', 'prober.c', 'surroundings.c', include_directories: inc, dependencies: witness_dep)

@@ -1,6 +1,7 @@
 #include "api/monitor/monitor.h"
 
 #include "api/dsdl/command.h"
+#include "api/dsdl/standby.h"
 #include "api/dsdl/work.h"
 #include "api/monitor/judge.h"
 #include "api/monitor/prober.h"
@@ -182,6 +183,7 @@ int monitor_loop(const struct monitored *service, struct err *err)
 
 	m.s->status.served_ms = clock_ms();
 	choose_policy(&m);
+	standby_plumb(&m.s->m); /* the service may have got its standby while it ran */
 	outage_note_hang(&m.s->m, false);
 	if (service->is_well && !m.judge.has_reported) {
 		scha_err_t e = count(&m, &(struct probe_result){ PROBE_PASSED }, false);

@@ -8,7 +8,8 @@
 #include <sys/wait.h>
 
 #include "api/dsdl/command.h"
-#include "api/monitor/url_probe.h"
+#include "api/dsdl/standby.h"
+#include "api/dsdl/url_probe.h"
 #include "base/paths.h"
 
 #define URL_PROBE  PREFIX_LIB "/sc/service_probe"
@@ -18,9 +19,10 @@
 static void ask_by_libcurl(const struct monitored *service, int fd)
 {
 	_cleanup_free_ char *url = url_of_probe(service->command ?: "");
+	_cleanup_free_ char *detour = standby_probe_command(&service->s->m, service->command ?: "");
 	const char *user = method_str(&service->s->m, "User", "");
 
-	if (url && (fd == PROBER_FD ? fcntl(fd, F_SETFD, 0) : dup2(fd, PROBER_FD)) >= 0 &&
+	if (url && !detour && (fd == PROBER_FD ? fcntl(fd, F_SETFD, 0) : dup2(fd, PROBER_FD)) >= 0 &&
 	    setenv("PROBE_URL", url, 1) == 0)
 		execl(URL_PROBE, URL_PROBE, *user ? user : "nobody", (char *)NULL);
 }

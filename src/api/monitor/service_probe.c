@@ -1,5 +1,5 @@
 /* service_probe USER: asks for the URL in the variable PROBE_URL whenever its monitor says so; see probe.h.
- * It does what the command of api/monitor/url_probe.h does. */
+ * It does what the command of api/dsdl/url_probe.h does. */
 #include <curl/curl.h>
 #include <grp.h>
 #include <pwd.h>

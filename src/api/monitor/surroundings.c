@@ -1,6 +1,8 @@
 #include "api/monitor/surroundings.h"
 
+#include "api/dsdl/outage.h"
 #include "api/lib/ask.h"
+#include "base/clock.h"
 #include "base/json.h"
 
 /* A weak dependency only orders the starts. */
@@ -31,13 +33,25 @@ static void look_at_needed(const char *name, bool *ret_serves, bool *ret_is_well
 		}
 }
 
+static void look_at_instance(const struct resource_instance *on, struct health_evidence *e)
+{
+	int64_t since_ms = outage_number(on->values, HEALTH_VALUE_SINCE);
+	int64_t ill_ms = MAX(realtime_ms() - since_ms, INT64_C(1));
+
+	if (since_ms)
+		e->other_ill_ms = MIN(e->other_ill_ms ?: ill_ms, ill_ms);
+	else
+		e->has_well_instance |= streq(on->state, "ONLINE") && streq(on->status, "OK");
+}
+
 void surroundings_look(const struct method *m, struct health_evidence *e, char *ret_needed, size_t size)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 
+	e->has_clients = m->resource->standby.has_clients;
 	FOR_ALL(on, m->resource->nodes)
-		e->has_well_instance |= !streq(on->node, m->resource->self) && streq(on->state, "ONLINE") &&
-					streq(on->status, "OK");
+		if (!streq(on->node, m->resource->self))
+			look_at_instance(on, e);
 	for (size_t i = 0; i < ARRAY_SIZE(needs); i++)
 		method_dependencies(m, needs[i], &names);
 	for (size_t i = 0; i < names.n && !e->needed_is_away; i++) {

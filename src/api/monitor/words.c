@@ -28,6 +28,8 @@ char *finding_in_words(enum health_finding finding, const struct health_evidence
 		return xstrdup("It is busy: the probe is slow, but clients get answers.");
 	case FINDING_UNSTEADY:
 		return xstrdup("It is busy: good and bad probes alternate.");
+	case FINDING_EVERYWHERE:
+		return xasprintf("%s Its standbys fail, too, so the address stays here.", sign);
 	case FINDING_UNANSWERED:
 		return xstrdup("It reads requests, but has stopped answering. Only a probe can tell whether "
 			       "it hangs.");

@@ -148,20 +148,22 @@ static const struct option_info service_options[] = {
 	{ OPT_RESTART, "restart", NULL, "restart it, because the new port or probe works only then" },
 	KEEP_OPTIONS,
 	{ 'S', "scalable", NULL, "run on all nodes at once; the cluster distributes the clients" },
+	{ OPT_STANDBY, "hot-standby", NULL, "run on all its nodes, and move only the address; for a program without data" },
+	{ OPT_NO_STANDBY, "no-hot-standby", NULL, "run on one node again" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	{ 'p', "property", "NAME=VALUE", "another property of the type or of SUNW.gds(5), such as Probe_command", true },
 	CLIENT_OPTIONS, ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
-	{ "6", "34uderPDkfxwNRCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add,
+	{ "6", "34uderPDkfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add,
 	  NULL, { "SERVICE", 1, 1 }, .plans = true },
-	{ "t", "34PDkfxwNRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
+	{ "t", "34PDkfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
-	{ "c", "34PDkfxwNRCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 },
+	{ "c", "34PDkfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 },
 	  .plans = true },
 };
 static const struct form service_set_forms[] = {
-	{ "", "346cuderPDkfxNRCHnpaKB5", "346cuderPDfxNHnp", PRIVILEGE_CHANGE,
+	{ "", SERVICE_SET_OPTIONS, "346cuderPDfxNHbonp", PRIVILEGE_CHANGE,
 	  "change a service; an empty argument removes a setting.  Restarts it only if it must, and goes back if it then fails",
 	  cluster_service_set, NULL, { "SERVICE", 1, 1 } },
 };

@@ -104,6 +104,9 @@ void group_masters(const struct objects *objects, const char *group, struct strl
 	}
 }
 
+bool group_has_standbys(const struct group_config *group) { return strieq(group_prop(group, "Hot_standby"), "TRUE"); }
+bool group_is_scalable(const struct group_config *group) { return strieq(group_prop(group, "RG_mode"), "SCALABLE"); }
+
 const char *group_prop(const struct group_config *group, const char *name)
 {
 	return ju_str_nocase(group->properties, name) ?: "";

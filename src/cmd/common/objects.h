@@ -31,6 +31,8 @@ const struct property *resource_prop(const struct resource_config *resource, con
 
 /* Appends the nodes where it is online or coming online. */
 void group_masters(const struct objects *objects, const char *group, struct strlist *ret);
+bool group_has_standbys(const struct group_config *group);
+bool group_is_scalable(const struct group_config *group);
 const char *group_prop(const struct group_config *group, const char *name);     /* "" when there is none */
 bool group_is_suspended(const struct group_config *group);
 /* Is the resource enabled (with monitor: monitored) on that node, or on all nodes? */

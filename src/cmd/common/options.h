@@ -131,7 +131,7 @@ static inline const char *command_word(const struct cmdline *line)
 
 /* ---- what a command is, for its manual page ---- */
 
-#define OPTIONS_MAX 32          /* per command; exceeding it is a bug in the table */
+#define OPTIONS_MAX 40          /* per command; exceeding it is a bug in the table */
 
 /* All options of a command, the common ones last; returns their number. */
 size_t command_options(const struct command_info *command, const struct option_info *ret[OPTIONS_MAX]);

@@ -167,6 +167,8 @@ static void print_group(const struct group_config *group, const struct strlist *
 		cl_row(2, "Max_patience", group_prop(group, "Max_patience"));
 	if (!props->n && strtol(group_prop(group, "Drain_timeout"), NULL, 10))
 		cl_row(2, "Drain_timeout", group_prop(group, "Drain_timeout"));
+	if (!props->n && group_has_standbys(group))
+		cl_row(2, "Hot_standby", "True");
 	if (!props->n && *group_prop(group, "Compared_files"))
 		cl_row(2, "Compared_files", group_prop(group, "Compared_files"));
 	if (!props->n && *group_prop(group, "Excluded_files"))

@@ -30,7 +30,8 @@ struct operation_target {
 
 /* For the checks and questions before an operation: only the option --deadline limits them. */
 struct cmdline cmdline_without_deadline(const struct cmdline *line);
-const struct operation_status *operation_last(const struct status_reply *status, const char *subject); /* may be empty */
+const struct operation_status *operation_last(const struct status_reply *status,
+					      const char *subject); /* may be empty */
 
 /* Comes before the checks of a command.  False: the subject is free for this order.  True: the command is
  * over, with *ret_code; it has watched the same operation that was under way, or was refused because of

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/feature.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
@@ -63,8 +64,12 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 	if (client_need_current(line, what, objects->status) != EXIT_OK)
 		return EXIT_NOT_MEMBER;
 	r = service_needs_check(line, objects, what);
+	if (r == EXIT_OK && cmdline_has(line, OPT_STANDBY))
+		r = client_require(line, what, objects->status, FEATURE_HOT_STANDBY);
 	if (r != EXIT_OK)
 		return r;
+	if (cmdline_has(line, OPT_STANDBY) && cmdline_has(line, OPT_PROBE))
+		service_warn_of_probe(line, cmdline_get(line, OPT_PROBE), s->address);
 	if (s->host)
 		return cmdline_has(line, '5') && adding ? check_dry_run(line, objects->status->self, what) : EXIT_OK;
 	if ((FIND(objects->config->groups, name, s->group) != NULL) == adding)
@@ -104,8 +109,6 @@ static int find_host(const struct cmdline *line, const struct objects *objects, 
 		r = service_find(line, what, objects, cmdline_get(line, OPT_WITH), &s->host);
 	else if (!adding && service_has_joined(objects, resource_config(objects, s->name)))
 		s->host = resource_config(objects, s->name);
-	if (r == EXIT_OK && s->host && adding && streq(group_prop(group_config(objects, s->host->group), "RG_mode"), "Scalable"))
-		return command_usage(line, "%s is scalable, so no service can join it", s->host->name);
 	if (r == EXIT_OK && s->host)
 		s->group = s->host->group;
 	return r;

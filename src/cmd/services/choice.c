@@ -46,6 +46,7 @@ struct service_choice service_choice_read(const struct cmdline *line)
 {
 	struct service_choice choice = { .name = line->operands.v[0],
 					 .is_scalable = cmdline_has(line, 'S'),
+					 .has_standbys = cmdline_has(line, OPT_STANDBY),
 					 .is_routed = cmdline_has(line, OPT_ROUTED) };
 
 	for (const struct field *f = texts; f < texts + ARRAY_SIZE(texts); f++)
@@ -70,6 +71,8 @@ void service_choice_words(const struct service_choice *choice, struct strlist *w
 		add_option(words, f->name, *(const char **)member_of(choice, f));
 	if (choice->is_scalable)
 		strlist_add(words, "--scalable");
+	if (choice->has_standbys)
+		strlist_add(words, "--hot-standby");
 	if (choice->is_routed)
 		strlist_add(words, "--routed");
 	for (const struct field *f = lists; f < lists + ARRAY_SIZE(lists); f++)
@@ -92,6 +95,7 @@ struct service_facts service_facts_read(const struct objects *objects, const str
 		facts.group = beside->group;
 		facts.group_nodes = group_prop(group_config(objects, beside->group), "Nodelist");
 		facts.address = address->json ? address->name : NULL;
+		facts.front = service_front(objects, beside);
 	}
 	service_needed(objects, &choice->needs, &facts.needed);
 	return facts;

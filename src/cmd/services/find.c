@@ -86,6 +86,22 @@ const struct resource_config *service_address(const struct objects *objects,
 			  : service_in_group(objects, service->group, PART_ADDRESS);
 }
 
+const char *service_front(const struct objects *objects, const struct resource_config *service)
+{
+	const struct resource_config *address = service_address(objects, service);
+
+	return address->json && group_has_standbys(group_config(objects, service->group)) ? address->group
+											  : NULL;
+}
+
+bool service_has_storage(const struct objects *objects, const char *group)
+{
+	FOR_ALL(rs, group_config(objects, group)->resources)
+		if (type_fits(rs->type, "SUNW.HAStoragePlus") || type_fits(rs->type, "SUNW.HAStorage"))
+			return true;
+	return false;
+}
+
 int service_find(const struct cmdline *line, const char *what, const struct objects *objects,
 		 const char *name, const struct resource_config **ret)
 {

@@ -32,12 +32,19 @@ static json_t *describe(const struct objects *objects, const struct resource_con
 	const struct resource_status *status = resource_status(objects, rs->name);
 	const struct group_config *group = group_config(objects, rs->group);
 	_cleanup_free_ char *needs = service_needs(rs);
-	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+	const char *front = service_front(objects, rs);
+	_cleanup_(strlist_done) struct strlist nodes = { 0 }, standbys = { 0 }, with_address = { 0 };
+	_cleanup_list_ struct resource_on_node_list with_clients = { 0 };
 	_cleanup_json_ json_t *notes = json_array();
 
+	group_masters(objects, front ?: "", &with_address);
 	FOR_ALL(on, status->nodes) {
+		bool stands_by = front && !strlist_has(&with_address, on->node);
+
 		if (resource_runs_on(on))
-			strlist_add(&nodes, on->node);
+			strlist_add(stands_by ? &standbys : &nodes, on->node);
+		if (!stands_by || (!with_address.n && !resource_runs_on(on)))
+			LIST_ADD(with_clients, on);
 		if (*on->message && !streq(on->state, "OFFLINE"))
 			ju_push(notes, service_note_json(&(struct service_note){ .node = on->node,
 										 .text = on->message }));
@@ -51,9 +58,11 @@ static json_t *describe(const struct objects *objects, const struct resource_con
 		.name = rs->name,
 		.group = rs->group,
 		.type = rs->type,
-		.state = state_of(status),
+		.state = state_of(&(struct resource_status){ .nodes = with_clients }),
 		.address = resource_prop(service_address(objects, rs), "HostnameList")->value,
-		.why = group_status(objects, rs->group)->why,
+		.why = group_status(objects, front ?: rs->group)->why,
+		.standbys = standbys,
+		.has.standbys = front,
 		.nodes = nodes,
 		.notes = *note_list,
 		.needs = needs,
@@ -98,11 +107,14 @@ static void print_blocks(const struct service_listing_list *services)
 {
 	FOR_ALL(service, *services) {
 		_cleanup_free_ char *nodes = strlist_join(&service->nodes, ","),
+				    *standbys = strlist_join(&service->standbys, ","),
 				    *why = cl_words(service->why);
 
 		(void)printf("%s%s: %s%s%s\n", service == services->v[0] ? "" : "\n", service->name,
 			     service->state, *nodes ? " on " : "", nodes);
 		print_row("Why", why);
+		if (service->has.standbys)
+			print_row("Hot standby", *standbys ? standbys : "none runs");
 		FOR_ALL(note, service->notes)
 			print_row(note->node, note->text);
 		print_row("Group", service->group);

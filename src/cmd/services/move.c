@@ -5,14 +5,16 @@
 #include "cmd/services/order.h"
 #include "observe/events/status.h"
 
-/* NULL: there is none. */
-static const char *next_node(const struct objects *objects, const struct group_status *group)
+/* instances: of a service with a hot standby; else NULL.  Returns NULL if there is none. */
+static const char *next_node(const struct objects *objects, const struct group_status *group,
+			     const struct resource_status *instances)
 {
 	FOR_ALL(on, group->nodes) {
 		const struct node_status *node = FIND(objects->status->nodes, name, on->node);
 
 		if (node && node->member && !*node->standby && streq(on->state, "OFFLINE") &&
-		    !group_is_unfit_on(group, on->node))
+		    !group_is_unfit_on(group, on->node) &&
+		    (!instances || streq(resource_on(instances, on->node)->status, "OK")))
 			return on->node;
 	}
 	return NULL;
@@ -21,21 +23,20 @@ static const char *next_node(const struct objects *objects, const struct group_s
 static int move(const struct cmdline *line, const char *what, const struct objects *objects,
 		const struct resource_config *service)
 {
-	const char *node =
-		cmdline_get(line, 'n') ?: next_node(objects, group_status(objects, service->group));
+	const char *front = service_front(objects, service), *group = front ?: service->group;
+	const char *node = cmdline_get(line, 'n')
+				   ?: next_node(objects, group_status(objects, group),
+						front ? resource_status(objects, service->name) : NULL);
 	struct strlist words = { 0 };
 	int code;
 
-	if (streq(group_prop(group_config(objects, service->group), "RG_mode"), "Scalable"))
-		return command_failed(line, EXIT_STATE, what,
-				      "it runs on all its nodes; change them with cluster service set -n");
 	if (!node)
 		return command_failed(line, EXIT_STATE, what,
 				      "no other node can take it now; see cluster service status");
 	step_words(&words, cmdline_has(line, OPT_UNFIT) ? "clresourcegroup switch --force -n"
 							: "clresourcegroup switch -n");
 	strlist_add(&words, node);
-	strlist_add(&words, service->group);
+	strlist_add(&words, group);
 	code = step_in_time(line, &words);
 	return step_exit(code);
 }
@@ -65,6 +66,12 @@ static int restart(const struct cmdline *line, const char *what, const struct ob
 	group_masters(objects, service->group, &masters);
 	if (!masters.n || !service->enabled)
 		return command_failed(line, EXIT_STATE, what, why);
+	order.facts.front = service_front(objects, service);
+	if (order.facts.front) {
+		order.facts.watch_ms = SERVICE_WATCH_MS;
+		order_restart(line, &order, service);
+		return order_run(line, &order);
+	}
 	if (!service_companion(objects, service))
 		return run_command(line, "clresourcegroup restart", service->group);
 	if (cmdline_has(line, OPT_SHOW_ONLY) || masters.n > 1 ||

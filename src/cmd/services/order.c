@@ -4,7 +4,6 @@
 
 #include "base/dependency.h"
 #include "base/feature.h"
-#include "base/type_name.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/groups/steps.h"
 #include "cmd/operations/order.h"
@@ -110,6 +109,10 @@ void order_restart(const struct cmdline *line, struct service_order *order,
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 
 	order->facts.restarts = true;
+	if (order->facts.front) {
+		step_print(line, "cluster service restart", service->name);
+		return;
+	}
 	if (order->facts.is_alone || level_has(order->objects->status->level, FEATURE_SERVICE_OPERATIONS)) {
 		step_print(line,
 			   order->facts.is_alone ? "clresourcegroup restart" : "cluster service restart",
@@ -122,22 +125,13 @@ void order_restart(const struct cmdline *line, struct service_order *order,
 	order->facts.enable = switch_request(line, order->objects, &names, true);
 }
 
-static bool has_data(const struct service_order *order)
-{
-	const struct resource_config *service = resource_config(order->objects, order->name);
-
-	FOR_ALL(rs, group_config(order->objects, service->group)->resources)
-		if (type_fits(rs->type, "SUNW.HAStoragePlus") || type_fits(rs->type, "SUNW.HAStorage"))
-			return true;
-	return false;
-}
-
 void order_watch(const struct cmdline *line, struct service_order *order, bool is_program)
 {
 	struct change_facts *f = &order->facts;
 
 	f->watch_ms = cmdline_has(line, OPT_KEEP) ? 0 : SERVICE_WATCH_MS;
-	if (!f->why_kept && is_program && has_data(order) && !cmdline_has(line, OPT_GO_BACK))
+	if (!f->why_kept && is_program && service_has_storage(order->objects, f->group) &&
+	    !cmdline_has(line, OPT_GO_BACK))
 		f->why_kept =
 			"the new version may have converted its data. If the old one can still read them, "
 			"change it back; with --go-back the cluster does that by itself";

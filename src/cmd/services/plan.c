@@ -83,6 +83,24 @@ bool service_type_is_unit(const char *type)
 	return type_name_after(canonical, VENDOR_SYSTEMD);
 }
 
+static const char *standby_fault(const struct service_choice *choice)
+{
+	if (choice->with)
+		return "--with runs wherever the other service does; give --hot-standby to that one";
+	if (choice->data)
+		return STANDBY_DATA_TEXT;
+	if (choice->is_scalable)
+		return "give --scalable or --hot-standby, not both";
+	if (choice->health_port)
+		return "a hot standby would pass the health checks, too; use --scalable behind a load "
+		       "balancer";
+	if (!choice->address)
+		return "--hot-standby needs --address";
+	if (choice->nodes && !strpbrk(choice->nodes, ", "))
+		return "--hot-standby needs at least two nodes";
+	return NULL;
+}
+
 const char *service_choice_fault(const struct service_choice *choice)
 {
 	if (choice->address && !choice->ports &&
@@ -93,7 +111,7 @@ const char *service_choice_fault(const struct service_choice *choice)
 	if (choice->is_scalable && choice->is_routed)
 		return "the address of a scalable service cannot be routed; use --health-port and a load "
 		       "balancer";
-	return NULL;
+	return choice->has_standbys ? standby_fault(choice) : NULL;
 }
 
 /* ---- parts ---- */
@@ -183,6 +201,18 @@ static void plan_joined(const struct service_choice *choice, const struct servic
 	service_plan_program(choice, facts, facts->address, &program->properties);
 }
 
+/* The address follows the instances that are well (src/core/rgm/standbys.h). */
+static void add_front(const struct service_choice *choice, const char *name, struct planned *instances,
+		      struct service_plan *plan)
+{
+	struct planned *front = add_group(plan, name, false, choice->nodes);
+
+	plan_property(&instances->properties, "Hot_standby", "TRUE");
+	strlist_take(&front->properties, xasprintf("RG_affinities=++%s", instances->name));
+	plan_property(&front->properties, "Drain_timeout", USUAL_DRAIN_S);
+	service_plan_address(choice, name, plan);
+}
+
 /* A scalable service without an address only runs on several nodes; a load balancer distributes its clients.
  */
 static void plan_new(const struct service_choice *choice, const struct service_facts *facts,
@@ -202,19 +232,23 @@ static void plan_new(const struct service_choice *choice, const struct service_f
 		service_plan_address(choice, address_group, plan);
 		add(plan, PLAN_ONLINE, address_group);
 	}
-	group = add_group(plan, name, choice->is_scalable, nodes);
+	group = add_group(plan, name, choice->is_scalable || choice->has_standbys, nodes);
 	if (is_shared)
 		plan_property(&group->properties, "RG_dependencies", address_group);
 	if (has_clients && facts->can_drain)
 		plan_property(&group->properties, "Drain_timeout", USUAL_DRAIN_S);
 	add_files(choice, "=", group);
-	if (has_clients && !choice->is_scalable)
+	if (choice->has_standbys)
+		add_front(choice, address_group, group, plan);
+	else if (has_clients && !choice->is_scalable)
 		service_plan_address(choice, name, plan);
 	if (choice->data && !facts->lacks_data)
 		service_plan_storage(storage, facts, name, plan);
 	program = add_resource(plan, choice->name, PART_PROGRAM, name, choice->type ?: GENERIC_TYPE);
 	service_plan_program(choice, facts, choice->address ? address : NULL, &program->properties);
 	add(plan, PLAN_ONLINE, name);
+	if (choice->has_standbys)
+		add(plan, PLAN_ONLINE, address_group);
 	if (choice->health_port)
 		add_health_group(choice, nodes, plan);
 }
@@ -245,6 +279,17 @@ static void widen_health_group(const struct group_config *group, const char *giv
 	plan_property(&change->properties, "Desired_primaries", count);
 }
 
+static void move_standbys(const char *front, const char *given, struct planned *instances,
+			  struct service_plan *plan)
+{
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+
+	strlist_split_list(&nodes, given);
+	strlist_take(&instances->properties, xasprintf("Maximum_primaries=%zu", nodes.n));
+	strlist_take(&instances->properties, xasprintf("Desired_primaries=%zu", nodes.n));
+	plan_property(&add_change(plan, PLAN_GROUP, front, PART_ADDRESS)->properties, "Nodelist", given);
+}
+
 static void plan_change(const struct service_choice *choice, const struct service_facts *facts,
 			struct service_plan *plan)
 {
@@ -258,6 +303,8 @@ static void plan_change(const struct service_choice *choice, const struct servic
 		if (nodes)
 			plan_property(&item->properties, "Nodelist", nodes);
 		add_files(choice, "=", item);
+		if (nodes && facts->front)
+			move_standbys(facts->front, nodes, item, plan);
 	}
 	if (choice->address && facts->address)
 		plan_property(&add_change(plan, PLAN_RESOURCE, facts->address, PART_ADDRESS)->properties,

@@ -9,7 +9,9 @@
 
 #define GENERIC_TYPE  "SUNW.gds"
 #define USUAL_DRAIN_S "3"
-#define NEEDS_SCOPE   "{ANY_NODE}" /* marks a dependency that --needs has made */
+#define STANDBY_DATA_TEXT \
+	"a service with data cannot have a hot standby, because two programs would write them"
+#define NEEDS_SCOPE "{ANY_NODE}" /* marks a dependency that --needs has made */
 
 /* All is borrowed.  NULL: not given.  For a service that exists, "" removes a setting. */
 struct service_choice {
@@ -19,13 +21,14 @@ struct service_choice {
 	const char *data;
 	struct strlist files, exclude, needs; /* as given: each may be a list */
 	struct strlist properties;	      /* NAME=VALUE */
-	bool is_scalable, is_routed;
+	bool is_scalable, is_routed, has_standbys;
 };
 
 /* What the plan needs to know of the cluster.  All is borrowed. */
 struct service_facts {
 	const struct resource_config *program;	 /* NULL: the service is new */
 	const char *group, *address;		 /* that it has or joins; NULL: none */
+	const char *front;			 /* the group of that address, with a hot standby */
 	const char *group_nodes;		 /* the Nodelist of that group */
 	const struct group_config *health_group; /* NULL: it has none */
 	struct strlist needed;			 /* the resources that `needs` stands for */
@@ -42,7 +45,7 @@ enum plan_action { PLAN_TYPE, PLAN_GROUP, PLAN_RESOURCE, PLAN_ONLINE };
 /* A type that must be registered, a group, a resource, or the start of a new group. */
 struct planned {
 	enum plan_action action;
-	enum service_part part; /* of a resource; of a group PART_HEALTH or PART_NONE */
+	enum service_part part; /* of a resource; of a group PART_HEALTH, PART_ADDRESS or PART_NONE */
 	bool exists;		/* it only gets the properties */
 	bool is_scalable;	/* a group: on all its nodes; an address: shared */
 	char *name;

@@ -1,5 +1,5 @@
 /* The properties of the program of a service.  Pure. */
-#include "api/monitor/url_probe.h"
+#include "api/dsdl/url_probe.h"
 #include "base/type_name.h"
 #include "cmd/agents/builder.h"
 #include "cmd/agents/signame.h"
@@ -208,7 +208,8 @@ static char *dependencies(const struct service_facts *facts, const char *others)
 static void plan_new(const struct service_choice *choice, const struct service_facts *facts,
 		     const char *address, struct strlist *properties)
 {
-	_cleanup_free_ char *needed = dependencies(facts, address && !choice->is_scalable ? address : "");
+	bool has_own_address = address && !choice->is_scalable && !choice->has_standbys && !facts->front;
+	_cleanup_free_ char *needed = dependencies(facts, has_own_address ? address : "");
 
 	if (address && choice->is_scalable)
 		plan_property(properties, "Scalable", "TRUE");

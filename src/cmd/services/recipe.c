@@ -1,6 +1,6 @@
 /* Finds the commands "cluster service add" that make a group again.  It guesses the choice from the tables,
  * and accepts the guess only if its plan gives the same groups. */
-#include "api/monitor/url_probe.h"
+#include "api/dsdl/url_probe.h"
 #include "base/feature.h"
 #include "base/json.h"
 #include "cmd/agents/template.h"
@@ -111,7 +111,8 @@ static bool guess_group(const struct search *s, const struct resource_config *rs
 	struct service_choice *choice = &g->choice;
 
 	choice->nodes = if_any(group_setting(table, "Nodelist"));
-	choice->is_scalable = streq(group_setting(table, "RG_mode"), "SCALABLE");
+	choice->has_standbys = service_front(s->objects, rs);
+	choice->is_scalable = !choice->has_standbys && streq(group_setting(table, "RG_mode"), "SCALABLE");
 	choice->address = setting(address, "HostnameList");
 	choice->is_routed = streq(resource_prop(address, "Routed")->value, "TRUE");
 	choice->route_command = choice->is_routed ? setting(address, "Route_command") : NULL;

@@ -19,6 +19,10 @@
 #define OPT_WITH      'w'
 #define OPT_NEEDS     'N'
 #define OPT_RESTART   'a'
+#define OPT_STANDBY 'b'
+#define OPT_NO_STANDBY 'o'
+
+#define SERVICE_SET_OPTIONS "346cuderPDkfxNRCHbonpaKB5"
 
 int cluster_service_list(const struct cmdline *line);
 int cluster_service_move(const struct cmdline *line);
@@ -47,6 +51,9 @@ const char *service_companion(const struct objects *objects, const struct resour
 /* Its own, or that of the service that it has joined. */
 const struct resource_config *service_address(const struct objects *objects,
 					      const struct resource_config *service);
+/* The group of its address, if it has a hot standby; else NULL. */
+const char *service_front(const struct objects *objects, const struct resource_config *service);
+bool service_has_storage(const struct objects *objects, const char *group);
 /* EXIT_OK, or the exit code after an error message. */
 int service_find(const struct cmdline *line, const char *what, const struct objects *objects,
 		 const char *name, const struct resource_config **ret);
@@ -112,6 +119,11 @@ int step_storage(const struct cmdline *line, const struct objects *objects, cons
 		 const char *group, const char *resource);
 /* After the removal of a group: says where the files of its device group are. */
 void service_data_tell_kept(const struct cmdline *line, const struct objects *objects, const char *group);
+
+/* ---- standby.c ---- */
+
+/* For a service with a hot standby.  command: a Probe_command, or the value of --probe. */
+void service_warn_of_probe(const struct cmdline *line, const char *command, const char *hosts);
 
 /* ---- choice.c ---- */
 

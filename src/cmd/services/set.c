@@ -6,6 +6,7 @@
 #include "cmd/groups/steps.h"
 #include "cmd/services/set.h"
 #include "core/rgm/rt.h"
+#include "observe/events/status.h"
 
 #define READ_AT_START "Start_command User Working_directory Environment_file"
 
@@ -114,8 +115,14 @@ int service_set_steps(const struct cmdline *line, const struct service_change *c
 	int code = 0;
 
 	make_plan(line, c, &plan);
+	if (cmdline_has(line, 'n') && service_front(c->objects, c->service)) {
+		line->batch->may_stop = true; /* the standbys of the nodes that it leaves */
+		if (group_is_wanted(group_status(c->objects, c->service->group)))
+			step_start_group(line, c->service->group);
+	}
 	FOR_ALL(item, plan) {
-		bool keeps_address = item->part == PART_ADDRESS && item->exists && !c->moves_address;
+		bool keeps_address = item->action == PLAN_RESOURCE && item->part == PART_ADDRESS &&
+				     item->exists && !c->moves_address;
 
 		if (!code && !keeps_address && !(is_own_group(item) && c->data.directory))
 			code = is_program(item) ? set_resource(line, c)
@@ -128,15 +135,20 @@ int service_set_steps(const struct cmdline *line, const struct service_change *c
 static const char *obstacle(const struct cmdline *line, const struct service_change *c)
 {
 	const struct group_config *group = group_config(c->objects, c->service->group);
-	bool is_plain = !service_has_joined(c->objects, c->service) &&
-			!streq(group_prop(group, "RG_mode"), "Scalable");
+	bool is_plain = !service_has_joined(c->objects, c->service);
 	_cleanup_(strlist_done) struct strlist masters = { 0 };
 
 	group_masters(c->objects, group->name, &masters);
 	if (cmdline_has(line, OPT_ADDRESS) && !*cmdline_get(line, OPT_ADDRESS))
 		return "an address cannot be taken away; remove the service and add it again";
+	if (group_has_standbys(group) && cmdline_has(line, OPT_DATA))
+		return "a service with data cannot have a hot standby; first set --no-hot-standby";
+	if (group_has_standbys(group) && cmdline_has(line, OPT_HEALTH_PORT))
+		return "its standbys would pass the health checks, too; first set --no-hot-standby";
+	if (group_has_standbys(group) && cmdline_has(line, 'n') && !strpbrk(cmdline_get(line, 'n'), ", "))
+		return "a hot standby needs at least two nodes; name more, or first set --no-hot-standby";
 	if ((c->adds_address || cmdline_has(line, OPT_DATA)) && !is_plain)
-		return "a scalable or joined service gets no new address or data; remove it and add it again";
+		return "a joined service gets no new address or data; remove it and add it again";
 	if (c->adds_address && !cmdline_has(line, OPT_PORT))
 		return "a new address needs --port";
 	if (cmdline_has(line, OPT_ROUTED) && !c->adds_address)
@@ -184,10 +196,15 @@ int cluster_service_set(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	c.address = service_address(&objects, c.service);
+	if (cmdline_has(line, OPT_STANDBY) || cmdline_has(line, OPT_NO_STANDBY))
+		return service_set_standby(line, what, &c);
 	c.adds_address = cmdline_has(line, OPT_ADDRESS) && !c.address->json;
 	r = check(line, what, &c);
 	if (r != EXIT_OK)
 		return r;
+	if (cmdline_has(line, OPT_PROBE) && service_front(&objects, c.service))
+		service_warn_of_probe(line, cmdline_get(line, OPT_PROBE),
+				      resource_prop(c.address, "HostnameList")->value);
 	weigh(line, &c);
 	if (!c.properties.n && !c.moves_address && !c.needs_disabling && !c.needs_restart &&
 	    !cmdline_has(line, OPT_HEALTH_PORT) && !cmdline_has(line, OPT_FILES) &&

@@ -15,5 +15,6 @@ struct service_change {
 int service_set_steps(const struct cmdline *line, const struct service_change *c);
 int service_set_group(const struct cmdline *line, const struct service_change *c);
 
-/* Returns the exit code of the command. */
+/* Both return the exit code of the command. */
+int service_set_standby(const struct cmdline *line, const char *what, const struct service_change *c);
 int service_set_run(const struct cmdline *line, const char *what, struct service_change *c);

@@ -78,6 +78,8 @@ static int order_while_disabled(const struct cmdline *line, struct service_chang
 	code = r ? 0 : service_set_steps(line, c);
 	order_batch(line, order, (struct service_edit){ .was_checked = true });
 	order_switch_resources(line, order, &enabled, true);
+	if (order->facts.front && c->moves_address) /* it may have bound the old one */
+		order_restart(line, order, c->service);
 	return r ?: step_exit(code);
 }
 
@@ -96,7 +98,9 @@ static bool fails_to_start(const struct service_change *c)
 	const struct group_status *group = group_status(c->objects, c->service->group);
 
 	if (FIND(resource_status(c->objects, c->service->name)->nodes, state, "STARTING"))
-		return FIND(group->nodes, state, "PENDING_ONLINE");
+		return !(group_has_standbys(group_config(c->objects, group->name)) &&
+			 FIND(group->nodes, state, "ONLINE")) &&
+		       FIND(group->nodes, state, "PENDING_ONLINE");
 	return !runs(c) && group_is_wanted(group) && !group->suspended;
 }
 
@@ -155,6 +159,7 @@ int service_set_run(const struct cmdline *line, const char *what, struct service
 	_cleanup_(service_order_done) struct service_order order = {
 		&operation_service_set, c->objects, c->service->name,
 		.facts = { .group = c->service->group,
+			   .front = service_front(c->objects, c->service),
 			   .is_alone = !service_companion(c->objects, c->service),
 			   .sets_mode = service_sets_property(line, "Failover_mode") }
 	};
@@ -162,7 +167,8 @@ int service_set_run(const struct cmdline *line, const char *what, struct service
 
 	if (r != EXIT_OK || order_meets_open(line, &order, &r))
 		return r;
-	c->needs_restart |= c->mends_start && FIND(resource_status(c->objects, c->service->name)->nodes, state, "STARTING");
+	c->needs_restart |= c->mends_start &&
+			    FIND(resource_status(c->objects, c->service->name)->nodes, state, "STARTING");
 	if (c->needs_disabling || c->moves_address) {
 		r = order_while_disabled(line, c, &order);
 	} else if (c->mends_start && fails_to_start(c)) {

@@ -284,6 +284,7 @@ int cluster_service_sync(const struct cmdline *line)
 	if (r != EXIT_OK || order_meets_open(line, &reload, &r))
 		return r;
 	reload.facts.group = s.service->group;
+	reload.facts.front = service_front(&objects, s.service);
 	reload.facts.is_alone = !service_companion(&objects, s.service);
 	last = last_bundle(line, s.service->group);
 	r = need_files(&s, group_config(&objects, s.service->group)) ?: find_nodes(&s, &objects)

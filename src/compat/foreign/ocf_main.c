@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "base/json.h"
+#include "api/dsdl/standby.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/service_clock.h"
@@ -150,6 +151,7 @@ static int ocf_stop(struct scds *s, struct err *err)
 	_cleanup_(ocf_resource_done) struct ocf_resource rs;
 	int r = ocf_resource_init(&rs, s, err);
 
+	standby_unplumb(&s->m);
 	if (r == 0 && rs.promoted_by)
 		clone_before_stop(&rs, end);
 	if (r == 0)
@@ -263,6 +265,7 @@ static int ocf_start(struct scds *s, struct err *err)
 	_cleanup_(ocf_resource_done) struct ocf_resource rs;
 	int r = init_checked(&rs, s, err);
 
+	standby_plumb(&s->m);
 	if (r == 0 && rs.promoted_by)
 		r = clone_before_start(&rs, end, err);
 	if (r == 0)

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <signal.h>
 
+#include "api/dsdl/standby.h"
 #include "base/scan.h"
 
 #define TIMED_OUT (SCDS_PROBE_COMPLETE_FAILURE / 2) /* as for SUNW.gds: two of them are a failure */
@@ -60,9 +61,12 @@ static int connect_all(struct scds *s, int timeout_s, struct err *why)
 int unit_probe_once(struct scds *s, int timeout_s, struct err *why)
 {
 	const char *command = method_str(&s->m, "Probe_command", "");
+	_cleanup_free_ char *detour = standby_probe_command(&s->m, command);
 
 	if (*command)
-		return run_command(s, command, timeout_s, why);
+		return run_command(s, detour ?: command, timeout_s, why);
+	if (standby_is_out_of_reach(&s->m))
+		return 0;
 	return unit_has_probes(s) && *method_str(&s->m, "Port_list", "") ? connect_all(s, timeout_s, why) : 0;
 }
 

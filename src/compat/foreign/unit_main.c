@@ -6,6 +6,7 @@
 #include <systemd/sd-daemon.h>
 
 #include "base/file.h"
+#include "api/dsdl/standby.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/type_name.h"
@@ -169,6 +170,7 @@ static int start_unit(struct unit *unit, const struct task *task, struct err *er
 	if (r < 0)
 		return r;
 	unit_set_owner(unit, task->s->m.rs);
+	standby_plumb(&task->s->m);
 	if (unit_check_not_enabled(unit, err) < 0)
 		log_warn("%s", err->text);      /* a refusal now would only leave the service down */
 	(void)unit_call(unit, "ResetFailedUnit", NULL, NULL, "s", unit->name);  /* clears the start limit; fails if there is nothing to clear */
@@ -205,6 +207,7 @@ static int stop_and_uncover(struct unit *unit, const struct task *task, struct e
 {
 	int r = stop_unit(unit, task, err);
 
+	standby_unplumb(&task->s->m);
 	if (r == 0)
 		unit_end_parking(unit, job_mode(), task->end_ms);
 	return r;

@@ -15,6 +15,8 @@
 #define NOTICE_MS	  8000 /* the longest that glances take to find a client that is not read */
 #define RETRY_MS	  INT64_C(1000)
 #define RETRY_MAX_MS	  INT64_C(60000)
+#define SAME_TIME_MS	  10000	 /* between the faults of two instances that have one cause */
+#define FORGET_MS	  600000 /* a withdrawal that was not needed */
 #define DOUBLINGS_MAX	  16U
 
 const char *const health_finding_names[FINDING_COUNT] = {
@@ -23,6 +25,7 @@ const char *const health_finding_names[FINDING_COUNT] = {
 	[FINDING_BACKEND] = "backend",
 	[FINDING_BUSY] = "busy",
 	[FINDING_UNSTEADY] = "unsteady",
+	[FINDING_EVERYWHERE] = "everywhere",
 	[FINDING_UNANSWERED] = "unanswered",
 	[FINDING_UNREAD] = "unread",
 	[FINDING_WORKS] = "works",
@@ -43,7 +46,7 @@ static const enum charge {
 	[FINDING_BACKEND] = CHARGE_EXCUSE_LIMIT,  [FINDING_BUSY] = CHARGE_EXCUSE_LIMIT,
 	[FINDING_UNSTEADY] = CHARGE_EXCUSE_LIMIT, [FINDING_WORKS] = CHARGE_LIMIT,
 	[FINDING_SLOW_PROBE] = CHARGE_LIMIT,	  [FINDING_HUNG] = CHARGE_PATIENCE,
-	[FINDING_BROKEN] = CHARGE_PATIENCE,
+	[FINDING_BROKEN] = CHARGE_PATIENCE,	  [FINDING_EVERYWHERE] = CHARGE_EXCUSE_LIMIT,
 };
 
 void health_init(struct health_state *h, int64_t now_ms, unsigned cures)
@@ -64,6 +67,11 @@ static void end_trouble(struct health_state *h)
 	h->finding = FINDING_WELL;
 	h->trouble_ms = h->doubted_ms = h->mute_ms = h->ill_ms = 0;
 	h->cure_after_ms = h->cure_retry_ms = 0;
+	if (h->standby.withdrawn_ms) {
+		h->standby.survivals++;
+		h->standby.survived_ms = h->looked_ms;
+	}
+	h->standby.well_ms = h->standby.due_ms = h->standby.withdrawn_ms = 0;
 }
 
 /* ---- probes ---- */
@@ -161,6 +169,13 @@ static enum health_finding find_excuse(const struct health_state *h, const struc
 	return e->answers && !gives_errors(h) ? FINDING_BUSY : FINDING_WELL; /* an error is an answer, too */
 }
 
+/* The standbys are cured first: that costs no client, and shows whether a cure helps. */
+static bool shares_fault(const struct health_state *h, const struct health_evidence *e)
+{
+	return e->has_clients && !e->has_well_instance && e->other_ill_ms &&
+	       e->other_ill_ms < h->trouble_ms + SAME_TIME_MS;
+}
+
 static enum health_finding find_in_trouble(struct health_state *h, const struct health_config *c,
 					   int64_t now_ms, const struct health_evidence *e)
 {
@@ -179,7 +194,7 @@ static enum health_finding find_in_trouble(struct health_state *h, const struct 
 	if (e->work >= (gives_errors(h) ? WORK_FULL : WORK_SOME))
 		return lacks_probe(h, c) ? FINDING_UNREAD : FINDING_WORKS;
 	if (gives_errors(h))
-		return FINDING_BROKEN;
+		return shares_fault(h, e) ? FINDING_EVERYWHERE : FINDING_BROKEN;
 	return c->kind == PROBE_COMMAND && !e->unread && !e->unanswered_ms ? FINDING_SLOW_PROBE
 									   : FINDING_HUNG;
 }
@@ -239,11 +254,17 @@ static enum health_finding find(struct health_state *h, const struct health_conf
 
 /* ---- the clocks ---- */
 
-static void charge_time(struct health_state *h, enum health_finding finding, int64_t ms)
+static void charge_time(struct health_state *h, enum health_finding finding, int64_t ms,
+			const struct health_evidence *e)
 {
 	enum charge charge = charges[finding];
+	bool was_outdone = h->standby.was_well || !h->trouble_ms;
 
 	h->finding = finding;
+	h->standby.was_well = e->has_well_instance;
+	h->standby.well_ms = charge == CHARGE_PATIENCE && e->has_well_instance && was_outdone
+				     ? h->standby.well_ms + ms
+				     : 0;
 	h->trouble_ms += ms;
 	h->doubted_ms = charge == CHARGE_NOTHING ? 0 : h->doubted_ms + ms;
 	h->mute_ms = charge < CHARGE_LIMIT ? 0 : h->mute_ms + ms;
@@ -301,6 +322,55 @@ static int64_t trouble_began_ms(const struct health_state *h, const struct healt
 	return lacks_probe(h, c) ? now_ms - 1 : h->probe.began_ms;
 }
 
+/* ---- a hot standby ---- */
+
+/* The standby must be well for so long.  Otherwise a common fault would move the clients when it begins, and
+ * when it ends.  The wait doubles when the instance has recovered without its clients, as after an overload.
+ */
+static int64_t standby_wait_ms(const struct health_state *h, const struct health_config *c, int64_t now_ms,
+			       const struct health_evidence *e)
+{
+	unsigned doublings = now_ms - h->standby.survived_ms < FORGET_MS ? h->standby.survivals : 0;
+	int64_t ms = MAX(health_notice_ms(h, c), gives_errors(h) ? 0 : c->sessions_ms);
+
+	if (!gives_errors(h) && e->work != WORK_STOPPED) /* a busy server may answer seldom */
+		ms = MAX(ms, (int64_t)REPORT_SILENCE_MS);
+	ms <<= MIN(doublings, DOUBLINGS_MAX);
+	return lacks_probe(h, c) ? REPORT_UNREAD_MS : MIN(ms, c->policy->patience_ms);
+}
+
+/* The clients leave before a cure, unless the address does not move within the patience. */
+static enum health_action with_standby(struct health_state *h, const struct health_config *c, int64_t now_ms,
+				       const struct health_evidence *e, enum health_action action)
+{
+	int64_t left_ms = standby_wait_ms(h, c, now_ms, e) - h->standby.well_ms;
+	bool is_blamed = charges[h->finding] == CHARGE_PATIENCE;
+
+	if (!e->has_well_instance || (!is_blamed && action != HEALTH_CURE))
+		return action;
+	if (left_ms > 0 && is_blamed && (e->has_clients || action != HEALTH_CURE)) {
+		h->standby.due_ms = now_ms + left_ms;
+		return action == HEALTH_WAIT ? HEALTH_WAIT : HEALTH_REPORT;
+	}
+	if (e->has_clients && !h->standby.withdrawn_ms)
+		h->standby.withdrawn_ms = now_ms;
+	if (action == HEALTH_CURE &&
+	    (!e->has_clients || now_ms - h->standby.withdrawn_ms >= c->policy->patience_ms))
+		return HEALTH_CURE;
+	return HEALTH_WITHDRAW;
+}
+
+/* One look does not show whether a silent server answers others. */
+static bool holds_clients(const struct health_state *h, const struct health_config *c,
+			  const struct health_evidence *e)
+{
+	return c->policy->has_standbys && e->has_clients && e->has_well_instance &&
+	       charges[h->finding] == CHARGE_PATIENCE &&
+	       (gives_errors(h) || e->work == WORK_STOPPED || !e->is_first);
+}
+
+/* ---- the verdict ---- */
+
 struct health_verdict health_judge(struct health_state *h, const struct health_config *c, int64_t now_ms,
 				   const struct health_evidence *e)
 {
@@ -312,7 +382,8 @@ struct health_verdict health_judge(struct health_state *h, const struct health_c
 	if (v.finding == FINDING_WELL)
 		end_trouble(h);
 	else
-		charge_time(h, v.finding, MIN(now_ms - since_ms, LONGEST_STEP_MS));
+		charge_time(h, v.finding, MIN(now_ms - since_ms, LONGEST_STEP_MS), e);
+	h->standby.due_ms = 0;
 	if (v.finding != FINDING_WELL && !is_within_timeout) {
 		v.left_ms = left_ms(h, c, now_ms, e, v.finding);
 		if (v.left_ms == 0)
@@ -321,6 +392,9 @@ struct health_verdict health_judge(struct health_state *h, const struct health_c
 			v.action = charges[v.finding] == CHARGE_PATIENCE && e->has_well_instance
 					   ? HEALTH_WITHDRAW
 					   : HEALTH_REPORT;
+		if (c->policy->has_standbys)
+			v.action = with_standby(h, c, now_ms, e, v.action);
+		v.holds = holds_clients(h, c, e);
 	}
 	if (v.finding == FINDING_BUSY && (v.action == HEALTH_REPORT || is_recent(c, h->busy_ms, now_ms)))
 		h->busy_ms = now_ms;

@@ -7,6 +7,8 @@
 #define HEALTH_VALUE_FINDING "health"
 #define HEALTH_VALUE_UNTIL   "health_until" /* the wall clock of the cure, if nothing changes */
 #define HEALTH_VALUE_CURES   "health_cures" /* since the last good probe, on any node */
+#define HEALTH_VALUE_SINCE   "health_since" /* with a hot standby: the wall clock of the first doubt */
+#define HEALTH_VALUE_HOLDS   "health_holds" /* with a hot standby: new clients should wait for the verdict */
 #define HEALTH_VALUE_CURED   "health_cured" /* the wall clock of the last one */
 #define HEALTH_VALUE_SILENT  "silent_ms"    /* from the last sign that it served to this report */
 
@@ -46,7 +48,9 @@ struct health_evidence {
 	bool needed_ails;      /* a resource that it depends on is not well */
 	bool needed_is_away;   /* or does not serve; or its storage fails over */
 	bool has_well_instance;
-	bool disk_stalls; /* the system disk of the node */
+	bool has_clients;     /* with a hot standby: the address is on this node */
+	int64_t other_ill_ms; /* and the shortest trouble of another instance; 0: none has one */
+	bool disk_stalls;     /* the system disk of the node */
 };
 
 struct health_config {
@@ -59,6 +63,7 @@ struct health_config {
 	int64_t timeout_ms;
 	bool timeout_is_chosen; /* by the user, so a probe gets all of it */
 	bool has_data;
+	int64_t sessions_ms; /* with a hot standby: a shorter silence is not worth the connections */
 };
 
 enum health_finding {
@@ -69,6 +74,7 @@ enum health_finding {
 	FINDING_BACKEND,     /* it waits for another server */
 	FINDING_BUSY,	     /* clients get answers */
 	FINDING_UNSTEADY,    /* good and bad probes alternate */
+	FINDING_EVERYWHERE,  /* its hot standbys have fallen ill at the same time */
 	FINDING_UNANSWERED,  /* it has no probe, and reads but does not answer */
 	FINDING_UNREAD,	     /* it has no probe, and works but does not read */
 	FINDING_WORKS,	     /* nobody is answered, but it works */
@@ -90,6 +96,7 @@ struct health_verdict {
 	enum health_action action;
 	enum health_finding finding;
 	int64_t left_ms; /* until the cure, if nothing changes; HEALTH_NEVER: none is due */
+	bool holds; /* the clients will probably leave for a hot standby, so new ones should not queue here */
 };
 
 struct health_state {
@@ -116,6 +123,14 @@ struct health_state {
 	int64_t busy_ms;	 /* the last report of that */
 	enum health_finding finding, excuse;
 	int64_t excused_ms;
+	struct {
+		int64_t well_ms;      /* how long one has been well while this instance was ill */
+		int64_t due_ms;	      /* when that will be enough; 0: never */
+		int64_t withdrawn_ms; /* when it was, in this trouble */
+		int64_t survived_ms;  /* when this instance last recovered by itself after that */
+		unsigned survivals;
+		bool was_well; /* at the last look */
+	} standby;
 	unsigned cures; /* that have not helped */
 	int64_t cure_after_ms, cure_retry_ms;
 };
@@ -135,6 +150,8 @@ void health_cure_tried(struct health_state *h, int64_t now_ms);
 
 int64_t health_probe_due(const struct health_state *h,
 			 const struct health_config *c); /* HEALTH_NEVER: one runs */
+/* Within this time another instance has noticed a fault that it shares. */
+int64_t health_notice_ms(const struct health_state *h, const struct health_config *c);
 int64_t health_probe_limit_ms(const struct health_state *h, const struct health_config *c);
 bool health_probe_is_bad(const struct health_state *h, const struct health_config *c, int64_t now_ms);
 /* When health_judge() wants evidence, and whether from a close look. */

@@ -22,6 +22,22 @@ const struct health_policy policy_of_evidence = {
 	.command_share = 1000,
 };
 
+/* A move costs little, so it is worth finding a fault early. */
+const struct health_policy policy_of_standbys = {
+	.moves_at = FM_COMPLETE / 2,
+	.judges = true,
+	.patience_ms = 3000,
+	.patience_with_data_ms = 10000,
+	.excuse_lasts_ms = 10000,
+	.excuse_limit_ms = 300000,
+	.longest_pause_ms = 3600000,
+	.least_interval_ms = 500,
+	.longest_interval_ms = 2000,
+	.has_standbys = true,
+	.request_share = 100,
+	.command_share = 100,
+};
+
 const struct health_policy *health_policy_for(bool has_outage_limit, int64_t level)
 {
 	if (!has_outage_limit)

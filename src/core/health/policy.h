@@ -12,10 +12,11 @@ struct health_policy {
 	int64_t excuse_limit_ms;		    /* without a good probe; an excuse can be wrong */
 	int64_t longest_pause_ms;		    /* between cures that do not help */
 	int64_t least_interval_ms, longest_interval_ms;
+	bool has_standbys;		  /* the clients can leave without a cure */
 	int request_share, command_share; /* probes take one part in so many of the time */
 };
 
-extern const struct health_policy policy_of_sun, policy_of_0_4, policy_of_evidence;
+extern const struct health_policy policy_of_sun, policy_of_0_4, policy_of_evidence, policy_of_standbys;
 
 /* level: of the cluster. */
 const struct health_policy *health_policy_for(bool has_outage_limit, int64_t level);

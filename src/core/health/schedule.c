@@ -2,13 +2,13 @@
 #include "base/macros.h"
 #include "core/health/health.h"
 
-#define LATE_MS	       INT64_C(500) /* beyond four times the usual time of a probe */
-#define GIVE_UP_MS     1000	    /* after that, the next probe may find a worker that is free */
-#define QUICK_RETRY_MS INT64_C(250)
-#define QUICK_RETRIES  12
-#define CLOSE_LOOK_MS  500
-#define GLANCE_MS      2000
-#define DOUBLINGS_MAX  12U
+#define LATE_MS	      INT64_C(500) /* beyond four times the usual time of a probe */
+#define GIVE_UP_MS    1000	   /* after that, the next probe may find a worker that is free */
+#define PUBLISH_MS    100
+#define QUICK_RETRIES 12
+#define CLOSE_LOOK_MS 500
+#define GLANCE_MS     2000
+#define DOUBLINGS_MAX 12U
 
 static bool runs(const struct health_state *h)
 {
@@ -31,7 +31,7 @@ static int64_t interval_ms(const struct health_state *h, const struct health_con
 
 int64_t health_probe_due(const struct health_state *h, const struct health_config *c)
 {
-	int64_t pause_ms = h->probe.bad <= QUICK_RETRIES ? QUICK_RETRY_MS : c->policy->least_interval_ms;
+	int64_t pause_ms = c->policy->least_interval_ms / (h->probe.bad <= QUICK_RETRIES ? 4 : 1);
 
 	if (runs(h))
 		return HEALTH_NEVER;
@@ -44,6 +44,14 @@ int64_t health_probe_due(const struct health_state *h, const struct health_confi
 	if (h->probe.bad)
 		return h->probe.ended_ms + MAX(pause_ms, h->probe.took_ms);
 	return h->probe.ended_ms + interval_ms(h, c);
+}
+
+int64_t health_notice_ms(const struct health_state *h, const struct health_config *c)
+{
+	bool gives_errors = h->probe.bad && !h->probe.silent;
+
+	return interval_ms(h, c) + (gives_errors ? 2 * MAX(h->probe.usual_ms, INT64_C(0)) : late_ms(h, c)) +
+	       PUBLISH_MS;
 }
 
 /* It doubles, so that a probe passes at last if the server is only slow. */
@@ -73,6 +81,6 @@ int64_t health_look_due(const struct health_state *h, const struct health_config
 	int64_t due_ms = glances ? h->looked_ms + GLANCE_MS : HEALTH_NEVER;
 
 	if (health_suspects(h, c, now_ms))
-		return h->looked_ms + CLOSE_LOOK_MS;
+		return MIN(h->looked_ms + CLOSE_LOOK_MS, h->standby.due_ms ?: HEALTH_NEVER);
 	return runs(h) ? MIN(due_ms, h->probe.began_ms + late_ms(h, c)) : due_ms;
 }

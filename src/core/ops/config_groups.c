@@ -2,6 +2,7 @@
 #include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/op.h"
+#include "core/ops/plan.h"
 #include "core/rgm/compatibility.h"
 #include "core/rgm/files.h"
 #include "core/rgm/links.h"
@@ -83,7 +84,7 @@ static enum feature feature_of_property(const char *name)
 		{ "Takeover_after", FEATURE_PARKING },	      { "Site", FEATURE_SITES },
 		{ "Max_patience", FEATURE_PATIENCE },	      { "Drain_timeout", FEATURE_DRAIN },
 		{ "Compared_files", FEATURE_COMPARED_FILES }, { "Excluded_files", FEATURE_COMPARED_FILES },
-		{ COMPATIBILITY, FEATURE_COMPATIBILITY },
+		{ COMPATIBILITY, FEATURE_COMPATIBILITY },     { "Hot_standby", FEATURE_HOT_STANDBY },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
@@ -167,7 +168,7 @@ int start_group_add(struct rgm *rgm, struct op *op, struct core_update *u)
 	/* Store the mode that follows from Maximum_primaries, so that a later change of the number does not
 	 * change it. */
 	if (strtoll(ju_str(op->data, "rg.prop.Maximum_primaries", "1"), NULL, 10) > 1 &&
-	    !json_object_get(op->data, "rg.prop.RG_mode"))
+	    !json_object_get(op->data, "rg.prop.RG_mode") && !table_has_standbys(op->data))
 		ju_set_str(op->data, "rg.prop.RG_mode", "SCALABLE");
 	return check_graph(rgm, op, name, true);
 }
@@ -256,6 +257,8 @@ int start_group_change(struct rgm *rgm, struct op *op, struct core_update *u)
 			"resource group %s is online on a node that the new Nodelist leaves out: switch "
 			"it away first",
 			rg->name);
+	if (!op_may_stop(op) && group_loses_standbys(rg, op->data))
+		return op_fail(op, SCHA_ERR_STATE, LOSES_STANDBYS_TEXT, rg->name);
 	tell_resources(op, rg);
 	return 0;
 }

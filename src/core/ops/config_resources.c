@@ -29,7 +29,7 @@ static bool may_change_while_running(const struct op *op, const struct rt_param 
 {
 	return op->args.running && rs && rt_is_shipped(rs->rt) &&
 	       text_has_word(PROPS_OF_RUNNING_SERVICES, " ", p->name) &&
-	       !(rg_is_scalable(rs->rg) && streq(p->name, "Port_list"));
+	       !(rg_is_scalable(rs->rg) && !rs->rg->has_standbys && streq(p->name, "Port_list"));
 }
 
 /* May the property be set now?  existing NULL: the resource is being created, and only TUNABLE NONE forbids

@@ -6,7 +6,8 @@ char *subject_title(const char *key)
 {
 	const struct subject subject = subject_of(key);
 
-	return subject.sort == SUBJECT_CLUSTER ? xstrdup("the cluster") : xasprintf("%s %s", subject.noun, subject.name);
+	return subject.sort == SUBJECT_CLUSTER ? xstrdup("the cluster")
+					       : xasprintf("%s %s", subject.noun, subject.name);
 }
 
 const struct operation_status *operation_table_get(const json_t *table, const char *subject)

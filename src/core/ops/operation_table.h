@@ -13,7 +13,7 @@
 #define OPERATION_VERIFY       "verify"	 /* routine work, and no problem of the status */
 #define OPERATION_ROLL	       "roll"
 
-#define SERVICE_SUBJECT  "service:"
+#define SERVICE_SUBJECT	 "service:"
 #define CLUSTER_IDENTITY "cluster.identity"
 
 #define OPERATION_RUNNING "running"

@@ -51,7 +51,8 @@ static int check_subject(struct rgm *rgm, struct op *op)
 	struct err err = { 0 };
 
 	if (streq(op->args.kind, OPERATION_ROLL) != (subject.sort == SUBJECT_CLUSTER))
-		return op_fail(op, SCHA_ERR_INVAL, "a roll, and no other operation, has the name " ROLL_RECORD);
+		return op_fail(op, SCHA_ERR_INVAL,
+			       "a roll, and no other operation, has the name " ROLL_RECORD);
 	if (subject.sort != SUBJECT_SERVICE)
 		return subject.sort == SUBJECT_CLUSTER || need_rs(rgm, op) ? 0 : -EINVAL;
 	if (level_require(rgm->level, FEATURE_SERVICE_OPERATIONS, "an operation of a service", &err) < 0)
@@ -64,7 +65,8 @@ static void drop_removed_subjects(const struct rgm *rgm, json_t *table)
 	_cleanup_json_ json_t *all = operation_table_list(table);
 
 	FOR_EACH_READ(operation_status, one, all)
-		if (!operation_is_open(one) && operation_subject(one).sort != SUBJECT_CLUSTER && !rs_find(rgm, operation_subject(one).name))
+		if (!operation_is_open(one) && operation_subject(one).sort != SUBJECT_CLUSTER &&
+		    !rs_find(rgm, operation_subject(one).name))
 			operation_table_drop(table, one->database);
 }
 
@@ -82,12 +84,12 @@ int start_operation_begin(struct rgm *rgm, struct op *op, struct core_update *u)
 					       .began = rgm->now_ms,
 					       .untold = last->untold };
 
-	if (check_subject(rgm, op) < 0 ||
-	    op_check_name(op, "operation", next.kind) < 0 || check_work(op) < 0)
+	if (check_subject(rgm, op) < 0 || op_check_name(op, "operation", next.kind) < 0 || check_work(op) < 0)
 		return -EINVAL;
 	op->rg[0] = '\0';
 	if (operation_is_open(last) && !op->args.force)
-		return op_fail(op, SCHA_ERR_STATE, OPERATION_BUSY_TEXT, last->kind, last->by, operation_subject(last).name);
+		return op_fail(op, SCHA_ERR_STATE, OPERATION_BUSY_TEXT, last->kind, last->by,
+			       operation_subject(last).name);
 	if (check_base(op, last) < 0)
 		return -EINVAL;
 	drop_removed_subjects(rgm, op->data);

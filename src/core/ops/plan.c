@@ -1,5 +1,6 @@
 /* Plans the commits of a request.  Most need one.  Otherwise:
  *
+ *   shrink  a group that loses its hot standby keeps one instance
  *   stop    up to three: applications, then cluster file systems, then device groups
  *   disable the resources of groups that have gone offline, so that nothing can start them
  *   clear   removes resources whose Fini needs their group, or that are created anew
@@ -88,12 +89,35 @@ bool plan_changes(const struct rgm_rs *rs, const json_t *tables, enum tunable ru
 	return false;
 }
 
+static const char *table_prop(const json_t *group, const char *name, const char *otherwise)
+{
+	return ju_strf(group, otherwise, "rg.prop.%s", name);
+}
+
+bool table_has_standbys(const json_t *group)
+{
+	return strieq(table_prop(group, "Hot_standby", ""), "TRUE");
+}
+
+static bool table_is_scalable(const json_t *group)
+{
+	const char *mode = table_prop(group, "RG_mode", "");
+	int64_t most = strtoll(table_prop(group, "Maximum_primaries", "1"), NULL, 10);
+
+	return table_has_standbys(group) || (*mode ? strieq(mode, "SCALABLE") : most > 1);
+}
+
 bool group_is_replaced(const struct rgm_rg *rg, const json_t *after)
 {
-	const char *mode = ju_str(after, "rg.prop.RG_mode", "");
-	int64_t most = strtoll(ju_str(after, "rg.prop.Maximum_primaries", "1"), NULL, 10);
+	return !after || (rg_is_scalable(rg) != table_is_scalable(after) &&
+			  rg->has_standbys == table_has_standbys(after));
+}
 
-	return !after || rg_is_scalable(rg) != (*mode ? strieq(mode, "SCALABLE") : most > 1);
+bool group_loses_standbys(const struct rgm_rg *rg, const json_t *after)
+{
+	return after && rg->has_standbys && !table_is_scalable(after) &&
+	       (rg_prop_int(rg, "Maximum_primaries") > 1 ||
+		nodeset_count(rg_nodes_in(rg, ~IN(RG_OFFLINE))) > 1);
 }
 
 static bool is_redeclared(const struct rt *rt, const json_t *tables)
@@ -299,6 +323,24 @@ static void plan_stop(struct planning *p, enum layer layer)
 	stage_add(p, stage);
 }
 
+/* The instance with the clients stays.  The others stop before the address does, because that takes longer.
+ */
+static void plan_standbys(struct planning *p)
+{
+	json_t *stage = stage_new();
+
+	for (size_t g = 0; g < p->rgm->rg_count; g++) {
+		const struct rgm_rg *rg = p->rgm->rgs[g];
+
+		if (!group_loses_standbys(rg, table_of(p->goal, rg)))
+			continue;
+		ju_set_str(edit(p, stage, rg), "rg.prop.Maximum_primaries", "1");
+		ju_set_str(edit(p, stage, rg), "rg.prop.Desired_primaries", "1");
+		ju_push(p->steps, json_sprintf("stop the standbys of resource group %s", rg->name));
+	}
+	stage_add(p, stage);
+}
+
 static void plan_clear(struct planning *p)
 {
 	json_t *stage = stage_new();
@@ -348,6 +390,7 @@ static void make_way(struct planning *p)
 							   plan_changes(rs, p->goal, TUNE_WHEN_DISABLED))))
 			pause_resource(p, rs, false);
 	}
+	plan_standbys(p);
 	for (size_t g = 0; g < p->rgm->rg_count; g++)
 		tell_steps(p, p->rgm->rgs[g]);
 	for (int layer = APPLICATION; layer >= DEVICE_GROUP; layer--)

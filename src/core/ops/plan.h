@@ -38,6 +38,11 @@ json_t *plan_leaving(const struct rgm *rgm, const json_t *tables);
 bool plan_changes(const struct rgm_rs *rs, const json_t *tables, enum tunable rule);
 /* Does the table remove the group (after NULL), or give it another RG_mode? */
 bool group_is_replaced(const struct rgm_rg *rg, const json_t *after);
+bool table_has_standbys(const json_t *group);
+/* It becomes a failover group, and may still run on several nodes. */
+bool group_loses_standbys(const struct rgm_rg *rg, const json_t *after);
+#define LOSES_STANDBYS_TEXT \
+	"resource group %s may have standbys: first set Maximum_primaries and Desired_primaries to 1"
 /* The entry of this group in a set of tables; NULL: it has none. */
 json_t *group_in(const json_t *tables, const char *group);
 /* Does it replace the group, or leave it unmanaged? */

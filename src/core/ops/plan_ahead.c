@@ -20,6 +20,7 @@ static bool concerns_others(const struct rgm_rg *rg, const char *key)
 	static const char *const parts[] = { "rg.managed",
 					     ".prop.Nodelist",
 					     ".prop.RG_mode",
+					     ".prop.Hot_standby",
 					     ".prop.RG_dependencies",
 					     ".prop.RG_affinities",
 					     ".prop.Resource_dependencies",

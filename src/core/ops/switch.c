@@ -11,6 +11,7 @@
 #include "core/rgm/load.h"
 #include "core/rgm/placement.h"
 #include "core/rgm/sites.h"
+#include "core/rgm/standbys.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -39,6 +40,13 @@ struct rgm_decision by_hand(const struct rgm_rg *rg, const struct op *op, enum d
 	return d;
 }
 
+static bool is_worse_off(const struct rgm_rg *rg, uint32_t id)
+{
+	uint32_t here = nodeset_next(rg_nodes_in(rg, RG_MASK_ONLINE), 0);
+
+	return here && front_grade(rg, id) < front_grade(rg, here);
+}
+
 /* A switch must respect the public networks, the group's own affinities and the load limits.  Affinities of other groups do not forbid it: those
  * groups move. */
 static int check_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset nodes)
@@ -55,6 +63,9 @@ static int check_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg
 		else if (rg_excluded(rgm, rg, id, why))
 			return op_fail(op, SCHA_ERR_STATE, "resource group %s may not be online on %s (RG_affinities %s)", rg->name,
 				       rgm_node_name(rgm, id), why);
+		else if (is_worse_off(rg, id) && !(op->args.force && front_grade(rg, id) == INSTANCE_DEGRADED))
+			return op_fail(op, SCHA_ERR_STATE, "the instance of %s on %s is not well; mend it first, or choose another node",
+				       front_target(rg)->name, rgm_node_name(rgm, id));
 		else if (rg->all.on[id].state == RG_OFFLINE && load_exceeds(rgm, rg, id, true, why))
 			return op_fail(op, SCHA_ERR_STATE, "resource group %s may not be online on %s (%s)", rg->name,
 				       rgm_node_name(rgm, id), why);

@@ -567,6 +567,8 @@ static int change_group_table(struct change *c)
 	if (rg && !op_may_stop(op) && runs_outside(c->rgm, rg, ju_str(op->data, "rg.prop.Nodelist", "")))
 		return op_fail(op, SCHA_ERR_STATE, "resource group %s is online on a node that the new Nodelist leaves out: switch "
 			       "it away first", rg->name);
+	if (rg && !op_may_stop(op) && group_loses_standbys(rg, op->data))
+		return op_fail(op, SCHA_ERR_STATE, LOSES_STANDBYS_TEXT, rg->name);
 	if (rg)
 		(void)snprintf(op->rg, sizeof op->rg, "%s", rg->name);
 	return 0;

@@ -12,6 +12,7 @@
 #include "core/rgm/method_exec.h"
 #include "core/rgm/reach.h"
 #include "core/rgm/retry.h"
+#include "core/rgm/standbys.h"
 #include "scha_err.h"
 
 static void apply_resource(struct rgm *rgm, struct rgm_rs *rs, uint32_t from, int64_t at_ms,
@@ -25,12 +26,14 @@ static void apply_resource(struct rgm *rgm, struct rgm_rs *rs, uint32_t from, in
 		costs_state_changes(rs, from, report->s, at_ms);
 		on->state = report->s;
 		reach_state_changed(rs, on);
-		if (on->state == RS_OFFLINE)
+		if (on->state == RS_OFFLINE && !rs->rg->has_standbys) /* its next monitor needs them */
 			json_decref(TAKE_PTR(on->values));
 		rg_states_changed(rs->rg);
 		core_note(u, "notice", "resource %s state on node %s change to R_%s", rs->name,
 			  rgm_node_name(rgm, from), rs_state_names[report->s]);
 	}
+	if (rs->rg->has_standbys)
+		rg_reconsider(rs->rg);
 	if (report->m) {
 		on->status = report->st;
 		set_text(&on->message, report->m);
@@ -300,7 +303,10 @@ void on_status(struct rgm *rgm, const struct message *m, struct core_update *u)
 				  rs->name, rgm_node_name(rgm, m->from), rs_status_names[status], text);
 		rs->all.on[m->from].status = (enum rs_status)status;
 		set_text(&rs->all.on[m->from].message, text);
+		standbys_follow_hold(rs, m->from, said->values, u);
 		keep_values(rs, m->from, said);
+		if (rg->has_standbys)
+			rg_reconsider(rg);
 	}
 	if (rgm_machine_of(rgm, m->from) == rgm->self)
 		core_push(&u->answer,

@@ -14,6 +14,7 @@
 #include "core/rgm/placement.h"
 #include "core/rgm/responders.h"
 #include "core/rgm/retry.h"
+#include "core/rgm/standbys.h"
 
 #include <stdio.h>
 
@@ -188,6 +189,11 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 			act(a, ACTION_NONE, 0);         /* so no request waits for it */
 		return;
 	}
+	if (front_grade(rg, id) == INSTANCE_STARTS) {   /* it would refuse clients */
+		wait_for(rgm, front_target(rg), id, "online", a);
+		a->wake_ms = front_rank_changes_ms(rg);
+		return;
+	}
 	if (load_exceeds(rgm, rg, id, false, limit)) {
 		act(a, ACTION_WAIT, 0);
 		why(a, "waiting for room on %s: %s", rgm_node_name(rgm, id), limit);
@@ -281,6 +287,30 @@ static bool delegated_failover(const struct rgm *rgm, const struct rgm_rg *rg, n
 		a->kind = REASON_NONE;
 	}
 	return id;
+}
+
+/* What the monitor of that instance has found; NULL: nothing. */
+static const char *complaint_of(const struct rgm_rg *rg, uint32_t id)
+{
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if (rg->rs[i]->all.on[id].status == STATUS_FAULTED && *(rg->rs[i]->all.on[id].message ?: ""))
+			return rg->rs[i]->all.on[id].message;
+	return NULL;
+}
+
+static bool leaves_ill_instance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset online, struct rg_action *a)
+{
+	uint32_t here = nodeset_next(online, 0), id = here && front_target(rg) ? front_refuge(rg, here) : 0;
+
+	if (here && front_grade(rg, here) == INSTANCE_STARTS)
+		a->wake_ms = front_rank_changes_ms(rg);
+	if (!id)
+		return false;
+	act(a, ACTION_FAILBACK, 0);
+	a->nodes = node_bit(id);
+	because(a, REASON_INSTANCE_ILL,
+		FIELDS(.group = front_target(rg)->name, .node = rgm_node_name(rgm, here), .detail = complaint_of(front_target(rg), here)));
+	return true;
 }
 
 /* The group leaves as soon as the table has the standby.  The hold, which would give it that reason, comes later. */
@@ -442,14 +472,14 @@ void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_ac
 		return;
 	}
 	want = rg_want(rgm, rg);
-	id = nodeset_next(online & (rg->all.restart | ~want), 0);
+	id = nodeset_next(online & (standbys_restarting(rg) | ~want), 0);
 	if (id) {
 		if (!starts_before_next_restart(rgm, rg, want, online, ret) && !evicts_first(rgm, rg, want, ret))
 			stop(rgm, rg, id, nodeset_has(rg->all.restart, id) ? "restart" : "it should run on another node", ret);
 		return;
 	}
 	if (rg_recovers(rg) && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && !unsure_nodes(rg) &&
-	    delegated_failover(rgm, rg, online, ret))
+	    (delegated_failover(rgm, rg, online, ret) || leaves_ill_instance(rgm, rg, online, ret)))
 		return;
 	if (rg->all.failback_due && rg_recovers(rg) && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && !unsure_nodes(rg) &&
 	    !rg_unprepared_nodes(rg) && !awaits_network(rgm, rg, online) && !awaits_recovery(rgm, rg, online)) {

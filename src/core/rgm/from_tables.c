@@ -387,6 +387,7 @@ static void rg_take_table(struct rgm *rgm, struct rgm_rg *rg, const json_t *data
 		if (strncmp(key, "rg.prop.", 8) == 0)
 			json_object_set(rg->props, key + 8, value);
 	rg->managed = rgm_table_is_managed(data);
+	rg->has_standbys = rg_prop_bool(rg, "Hot_standby");
 	rg->data_left_on = (rg->data_left_on | rg_nodelist(rg)) & ~rgm_up_nodes(rgm);
 	load_nodelist(rgm, rg);
 	load_resources(rgm, rg, data);

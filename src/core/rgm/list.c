@@ -7,6 +7,8 @@
 #include "core/rgm/election.h"
 #include "core/rgm/links.h"
 #include "core/rgm/placement.h"
+#include "core/rgm/standbys.h"
+#include "core/ccr/ccr.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -34,12 +36,14 @@ static void add_switches(json_t *o, const struct rgm_rs *rs)
 /* The monitor of an instance cannot know that clients do not reach it. */
 static bool shows_unreached(const struct rgm_rs *rs, const struct rs_node *on)
 {
+	if (on->unreached && rs->rg->has_standbys)
+		return on->status == STATUS_OK && !stands_by(rs->rg, (uint32_t)(on - rs->all.on));
 	return on->unreached && (on->status == STATUS_OK || rg_is_scalable(rs->rg));
 }
 
 static enum rs_status shown_status(const struct rgm_rs *rs, const struct rs_node *on)
 {
-	return !shows_unreached(rs, on) ? on->status : rg_is_scalable(rs->rg) ? STATUS_FAULTED : STATUS_UNKNOWN;
+	return !shows_unreached(rs, on) ? on->status : rg_is_scalable(rs->rg) && !rs->rg->has_standbys ? STATUS_FAULTED : STATUS_UNKNOWN;
 }
 
 static const char *shown_message(const struct rgm_rs *rs, const struct rs_node *on)
@@ -578,16 +582,35 @@ static json_t *probe_defaults(const struct rt *rt)
 	return json;
 }
 
+/* As in src/core/patience, connections get four fifths of max_patience. */
+static json_t *standby_json(const struct rgm *rgm, const struct rgm_rg *rg)
+{
+	_cleanup_list_ struct rs_list addresses = standbys_addresses(rg);
+	_cleanup_(strlist_done) struct strlist hosts = { 0 };
+	int64_t most_ms = rgm->ccr ? infra_cluster_number(ccr_table(rgm->ccr, "infrastructure"), CLUSTER_MAX_PATIENCE_MS) / 5 * 4 : 0;
+	int64_t sessions_ms = 0;
+
+	FOR_ALL(rs, addresses) {
+		strlist_split(&hosts, rs_prop(rs, "HostnameList") ?: "", ",");
+		rs_found_addresses(rs, &hosts);
+		if (rs->rg->all.has_sessions)
+			sessions_ms = MIN(most_ms, rg_prop_int(rs->rg, "Max_patience"));
+	}
+	return standby_view_json(&(struct standby_view) { .hosts = hosts, .has_clients = nodeset_has(standbys_client_nodes(rg), rgm->self),
+							  .sessions_ms = sessions_ms });
+}
+
 json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *group, int64_t now_ms)
 {
 	const struct rgm_rs *rs = rs_find(rgm, name);
-	json_t *o, *nodes = json_array();
+	json_t *o, *own_values, *nodes = json_array();
 
 	if (!rs || (group && !streq(rs->rg->name, group))) {
 		json_decref(nodes);
 		return rs ? NULL : boot_leaving(rgm, name, group);
 	}
 	o = rs_config_json(rgm, rs);
+	own_values = rs->rg->has_standbys ? rs->all.on[rgm->self].values : rs->all.values;
 	for (size_t i = 0; i < rs->rg->node_count; i++) {
 		uint32_t id = rs->rg->nodelist[i];
 		const struct rs_node *on = &rs->all.on[id];
@@ -607,8 +630,10 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 	ju_set_new(o, "network_resources", rgm_network_resources(rgm, rs));
 	ju_set_int(o, "seq", (int64_t)rs->rg->gen);
 	ju_set_int(o, "type_seq", type_gen(rgm, rs->rt));
-	if (rs->all.values)
-		ju_set_new(o, "values", json_incref(rs->all.values));
+	if (rs->rg->has_standbys)
+		ju_set_new(o, "standby", standby_json(rgm, rs->rg));
+	if (own_values)
+		ju_set_new(o, "values", json_incref(own_values));
 	if (rs->all.start_ms)
 		ju_set_int(o, "start_ms", rs->all.start_ms);
 	if (!rs->rt->methods[METHOD_MONITOR_START] && !rs->rt->proxy)
@@ -640,6 +665,16 @@ json_t *rgm_group_params(void)
 	return params;
 }
 
+static json_t *front_addresses(const struct rgm_rg *rg)
+{
+	_cleanup_list_ struct rs_list addresses = standbys_addresses(rg);
+	json_t *names = json_array();
+
+	FOR_ALL(rs, addresses)
+		ju_push(names, ju_string(rs->name));
+	return names;
+}
+
 json_t *rgm_group_json(const struct rgm *rgm, const char *name)
 {
 	const struct rgm_rg *rg = rg_find(rgm, name);
@@ -654,6 +689,8 @@ json_t *rgm_group_json(const struct rgm *rgm, const char *name)
 	for (size_t i = 0; i < rg->rs_count; i++)
 		ju_push(names, ju_string(rg->rs[i]->name));
 	ju_set_new(o, "resources", names);
+	if (rg->has_standbys)
+		ju_set_new(o, "front_addresses", front_addresses(rg));
 	ju_set_new(o, "nodes", json_incref(json_object_get(status, "nodes")));
 	ju_set_int(o, "seq", (int64_t)rg->gen);
 	if (rg_is_as_0_3(rg))

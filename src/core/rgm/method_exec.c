@@ -31,6 +31,7 @@
 #include "core/rgm/placement.h"
 #include "core/rgm/plumbing.h"
 #include "core/rgm/services.h"
+#include "core/rgm/standbys.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -292,6 +293,10 @@ static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method met
 	if (method == METHOD_START && drain_holds_all(rs)) {
 		ju_push(argv, ju_string("-x"));
 		ju_push(argv, ju_string(HOLD_ALL));
+	}
+	if (method == METHOD_STOP && front_resets_clients(rs)) {
+		ju_push(argv, ju_string("-x"));
+		ju_push(argv, ju_string(RESET_CLIENTS));
 	}
 	set_text(&l->cause, NULL);
 	if (method == METHOD_PRENET_START || method == METHOD_START)

@@ -146,6 +146,7 @@ struct rgm_rg {
 	bool           managed;
 	unsigned       queued;                  /* bit mask of 1 << enum rg_queue */
 	bool           balances;                /* rg_find_balanced() */
+	bool           has_standbys;            /* Hot_standby */
 	bool           names_addresses;       /* a resource has Network_resources_used; set by deps_index() */
 	json_t        *props;
 	uint64_t       gen;                     /* of the CCR table */

@@ -12,7 +12,7 @@ bool rg_is_scalable(const struct rgm_rg *rg)
 {
 	const char *given = rg_prop(rg, "RG_mode");
 
-	return *given ? strieq(given, "SCALABLE") : rg_prop_int(rg, "Maximum_primaries") > 1;
+	return rg->has_standbys || (*given ? strieq(given, "SCALABLE") : rg_prop_int(rg, "Maximum_primaries") > 1);
 }
 
 static int check_numbers(const struct rgm_rg *rg, struct err *err)
@@ -37,6 +37,8 @@ static int check_resource(const struct rgm_rs *rs, struct err *err)
 			       rgm_node_name(rs->rg->rgm, container));
 	if (balanced && rs->rt->failover)
 		return err_set(err, -EINVAL, "resource %s: type %s has FAILOVER = TRUE, so Scalable cannot be TRUE", rs->name, rs->rt->name);
+	if (balanced && rs->rg->has_standbys)
+		return err_set(err, -EINVAL, "resource %s: Scalable is TRUE, so all its instances have clients; set Hot_standby=FALSE", rs->name);
 	if (balanced && !rg_is_scalable(rs->rg))
 		return err_set(err, -EINVAL, "resource %s: Scalable is TRUE, so its group needs RG_mode Scalable", rs->name);
 	if (!rg_is_scalable(rs->rg))
@@ -137,7 +139,7 @@ int modes_check(const struct rgm_rg *old, const struct rgm_rg *rg, struct err *e
 {
 	if (check_numbers(rg, err) < 0 || election_check(rg, err) < 0 || site_check_group(rg, err) < 0)
 		return -EINVAL;
-	if (old && rg_is_scalable(old) != rg_is_scalable(rg))
+	if (old && rg_is_scalable(old) != rg_is_scalable(rg) && old->has_standbys == rg->has_standbys)
 		return err_set(err, -EINVAL, "RG_mode of resource group %s cannot be changed: remove the group and create it again", rg->name);
 	for (size_t i = 0; i < rg->rs_count; i++)
 		if (check_resource(rg->rs[i], err) < 0 ||

@@ -2,8 +2,8 @@
  *
  * The first check that fails rules a node out, and is the reason that people read: is the node up and open for groups, are the
  * resource types installed, do its Site and its strong affinities allow it, is there room (load.c), did starts fail there?  The other nodes are
- * ranked: where the group runs already, fewest failed checks, not impaired, fewest failed starts, weak affinities, soft load limits, the users
- * of a device group, sites, an open roll, order of the Nodelist.
+ * ranked: where the group runs already, the best hot standby, fewest failed checks, not impaired, fewest failed starts, weak affinities, soft
+ * load limits, the users of a device group, sites, an open roll, order of the Nodelist.
  *
  * rg_goal() is where a group will be when all pending moves are done.  An affinity looks at the goal of its target.  So a group
  * leaves before its target does, and does not wait for a target that will not come.  graph.c refuses circles of strong affinities;
@@ -20,6 +20,7 @@
 #include "core/rgm/placement.h"
 #include "core/rgm/responders.h"
 #include "core/rgm/sites.h"
+#include "core/rgm/standbys.h"
 
 #include <stdio.h>
 
@@ -354,6 +355,18 @@ static int by_network(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a
 	return rg_needs_network(rg) ? (int)rgm->node[b].cut_off - (int)rgm->node[a].cut_off : 0;
 }
 
+static int by_clients(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
+{
+	nodeset nodes = standbys_client_nodes(rg);
+
+	return (int)nodeset_has(nodes, a) - (int)nodeset_has(nodes, b);
+}
+
+static int by_instance(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
+{
+	return (int)front_rank(rg, a) - (int)front_rank(rg, b);
+}
+
 /* A group also takes along those that must run beside it. */
 static int failed_checks(const struct rgm_rg *rg, uint32_t id)
 {
@@ -401,7 +414,7 @@ static int by_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t 
 
 bool rs_has_outage_limit(const struct rgm_rs *rs) { return !streq(rs_prop(rs, "Outage_limit") ?: "0", "0"); }
 
-static bool gave_over_lately(const struct rgm_rg *rg, uint32_t id)
+bool rg_gave_over_lately(const struct rgm_rg *rg, uint32_t id)
 {
 	return rg->all.on[id].gave_over && rg->all.on[id].gave_over + rg_prop_int(rg, "Pingpong_interval") * 1000 > rg->rgm->now_ms;
 }
@@ -409,7 +422,7 @@ static bool gave_over_lately(const struct rgm_rg *rg, uint32_t id)
 /* With Outage_limit a giveover takes the place of a failed restart.  Other groups keep the order that Sun Cluster has. */
 static int by_giveover(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
-	int r = (int)gave_over_lately(rg, b) - (int)gave_over_lately(rg, a);
+	int r = (int)rg_gave_over_lately(rg, b) - (int)rg_gave_over_lately(rg, a);
 
 	for (size_t i = 0; r && i < rg->rs_count; i++)
 		if (rs_has_outage_limit(rg->rs[i]) && !rg_nodes_in(rg, RG_MASK_ONLINE))
@@ -493,7 +506,9 @@ static const struct {
 	const char *text;
 } criteria[] = {
 	{ by_place,        "the group already runs there" },
+	{ by_clients,      "that instance has the clients" },
 	{ by_network,      "the other node has no public network" },
+	{ by_instance,     "the instance on the other node is less well" },
 	{ by_checks,       "cluster check has found that the other node is not fit" },
 	{ by_impairment,   "the other node is impaired" },
 	{ by_responder,    "the other node does not answer its health checks" },
@@ -555,6 +570,11 @@ static uint32_t best_node(const struct rgm *rgm, const struct rgm_rg *rg, const 
 			best = id;
 	}
 	return best;
+}
+
+uint32_t rg_best_node_among(const struct rgm_rg *rg, nodeset nodes)
+{
+	return best_node(rg->rgm, rg, &(struct choice) { .taken = ~nodes, .home = rg_home(rg) }, LINK_DEPTH);
 }
 
 /* The targets of its strong affinities would move, too, so best_node() must not look at where they are now. */
@@ -648,7 +668,7 @@ static nodeset goal_at(const struct rgm *rgm, const struct rgm_rg *rg, unsigned 
 		return 0;
 	if (rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED)) || rg_stuck_user(rg))
 		return rg_nodes_in(rg, RG_MASK_HERE);
-	return want_at(rgm, rg, depth) & ~rg->all.restart;
+	return want_at(rgm, rg, depth) & ~standbys_restarting(rg);
 }
 
 nodeset rg_goal(const struct rgm *rgm, const struct rgm_rg *rg)
@@ -689,8 +709,8 @@ uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint
 		uint32_t id = rg->nodelist[i];
 
 		if (id != from && rg->all.on[id].state == RG_OFFLINE && !why_not_go(rgm, rg, id, giveover, why) &&
-		    (!best || (by_checks(rgm, rg, id, best, &c) ?: by_impairment(rgm, rg, id, best, &c) ?:
-			       ((int)gave_over_lately(rg, best) - (int)gave_over_lately(rg, id)) ?:
+		    (!best || (by_instance(rgm, rg, id, best, &c) ?: by_checks(rgm, rg, id, best, &c) ?: by_impairment(rgm, rg, id, best, &c) ?:
+			       ((int)rg_gave_over_lately(rg, best) - (int)rg_gave_over_lately(rg, id)) ?:
 			       by_responder(rgm, rg, id, best, &c) ?: by_home(rgm, rg, id, best, &c)) > 0))
 			best = id;
 	}

@@ -37,3 +37,5 @@ int node_impairment_weight(const struct rgm *rgm, uint32_t id);         /* see i
 bool rs_has_outage_limit(const struct rgm_rs *rs);      /* see api/dsdl/outage.h */
 /* An open roll will move the groups of this node away. */
 bool node_awaits_roll(const struct rgm *rgm, uint32_t id);
+uint32_t rg_best_node_among(const struct rgm_rg *rg, nodeset nodes);    /* 0: none of them can run it */
+bool rg_gave_over_lately(const struct rgm_rg *rg, uint32_t id);         /* within Pingpong_interval */

@@ -222,6 +222,8 @@ static const struct prop_info group_props[] = {
 	  .help = "Longest wait, in ms, for a silent node that runs the group" },
 	{ .name = "Drain_timeout", .type = PROP_INT, .dflt = "0", .min = 0, .max = 3600, .always = true, ANY,
 	  .help = "Seconds that running requests get before a planned stop, while new clients wait; 0: none" },
+	{ .name = "Hot_standby", .type = PROP_BOOLEAN, .dflt = "FALSE", .always = true, ANY,
+	  .help = "The group is scalable, and a failover group with the affinity ++ to it runs where its instance is well" },
 	{ .name = "Compared_files", .type = PROP_STRINGARRAY, .dflt = "", .always = true, ANY,
 	  .help = "Files and directories that must be the same on all its nodes, besides those that its resources name" },
 	{ .name = "Excluded_files", .type = PROP_STRINGARRAY, .dflt = "", .always = true, ANY,
@@ -260,7 +262,7 @@ static const struct { const char *prop, *other, *value; } value_aliases[] = {
 size_t resource_prop_count(void) { return ARRAY_SIZE(resource_props); }
 bool group_prop_is_new(const char *name)
 {
-	return text_has_word("Takeover_after Site Max_patience Drain_timeout Compared_files Excluded_files Compatibility", " ", name);
+	return text_has_word("Takeover_after Site Max_patience Drain_timeout Hot_standby Compared_files Excluded_files Compatibility", " ", name);
 }
 
 size_t group_prop_count(void) { return ARRAY_SIZE(group_props); }

@@ -3,6 +3,7 @@
 #include "base/feature.h"
 #include "base/plain.h"
 #include "core/rgm/message.h"
+#include "core/rgm/standbys.h"
 
 uint32_t reach_probed_node(const struct rgm_rs *rs)
 {
@@ -17,9 +18,14 @@ uint32_t reach_probed_node(const struct rgm_rs *rs)
 	return nodeset_next(ring, rgm->self) ?: nodeset_next(ring, 0);
 }
 
+static bool all_have_clients(const struct rgm_rs *rs)
+{
+	return rg_is_scalable(rs->rg) && !rs->rg->has_standbys;
+}
+
 static bool is_probed(const struct rgm_rs *rs, const struct rs_node *on)
 {
-	return IN(on->state) & (rg_is_scalable(rs->rg) ? RS_MASK_SERVING : IN(RS_ONLINE));
+	return IN(on->state) & (all_have_clients(rs) ? RS_MASK_SERVING : IN(RS_ONLINE));
 }
 
 static bool is_news(const struct rgm_rs *rs, const struct rs_node *on, const char *fault)
@@ -30,7 +36,7 @@ static bool is_news(const struct rgm_rs *rs, const struct rs_node *on, const cha
 /* The first success is reported, too, for the nodes that probe the service after a move. */
 static bool is_worth_telling(const struct rgm_rs *rs, const struct rs_node *on, const char *fault)
 {
-	if (rg_is_scalable(rs->rg) || rs->all.was_reached)
+	if (all_have_clients(rs) || rs->all.was_reached)
 		return is_news(rs, on, fault);
 	return !*fault && is_probed(rs, on);
 }
@@ -92,9 +98,10 @@ static void add_addresses(const struct rgm_rs *rs, struct strlist *ret)
 	const struct rgm *rgm = rs->rg->rgm;
 	_cleanup_json_ json_t *named = rgm_network_resources(rgm, rs);
 	const struct rgm_rs *first = rs_find(rgm, json_string_value(json_array_get(named, 0)) ?: "");
+	_cleanup_list_ struct rs_list floating = standbys_addresses(rs->rg);
 
-	if (first)
-		rs_found_addresses(first, ret);
+	if (first || floating.n)
+		rs_found_addresses(first ?: floating.v[0], ret);
 	for (size_t i = 0; i < rs->rg->rs_count && !ret->n; i++)
 		rs_found_addresses(rs->rg->rs[i], ret);
 }
@@ -102,11 +109,12 @@ static void add_addresses(const struct rgm_rs *rs, struct strlist *ret)
 /* A node that is left alone ends the fault that another one has reported. */
 static bool find_knock(const struct rgm_rs *rs, struct rgm_knock *ret)
 {
-	uint32_t node = rg_is_scalable(rs->rg) ? 0 : reach_probed_node(rs);
+	uint32_t node = all_have_clients(rs) ? 0 : reach_probed_node(rs);
 	const struct rs_node *on = &rs->all.on[node];
 	_cleanup_(strlist_done) struct strlist addresses = { 0 };
 
-	if (!node || !is_probed(rs, on) || (node == rs->rg->rgm->self && !on->unreached))
+	if (!node || !is_probed(rs, on) || stands_by(rs->rg, node) ||
+	    (node == rs->rg->rgm->self && !on->unreached))
 		return false;
 	*ret = (struct rgm_knock){ .port = first_tcp_port(rs),
 				   .node = node,

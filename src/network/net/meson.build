@@ -1,4 +1,4 @@
-net_ip = static_library('net_ip', 'ip.c', include_directories: inc)
+net_ip = static_library('net_ip', 'ip.c', 'listener.c', 'plumb.c', include_directories: inc, dependencies: base_dep)
 net_ip_dep = declare_dependency(link_with: net_ip, dependencies: [base_dep])
 announce_frame = static_library('announce_frame', 'announce_frame.c', include_directories: inc)
 announce_frame_dep = declare_dependency(link_with: announce_frame, dependencies: [net_ip_dep])
@@ -8,7 +8,7 @@ knock_dep = declare_dependency(link_with: knock)
 tcp_sockets = static_library('tcp_sockets', 'tcp_sockets.c', include_directories: inc, dependencies: [net_ip_dep, nl3, nl_route])
 tcp_sockets_dep = declare_dependency(link_with: tcp_sockets, dependencies: [net_ip_dep, nl3])
 
-net = static_library('net', 'addr.c', 'announce.c', 'early_probe.c', 'hairpin.c', 'metric.c', 'move.c', 'objects.c', 'plumb.c', 'private.c', 'route_table.c',
+net = static_library('net', 'addr.c', 'announce.c', 'early_probe.c', 'hairpin.c', 'metric.c', 'move.c', 'objects.c', 'private.c', 'route_table.c',
   'segment.c', 'setting.c', 'subnet_route.c', 'tunnel.c', 'tunnel_ping.c',
   include_directories: inc, dependencies: [announce_frame_dep, nl3, nl_route])
 net_dep = declare_dependency(link_with: net, dependencies: [knock_dep, tcp_sockets_dep, announce_frame_dep, nl3, nl_route])

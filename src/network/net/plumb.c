@@ -81,6 +81,8 @@ static int unplumb_family(const char *owner, const char *family, struct err *err
 
 int net_unplumb(const char *owner, struct err *err)
 {
+	if (access(path_state(PLUMBED_DIR), F_OK) < 0)
+		return 0;
 	_cleanup_close_ int lock = lock_owners(err);
 	int r = lock < 0 ? lock : unplumb_family(owner, "ipv4", err);
 

@@ -9,6 +9,7 @@
 #include <netlink/attr.h>
 #include <netlink/msg.h>
 
+#include "base/clock.h"
 #include "base/macros.h"
 #include "network/net/netlink.h"
 
@@ -118,6 +119,43 @@ int tcp_sockets_list_traffic(uint32_t states, tcp_socket_fn *fn, void *ctx)
 int udp_sockets_list(tcp_socket_fn *fn, void *ctx)
 {
 	return list(IPPROTO_UDP, UINT32_MAX, 0, fn, ctx);
+}
+
+struct reset {
+	const struct net_ip *local;
+	size_t count;
+	int64_t end_ms;
+	int fd;
+};
+
+static void reset_one(const struct tcp_socket *socket, void *ctx)
+{
+	const struct reset *r = ctx;
+	struct {
+		struct nlmsghdr header;
+		struct inet_diag_req_v2 body;
+	} request = { { sizeof request, SOCK_DESTROY, NLM_F_REQUEST },
+		      { (uint8_t)socket->local.family, IPPROTO_TCP,
+			.id = { socket->local_port, socket->remote_port,
+				.idiag_cookie = { INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE } } } };
+	struct net_ip local = socket->local;
+
+	memcpy(request.body.id.idiag_src, socket->local.bytes, net_ip_size(&socket->local));
+	memcpy(request.body.id.idiag_dst, socket->remote.bytes, net_ip_size(&socket->remote));
+	if (local.family == AF_INET6)
+		local = net_ip_from_words(request.body.id.idiag_src);
+	for (size_t i = 0; i < r->count; i++)
+		if (net_ip_equal(&local, &r->local[i]) && monotonic_ms() < r->end_ms)
+			(void)send(r->fd, &request, sizeof request, 0); /* it may have ended meanwhile */
+}
+
+void tcp_sockets_reset(const struct net_ip *local, size_t count, int64_t limit_ms)
+{
+	_cleanup_close_ int fd = socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+
+	if (fd >= 0)
+		(void)tcp_sockets_list(1 << TCP_ESTABLISHED | 1 << TCP_CLOSE_WAIT, reset_one,
+				       &(struct reset){ local, count, monotonic_ms() + limit_ms, fd });
 }
 
 struct tcp_ends {

@@ -27,6 +27,8 @@ int tcp_sockets_list(uint32_t states, tcp_socket_fn *fn, void *ctx);
 int tcp_sockets_list_traffic(uint32_t states, tcp_socket_fn *fn, void *ctx);
 /* Of their traffic, only unread_bytes has a meaning. */
 int udp_sockets_list(tcp_socket_fn *fn, void *ctx);
+/* Ends the connections to these addresses with a reset, for at most so long, if the kernel can. */
+void tcp_sockets_reset(const struct net_ip *local, size_t count, int64_t limit_ms);
 
 /* Collects the connections with these local ports that end from now on.  NULL: the kernel refuses. */
 struct tcp_ends *tcp_ends_open(const uint16_t *ports, size_t count);

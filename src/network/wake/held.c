@@ -71,9 +71,14 @@ void held_release(struct held *held, const struct syn_release *release)
 {
 	struct net_ip ip;
 
-	FOR_ALL(address, release->addresses)
-		if (net_ip_parse(address, &ip))
+	FOR_ALL(address, release->addresses) {
+		if (!net_ip_parse(address, &ip))
+			continue;
+		if (release->hold_ms) /* after a failure, the clients come at once */
+			(void)syn_hold_set(held->table, syn_key_of_address(&ip), SYN_ALL, release->hold_ms);
+		else
 			syn_hold_end(held->table, syn_key_of_address(&ip));
+	}
 	for (size_t i = 0; i < release->ports.n; i++)
 		syn_hold_end(held->table, syn_key_of_port((int)release->ports.v[i]));
 }

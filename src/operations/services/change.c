@@ -6,7 +6,7 @@
  *    steps do nothing then, and "judge" decides whether the change stays.
  * 2. While a change is on trial, the service has the Failover_mode LOG_ONLY.  So a bad version stays on its
  *    node, and takes no other service of the group along.  Each end gives the mode back.
- * 3. Of several instances, one gets the change first. */
+ * 3. Of several instances, one gets the change first.  With a hot standby that one has no clients. */
 #include "operations/services/steps.h"
 
 #define ON_TRIAL    "LOG_ONLY"
@@ -44,7 +44,9 @@ static enum step_result note(struct runner *r)
 	f->goes_back &= f->is_watched;
 	if (!f->is_watched || is_new)
 		return STEP_DONE;
-	if (f->goes_back)
+	if (*f->front)
+		(void)nodes_in_turn(r);
+	if (f->goes_back || *f->front)
 		f->limit_ms = service_resource(r)->outage_limit * 1000;
 	if (streq(mode->tunable, "ANYTIME") && !streq(mode->value, ON_TRIAL) && !f->sets_mode)
 		f->mode = mode->value;
@@ -70,7 +72,7 @@ static enum step_result edit(struct runner *r)
 	enum step_result result = edits_make(r);
 
 	if (result == STEP_DONE && facts(r)->restarts)
-		facts(r)->waiting = service_nodes(r);
+		facts(r)->waiting = *facts(r)->front ? nodes_in_turn(r) : service_nodes(r);
 	return result;
 }
 
@@ -84,7 +86,9 @@ static enum step_result restart_next(struct runner *r)
 		return STEP_DONE;
 	if (!*node)
 		return blame_service(r, "", service_start_if_down(r));
-	result = blame_service(r, node, restart_on(r, node) ?: service_start_if_down(r));
+	result = f->has.sync ? reload_on(r, node) : restart_on(r, node) ?: service_start_if_down(r);
+	result = text_has_word(f->ill_standbys, ",", node) ? runner_only_warn(r, result)
+							   : blame_service(r, node, result);
 	if (result == STEP_DONE)
 		f->waiting = text_after(f->waiting + strlen(node), ",") ?: "";
 	return result;
@@ -115,7 +119,8 @@ static enum step_result finish(struct runner *r)
 	enum step_result result = end_guard(r);
 
 	if (result == STEP_DONE && r->stored->is_abandoned)
-		return runner_fail(r, SCHA_ERR_STATE, "%s has ended it, and nothing was undone", r->stored->cancelled_by);
+		return runner_fail(r, SCHA_ERR_STATE, "%s has ended it, and nothing was undone",
+				   r->stored->cancelled_by);
 	return result ?: *facts(r)->fault ? fail_by_fault(r) : STEP_DONE;
 }
 
@@ -135,7 +140,8 @@ static enum step_result restart_all(struct runner *r)
 {
 	for (int is_well = 0; is_well <= 1; is_well++)
 		FOR_ALL(on, service_resource(r)->nodes)
-			if (instance_is_well(r, on) == is_well && (!is_well || facts(r)->has_restarted) &&
+			if (instance_is_well(r, on) == is_well &&
+			    (!is_well || (facts(r)->has_restarted && !instance_is_untouched(r, on->node))) &&
 			    runner_only_warn(r, restart_on(r, on->node)) == STEP_WAITS)
 				return STEP_WAITS;
 	return STEP_DONE;
@@ -153,6 +159,8 @@ static enum step_result run_as_before(struct runner *r)
 	if (is_ill && group_is_given_up(service_group(r)) &&
 	    runner_only_warn(r, service_bring_online(r)) == STEP_WAITS)
 		return STEP_WAITS;
+	is_ill |= *f->front && *f->fault &&
+		  !instance_is_well(r, resource_on(service_resource(r), f->fault_node));
 	if (!f->has_restarted && !runner_lasts(r, "ill", is_ill, RECOVERY_MS))
 		return runner_await(r, !is_ill);
 	return restart_all(r);
@@ -213,6 +221,12 @@ static void tell_stop(struct runner *r)
 
 	if (runner_undoes(r))
 		runner_note(r, "The change is undone only in part; see cluster history and cluster undo");
+	else if (r->work.is_final && *f->fault && *f->front &&
+		 text_has_word(f->waiting, ",", clients_node(r)))
+		runner_note(r,
+			    "The instance on %s keeps the clients. When the cause is mended, run: cluster "
+			    "service restart %s",
+			    clients_node(r), r->resource);
 	else if (r->work.is_final && *f->fault && *f->why_kept)
 		runner_note(r, "The change stays, because %s", f->why_kept);
 	else if (r->work.is_final && *f->fault)
@@ -238,8 +252,8 @@ static const struct operation_step steps[] = {
 	{ 0 },
 };
 
-#define KIND(name, verb)                                                                   \
-	{                                                                                  \
+#define KIND(name, verb)                                                                       \
+	{                                                                                      \
 		name, verb, steps, &change_facts_shape, stays_as_it_is, .tell_stop = tell_stop \
 	}
 

@@ -27,6 +27,15 @@ static enum step_result install(struct runner *r, const char *bundle)
 	return result;
 }
 
+enum step_result reload_on(struct runner *r, const char *node)
+{
+	const struct tool_run run = { "reload", node };
+
+	return resource_runs_on(resource_on(service_resource(r), node)) || runner_has_run(r, &run)
+		       ? order(r, &run, false)
+		       : STEP_DONE;
+}
+
 /* An instance that starts may have read the other files. */
 static enum step_result reload(struct runner *r)
 {
@@ -34,10 +43,12 @@ static enum step_result reload(struct runner *r)
 
 	if (started != STEP_DONE)
 		return blame_service(r, "", started);
+	if (*facts(r)->front && !runner_undoes(r)) {
+		facts(r)->waiting = nodes_in_turn(r);
+		return STEP_DONE;
+	}
 	FOR_ALL(on, service_resource(r)->nodes) {
-		const struct tool_run run = { "reload", on->node };
-		enum step_result result =
-			resource_runs_on(on) || runner_has_run(r, &run) ? order(r, &run, false) : STEP_DONE;
+		enum step_result result = reload_on(r, on->node);
 
 		if (result == STEP_WAITS || (result == STEP_FAILED && !runner_undoes(r)))
 			return blame_service(r, on->node, result);

@@ -45,6 +45,8 @@ bool service_is_well(const struct runner *r)
 {
 	bool runs = false;
 
+	if (*facts(r)->front)
+		return instance_is_well(r, resource_on(service_resource(r), clients_node(r)));
 	FOR_ALL(on, service_resource(r)->nodes) {
 		if (streq(on->state, "OFFLINE") || !status_machine(r->scene->status, on->node)->member)
 			continue;
@@ -84,7 +86,7 @@ enum step_result restart_on(struct runner *r, const char *node)
 	const struct change_facts *f = facts(r);
 	const struct group_on_node *on = group_on(service_group(r), node);
 	_cleanup_json_ json_t *request =
-		f->is_alone
+		f->is_alone && !*f->front /* the result of group_restart would include the other instances */
 			? ju_pack("{ss,ss,s[s]}", "op", "group_restart", "rg", f->group, "nodes", node)
 			: ju_pack("{ss,ss,ss}", "op", "resource_restart", "rs", r->resource, "node", node);
 	bool moves = text_after(on->state, "PENDING_") && !streq(on->state, "PENDING_ONLINE_BLOCKED");
@@ -99,6 +101,8 @@ enum step_result restart_on(struct runner *r, const char *node)
 		if (!service_should_run(r) || !group_runs_on(r->scene->status, on) ||
 		    streq(resource_on(service_resource(r), node)->state, "OFFLINE"))
 			return STEP_DONE;
+		if (move_clients_from(r, node) == STEP_WAITS)
+			return STEP_WAITS;
 	}
 	return runner_request_within(r, json_incref(request), runner_undoes(r) ? 0 : f->limit_ms);
 }
@@ -144,9 +148,9 @@ enum step_result service_await_no_start(struct runner *r)
 {
 	struct change_facts *f = facts(r);
 	bool starts = service_starts(r);
-	bool stays = *f->mode || !FIND(service_group(r)->nodes, state, "PENDING_ONLINE");
+	bool stays = *f->mode || *f->front || !FIND(service_group(r)->nodes, state, "PENDING_ONLINE");
 
-	if (starts && stays && (runner_undoes(r) || (f->restarts && !f->is_watched))) {
+	if (starts && stays && (runner_undoes(r) || (f->restarts && (!f->is_watched || *f->front)))) {
 		f->has_killed = true;
 		return kill_start(r);
 	}

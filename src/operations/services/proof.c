@@ -7,7 +7,8 @@
 static const struct resource_on_node *ill_instance(const struct runner *r)
 {
 	FOR_ALL(on, service_resource(r)->nodes)
-		if (!streq(on->state, "OFFLINE") && !instance_is_well(r, on))
+		if (!streq(on->state, "OFFLINE") && instance_is_on_trial(r, on->node) &&
+		    !instance_is_well(r, on))
 			return on;
 	return &no_resource_on_node;
 }
@@ -48,12 +49,13 @@ static const char *failure_of(const struct runner *r, const struct resource_on_n
 enum step_result proof_await(struct runner *r)
 {
 	const struct change_facts *f = facts(r);
-	bool is_well = service_is_well(r), is_proved = runner_lasts(r, "well", is_well, f->watch_ms);
+	bool is_well = *f->front ? !ill_instance(r)->json : service_is_well(r);
+	bool is_proved = runner_lasts(r, "well", is_well, f->watch_ms);
 
 	if (*f->fault || !f->is_watched || !service_should_run(r))
 		return STEP_DONE;
 	FOR_ALL(on, service_resource(r)->nodes)
-		if (failure_of(r, on))
+		if (instance_is_on_trial(r, on->node) && failure_of(r, on))
 			return note_fault(r, on->node, SCHA_ERR_FAIL,
 					  runner_text(r, "%s on %s", failure_of(r, on), on->node));
 	if (is_proved || (!f->watch_ms && !*service_nodes(r) && !nodes_may_boot(r)))

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include "../../sim/patient.h"
-#include "api/monitor/url_probe.h"
+#include "api/dsdl/url_probe.h"
 #include "base/feature.h"
 #include "base/macros.h"
 
@@ -151,6 +151,79 @@ static void test_a_well_instance_makes_the_cure_cheap(void **state)
 	assert_int_equal(health_judge(&p.health, &p.config, 3001, &e).action, HEALTH_CURE);
 }
 
+/* Times are from the beginning of the fault.  The standby's own begins and ends a little later. */
+static const struct standby_row {
+	const char *name;
+	enum condition active, standby;
+	int64_t lasts_ms, sessions_ms;
+	int64_t least_ms, most_ms; /* until the clients leave; 0: they stay */
+} standby_rows[] = {
+	{ "errors on this node", IS_BROKEN, IS_WELL, 20000, 2400, 600, 1300 },
+	{ "stopped", IS_STOPPED, IS_WELL, 20000, 0, 1000, 1900 },
+	{ "stopped, with sessions", IS_STOPPED, IS_WELL, 20000, 2400, 2400, 3100 },
+	{ "a stall, with sessions", IS_STOPPED, IS_WELL, 2000, 2400 },
+	{ "a deadlock", IS_DEADLOCKED, IS_WELL, 20000, 0, 2000, 2700 },
+	{ "a loop", SPINS, IS_WELL, 60000, 0, 40000, 44000 },
+	{ "one failed probe", FAILS_ONCE, IS_WELL, 20000 },
+	{ "an overload", IS_OVERLOADED, IS_WELL, 60000 },
+	{ "a backend hangs", AWAITS_BACKEND, IS_WELL, 30000 },
+	{ "errors everywhere", IS_BROKEN, IS_BROKEN, 60000 },
+};
+
+static void play_standby_row(const struct standby_row *row, uint64_t seed)
+{
+	struct patient active = patient_new(PROBE_REQUEST, 8000, seed), standby = active;
+	int64_t began_ms = 10001 + (int64_t)(seed % 10) * PATIENT_STEP_MS, left_ms = 0;
+	int64_t standby_from_ms = 1 + (int64_t)(seed / 10) * PATIENT_STEP_MS;
+
+	active.config.policy = standby.config.policy = &policy_of_standbys;
+	active.config.sessions_ms = row->sessions_ms;
+	active.other = &standby;
+	active.has_clients = true;
+	patient_start(&active, 1, 0);
+	patient_start(&standby, standby_from_ms, 0);
+	for (int64_t now_ms = 1; now_ms < began_ms + row->lasts_ms + 5000 && !left_ms;
+	     now_ms += PATIENT_STEP_MS) {
+		if (now_ms == began_ms || now_ms == began_ms + row->lasts_ms) {
+			patient_fall(&active, now_ms, now_ms == began_ms ? row->active : IS_WELL);
+			patient_fall(&standby, now_ms, now_ms == began_ms ? row->standby : IS_WELL);
+		}
+		if (now_ms >= standby_from_ms)
+			(void)patient_step(&standby, now_ms);
+		if (patient_step(&active, now_ms))
+			fail_msg("%s, seed %d: it is cured while it has the clients", row->name, (int)seed);
+		left_ms = active.verdict.action == HEALTH_WITHDRAW ? now_ms - began_ms : 0;
+	}
+	if (left_ms < row->least_ms || left_ms > row->most_ms)
+		fail_msg("%s, seed %d: the clients leave after %d ms", row->name, (int)seed, (int)left_ms);
+}
+
+static void test_the_clients_leave_only_for_a_standby_that_helps(void **state)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(standby_rows); i++)
+		for (uint64_t seed = 0; seed < 100; seed++)
+			play_standby_row(&standby_rows[i], seed);
+}
+
+static void test_the_host_of_a_url(void **state)
+{
+	static const struct {
+		const char *url, *host;
+		int port;
+	} cases[] = { { "http://app1", "app1", 80 },
+		      { "HTTPS://me:pw@app1/a@b:1", "app1", 443 },
+		      { "http://[fd88::1]:81?x", "fd88::1", 81 },
+		      { "http://[", "", 80 } };
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		int port;
+		_cleanup_free_ char *host = url_host(cases[i].url, &port);
+
+		assert_string_equal(host, cases[i].host);
+		assert_int_equal(port, cases[i].port);
+	}
+}
+
 static void test_a_pause_of_the_node_is_no_hang(void **state)
 {
 	const struct health_evidence e = { .is_close = true, .work = WORK_NONE };
@@ -197,6 +270,8 @@ int main(void)
 		cmocka_unit_test(test_an_overload_stays_reported_and_a_hang_after_it_is_cured),
 		cmocka_unit_test(test_probes_take_their_share),
 		cmocka_unit_test(test_a_well_instance_makes_the_cure_cheap),
+		cmocka_unit_test(test_the_clients_leave_only_for_a_standby_that_helps),
+		cmocka_unit_test(test_the_host_of_a_url),
 		cmocka_unit_test(test_a_pause_of_the_node_is_no_hang),
 		cmocka_unit_test(test_the_commit_brings_the_judge),
 		cmocka_unit_test(test_only_a_plain_url_probe_is_recognised),

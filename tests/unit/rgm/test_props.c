@@ -174,6 +174,7 @@ static void test_group_facts(void **state)
 		{ "Site",                          PROP_STRING,      "",          TUNE_ANYTIME     },
 		{ "Max_patience",                  PROP_INT,         "60000",     TUNE_ANYTIME     },
 		{ "Drain_timeout",                 PROP_INT,         "0",         TUNE_ANYTIME     },
+		{ "Hot_standby",                   PROP_BOOLEAN,     "FALSE",     TUNE_ANYTIME     },
 		{ "Compared_files",                PROP_STRINGARRAY, "",          TUNE_ANYTIME     },
 		{ "Excluded_files",                PROP_STRINGARRAY, "",          TUNE_ANYTIME     },
 		{ "Compatibility",                 PROP_ENUM,        "Auto",      TUNE_ANYTIME     },

@@ -66,7 +66,8 @@ static int cancellations(const struct operation_status *operation)
 
 static void start(struct runners *all, const struct operation_status *operation)
 {
-	_cleanup_free_ char *id = xasprintf("%" PRId64, operation->id), *title = subject_title(operation->database);
+	_cleanup_free_ char *id = xasprintf("%" PRId64, operation->id),
+			    *title = subject_title(operation->database);
 	char *argv[] = { (char *)PREFIX_SC "/operationd", (char *)operation->database, id, NULL };
 	uv_stdio_container_t stdio[] = { { .flags = UV_IGNORE },
 					 { .flags = UV_INHERIT_FD, .data.fd = STDERR_FILENO } };
@@ -77,9 +78,12 @@ static void start(struct runners *all, const struct operation_status *operation)
 					       .stdio_count = ARRAY_SIZE(stdio) };
 	struct runner_process *p = xcalloc(1, sizeof *p);
 
-	*p = (struct runner_process){
-		.process.data = p, .next = all->first, .all = all, .id = operation->id, .cancellations = cancellations(operation), .is_wanted = true
-	};
+	*p = (struct runner_process){ .process.data = p,
+				      .next = all->first,
+				      .all = all,
+				      .id = operation->id,
+				      .cancellations = cancellations(operation),
+				      .is_wanted = true };
 	all->first = p;
 	log_notice("running the operation %s of %s for %s", operation->kind, title, operation->by);
 	if (launch(all->loop, &p->process, &options) < 0)

@@ -8,3 +8,5 @@
 
 /* NULL: it is another command.  Caller frees. */
 char *url_of_probe(const char *command);
+/* Without the brackets of an IPv6 address.  Caller frees. */
+char *url_host(const char *url, int *ret_port);

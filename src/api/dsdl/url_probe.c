@@ -1,4 +1,4 @@
-#include "api/monitor/url_probe.h"
+#include "api/dsdl/url_probe.h"
 
 #include <ctype.h>
 
@@ -22,4 +22,17 @@ char *url_of_probe(const char *command)
 	}
 	return s && streq(s, PROBE_END) && url.len && strncasecmp(url.s, "http", 4) == 0 ? buf_take(&url)
 											 : NULL;
+}
+
+char *url_host(const char *url, int *ret_port)
+{
+	const char *begin = strstr(url, "://") ? strstr(url, "://") + strlen("://") : url;
+	const char *at = memrchr(begin, '@', strcspn(begin, "/?#")), *host = at ? at + 1 : begin;
+	bool is_ipv6 = *host == '[';
+	size_t length = strcspn(host + is_ipv6, is_ipv6 ? "]" : ":/?#");
+	const char *rest = host + is_ipv6 + length;
+
+	rest += *rest == ']';
+	*ret_port = *rest == ':' ? (int)strtol(rest + 1, NULL, 10) : strncasecmp(url, "https", 5) == 0 ? 443 : 80;
+	return xstrndup(host + is_ipv6, length);
 }
