@@ -24,9 +24,8 @@ void put_patient(json_t *disk)
 			  "{ PROPERTY = Outage_limit; EXTENSION; INT; DEFAULT = 45; }\n"
 			  "{ PROPERTY = Version; EXTENSION; INT; DEFAULT = 0; TUNABLE = ANYTIME; }\n"
 			  "{ PROPERTY = Fixed; EXTENSION; INT; DEFAULT = 0; TUNABLE = WHEN_DISABLED; }"));
-	put_table(disk, "rgm_rg_patient-rg",
-		  ju_pack("{ss,ss,ss}", "rg.managed", "TRUE", "rs.patient.type", "SIM.patient",
-			  "rs.patient.enabled", "TRUE"));
+	put_standbys(disk, ju_pack("{ss,ss,ss}", "rg.managed", "TRUE", "rs.patient.type", "SIM.patient",
+				   "rs.patient.enabled", "TRUE"));
 }
 
 static uint32_t serving_node(void)
@@ -85,7 +84,8 @@ void try_ailment(void)
 	bool is_everywhere;
 	struct patient p;
 
-	if (!has_patient() || !plug_in_cables() || !(at = first = serving_node()) || !has_spare_node(first))
+	if (!has_patient() || has_standbys() || !plug_in_cables() || !(at = first = serving_node()) ||
+	    !has_spare_node(first))
 		return;
 	condition = conditions[rnd_upto(ARRAY_SIZE(conditions))];
 	is_everywhere = condition != IS_STOPPED && chance(50);

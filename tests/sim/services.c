@@ -47,8 +47,8 @@ static struct trial {
 		enum version version;
 		uint64_t since; /* 0: it does not run, or its monitor has reported the crash */
 	} on[NODES_MAX + 1];
-	bool forks, had_mishap, is_cancelled;
-	uint64_t effects, mishap_at;
+	bool forks, had_mishap, is_cancelled, has_standby;
+	uint64_t effects, mishap_at, upsets;
 } t;
 
 /* ---- the program ---- */
@@ -177,6 +177,11 @@ static void order_edits(struct change_facts *f)
 					  "preferred", true, "starts", true));
 }
 
+static const char *front(void)
+{
+	return FIND(seen.scene.status->groups, name, "patient-sa-rg") ? "patient-sa-rg" : NULL;
+}
+
 static void begin(void)
 {
 	static const struct operation_kind *const kinds[] = {
@@ -189,6 +194,7 @@ static void begin(void)
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	_cleanup_free_ char *bundle = xasprintf("v%d", c->version);
 	struct change_facts f = { .group = GROUP,
+				  .front = front(),
 				  .restarts = c->what <= SETS_SHARED,
 				  .is_alone = c->what != SETS_SHARED,
 				  .ends_start = c->what >= MENDS,
@@ -244,6 +250,17 @@ static bool serves_as_configured(void)
 		if (serves_on(id))
 			return t.on[id].version == configured(id);
 	return false;
+}
+
+/* A property that needs disabling stops all instances. */
+static void check_clients(void)
+{
+	uint32_t id = has_standbys() ? node_with_clients() : 0;
+	enum version version = t.on[id].version;
+
+	if (id && !t.had_mishap && t.upsets == w.deaths + w.rejoins && t.has_standby &&
+	    (t.change->what <= SETS_SHARED || t.change->what == SYNCS) && (version > GOOD || !serves_on(id)))
+		fail("the clients are on node%u, whose instance is bad or does not run", id);
 }
 
 static void check_outcome(void)
@@ -322,6 +339,10 @@ static void run_change(const struct change *change, bool forks)
 		fail("the service cannot be prepared for its change");
 		return;
 	}
+	t.upsets = w.deaths + w.rejoins;
+	FOR_ALL(on, group()->nodes)
+		t.has_standby =
+			front() && (on == group()->nodes.v[0] || t.has_standby) && streq(on->state, "ONLINE");
 	holder = xstrdup((FIND(group()->nodes, state, "ONLINE") ?: &no_group_on_node)->node);
 	for (begin(); !w.failure[0]; monitor()) {
 		bool sees;
@@ -332,6 +353,7 @@ static void run_change(const struct change *change, bool forks)
 			break;
 		if (!sees || !db_take_turn(after_effect))
 			run_until(w.now + LOOK_MS);
+		check_clients();
 		if (w.now > end)
 			fail("the change of the service is still %s", seen.operation->doing);
 	}

@@ -225,7 +225,7 @@ unsigned shape_most(const char *rs)
 {
 	int g = 0;
 
-	if (is_database_instance(rs))
+	if (is_database_instance(rs) || (has_standbys() && text_has_word("patient guest", " ", rs)))
 		return w.nodes;
 	return sscanf(rs, "g%d", &g) == 1 && g >= 0 && g < GROUPS ? w.shape[g].primaries : 1;
 }

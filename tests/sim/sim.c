@@ -302,6 +302,7 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 		check_dropped_node();
 		check_sides();
 		try_ailment();
+		try_standbys();
 	}
 	if (!w.failure[0] && try_stall()) {
 		try_pauses();

@@ -297,6 +297,10 @@ void job_answered(uint32_t id, uint64_t request, int64_t code);                 
 void put_patient(json_t *disk);
 bool has_patient(void);
 void try_ailment(void);
+bool has_standbys(void);                                /* standbys.c */
+void put_standbys(json_t *disk, json_t *patient /* taken */);
+uint32_t node_with_clients(void);
+void try_standbys(void);
 
 /* services.c */
 void service_method_begins(uint32_t id, const char *rs, const char *method);
