@@ -241,6 +241,33 @@ def measure(kind, setting, stage, runs, blows=tuple(BLOWS)):
         lab.down()
 
 
+def measure_hot_standby(stage, runs, blows):
+    """interruption -> gaps in ms."""
+    cluster, gaps = Cluster(Lab(f"standby-{os.getpid()}"), stage), {blow: [] for blow in blows}
+    acts = {"switch": lambda node: cluster.cmd("node1", "cluster", "service", "move", "web", check=True),
+            "kill": lambda node: cluster.cmd(node, "pkill", "-9", "-x", "nginx", check=True), "crash": cluster.lab.crash}
+    try:
+        failover.up_three(cluster)
+        cluster.web_files("web-rg")
+        cluster.cmd("node1", "cluster", "service", "add", "web", "--hot-standby", "--address", ADDRESS, "--port", "80",
+                    "--run", f"{NGINX} -c /etc/nginx-web-rg.conf", check=True)
+        client = failover.served_client(cluster.lab, f"{ADDRESS}:80")
+        for blow in blows * runs:
+            node = serving(cluster.lab)
+            began = time.monotonic()
+            acts[blow](node)
+            gap = client.moved_after(began, 60)
+            if not gap:
+                raise LabError(f"{BLOWS[blow]}: the client noticed no move")
+            gaps[blow].append(gap["ms"])
+            cluster.mend()
+            time.sleep(3)
+        client.stop()
+        return gaps
+    finally:
+        cluster.lab.down()
+
+
 def main():
     stage, runs = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 5
     parts = set(sys.argv[3:])
@@ -253,6 +280,8 @@ def main():
     ours = {blow: statistics.median(gap for gap, _ in pairs) for blow, pairs in failover.three_blows(stage, runs, blows)[0].items()}
     print(f"median gap of a client, {runs} runs" + "".join(f"{BLOWS[blow]:>24}" for blow in blows))
     print(f"{'Parhelion':<32}" + "".join(f"{ours[blow]:>15.0f} ms      " for blow in blows), flush=True)
+    hot = {blow: statistics.median(values) for blow, values in measure_hot_standby(stage, runs, blows).items()}
+    print(f"{'Parhelion, hot standby':<32}" + "".join(f"{hot[blow]:>9.0f} ms = {hot[blow] / ours[blow]:>4.1f} x" for blow in blows), flush=True)
     for name, kind, setting in (("Pacemaker, timers tuned", Pacemaker, TUNED), ("Pacemaker, defaults", Pacemaker, "  token: 3000"),
                                 ("keepalived, 10 a second", Keepalived, "0.1"), ("keepalived, defaults", Keepalived, "1")):
         if kind.__name__.lower() not in peers:

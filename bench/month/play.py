@@ -95,5 +95,6 @@ class Player:
         prove(self.users.are_served(began) or self.await_service(), "the service has not come back")
         loss = self.users.loss(began, time.monotonic())
         prove(event.seconds or loss.seconds or loss.failed or loss.broken, f"{event} has had no effect")
-        least = least_seconds(event, self.service.start_s, self.service.protocol != "http")
+        least = least_seconds(event, 0 if self.service.has_standby else self.service.start_s,
+                              self.service.protocol != "http")
         return loss._replace(resets=self.resets, least_seconds=least, repairs=not has_recovered)

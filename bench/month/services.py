@@ -31,6 +31,7 @@ class Service(NamedTuple):
     peers: tuple[str, ...]
     start_s: float = 0.0
     is_imported: bool = False
+    has_standby: bool = False
     protocol: str = "http"
     port: int = 80
     process: str = "nginx"
@@ -44,7 +45,10 @@ class Service(NamedTuple):
 
 SERVICES = {
     "nginx": Service("nginx", ("pacemaker", "keepalived")),
-    "slow": Service("a program that needs 8 s to start", ("pacemaker",), start_s=8),
+    "slow": Service("a program that needs 8 s to start", ("pacemaker", "keepalived"), start_s=8),
+    "nginx-standby": Service("nginx with a hot standby", ("keepalived",), has_standby=True),
+    "slow-standby": Service("the slow program with a hot standby", ("keepalived",), start_s=8,
+                            has_standby=True),
     "imported": Service("IPaddr2 and nginx, from one CIB", ("pacemaker",), is_imported=True),
     "mariadb": Service("MariaDB", (), protocol="mariadb", port=3306, process="mariadbd",
                        break_node=f"chmod 0 {MARIADB}; pkill -KILL -x mariadbd",

@@ -11,7 +11,7 @@ from database_lab import Database, until
 from mariadb_lab import ADD_USER, SCHEMA, MariaDatabase
 from proving_lab import ProvingLab
 
-from .services import NGINX, NGINX_CONF, OCF_ADDRESS, OCF_NGINX, URL, Service
+from .services import NGINX_CONF, OCF_ADDRESS, OCF_NGINX, URL, Service
 
 NODES = ["node1", "node2", "node3"]
 SETTLE_S, REPLICA_S = 400, 90
@@ -109,14 +109,21 @@ class Parhelion(System):
                         "clrg online -M +", input=f"<cib>{cib}</cib>")
         else:
             self.lab.exec("node1", "cluster", "service", "add", "web", "--address", self.host, "--port", "80",
-                          "--run", self.service.command, "--probe", URL)
+                          "--run", self.service.command, "--probe", URL,
+                          *["--hot-standby"] * self.service.has_standby)
 
     def stop(self, node: str) -> None:
         self.end_process(node, "clusterd")
 
+    def has_well_standbys(self) -> bool:
+        group = next(group for group in self.cluster.status()["groups"] if group["name"] == "web-rg")
+        return all(on["status"] == "OK" for on in group["resources"][0]["nodes"])
+
     def settle(self) -> str:
         for node in NODES:
             self.cluster.wait_members(node=node, timeout=SETTLE_S)
+        if self.service.has_standby:
+            until(self.has_well_standbys, lambda: "standbys that are well", SETTLE_S)
         return str(self.database.settle(timeout=SETTLE_S)) if self.database else super().settle()
 
 
@@ -152,7 +159,7 @@ class Keepalived(System):
 
     def start(self, node: str) -> None:
         text = peers.KEEPALIVED.replace("/usr/bin/pgrep -x nginx", f"/usr/bin/curl -sf {URL}")
-        self.lab.sh(node, f"{NGINX}; cat >/run/keepalived.conf",
+        self.lab.sh(node, f"({self.service.command}); cat >/run/keepalived.conf",
                     input=text % (100 + NODES.index(node), 1, self.host))
         peers.Keepalived(self.lab, "1").start(node)
 
@@ -161,7 +168,7 @@ class Keepalived(System):
 
     def tidy(self) -> None:
         for node in NODES:
-            self.lab.sh(node, f"pgrep -x nginx || {NGINX}")
+            self.lab.sh(node, f"pgrep -x nginx || ({self.service.command})")
 
     def settle(self) -> str:
         time.sleep(4)       # a backup first waits for three advertisements

@@ -72,6 +72,8 @@ class Alone(System):
 
 
 class Parhelion(System):
+    options: tuple[str, ...] = ()
+
     def install(self) -> None:
         """No machine fails here, so long timers change no figure.  They let a busy host run this."""
         cluster = Cluster(self.lab, self.stage)
@@ -87,12 +89,17 @@ class Parhelion(System):
             self.service("add", "backend", "--address", BACKEND_ADDRESS, "--port", "7000",
                          "--run", self.backend.path)
             command, options = f"{self.web.path} {BACKEND_ADDRESS}", [*options, "--needs", "backend"]
-        self.service("add", "web", "--address", peers.ADDRESS, "--port", "80", "--run", command, *options)
+        self.service("add", "web", "--address", peers.ADDRESS, "--port", "80", "--run", command, *options,
+                     *self.options)
 
     def remove(self, case: Case) -> None:
         self.service("remove", "web")
         if case.is_declared:
             self.service("remove", "backend")
+
+
+class HotStandby(Parhelion):
+    options = ("--hot-standby",)
 
 
 class Pacemaker(System):
@@ -139,5 +146,5 @@ class Keepalived(System):
             self.lab.sh(node, "pid=$(cat /run/k.pid); kill $pid; tail -s 0.1 --pid=$pid -f /dev/null")
 
 
-SYSTEMS: dict[str, type[System]] = {"alone": Alone, "parhelion": Parhelion, "pacemaker": Pacemaker,
-                                    "keepalived": Keepalived}
+SYSTEMS: dict[str, type[System]] = {"alone": Alone, "parhelion": Parhelion, "hot-standby": HotStandby,
+                                    "pacemaker": Pacemaker, "keepalived": Keepalived}

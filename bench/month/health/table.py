@@ -10,12 +10,13 @@ from .play import LIMIT_S, Cost, Player
 from .systems import SYSTEMS
 
 LINE = "  {:<38}{:>10}{:>17}{:>8}".format
+OURS = {"parhelion": "Parhelion", "hot-standby": "Parhelion with a hot standby"}
 Column = dict[str, Cost]    # by case
 
 
 def plan(systems: list[str], cases: list[str]) -> dict[str, list[str]]:
     """Maps each system to its cases.  A system without cases is left out."""
-    columns = {system: [name for name in cases if system == "parhelion" or not CASES[name].is_declared]
+    columns = {system: [name for name in cases if system in OURS or not CASES[name].is_declared]
                for system in SYSTEMS if system in systems}
     return {system: names for system, names in columns.items() if names}
 
@@ -43,17 +44,20 @@ def play_column(system: str, cases: list[str], stage: str) -> Column:
     return column
 
 
-def print_ratio(ours: Column, others: list[Column], title: str) -> None:
+def print_ratio(name: str, ours: Column, others: list[Column], title: str) -> None:
     """Counts only the cases that the others have played."""
     if others:
-        own, sums = total(ours[name] for name in others[0]), [total(other.values()) for other in others]
+        own, sums = total(ours[case] for case in others[0]), [total(other.values()) for other in others]
         seconds = ratio(own.seconds, min(other.seconds for other in sums))
         failed = ratio(own.failed, min(other.failed for other in sums))
-        print(f"\nParhelion: {seconds} the seconds and {failed} the failed requests of {title}")
+        print(f"\n{name}: {seconds} the seconds and {failed} the failed requests of {title}")
 
 
 def print_table(cases_of: dict[str, list[str]], stage: str) -> None:
     columns = {system: play_column(system, cases, stage) for system, cases in cases_of.items()}
-    if ours := columns.pop("parhelion", None):
-        print_ratio(ours, [columns.pop("alone")] if "alone" in columns else [], "no cluster")
-        print_ratio(ours, list(columns.values()), "the best peer")
+    alone = [columns.pop("alone")] if "alone" in columns else []
+    peers = [column for system, column in columns.items() if system not in OURS]
+    for system, name in OURS.items():
+        if system in columns:
+            print_ratio(name, columns[system], alone, "no cluster")
+            print_ratio(name, columns[system], peers, "the best peer")
