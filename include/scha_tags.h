@@ -113,6 +113,7 @@
 #define SCHA_SITE                                     "SITE"
 #define SCHA_MAX_PATIENCE                             "MAX_PATIENCE"
 #define SCHA_DRAIN_TIMEOUT                            "DRAIN_TIMEOUT"
+#define SCHA_HOT_STANDBY                              "HOT_STANDBY"
 #define SCHA_COMPARED_FILES                           "COMPARED_FILES"
 #define SCHA_EXCLUDED_FILES                           "EXCLUDED_FILES"
 #define SCHA_COMPATIBILITY                            "COMPATIBILITY"

@@ -109,6 +109,7 @@ OUTPUT = [
     (f"scha_resourcegroup_get -O SITE {RG}", "", "north\n"),
     (f"scha_resourcegroup_get -O MAX_PATIENCE {RG}", "", "500\n"),
     (f"scha_resourcegroup_get -O DRAIN_TIMEOUT {RG}", "", "7\n"),
+    (f"scha_resourcegroup_get -O HOT_STANDBY {RG}", "", "TRUE\n"),
     (f"scha_resourcegroup_get -O COMPARED_FILES {RG}", "", "/etc/web\n/etc/key\n"),
     (f"scha_resourcegroup_get -O EXCLUDED_FILES {RG}", "", "/etc/web/own\n"),
     (f"scha_resourcegroup_get -O COMPATIBILITY {RG}", "", "0.4.0\n"),

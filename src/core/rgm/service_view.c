@@ -5,11 +5,7 @@
 #include "core/rgm/drain.h"
 #include "core/rgm/links.h"
 #include "core/rgm/reach.h"
-
-struct rs_list {
-	const struct rgm_rs **v;
-	size_t n;
-};
+#include "core/rgm/standbys.h"
 
 struct service {
 	const char *name;
@@ -81,7 +77,7 @@ static enum serving resource_serves(const struct rgm_rs *rs, uint32_t id)
 	if (rs->rg->all.on[id].state == RG_PENDING_OFFLINE && rg_has_drain_timeout(rs->rg))
 		return SERVING_NO; /* new clients are held back */
 	if (rs->all.on[id].unreached && by_monitor(rs, id) == SERVING_YES)
-		return rg_is_scalable(rs->rg) ? SERVING_NO : SERVING_UNKNOWN;
+		return rg_is_scalable(rs->rg) && !rs->rg->has_standbys ? SERVING_NO : SERVING_UNKNOWN;
 	return by_monitor(rs, id);
 }
 
