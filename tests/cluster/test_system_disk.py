@@ -149,6 +149,21 @@ def test_a_rejoin_survives(cluster, fault):
     cluster.wait_members(node="node1")
 
 
+def test_a_node_that_cannot_store_a_missed_change_waits_for_space(cluster):
+    serve(cluster)
+    cluster.lab.system_disk("node1", "full")
+    cluster.lab.freeze("node1", wait=False)
+    cluster.wait_online("web-rg", "node2", node="node2")
+    cluster.lab.sh("node2", "clrg create missed-rg")
+    cluster.lab.thaw("node1")
+    says(cluster, "node1", "when its system disk has free space")
+    stays_up(cluster)
+    cluster.lab.system_disk("node1", "ok")
+    cluster.wait_members(node="node1")
+    cluster.lab.sh("node1", "test -e /etc/cluster/ccr/global/rgm_rg_missed-rg && clrg switch -n node1 web-rg")
+    assert not cluster.lab.sh("node1", "pgrep -r Z -P $(pgrep -o -x clusterd) || :")
+
+
 def test_a_disk_that_stalls_within_a_rejoin(cluster):
     serve(cluster)
     cluster.lab.sh("node1", "pkill -STOP -o -x pmfd")       # holds the rejoin up after the exec

@@ -83,7 +83,7 @@ MAY_BLOCK = {
     'src/node/clusterd/jobs/projects.c': ('file_read_text', 'on a worker'),
     'src/node/clusterd/leaselink.c': ('poll', 'at most 12 ms, after the end of the lease, when this node must not act'),
     'src/node/clusterd/leftovers.c': ('poll waitpid vl_call_sync', 'before the loop'),
-    'src/node/clusterd/waiting_room.c': ('poll', 'after the loop, and before the next one'),
+    'src/node/clusterd/waiting_room.c': ('poll waitpid', 'after the loop, and before the next one; WNOHANG'),
     'src/node/clusterd/sweep.c': ('file_read path_mkdirs vl_conn_open', 'instead of the loop'),
     'src/node/clusterd/main.c': ('fopen mkdir', 'before the loop'),
     'src/node/clusterd/node_end.c': ('open access path_mkdirs unlink poll execl log_flush', 'before the loop, on /run, or before a panic'),

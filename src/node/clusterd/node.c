@@ -24,6 +24,7 @@
 #include "node/clusterd/network/waker.h"
 #include "node/clusterd/rejoin.h"
 #include "node/clusterd/ring/key_watch.h"
+#include "node/clusterd/waiting_room.h"
 
 struct engine_time node_now(void)
 {
@@ -270,6 +271,8 @@ void node_take(struct node *node, struct engine_update *u)
 	}
 	if (update.stop[0]) {
 		log_err("%s", update.stop);
+		if (waiting_room_lacks_space())
+			rejoin_with_space(node);
 		node_exit(node, 1);
 	}
 	if (update.returned)

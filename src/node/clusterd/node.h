@@ -99,6 +99,8 @@ void node_watch_networks(struct node *node);    /* if this fails, the cluster wo
 void node_check_incarnation(void);
 void node_claim_incarnation(struct node *node);
 void node_release_incarnation(void);
+/* Leaves the cluster and unregisters from failfastd.  After that, this process may exit without a panic of the machine. */
+void node_let_go(struct node *node);
 /* Ends the daemon, but does not stop the machine.  Call it only when this node runs no services. */
 void node_exit(struct node *node, int code);
 /* Waits until the clients have their answers, then switches the machine off. */

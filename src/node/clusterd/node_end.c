@@ -36,9 +36,7 @@ void node_release_incarnation(void)
 	(void)unlink(path_state(INCARNATION_FILE));
 }
 
-/* Leaves the cluster and unregisters from failfastd.  After that, this process may exit without a panic of
- * the machine. */
-static void let_go(struct node *node)
+void node_let_go(struct node *node)
 {
 	/* A corosync without a ring may never answer a request to leave.  It notices our exit instead. */
 	bool is_outside =
@@ -55,7 +53,7 @@ static void let_go(struct node *node)
 
 void node_exit(struct node *node, int code)
 {
-	let_go(node); /* first: writing the disk may take longer than the lease lasts */
+	node_let_go(node); /* first: writing the disk may take longer than the lease lasts */
 	if (code == 0)
 		quarantine_file_end(node);
 	if (node->scaler)
@@ -92,7 +90,7 @@ void node_switch_off(struct node *node)
 {
 	log_notice("the cluster is shut down; switching this machine off");
 	node->off = true;
-	let_go(node); /* first: writing the disk may take longer than the lease lasts */
+	node_let_go(node); /* first: writing the disk may take longer than the lease lasts */
 	quarantine_file_end(node);
 	uv_timer_stop(&node->connect);
 	uv_timer_start(&node->timer, on_drain_time_out, LAST_ANSWERS_MS, 0);

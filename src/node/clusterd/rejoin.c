@@ -23,6 +23,7 @@
 #define FD_VARIABLE	"PARHELION_REJOIN_FD"
 #define REASON_VARIABLE "PARHELION_REJOIN_REASON"
 #define UNDO_VARIABLE	"PARHELION_REJOIN_UNDO" /* a descriptor; the file has what must be undone, as JSON */
+#define SPACE_VARIABLE	"PARHELION_AWAITS_SPACE"
 #define COROSYNC_WAIT_S 30
 #define LAST_WRITES_MS	15 /* for the journal, and for answers to clients */
 #define LOG_FLUSH_MS	200
@@ -52,7 +53,7 @@ void rejoin_allow_signals(void)
 void rejoin_prepare(struct node *node, char **argv)
 {
 	node->argv = argv;
-	if (getenv(FD_VARIABLE))
+	if (getenv(FD_VARIABLE) || getenv(SPACE_VARIABLE))
 		(void)prctl(PR_SET_NAME, "clusterd"); /* the kernel has named it "exe" */
 }
 
@@ -116,7 +117,32 @@ void rejoin_begin(struct node *node, const char *reason, const json_t *plan)
 	uv_timer_start(&node->rejoin, replace_process, LAST_WRITES_MS, 0);
 }
 
+void rejoin_with_space(struct node *node)
+{
+	node_let_go(node);
+	if (node->scaler)
+		scaler_end(node->scaler);
+	log_flush(LOG_FLUSH_MS);
+	mask_stop_signals(SIG_BLOCK);
+	if (node->stopping)
+		(void)raise(SIGTERM); /* for the next process */
+	(void)close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
+	if (setenv(SPACE_VARIABLE, "", 1) == 0)
+		execv("/proc/self/exe", node->argv);
+	exit(1);
+}
+
 /* ---- the new process ---- */
+
+static void await_space(struct node *node)
+{
+	(void)unsetenv(SPACE_VARIABLE);
+	(void)sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 });
+	waiting_room_await_space(node);
+	quarantine_file_end(node); /* this was no crash */
+	if (node->stopping)
+		exit(0);
+}
 
 /* A line is "2026-03-01T10:15:00Z REASON".  The system log has the reason, too, so errors do not matter. */
 static void note_reason(const char *reason)
@@ -184,6 +210,8 @@ void rejoin_finish(struct node *node)
 	struct err err = { 0 };
 	int r;
 
+	if (getenv(SPACE_VARIABLE))
+		await_space(node);
 	if (!fd)
 		return;
 	node->failfast_fd = (int)strtol(fd, NULL, 10);

@@ -17,3 +17,6 @@ void rejoin_begin(struct node *node, const char *reason, const json_t *plan);
 void rejoin_finish(struct node *node);
 /* Call it when SIGTERM has a handler: it was blocked since rejoin_begin(). */
 void rejoin_allow_signals(void);
+/* For a node that runs no services, and could not join because its system disk is full.  Ends as node_exit()
+ * does, but the next process waits for free space, and then starts anew. */
+_Noreturn void rejoin_with_space(struct node *node);
