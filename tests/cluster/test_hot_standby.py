@@ -1,4 +1,5 @@
 """A program runs on all its nodes, and its address goes to an instance that is well."""
+import json
 import subprocess
 import time
 
@@ -77,6 +78,21 @@ def test_new_clients_wait_for_the_standby_while_the_judge_decides(cluster):
     assert [visit for visit in seen.visits if visit.outcome == "ok" and visit.connected > visit.began + 0.3]
 
 
+def test_only_the_instance_with_the_clients_counts_for_availability(cluster):
+    def causes():
+        return [one["cause"] for one in json.loads(sh(cluster, "cluster availability --json hot"))[
+            "services"][0]["interruptions"]]
+
+    sh(cluster, ADD.replace(" web ", " hot "))
+    sh(cluster, "touch /run/broken", "node2")
+    until(cluster, "cluster status --short", "hot of hot-rg is")
+    assert causes() == []
+    sh(cluster, "touch /run/broken")
+    await_answer(cluster, "v1 node3")
+    cluster.wait_for(lambda _: causes() == ["service_failure"], "node1", 20, "one interruption")
+    sh(cluster, "cluster service remove hot")
+
+
 def test_a_common_fault_neither_moves_nor_kills_the_instance_with_the_clients(cluster):
     each(cluster, "ln -sf /shared/backend-down /run/broken")
     sh(cluster, ADD)
@@ -100,6 +116,40 @@ def test_an_ill_standby_is_a_problem_and_gets_no_clients(cluster):
     cluster.wait_for(lambda _: answer(cluster) == "v1 node3", "node3", 30, "the well standby")
     cluster.lab.boot("node1")
     cluster.wait_members()
+
+
+def test_standbys_that_stay_ill_remain_a_problem(cluster):
+    sh(cluster, ADD)
+    for node in ("node2", "node3"):
+        sh(cluster, "touch /run/broken", node)
+    until(cluster, "cluster service status web | grep -c 'A restart has not helped'", "2")
+    said = attempt(cluster, "cluster status --short")[1]
+    assert "web of web-rg is" in said and "node3" in said.split("web of web-rg is", 1)[1], said
+    code, said = attempt(cluster, "clnode check-stop node1")
+    assert code and "No other node can take web-sa-rg" in said, said
+
+
+def test_a_restart_first_brings_back_standbys_that_have_failed_to_start(cluster):
+    each(cluster, "mkdir -p /etc/app; echo v1 >/etc/app/version")
+    sh(cluster, ADD.replace("app v1", "app /etc/app/version"))
+    for node, problem in (("node2", "web-rg has no instance on node2"), ("node3", "No other node can take")):
+        sh(cluster, "echo exits >/etc/app/version; pkill -KILL -x app", node)
+        until(cluster, "cluster status --short", problem)
+    each(cluster, "echo v2 >/etc/app/version")
+    with visitors(cluster) as seen:
+        sh(cluster, "cluster service restart web")
+    assert (seen.failures, answer(cluster), all(pids(cluster).values())) == ([], "v2 node2", True)
+
+
+def test_a_job_runs_where_the_clients_are(cluster):
+    sh(cluster, f"{ADD}; cluster job add chore --with web -s '0 0 1 1 *' --run hostname")
+    try:
+        sh(cluster, "cluster service move web -n node3")
+        cluster.wait_online("chore-rg", on="node3")
+        sh(cluster, "pkill -KILL -x app", "node3")
+        cluster.wait_online("chore-rg", on="node1")
+    finally:
+        sh(cluster, "cluster job remove chore")
 
 
 def test_planned_moves_and_changes_fail_no_request(cluster):
@@ -182,6 +232,7 @@ def test_services_that_share_the_address_move_together(cluster):
 @pytest.mark.parametrize("bound, options", [
     ("10.88.0.201", "--address app1 --port 8000"),
     ("10.88.0.201", "--address app1 --port 8000 --probe http://app1:8000/"),
+    ("10.88.0.201", "--address app1 --port 8000 --probe http://10.88.0.201:8000/"),
     ("10.88.0.201", "--address 10.88.0.201 --port 8000/udp"),
     ("fd88::201", "--address fd88::201 --port 8000/tcp6 --probe 'http://[fd88::201]:8000/'"),
     ("::", "--address fd88::201 --port 8000/tcp6")])

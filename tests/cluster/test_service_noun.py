@@ -233,3 +233,8 @@ def test_a_container(cluster):
     cluster.wait_online("web-rg", on="node1")
     cluster.wait_members()
     sh(cluster, "cluster service move -n node2 web; curl -sf http://app1:8000/")  # its name was still taken
+    sh(cluster, "cluster service set -n node2,node1 web; cluster service set --hot-standby web")
+    until(cluster, "cluster service status web", "Hot standby       node1")
+    standby = process(cluster)
+    sh(cluster, "cluster service move web; curl -sf http://app1:8000/")
+    assert process(cluster) == standby

@@ -138,4 +138,18 @@ def pair(site):
     expect(before, one.sh(look))
 
 
-STEPS = [program, unit, outage, hang, crash, ports, pair]
+def standby(site):
+    """a unit that binds its address gets a hot standby, which takes over from a killed instance"""
+    one = site["node1"]
+    one.sh("cluster service set web2 --hot-standby")
+    until(one, "cluster service status web2", "node2,node3")
+    look = "systemctl show -P MainPID web@2"
+    before = site["node2"].sh(look)
+    one.sh("systemctl kill -s KILL web@2")
+    until(one, "cluster service status web2", "online on node2")
+    until(site["client"], "curl -sm1 http://10.88.0.202/", "Directory listing")
+    expect(before, site["node2"].sh(look))
+    one.sh("cluster service restart web2; cluster service remove web2")
+
+
+STEPS = [program, unit, outage, hang, crash, ports, pair, standby]

@@ -209,10 +209,19 @@ bool outage_cure_is_vain(const struct method *m, const struct start_progress *pr
 	       service_clock_ms() >= progress->began_ms + usual_ms + MAX(usual_ms / 2, (int64_t)SAME_MS);
 }
 
+const char *outage_vain_text(const struct method *m)
+{
+	if (m->resource->has.standby)
+		return "A restart has not helped. It keeps running.";
+	return "A move or restart has not helped, so the cause is probably not this node. It keeps running.";
+}
+
 void outage_accept_start(const struct method *m)
 {
+	_cleanup_free_ char *text = xasprintf("The probe fails. %s", outage_vain_text(m));
+
 	outage_publish(
-		m, SCHA_RSSTATUS_DEGRADED, "The probe fails. " OUTAGE_SAME_TEXT,
+		m, SCHA_RSSTATUS_DEGRADED, text,
 		&(struct outage_report){ health_finding_names[FINDING_BROKEN], HEALTH_NEVER,
 					 (unsigned)published(m, HEALTH_VALUE_CURES),
 					 .silent_ms = MAX(published(m, HEALTH_VALUE_SILENT), INT64_C(1)) });

@@ -7,8 +7,6 @@
 #define OUTAGE_LOOK_MS 2000 /* between two looks at the work of a start */
 #define OUTAGE_STALL_TEXT \
 	"application is idle and does not answer; if its start needs longer, raise Outage_limit"
-#define OUTAGE_SAME_TEXT \
-	"A move or restart has not helped, so the cause is probably not this node. It keeps running."
 
 /* Of a Start method; it begins as { 0 }. */
 struct start_progress {
@@ -47,6 +45,7 @@ bool outage_start_stalls(const struct method *m, const char *cgroup, struct star
  * reason, and has had its time.  Start should then call the next function, and succeed. */
 bool outage_cure_is_vain(const struct method *m, const struct start_progress *progress);
 void outage_accept_start(const struct method *m);
+const char *outage_vain_text(const struct method *m); /* says that a cure has not helped */
 
 /* Sets the status.  report NULL: the service is well. */
 void outage_publish(const struct method *m, scha_rsstatus_t status, const char *text,

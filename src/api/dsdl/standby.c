@@ -42,9 +42,35 @@ static struct net_ip ip_of(const struct addrinfo *a)
 	return ip;
 }
 
+static bool have_common_address(const struct addrinfo *one, const struct addrinfo *other)
+{
+	for (const struct addrinfo *a = one; a; a = a->ai_next)
+		for (const struct addrinfo *b = other; b; b = b->ai_next) {
+			const struct net_ip x = ip_of(a), y = ip_of(b);
+
+			if (net_ip_equal(&x, &y))
+				return true;
+		}
+	return false;
+}
+
+/* A probe may have the address of a floating name, or another name of it. */
 static bool is_floating(const struct method *m, const char *host)
 {
-	return strlist_has_nocase(&m->resource->standby.hosts, host);
+	const struct strlist *names = &m->resource->standby.hosts;
+	bool found = strlist_has_nocase(names, host);
+	struct addrinfo *asked = found || !names->n || streq(host, "localhost") ? NULL : look_up(host);
+
+	for (size_t i = 0; asked && i < names->n && !found; i++) {
+		struct addrinfo *floating = look_up(names->v[i]);
+
+		found = have_common_address(asked, floating);
+		if (floating)
+			freeaddrinfo(floating);
+	}
+	if (asked)
+		freeaddrinfo(asked);
+	return found;
 }
 
 void standby_redirect(const struct method *m, const char *host, struct addrinfo *list)

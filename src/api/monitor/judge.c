@@ -100,7 +100,8 @@ static int64_t silent_ms(const struct judge *j, const struct health_verdict *v)
 static void report(struct judge *j, const struct health_verdict *v, const char *words)
 {
 	const struct method *m = &j->service->s->m;
-	_cleanup_free_ char *text = xasprintf("%s%s", words, j->health.cures ? " " OUTAGE_SAME_TEXT : "");
+	_cleanup_free_ char *text =
+		j->health.cures ? xasprintf("%s %s", words, outage_vain_text(m)) : xstrdup(words);
 
 	log_warn("%s", text);
 	outage_publish(m, v->action == HEALTH_WITHDRAW ? SCHA_RSSTATUS_FAULTED : SCHA_RSSTATUS_DEGRADED, text,

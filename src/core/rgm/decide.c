@@ -326,6 +326,12 @@ static void because_of_standby(const char *node, struct rg_action *a)
 	because(a, REASON_EVACUATED, FIELDS(.node = node, .detail = a->cause));
 }
 
+/* Then the affinity of a front is not the reason that people look for. */
+static bool leaves_with_its_instance(const struct rgm_rg *rg, uint32_t id)
+{
+	return front_target(rg) && (rg->rgm->node[id].draining || rg->rgm->node[id].standby || rg->all.on[id].held_until || rg->all.admin_offline);
+}
+
 static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, const char *reason, struct rg_action *a)
 {
 	const struct rgm_rg *other = in_the_way(rgm, rg, id, false);
@@ -344,7 +350,7 @@ static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, co
 		return;
 	}
 	act(a, ACTION_OFFLINE, id);
-	if ((a->kind = rg_excluded(rgm, rg, id, excluded)))
+	if (!leaves_with_its_instance(rg, id) && (a->kind = rg_excluded(rgm, rg, id, excluded)))
 		why(a, "%s", excluded);
 	else if (rgm->node[id].draining && !rgm->node[id].stopped)
 		because(a, REASON_NODE_LEAVES, FIELDS(.node = rgm_node_name(rgm, id)));
@@ -641,6 +647,8 @@ static void reconsider_neighbours(const struct rgm_rg *rg)
 {
 	for (size_t i = 0; i < rg->linked_by_count; i++)
 		rg_enqueue(rg->linked_by[i], QUEUE_UNDECIDED);
+	for (size_t i = 0; front_target(rg) && i < front_target(rg)->linked_by_count; i++)      /* standbys_leader() */
+		rg_enqueue(front_target(rg)->linked_by[i], QUEUE_UNDECIDED);
 	reconsider_targets(rg, BESIDE_DEPTH);
 }
 

@@ -75,7 +75,7 @@ enum reason_kind rg_obstacle(const struct rgm_rg *rg, uint32_t id, nodeset gone,
 	for (size_t i = 0; i < rg->rs_count; i++)
 		if ((rs = lacking_target(rg->rs[i], id, gone)))
 			return why_not(why, REASON_LACKS_RESOURCE, FIELDS(.resource = rs->name));
-	if (front_grade(rg, id) != INSTANCE_WELL && rg_nodes_in(rg, RG_MASK_ONLINE) & ~node_bit(id))
+	if (front_grade(rg, id) != INSTANCE_WELL)
 		return why_not(why, REASON_STANDBY_ILL, FIELDS(.group = front_target(rg)->name));
 	/* Without a primary all instances wait, and the election judges them. */
 	if (rg_nodes_in(rg, RG_MASK_ONLINE) && rg_lacks_replica(rg, id))

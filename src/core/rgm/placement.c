@@ -189,7 +189,8 @@ static enum reason_kind is_excluded(const struct rgm *rgm, const struct rgm_rg *
 		return why_not(why, REASON_OTHER_SITE, FIELDS(.detail = rg_prop(rg, "Site")));
 	for (size_t i = 0; i < rg->link_count && depth; i++) {
 		const struct rg_link *link = &rg->links[i];
-		nodeset goal = link->target && IN(link->kind) & LINK_STRONG ? goal_at(rgm, link->target, depth - 1) : 0;
+		const struct rgm_rg *leader = link->target && link->kind != LINK_NEGATIVE ? standbys_leader(rg, link->target) : link->target;
+		nodeset goal = leader && IN(link->kind) & LINK_STRONG ? goal_at(rgm, leader, depth - 1) : 0;
 		uint32_t there = link_node(link->target, id);
 
 		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !nodeset_has(goal, there))

@@ -16,7 +16,8 @@ const struct rgm_rg *front_target(const struct rgm_rg *rg)
 	for (size_t i = 0; i < rg->link_count; i++) {
 		const struct rgm_rg *target = rg->links[i].target;
 
-		if (target && target->has_standbys && (IN(rg->links[i].kind) & BESIDE) && !rg_is_scalable(rg))
+		if (target && target->has_standbys && (IN(rg->links[i].kind) & BESIDE) &&
+		    rg_needs_network(rg))
 			return target;
 	}
 	return NULL;
@@ -140,6 +141,14 @@ struct rs_list standbys_addresses(const struct rgm_rg *rg)
 				LIST_ADD(list, front->rs[i]);
 	}
 	return list;
+}
+
+const struct rgm_rg *standbys_leader(const struct rgm_rg *follower, const struct rgm_rg *target)
+{
+	_cleanup_list_ struct rs_list addresses = standbys_addresses(target);
+
+	return addresses.n && !front_target(follower) && !rg_is_scalable(follower) ? addresses.v[0]->rg
+										   : target;
 }
 
 nodeset standbys_client_nodes(const struct rgm_rg *rg)

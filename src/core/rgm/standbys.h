@@ -1,6 +1,6 @@
 /* A hot standby: a group with Hot_standby runs on several nodes, and only one instance has clients.  They
- * come through its *front*, a failover group with a strong positive affinity to it.  The front goes where the
- * instance is well.  Private to src/core/rgm. */
+ * come through its *front*, a group with an address and a strong positive affinity to it.  The front goes
+ * where the instance is well.  Private to src/core/rgm. */
 #pragma once
 #include "core/rgm/model.h"
 
@@ -26,6 +26,9 @@ struct rs_list {
 struct rs_list standbys_addresses(const struct rgm_rg *rg); /* of its fronts */
 nodeset standbys_client_nodes(const struct rgm_rg *rg);	    /* where these are, or start */
 bool stands_by(const struct rgm_rg *rg, uint32_t id);	    /* the instance there has no clients */
+/* The group that `follower` must be beside, by a strong positive affinity to `target`.  A job wants the
+ * instance that has the clients, so for a hot standby that is the front. */
+const struct rgm_rg *standbys_leader(const struct rgm_rg *follower, const struct rgm_rg *target);
 
 /* Those of rg->all.restart whose turn it is.  The instance with the clients comes last. */
 nodeset standbys_restarting(const struct rgm_rg *rg);

@@ -367,6 +367,23 @@ static void check_takeover(struct search *s, const struct group_status *group)
 		add_no_takeover(s, group, here, reasons, cured);
 }
 
+/* The group runs on several nodes, but not on all that it should.  A database has problems of its own. */
+static void check_instances(struct search *s, const struct group_status *group)
+{
+	FOR_ALL(resource, group->resources)
+		if (report_elected_by(resource->values))
+			return;
+	FOR_ALL(on, s->told->nodes)
+		if (streq(on->state, "OFFLINE") && streq(on->code, reason_rows[REASON_FAILED_STARTS].code))
+			add(s, RISK,
+			    (struct draft){
+				    text(s, "%s has no instance on %s", group->name, on->node),
+				    "It has failed to start there. The cluster tries again after a pause.",
+				    "Look at its output, and remove the cause.", .node = on->node,
+				    .group = group->name,
+				    .of_many = text(s, "have no instance on %s", on->node) });
+}
+
 /* One problem for each reason. */
 static void check_vital_nodes(struct search *s, const struct group_status *group)
 {
@@ -556,5 +573,7 @@ void group_problems_find(struct search *s, const struct group_status *group)
 		check_offline(s, group);
 	else if (primaries == 1)
 		check_takeover(s, group);
+	else
+		check_instances(s, group);
 	check_vital_nodes(s, group);
 }

@@ -71,6 +71,8 @@ static enum step_result edit(struct runner *r)
 {
 	enum step_result result = edits_make(r);
 
+	if (result == STEP_DONE && facts(r)->restarts && *facts(r)->front)
+		result = standbys_start_missing(r);
 	if (result == STEP_DONE && facts(r)->restarts)
 		facts(r)->waiting = *facts(r)->front ? nodes_in_turn(r) : service_nodes(r);
 	return result;

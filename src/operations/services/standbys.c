@@ -46,6 +46,26 @@ const char *nodes_in_turn(struct runner *r)
 	return append(r, append(r, well, ill), last);
 }
 
+enum step_result standbys_start_missing(struct runner *r)
+{
+	_cleanup_json_ json_t *nodes = json_array(), *request = NULL;
+	bool lacks_one = false;
+
+	FOR_ALL(on, service_group(r)->nodes) {
+		const struct node_status *machine = status_machine(r->scene->status, on->node);
+		bool is_missing = streq(on->state, "OFFLINE");
+
+		if (machine->member && !(is_missing && (*machine->standby || machine->leaving))) {
+			ju_push(nodes, ju_string(on->node));
+			lacks_one |= is_missing;
+		}
+	}
+	request = ju_pack("{ss,ss,sO}", "op", "group_switch", "rg", facts(r)->group, "nodes", nodes);
+	if (!lacks_one || !*clients_node(r) || !service_should_run(r))
+		return STEP_DONE;
+	return runner_only_warn(r, runner_request_within(r, json_incref(request), facts(r)->limit_ms));
+}
+
 enum step_result move_clients_from(struct runner *r, const char *node)
 {
 	if (!streq(node, clients_node(r)))

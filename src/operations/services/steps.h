@@ -32,6 +32,7 @@ const char *clients_node(const struct runner *r); /* of the front; "": there is 
 bool instance_is_on_trial(const struct runner *r, const char *node);
 /* As service_nodes(), but the standbys come first, and of these the well ones.  Notes the ill ones. */
 const char *nodes_in_turn(struct runner *r);
+step_fn standbys_start_missing; /* those whose starts have failed; they would have tried the change */
 /* Moves the clients away from this node, if another instance is well. */
 enum step_result move_clients_from(struct runner *r, const char *node);
 /* The instance there has had the clients all the time, and the change has not reached it. */
