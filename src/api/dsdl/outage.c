@@ -143,6 +143,9 @@ void outage_publish(const struct method *m, scha_rsstatus_t status, const char *
 	put_number(values, HEALTH_VALUE_CURED, report && report->is_cure ? now_ms : 0);
 	put_number(values, HEALTH_VALUE_SILENT, report ? report->silent_ms : 0);
 	method_publish(m, status, text, NULL, values);
+	if (m->resource->values &&
+	    json_object_clear(m->resource->values) == 0) /* else a later status would repeat the old ones */
+		(void)json_object_update(m->resource->values, values);
 }
 
 unsigned outage_vain_cures(const struct method *m)
