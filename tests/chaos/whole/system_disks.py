@@ -85,7 +85,7 @@ class BadDisks:
         def is_shown() -> bool:
             time.sleep(0.5)     # each look costs a command
             asked = min(self.present(), key=self.nodes.__contains__, default=NODES[0])
-            shown = view.disk_problems(read_state(self.lab, asked) or {"problems": []})
+            shown = view.disk_problems(read_state(self.lab, asked) or {"problems": []}, self.fault == "slow")
             members = set(self.present()) & set(self.scene.watcher.live())
             return members & set(self.still_bad()) <= shown
         limit = judge.SLOW_NOTICED if self.fault == "slow" else judge.NOTICED

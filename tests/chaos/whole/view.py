@@ -65,9 +65,13 @@ def has_problem(state, client, usual):
         concerns(problem, status, client) for problem in state["problems"] if problem not in usual)
 
 
-def disk_problems(state):
-    """The nodes whose system disk is a problem.  state: of cluster watch."""
-    return {problem.get("node") for problem in state["problems"]
+def disk_problems(state, is_slow=False):
+    """The nodes whose system disk is a problem.  state: of cluster watch.
+
+    The wait for a slow disk ends with each write, so it does not show that the disk was noticed."""
+    lasting = [problem for problem in state["problems"]
+               if not (is_slow and problem["title"].startswith("The cluster waits for"))]
+    return {problem.get("node") for problem in lasting
             if "system disk" in problem["title"] or problem["title"].endswith(" is full")}
 
 
