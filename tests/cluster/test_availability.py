@@ -3,7 +3,7 @@ import json
 import time
 
 import pytest
-from database_lab import until
+from database_lab import Database, until
 
 NODES = ("node1", "node2", "node3")
 ADDRESS = "10.88.0.205"
@@ -134,6 +134,18 @@ def test_a_pause_counts_only_on_the_node_that_serves(cluster, clients_lost):
 
 
 @pytest.mark.long
+def test_a_node_without_the_interconnect_serves_until_it_parks(cluster, clients_lost):
+    server, began = where(cluster), time.time()
+    for link in ("priv0", "priv1"):
+        cluster.lab.cut(server, link, silent=True)
+    [lost] = ended_since(cluster, began, other_than(server))
+    cluster.mend(timeout=60)
+    until(lambda: ended_since(cluster, began)[0]["ms"] < lost["ms"] - 1000, lambda: "the correction", 20)
+    wait_equal(cluster)
+    assert ended_since(cluster, began)[0]["ms"] / 1000 == pytest.approx(clients_lost(), abs=0.7)
+
+
+@pytest.mark.long
 def test_planned_interruptions(cluster, clients_lost):
     began = time.time()
     do(cluster, f"clrg switch -n {other_than(where(cluster))} shop-rg")
@@ -233,3 +245,20 @@ def test_a_job_has_no_availability_and_its_good_runs_are_no_incidents(cluster):
 def test_refusals(cluster):
     assert "no service of that name" in cluster.cmd("node1", "cluster", "availability", "nothing").stderr
     assert "--since takes" in cluster.cmd("node1", "cluster", "availability", "--since", "3w").stderr
+
+
+@pytest.mark.long
+def test_a_database_counts_by_its_primary(cluster):
+    cluster.mend()
+    db = Database(cluster)
+    db.create()
+    primary = db.settle()
+    until(lambda: figures(cluster, name="db"), lambda: "the record of db")
+    cluster.lab.sh(other_than(primary), "pkill -KILL -x postgres")
+    db.settle()
+    assert figures(cluster, name="db")["interruptions"] == []
+    began = time.time()
+    cluster.lab.sh(primary, "pkill -STOP -x postgres")
+    [lost] = ended_since(cluster, began, name="db")
+    assert lost["cause"] == "service_failure" and began - 3 < lost["at"] / 1000 < began + 0.5
+    assert "db-instances" not in do(cluster, "cluster availability")

@@ -96,8 +96,10 @@ static nodeset nodes_that_serve(const struct rgm_rs *rs)
 /* The disabled resources of a plain group are spares or leftovers, unless all its servers are disabled. */
 static bool counts_on(const struct service *s, const struct rgm_rs *rs, uint32_t id)
 {
-	if (s->program || rs_enabled(rs, id))
+	if (rs_enabled(rs, id))
 		return true;
+	if (s->program)
+		return rs->member.part;
 	FOR_ALL(other, s->local)
 		if (rs_enabled(other, id) && (is_server(other) || !is_server(rs)))
 			return false;
@@ -260,11 +262,16 @@ static bool is_program(const struct rgm_rs *rs)
 	return rs->member.part == PART_PROGRAM || rs->member.part == PART_JOINED;
 }
 
+static bool is_needed_by(const struct rgm_rs *program, const struct rgm_rs *rs)
+{
+	return is_program(rs) ? rs == program : rs->member.part || rs_is_address(rs);
+}
+
 static void add_resource(struct service *s, const struct rgm_rs *rs)
 {
 	if (rs->member.part == PART_PROGRAM && rg_is_scalable(s->rg) && !s->rg->balances)
 		add_distant_address(s, rs);
-	if (s->program ? rs != s->program && (is_program(rs) || !rs->member.part) : !has_clients(rs))
+	if (s->program ? !is_needed_by(s->program, rs) : !has_clients(rs))
 		return;
 	LIST_ADD(s->local, rs);
 	if (rs_server(rs) != rs)

@@ -217,6 +217,18 @@ void observer_node_paused(struct observer *observer, const struct sighting *o, u
 	}
 }
 
+void observer_self_parked(const struct observer *observer, const struct sighting *o)
+{
+	for (size_t i = 0; i < observer->n; i++) {
+		const struct watched *w = &observer->services[i];
+
+		if (w->state == STATE_SERVING && w->vital == node_bit(rgm_self(o->rgm)) &&
+		    transitions_find(o->record, w->name))
+			transitions_add(o->record, w->name, w->group, o->now_ms, STATE_PARKED, "",
+					o->written);
+	}
+}
+
 struct observer *observer_new(void)
 {
 	return xcalloc(1, sizeof(struct observer));

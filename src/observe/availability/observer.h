@@ -28,3 +28,5 @@ void observer_node_fell_silent(struct observer *observer, uint32_t node, int64_t
 void observer_members_agree(struct observer *observer);
 /* A member has reported that the machine was silent for so long, and has gone on. */
 void observer_node_paused(struct observer *observer, const struct sighting *o, uint32_t node, int64_t ms);
+/* This node was awake, but unheard, until its lease ended at o->now_ms.  Any member may write that. */
+void observer_self_parked(const struct observer *observer, const struct sighting *o);

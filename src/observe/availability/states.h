@@ -6,6 +6,7 @@ enum availability_state {
 	STATE_UNKNOWN,
 	STATE_SERVING,
 	STATE_REMOVED,
+	STATE_PARKED, /* no state, but a correction by a node that was cut off: it has served until then */
 	/* The causes of an interruption: */
 	CAUSE_NODE_FAILURE,
 	CAUSE_NODE_PAUSE,
@@ -25,6 +26,7 @@ static const struct {
 	[STATE_UNKNOWN] = { "unknown" },
 	[STATE_SERVING] = { "serving" },
 	[STATE_REMOVED] = { "removed" },
+	[STATE_PARKED] = { "parked" },
 	[CAUSE_NODE_FAILURE] = { "node_failure", "a node failed" },
 	[CAUSE_NODE_PAUSE] = { "node_pause", "a node paused" },
 	[CAUSE_SERVICE_FAILURE] = { "service_failure", "the service failed" },

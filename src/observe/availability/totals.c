@@ -29,17 +29,41 @@ static void add_span(struct totals *totals, enum availability_state state, const
 		ju_push(totals->spans, availability_span_json(&span));
 }
 
+static bool begins_with_silence(enum availability_state state)
+{
+	return state == CAUSE_NODE_FAILURE || state == CAUSE_NODE_PAUSE || state == CAUSE_CLUSTER_DOWN;
+}
+
+static void add_spans(struct totals *totals, const struct service_record *record)
+{
+	const struct totals_query *q = totals->query;
+	char nothing[] = "";
+	struct transition open = { 0, STATE_REMOVED, nothing }, before = open;
+	int64_t known_ms;
+
+	for (const struct transition *t = record->v; t < record->v + record->n; t++) {
+		if (t->state != STATE_PARKED) {
+			add_span(totals, open.state, open.detail, open.at, t->at);
+			before = open;
+			open = *t;
+		} else if (before.state == STATE_SERVING && begins_with_silence(open.state)) {
+			add_span(totals, before.state, before.detail, open.at, t->at);
+			before = open;
+			open.at = t->at;
+		}
+	}
+	known_ms = open.state == STATE_REMOVED ? q->until_ms : MAX(q->known_ms, open.at);
+	add_span(totals, open.state, open.detail, open.at, known_ms);
+	add_span(totals, STATE_UNKNOWN, "", known_ms, q->until_ms);
+}
+
 json_t *totals_of(const struct service_record *record, const struct totals_query *q)
 {
 	struct totals totals = { q, .spans = q->wants_spans ? json_array() : NULL };
-	const struct transition *last = &record->v[record->n - 1];
-	int64_t known_ms = last->state == STATE_REMOVED ? q->until_ms : MAX(q->known_ms, last->at);
 	_cleanup_json_ json_t *lost = json_object();
 	json_t *json;
 
-	for (const struct transition *t = record->v; t <= last; t++)
-		add_span(&totals, t->state, t->detail, t->at, t == last ? known_ms : t[1].at);
-	add_span(&totals, STATE_UNKNOWN, "", known_ms, q->until_ms);
+	add_spans(&totals, record);
 	for (enum availability_state cause = CAUSE_FIRST; cause < STATE_COUNT; cause++)
 		if (totals.ms[cause])
 			ju_set_int(lost, availability_states[cause].name, totals.ms[cause]);

@@ -35,7 +35,7 @@ const struct transition *transitions_last(const struct service_record *record, i
 {
 	size_t n = record ? record->n : 0;
 
-	while (n && record->v[n - 1].at > until_ms)
+	while (n && (record->v[n - 1].at > until_ms || record->v[n - 1].state == STATE_PARKED))
 		n--;
 	return n ? &record->v[n - 1] : NULL;
 }

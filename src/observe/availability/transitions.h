@@ -46,7 +46,7 @@ size_t transitions_add_lines(struct transitions *all, const char *text, size_t l
 /* Drops what is too old or too much. */
 void transitions_prune(struct transitions *all, int64_t now_ms);
 
-/* These are borrowed until the next change; NULL: there is none. */
+/* These are borrowed until the next change; NULL: there is none.  The second skips STATE_PARKED. */
 const struct service_record *transitions_find(const struct transitions *all, const char *service);
 const struct transition *transitions_last(const struct service_record *record, int64_t until_ms);
 

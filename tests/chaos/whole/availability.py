@@ -15,7 +15,7 @@ from whole.report import Report
 
 PROGRAM = (pathlib.Path(__file__).parent / "visitor_program.py").read_text()
 TARGETS = {"shop": f"{services.SHOP_ADDRESS}:{services.SHOP_PORT}", "ocf-rg": "10.88.0.204:8080",
-           "box-rg": "10.88.0.203:80"}
+           "box": "10.88.0.203:80"}
 INTERVAL_S = 0.2
 LEAST_GAP_S = 0.5       # a shorter one is the noise of the host
 

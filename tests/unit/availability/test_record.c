@@ -101,6 +101,25 @@ static void totals(void **state)
 	}
 }
 
+static void a_node_that_was_cut_off_has_served_until_it_parked(void **state)
+{
+	_cleanup_(transitions_done) struct transitions all = { 0 };
+	_cleanup_shape_ const struct service_availability *got = NULL;
+	_cleanup_json_ json_t *json = NULL;
+
+	add(&all, "web", 100, STATE_SERVING);
+	add(&all, "web", 150, STATE_PARKED); /* nobody has missed it */
+	add(&all, "web", 200, CAUSE_NODE_FAILURE);
+	add(&all, "web", 270, STATE_PARKED);
+	add(&all, "web", 280, STATE_PARKED);
+	assert_int_equal(transitions_last(transitions_find(&all, "web"), 300)->state, CAUSE_NODE_FAILURE);
+	add(&all, "web", 300, STATE_SERVING);
+	json = totals_of(transitions_find(&all, "web"), &(struct totals_query){ 0, 400, 400 });
+	got = service_availability_read(json);
+	assert_int_equal(got->served_ms, 270);
+	assert_int_equal(cause_ms(got->lost_ms, CAUSE_NODE_FAILURE), 30);
+}
+
 /* ---- three members ---- */
 
 struct world {
@@ -258,6 +277,7 @@ int main(void)
 		cmocka_unit_test(old_lines_go_but_their_state_stays),
 		cmocka_unit_test(services_that_flap_do_not_displace_others),
 		cmocka_unit_test(totals),
+		cmocka_unit_test(a_node_that_was_cut_off_has_served_until_it_parked),
 		cmocka_unit_test(copies_become_equal_whatever_is_lost),
 		cmocka_unit_test(a_new_cluster_records_the_time_without_one),
 		cmocka_unit_test(without_a_sign_of_life_that_time_is_unknown),

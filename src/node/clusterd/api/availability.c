@@ -14,6 +14,7 @@
 #define YIELD_MS  2000 /* but no longer than this */
 #define SIGN_MS	  5000 /* between two signs of life on the disk; the members take turns */
 #define REVIEW_MS 5000
+#define LATE_MS	  100 /* of a tick: this machine may have stood still */
 #define PRUNE_MS  600000
 
 struct availability {
@@ -25,6 +26,7 @@ struct availability {
 	uv_timer_t timer;
 	bool has_formed, has_written;
 	uint64_t changes, changed_ms, worked_ms, review_ms, prune_ms;
+	uint64_t ticked_ms, late_ms;
 	int64_t sign_turn, signed_ms;
 };
 
@@ -114,6 +116,27 @@ static void work(struct availability *a, const struct exchange_facts *f)
 	save(a, is_turn_to_sign(a, f));
 }
 
+/* The others count from the last beat that they have heard.  But a node that is only cut off from them serves
+ * until it parks. */
+static void note_parking(struct availability *a, const struct exchange_facts *f)
+{
+	const struct engine *engine = a->node->engine;
+	uint64_t ended_ms = node_time(a->node).lease->until_ms;
+
+	if (f->mono_ms > a->ticked_ms + TICK_MS + LATE_MS)
+		a->late_ms = f->mono_ms;
+	if (ended_ms > a->ticked_ms && ended_ms <= f->mono_ms &&
+	    a->late_ms + cmm_timers(engine_cmm(engine))->lease_ms < ended_ms &&
+	    !(engine_stakes(engine).unable & node_bit(f->self))) {
+		struct sighting o = { engine_rgm(engine), f->wall_ms - (int64_t)(f->mono_ms - ended_ms),
+				      &a->record, &a->exchange.written };
+
+		observer_self_parked(a->observer, &o);
+		save(a, false);
+	}
+	a->ticked_ms = f->mono_ms;
+}
+
 static void on_tick(uv_timer_t *timer)
 {
 	struct availability *a = timer->data;
@@ -121,6 +144,7 @@ static void on_tick(uv_timer_t *timer)
 
 	if (!read_facts(a, &f))
 		return;
+	note_parking(a, &f);
 	if (!is_current(a)) {
 		if (f.mono_ms >= a->worked_ms + YIELD_MS / 2) /* this may be the end of the cluster */
 			save(a, true);
