@@ -104,7 +104,7 @@ def test_metrics_after_a_failover(manager):
     manager.lab.crash("node1")
     deadline, text = time.monotonic() + 30, ""
     while not all(part in text for part in ('parhelion_failover_gap_seconds_count{cause="node_failure"} 1', 'primaries{group="web-rg"} 1',
-                                            'parhelion_service_interruptions{service="web-rg"} 1')):
+                                            'parhelion_service_interruptions{service="web"} 1')):
         assert time.monotonic() < deadline, text
         time.sleep(0.1)
         text = session.open("GET", "/metrics", headers=token).read().decode()
@@ -114,7 +114,7 @@ def test_metrics_after_a_failover(manager):
         "parhelion_disk_path_up", "parhelion_quorum_device_up", "parhelion_filesystem_low", "parhelion_node_impaired"}
     assert 0 < value["parhelion_lease_slack_seconds"] < value["parhelion_takeover_time_seconds"] < value['parhelion_group_last_gap_seconds{group="web-rg"}']
     assert value['parhelion_group_interruptions_total{group="web-rg"}'] == value['parhelion_problem{group="",level="risk",node="node1"}'] == 1
-    assert 0 < value['parhelion_service_availability_ratio{service="web-rg"}'] < 1
-    assert value['parhelion_service_lost_seconds{cause="node_failure",service="web-rg"}'] > 0
+    assert 0 < value['parhelion_service_availability_ratio{service="web"}'] < 1
+    assert value['parhelion_service_lost_seconds{cause="node_failure",service="web"}'] > 0
     assert value['parhelion_method_duration_seconds_count{method="Start"}'] == 4
     assert value['ha_cluster_corosync_quorum_votes{type="total_votes"}'] == 2

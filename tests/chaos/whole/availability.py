@@ -17,7 +17,6 @@ PROGRAM = (pathlib.Path(__file__).parent / "visitor_program.py").read_text()
 TARGETS = {"shop": f"{services.SHOP_ADDRESS}:{services.SHOP_PORT}", "ocf-rg": "10.88.0.204:8080",
            "box": "10.88.0.203:80"}
 INTERVAL_S = 0.2
-LEAST_GAP_S = 0.5       # a shorter one is the noise of the host
 
 
 class Visitors:
@@ -26,18 +25,24 @@ class Visitors:
     def __init__(self, lab: Lab) -> None:
         self.lab, self.began = lab, time.time()
         self.answers: dict[str, list[float]] = collections.defaultdict(lambda: [self.began])
+        self.failures: dict[str, list[float]] = collections.defaultdict(list)       # when they were sent
         self.process = lab.popen("client1", "python3", "-SIc", PROGRAM, str(INTERVAL_S),
                                  *(f"{name}={address}" for name, address in TARGETS.items()),
                                  stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
         threading.Thread(target=self.read, daemon=True).start()
 
     def read(self) -> None:
-        for name, at in (line.split() for line in self.process.stdout if line.endswith("\n")):
-            self.answers[name].append(float(at))
+        for name, sent, ended, answered in (line.split() for line in self.process.stdout if line[-1] == "\n"):
+            if answered == "1":
+                self.answers[name].append(float(ended))
+            if answered != "1" or float(ended) - float(sent) > judge.PATIENCE_S:
+                self.failures[name].append(float(sent))
 
     def gaps(self, name: str) -> list[tuple[float, float]]:
+        """The times between two answers in which a request has failed.  On a busy host many are only slow."""
         return [(a + INTERVAL_S / 2, b - INTERVAL_S / 2)
-                for a, b in itertools.pairwise([*self.answers[name], time.time()]) if b - a >= LEAST_GAP_S]
+                for a, b in itertools.pairwise([*self.answers[name], time.time()])
+                if b - a > INTERVAL_S and any(a < sent < b for sent in self.failures[name])]
 
     def check(self, report: Report) -> None:
         report.fault = "the end"
