@@ -66,13 +66,19 @@ static enum serving by_monitor(const struct rgm_rs *rs, uint32_t id)
 		       : SERVING_NO;
 }
 
+/* A container may have a network of its own. */
+static bool lacks_network(const struct rgm *rgm, uint32_t id)
+{
+	return rgm->node[id].cut_off && !nodeset_has(rgm->containers, id);
+}
+
 static enum serving resource_serves(const struct rgm_rs *rs, uint32_t id)
 {
 	const struct rgm_node *node = &rs->rg->rgm->node[id];
 
 	if (node->state != NODE_UP || node->stopped || !(RS_MASK_SERVING & IN(rs->all.on[id].state)))
 		return SERVING_NO;
-	if (node->cut_off && (rs_is_address(rs) || rs->rg->balances))
+	if (lacks_network(rs->rg->rgm, id) && (rs_is_address(rs) || rs->rg->balances))
 		return SERVING_NO;
 	if (rs->rg->all.on[id].state == RG_PENDING_OFFLINE && rg_has_drain_timeout(rs->rg))
 		return SERVING_NO; /* new clients are held back */
@@ -163,7 +169,7 @@ static bool has_the_clients(const struct service *s, uint32_t id)
 static bool find_illness(const struct rgm_rs *rs, uint32_t id, struct service_view *view)
 {
 	const struct rs_node *on = &rs->all.on[id];
-	bool is_cut_off = rs->rg->rgm->node[id].cut_off && rs_is_address(rs);
+	bool is_cut_off = lacks_network(rs->rg->rgm, id) && rs_is_address(rs);
 
 	if (on->state == RS_OFFLINE || (by_monitor(rs, id) != SERVING_NO && !is_cut_off))
 		return false;

@@ -8,8 +8,9 @@ struct watched {
 	int64_t since_ms;
 	char *detail; /* may be NULL */
 	bool is_ill;
-	nodeset vital;	/* while it runs */
-	uint64_t round; /* of the last look that found it */
+	nodeset vital;	  /* while it runs */
+	uint64_t round;	  /* of the last look that found it */
+	int64_t began_ms; /* when it was first seen to serve; 0: never */
 };
 
 struct observer {
@@ -32,17 +33,32 @@ static bool is_new_state(enum availability_state was, enum availability_state st
 	return is_ill && (state_is_planned(was) || was == CAUSE_CLUSTER_DOWN);
 }
 
-/* The record of a service begins when it first serves. */
+static const struct transition *last_written(const struct sighting *o, const struct watched *w)
+{
+	return transitions_last(transitions_find(o->record, w->name), o->now_ms + CLOCK_SLACK_MS);
+}
+
+/* The record of a service begins when it first serves.  The president of that time may not have sent that. */
+static void write_beginning(const struct sighting *o, const struct watched *w)
+{
+	const struct transition *last = last_written(o, w);
+
+	if (w->began_ms && w->state != STATE_REMOVED && (!last || last->state == STATE_REMOVED))
+		transitions_add(o->record, w->name, w->group, MAX(w->began_ms, last ? last->at + 1 : 0),
+				STATE_SERVING, w->state == STATE_SERVING ? w->detail ?: "" : "", o->written);
+}
+
 static void write_state(const struct sighting *o, const struct watched *w)
 {
-	const struct transition *last =
-		transitions_last(transitions_find(o->record, w->name), o->now_ms + CLOCK_SLACK_MS);
-	bool has_begun = last && last->state != STATE_REMOVED;
+	const struct transition *last;
 
-	if (o->written &&
-	    (has_begun ? is_new_state(last->state, w->state, w->is_ill) : w->state == STATE_SERVING))
-		transitions_add(o->record, w->name, w->group, MAX(w->since_ms, last ? last->at + 1 : 0),
-				w->state, w->detail ?: "", o->written);
+	if (!o->written)
+		return;
+	write_beginning(o, w);
+	last = last_written(o, w);
+	if (last && last->state != STATE_REMOVED && is_new_state(last->state, w->state, w->is_ill))
+		transitions_add(o->record, w->name, w->group, MAX(w->since_ms, last->at + 1), w->state,
+				w->detail ?: "", o->written);
 }
 
 static void set_state(const struct sighting *o, struct watched *w, enum availability_state state,
@@ -50,6 +66,8 @@ static void set_state(const struct sighting *o, struct watched *w, enum availabi
 {
 	w->state = state;
 	w->since_ms = MAX(at_ms, w->since_ms);
+	if (state == STATE_SERVING && !w->began_ms)
+		w->began_ms = w->since_ms;
 	free(w->detail);
 	w->detail = xstrdup(detail);
 	write_state(o, w);
