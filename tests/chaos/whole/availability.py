@@ -50,13 +50,14 @@ class Visitors:
             gaps = self.gaps(name)
             result = availability_lab.compare(self.lab, list(services.NODES), name, self.began,
                                               sum(b - a for a, b in gaps))
-            if result.agrees():
-                report.say(str(result))
-                continue
-            record = availability_lab.recorded(self.lab, "node1", self.began).get(name, [])
-            report.violation(judge.WRONG_RECORD, str(result),
-                             {who: [f"{verdict.clock(a)} {b - a:.2f} s" for a, b in times]
-                              for who, times in (("clients", gaps), ("record", record))})
+            report.say(str(result))
+            if len(set(result.recorded_s.values())) > 1:
+                report.violation(judge.WRONG_RECORD, str(result))
+            if not result.agrees():
+                record = availability_lab.recorded(self.lab, "node1", self.began).get(name, [])
+                for begin, end, who in sorted([(*gap, "clients") for gap in gaps]
+                                              + [(*gap, "record") for gap in record]):
+                    report.say(f"  from {verdict.clock(begin)}: {end - begin:.2f} s by the {who}")
 
     def close(self) -> None:
         self.process.kill()
