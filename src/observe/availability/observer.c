@@ -156,19 +156,15 @@ static void watched_done(struct watched *w)
 
 static void drop_removed(struct observer *observer)
 {
-	size_t kept = 0;
-
-	for (size_t i = 0; i < observer->n; i++) {
+	for (size_t i = observer->n; i-- > 0;) {
 		struct watched *w = &observer->services[i];
 
-		if (w->round == observer->round) {
-			observer->services[kept++] = *w;
+		if (w->round == observer->round)
 			continue;
-		}
 		set_state(observer->o, w, STATE_REMOVED, observer->o->now_ms, "");
 		watched_done(w);
+		memmove(w, w + 1, (--observer->n - i) * sizeof *w);
 	}
-	observer->n = kept;
 }
 
 static bool look(struct observer *observer, const struct sighting *o, uint64_t since)
