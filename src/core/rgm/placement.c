@@ -365,7 +365,7 @@ static int by_clients(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a
 
 static int by_instance(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
-	return (int)front_rank(rg, a) - (int)front_rank(rg, b);
+	return front_compare(rg, a, b);
 }
 
 /* A group also takes along those that must run beside it. */

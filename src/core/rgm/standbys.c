@@ -77,18 +77,25 @@ enum instance_grade front_grade(const struct rgm_rg *rg, uint32_t id)
 	return target ? instance_grade(target, link_node(target, id)) : INSTANCE_WELL;
 }
 
+static int64_t well_since_ms(const struct rgm_rg *rg, uint32_t id)
+{
+	int64_t since_ms = 0;
+
+	for (size_t i = 0; i < rg->rs_count; i++)
+		since_ms = MAX(since_ms, rg->rs[i]->all.on[id].since_ms);
+	return since_ms;
+}
+
 /* When the first of the well instances will have been so for GRACE_MS; 0: none is well. */
 static int64_t grace_ends_ms(const struct rgm_rg *rg)
 {
 	int64_t end_ms = 0;
 
 	FOR_EACH_NODE(id, rg_nodelist(rg)) {
-		int64_t since_ms = 0;
+		int64_t since_ms = well_since_ms(rg, id);
 
 		if (instance_grade(rg, id) != INSTANCE_WELL)
 			continue;
-		for (size_t i = 0; i < rg->rs_count; i++)
-			since_ms = MAX(since_ms, rg->rs[i]->all.on[id].since_ms);
 		end_ms = end_ms ? MIN(end_ms, since_ms + GRACE_MS) : since_ms + GRACE_MS;
 	}
 	return end_ms;
@@ -102,11 +109,27 @@ int64_t front_rank_changes_ms(const struct rgm_rg *rg)
 	return end_ms > rg->rgm->now_ms ? end_ms : 0;
 }
 
-enum instance_grade front_rank(const struct rgm_rg *rg, uint32_t id)
+/* An instance that starts counts as well until another one has been well for GRACE_MS, so that a race of
+ * starts does not overrule the Nodelist. */
+static enum instance_grade front_rank(const struct rgm_rg *rg, uint32_t id)
 {
 	enum instance_grade grade = front_grade(rg, id);
 
 	return grade == INSTANCE_STARTS && front_rank_changes_ms(rg) ? INSTANCE_WELL : grade;
+}
+
+/* A new front takes over the clients of the instance that has run before the others. */
+int front_compare(const struct rgm_rg *rg, uint32_t a, uint32_t b)
+{
+	const struct rgm_rg *target = front_target(rg);
+	int64_t lead_ms;
+
+	if (front_rank(rg, a) != front_rank(rg, b))
+		return (int)front_rank(rg, a) - (int)front_rank(rg, b);
+	if (!target || rg->all.ran_on || MIN(front_grade(rg, a), front_grade(rg, b)) != INSTANCE_WELL)
+		return 0;
+	lead_ms = well_since_ms(target, link_node(target, b)) - well_since_ms(target, link_node(target, a));
+	return (lead_ms > GRACE_MS) - (lead_ms < -GRACE_MS);
 }
 
 /* A degraded instance keeps its clients: its monitor has not blamed it yet, or knows no better one. */

@@ -11,10 +11,8 @@ enum instance_grade { INSTANCE_DOWN, INSTANCE_FAULTED, INSTANCE_STARTS, INSTANCE
 const struct rgm_rg *front_target(const struct rgm_rg *rg);
 /* Of the instance that the front would have on that node.  INSTANCE_WELL for a group that is no front. */
 enum instance_grade front_grade(const struct rgm_rg *rg, uint32_t id);
-/* The same for the choice of a node.  An instance that starts counts as well until another one has been well
- * for a second, so that a race of starts does not overrule the Nodelist. */
-enum instance_grade front_rank(const struct rgm_rg *rg, uint32_t id);
-int64_t front_rank_changes_ms(const struct rgm_rg *rg); /* 0: not by time alone */
+int front_compare(const struct rgm_rg *rg, uint32_t a, uint32_t b); /* positive: node a is better */
+int64_t front_rank_changes_ms(const struct rgm_rg *rg); /* when time alone may change that; 0: never */
 /* The node to which the front should move from `here`; 0: it stays. */
 uint32_t front_refuge(const struct rgm_rg *rg, uint32_t here);
 
