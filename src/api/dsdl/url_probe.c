@@ -33,6 +33,8 @@ char *url_host(const char *url, int *ret_port)
 	const char *rest = host + is_ipv6 + length;
 
 	rest += *rest == ']';
-	*ret_port = *rest == ':' ? (int)strtol(rest + 1, NULL, 10) : strncasecmp(url, "https", 5) == 0 ? 443 : 80;
+	*ret_port = *rest == ':'			? (int)strtol(rest + 1, NULL, 10)
+		    : strncasecmp(url, "https", 5) == 0 ? 443
+							: 80;
 	return xstrndup(host + is_ipv6, length);
 }

@@ -1,4 +1,5 @@
-/* Begins an operation.  Until the upgrade is committed the cluster may keep no record, so the command has one of its own. */
+/* Begins an operation.  Until the upgrade is committed the cluster may keep no record, so the command has one
+ * of its own. */
 #include <stdio.h>
 
 #include "base/clock.h"
@@ -38,7 +39,8 @@ bool operation_meets_open(const struct cmdline *line, const struct operation_tar
 	_cleanup_(driver_done) struct operation_driver driver = { .scene.subject = target->subject };
 	const struct operation_status *open = operation_last(target->status, target->subject);
 	_cleanup_free_ char *what = purpose(target, order);
-	_cleanup_free_ char *why = xasprintf(OPERATION_BUSY_TEXT, open->kind, open->by, operation_subject(open).name);
+	_cleanup_free_ char *why =
+		xasprintf(OPERATION_BUSY_TEXT, open->kind, open->by, operation_subject(open).name);
 
 	*ret_code = client_need_current(line, what, target->status);
 	if (*ret_code != EXIT_OK || !operation_is_open(open))
@@ -86,8 +88,7 @@ static int begin(const struct cmdline *given, const struct operation_target *tar
 		ju_set_bool(request, "force", true);
 	}
 	line.deadline_ms = MAX(line.deadline_ms, (uint64_t)monotonic_ms() + BEGIN_MS);
-	return r
-		       ?: request_run(&line, json_incref(request), "%s", what);
+	return r ?: request_run(&line, json_incref(request), "%s", what);
 }
 
 static json_t *facts_json(const struct operation_order *order)
@@ -106,8 +107,10 @@ int operation_carry_out(const struct cmdline *line, const struct operation_targe
 					     .message = cmdline_get(line, OPT_MESSAGE),
 					     .facts = facts };
 	const char *name = target->subject;
-	enum feature feature = subject_of(name).sort == SUBJECT_SERVICE ? FEATURE_SERVICE_OPERATIONS : FEATURE_OPERATIONS;
-	_cleanup_json_ json_t *request = operation_begin_request(order->kind, name, &work, operation_last(target->status, name));
+	enum feature feature =
+		subject_of(name).sort == SUBJECT_SERVICE ? FEATURE_SERVICE_OPERATIONS : FEATURE_OPERATIONS;
+	_cleanup_json_ json_t *request =
+		operation_begin_request(order->kind, name, &work, operation_last(target->status, name));
 	_cleanup_(driver_done) struct operation_driver driver = { .scene.subject = name,
 								  .scene.only_prints = only_prints };
 	int r = EXIT_OK;

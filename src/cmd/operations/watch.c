@@ -152,7 +152,8 @@ static int tell_end(const struct watch *w)
 		return EXIT_OK;
 	if (!work->code)
 		(void)command_failed(w->line, EXIT_STATE, w->what, why);
-	if (streq(operation->state, OPERATION_FAILED) && !w->driver->scene.only_prints && !(kind && kind->tell_stop))
+	if (streq(operation->state, OPERATION_FAILED) && !w->driver->scene.only_prints &&
+	    !(kind && kind->tell_stop))
 		command_note(w->line, "The operation is not complete.  Remove the cause, then %s",
 			     streq(operation->kind, operation_create.name) ? "see cluster database status"
 									   : "repeat the command");

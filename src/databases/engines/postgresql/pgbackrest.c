@@ -157,7 +157,7 @@ static int list(struct repository *repo, struct backups *ret, struct err *err)
 	int r = read_info(repo, &info, err);
 
 	FOR_ALL(item, (info ?: &no_stanza)->backup) {
-		const struct stanza_database *database = find_database(info, item->database.id);
+		const struct stanza_database *database = find_database(info ?: &no_stanza, item->database.id);
 		struct backup backup = {
 			.full = streq(item->type, "full"),
 			.has_bad_pages = item->error,
