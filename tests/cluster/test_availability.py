@@ -122,10 +122,15 @@ def test_a_hang_counts_from_the_last_good_probe(cluster, clients_lost):
 @pytest.mark.long
 def test_a_pause_counts_only_on_the_node_that_serves(cluster, clients_lost):
     do(cluster, "cluster set -p max_patience=5000 -p machines_pause=yes")
-    server, began = where(cluster), time.time()
+    server = where(cluster)
+    session = cluster.lab.popen("client1", "bash", "-c", f"exec 3<>/dev/tcp/{ADDRESS}/8000; sleep 60")
+    until(lambda: all(node["patience"]["ms"] >= 4000 for node in cluster.status()["nodes"]),
+          lambda: "the patience for a session")
+    session.kill()
+    began = time.time()
     for node in (other_than(server), server):
         cluster.lab.freeze(node)
-        time.sleep(1.6)     # more than seven heartbeats
+        time.sleep(2.2)     # more than seven heartbeats, which take 1.7 s in a lab
         cluster.lab.thaw(node)
         until(lambda: f"{node} was silent" in do(cluster, "cluster timeline --since 5"), lambda: "the pause")
     [lost] = ended_since(cluster, began)
