@@ -171,7 +171,7 @@ def test_busy(cluster):
 
 def test_unmounted_by_hand(cluster):
     """The monitor notices it at once, although its next probe is due in a minute."""
-    cluster.cmd("node1", "umount", "/data", check=True)
+    cluster.wait_for(lambda s: cluster.cmd("node1", "umount", "/data").returncode == 0, "node1", 10, "/data free of the first probe")
     cluster.wait_for(lambda s: mounts(cluster, "node1") == {"/data"}, "node1", 10, "/data mounted again")
     cluster.wait_online("files", on="node1")
     assert "/data is not mounted any more" in do(cluster, "cluster timeline --since 20") + cluster.log("node1")
