@@ -54,6 +54,7 @@ class Visitors:
             if len(set(result.recorded_s.values())) > 1:
                 report.violation(judge.WRONG_RECORD, str(result))
             if not result.agrees():
+                report.violation(judge.WRONG_RECORD, f"{name}: the record differs from the clients")
                 record = availability_lab.recorded(self.lab, "node1", self.began).get(name, [])
                 for begin, end, who in sorted([(*gap, "clients") for gap in gaps]
                                               + [(*gap, "record") for gap in record]):

@@ -21,7 +21,7 @@ NEEDLESS_KILL = "busy servers killed"
 STOPPED = "services stopped for a system disk"
 HELD_UP = "long waits for a system disk"
 HIDDEN_DISK = "bad system disks that the status does not show"
-WRONG_RECORD = "records of availability that differ between nodes"
+WRONG_RECORD = "records of availability that clients or nodes contradict"
 OTHER = "crashed daemons, errors of the test"
 COUNTS = (LOST_ROWS, LOST_LINES, LOST_CHANGES, DOUBLE, ENDED, PERSON, FALSE_ONLINE, NO_PROBLEM, FOREIGN,
           FORECAST, TWICE, NEEDLESS_KILL, STOPPED, HELD_UP, HIDDEN_DISK, WRONG_RECORD, OTHER)
