@@ -216,19 +216,19 @@ def test_a_damaged_copy_is_replaced_and_a_lone_node_does_not_guess(cluster, clie
 @pytest.mark.long
 def test_a_scalable_service_serves_while_one_instance_does(cluster):
     cluster.mend()
-    do(cluster, "cluster service add farm --scalable --address 10.88.0.206 --port 8001 "
+    do(cluster, "cluster service add pool --scalable --address 10.88.0.206 --port 8001 "
                 f"--run '{SERVER.replace('8000', '8001')}'")
-    until(lambda: figures(cluster, name="farm"), lambda: "the record of farm")
-    host = cluster.wait_online("farm-sa-rg")
-    do(cluster, f"clrg offline -n {host} farm-rg")
+    until(lambda: figures(cluster, name="pool"), lambda: "the record of pool")
+    host = cluster.wait_online("pool-sa-rg")
+    do(cluster, f"clrg offline -n {host} pool-rg")
     began = time.time()
-    do(cluster, "cluster service stop farm")
-    until(lambda: figures(cluster, name="farm")["interruptions"], lambda: "an interruption")
-    [lost] = figures(cluster, name="farm")["interruptions"]
+    do(cluster, "cluster service stop pool")
+    until(lambda: figures(cluster, name="pool")["interruptions"], lambda: "an interruption")
+    [lost] = figures(cluster, name="pool")["interruptions"]
     assert lost["planned"] and lost["at"] > began * 1000
-    do(cluster, "cluster service remove farm")
-    until(lambda: "farm" not in do(cluster, "cluster availability"), lambda: "the removal")
-    assert not figures(cluster, name="farm")["interruptions"][-1]["ongoing"]
+    do(cluster, "cluster service remove pool")
+    until(lambda: "pool" not in do(cluster, "cluster availability"), lambda: "the removal")
+    assert not figures(cluster, name="pool")["interruptions"][-1]["ongoing"]
 
 
 @pytest.mark.long

@@ -304,7 +304,7 @@ void try_standbys(void);
 
 /* services.c */
 void service_method_begins(uint32_t id, const char *rs, const char *method);
-bool service_method_waits(uint32_t id, uint64_t run, const char *rs, const char *method, bool is_killed);       /* true: it ends later */
+bool service_method_waits(uint32_t id, uint64_t run, const char *rs, const char *method, bool is_killed);       /* true: the method hangs */
 bool service_start_fails(uint32_t id, const char *rs);
 void try_service_change(bool sweeps);
 

@@ -10,7 +10,7 @@
 #include "core/ops/job_record.h"
 #include "job/job.h"
 
-#define TURN_MS	   5000 /* so soon it notices new properties, and a step of the clock */
+#define TURN_MS	   5000 /* the longest wait before new properties or a clock step are seen */
 #define AGAIN_MS   1000
 #define OVERDUE_MS 600000 /* a shorter run is never overdue */
 

@@ -77,7 +77,7 @@ static void warn_of_same_port(const struct cmdline *line, const struct service *
 	objects_done(&now);
 }
 
-/* A disk is formatted only when the rest has been checked. */
+/* Checks the service without its data first, so that a refused service formats no disk. */
 static int add_with_disks(const struct cmdline *line, const struct service *s, struct service_order *order)
 {
 	struct objects now = { 0 };

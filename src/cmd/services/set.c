@@ -50,7 +50,7 @@ static bool is_unasked(const struct cmdline *line, const struct service_change *
 	       !strlist_has(&line->values['p'], word);
 }
 
-/* Keeps a property of the program that differs, and notes what its change takes. */
+/* Adds a changed property to `c`, and notes in which state the service must be for the change. */
 static void weigh_property(const struct cmdline *line, struct service_change *c, const char *word)
 {
 	_cleanup_free_ char *name = xstrndup(word, strcspn(word, "+-={"));

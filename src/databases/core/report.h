@@ -72,7 +72,7 @@ struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): gr
 	bool restart;
 	bool routine; /* it is degraded only by work that ends by itself, such as a copy */
 	char obstacle[REPORT_TEXT_BYTES], access[17];
-	int64_t silent_ms; /* since the last round of checks that passed, if one fails now */
+	int64_t silent_ms; /* while a check fails: the time since all checks last passed */
 	enum tls_state tls;
 	bool tls_unchecked;	   /* a replica cannot check the identity of this server */
 	int64_t certificate_until; /* of the certificate of the user, as the server presents it */
