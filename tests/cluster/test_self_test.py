@@ -16,7 +16,6 @@ from polling import poll
 pytestmark = [pytest.mark.long, pytest.mark.timeout(300)]
 
 NOTICED_S = 15
-SLOW_NOTICED_S = 20     # three tests in a row
 MIB = 1 << 20
 
 THRASH = """
@@ -107,7 +106,7 @@ def disk_fault(cluster, fault, node="node2"):
 ])
 def test_a_bad_disk_is_a_problem(cluster, fault, kind, subject, title):
     with disk_fault(cluster, fault):
-        await_impairment(cluster, kind, subject, SLOW_NOTICED_S if fault == "slow" else NOTICED_S)
+        await_impairment(cluster, kind, subject)
         assert title in problems(cluster) and "only if no other node" in " ".join(problems(cluster).split())
         assert "so it comes last" in do(cluster, "clrg explain app-rg")
         do(cluster, "clnode check-stop node2")

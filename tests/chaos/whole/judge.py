@@ -49,7 +49,7 @@ class Limit(NamedTuple):
 
 HOLD_UP_S = 5
 NOTICED = Limit("a bad disk is a problem", 15, HIDDEN_DISK)
-SLOW_NOTICED = Limit("a slow disk is a problem", 20, HIDDEN_DISK)       # after three tests in a row
+SLOW_NOTICED = Limit("a slow disk is a problem", 20, HIDDEN_DISK)       # it takes four tests, which queue
 NAMED = Limit("the awaited disk is named", services.TAKEOVER_MS / 1000 + HOLD_UP_S, HIDDEN_DISK)
 STATUS = Limit("cluster status answers on a bad disk", 1, HIDDEN_DISK)
 COMMAND = Limit("a command beside a bad disk", HOLD_UP_S, HELD_UP)

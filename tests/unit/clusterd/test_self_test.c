@@ -11,7 +11,7 @@
 #include "observe/events/metrics.h"
 
 #define MIB	  (UINT64_C(1) << 20)
-#define STEPS_MAX 8
+#define STEPS_MAX 11
 
 /* One letter for each kind, in the order of the enum. */
 static char letter(const struct verdict *verdict)
@@ -50,8 +50,17 @@ static void test_disk(void **state)
 	} rows[] = {
 		{ "hangs, and returns", ".hhhh.", { MS(2), MS(5000), MS(10000), MS(11000), MS(2), MS(2) } },
 		{ "a stall of 3 s", "...", { MS(2), MS(3000), MS(2) } },
-		{ "slow", "..ssss.", { MS(1000), MS(1000), MS(1000), MS(400), MS(400), MS(300), MS(300) } },
-		{ "slow now and then", ".....", { MS(1000), MS(1000), MS(2), MS(1000), MS(1000) } },
+		{ "slow",
+		  "...sssssss.",
+		  { MS(1000), MS(1000), MS(1000), MS(1000), MS(400), MS(300), MS(300), MS(300), MS(300),
+		    MS(300), MS(300) } },
+		{ "slow, and some writes end early",
+		  "....ssss",
+		  { MS(1000), MS(1000), MS(2), MS(1000), MS(1000), MS(2), MS(2), MS(1000) } },
+		{ "slow now and then",
+		  "........",
+		  { MS(1000), MS(1000), MS(2), MS(2), MS(2), MS(1000), MS(1000), MS(2) } },
+		{ "hangs, and is slow then", "hhs", { MS(5000), MS(1000), MS(1000) } },
 		{ "fails now and then", "eeee", { FAILS(EIO), MS(2), FAILS(EIO), MS(2) } },
 		{ "fails, then read-only", "er", { FAILS(EIO), FAILS(EROFS) } },
 		{ "no block for the test", "f", { FAILS(ENOSPC) } },

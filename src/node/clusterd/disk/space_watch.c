@@ -18,8 +18,9 @@
 #include "node/clusterd/self_test/rules.h"
 
 #define ROUND_MS     5000
-#define WORKERS_MAX  4	/* with so many directories that hang, only the system disk is looked at */
-#define REPORTED_MAX 16 /* file systems */
+#define DOUBT_MS     1500 /* between the beginnings of two tests of a disk that may be slow */
+#define WORKERS_MAX  4	  /* with so many directories that hang, only the system disk is looked at */
+#define REPORTED_MAX 16	  /* file systems */
 #define TEST_FILE    ".self_test"
 #define TEST_BYTES   4096
 
@@ -51,7 +52,7 @@ struct probe {
 
 struct space_watch {
 	struct node *node;
-	uv_timer_t timer, early;
+	uv_timer_t timer, early, again;
 	struct probe *probes; /* those of the cluster first, in their order */
 	struct probe *running;
 	unsigned busy;
@@ -166,6 +167,15 @@ static void look_at_next(struct space_watch *w)
 	look_at(w, p);
 }
 
+static void on_doubt(uv_timer_t *timer)
+{
+	struct space_watch *w = timer->data;
+
+	for (struct probe *p = w->probes; p; p = p->next)
+		if (!p->busy && disk_is_in_doubt(&p->verdict))
+			look_at(w, p);
+}
+
 static void on_looked(uv_work_t *work, int status)
 {
 	struct probe *p = work->data;
@@ -180,6 +190,9 @@ static void on_looked(uv_work_t *work, int status)
 		judge_disk(&p->verdict,
 			   &(struct disk_sample){ p->result.error, p->result.took_ms, p->result.use });
 	}
+	if (disk_is_in_doubt(&p->verdict))
+		uv_timer_start(&p->watch->again, on_doubt,
+			       DOUBT_MS - MIN(p->result.took_ms, (uint64_t)DOUBT_MS), 0);
 	if (p->watch->running == p)
 		look_at_next(p->watch);
 	else
@@ -302,7 +315,8 @@ struct space_watch *space_watch_start(struct node *node)
 
 	w->node = node;
 	w->gauges = gauges_new();
-	w->timer.data = w->early.data = w;
+	w->timer.data = w->early.data = w->again.data = w;
+	uv_timer_init(node->loop, &w->again);
 	uv_timer_init(node->loop, &w->early);
 	uv_timer_init(node->loop, &w->timer);
 	uv_timer_start(&w->timer, on_round, ROUND_MS, ROUND_MS);

@@ -4,28 +4,43 @@
 
 #include <errno.h>
 
+#include "base/macros.h"
+
 #define SLOW_MS		750
 #define HIGH_PERCENT	90
 #define RELIEF_PERCENT	80
 #define STALLED_PERCENT 10
 #define REFAULTS_PER_S	1000
+#define SLOW_WEIGHT	2
+#define SLOWNESS_MAX	7
 
-/* A busy disk is slow now and then.  The other faults of a disk need no second proof. */
+/* Slowness has had its proof in weigh(), and the other faults of a disk need none. */
 static unsigned streak_needed(enum impairment_kind seen)
 {
-	if (seen == IMPAIRMENT_DISK_SLOW)
-		return 3;
-	return impairment_stops_writes(seen) ? 1 : 2;
+	return seen == IMPAIRMENT_DISK_SLOW || impairment_stops_writes(seen) ? 1 : 2;
 }
 
 static void observe(struct verdict *verdict, enum impairment_kind seen)
 {
 	if (seen == verdict->kind || ++verdict->streak >= streak_needed(seen))
-		*verdict = (struct verdict){ .kind = seen };
+		*verdict = (struct verdict){ .kind = seen, .slowness = verdict->slowness };
 }
 
-static enum impairment_kind disk_state(const struct disk_sample *sample, enum impairment_kind before)
+/* A busy disk is slow now and then.  And on a slow one a write may end early, with the sync of another
+ * process.  So no single write decides.  A hang is not followed by slowness, unless slow writes follow. */
+static unsigned weigh(const struct verdict *verdict, uint64_t took_ms)
 {
+	if (took_ms >= DISK_HUNG_MS)
+		return MAX(verdict->slowness, SLOWNESS_MAX / 2U);
+	if (took_ms >= (verdict->kind == IMPAIRMENT_DISK_SLOW ? SLOW_MS / 2 : SLOW_MS))
+		return MIN(verdict->slowness + SLOW_WEIGHT, (unsigned)SLOWNESS_MAX);
+	return verdict->slowness ? verdict->slowness - 1 : 0;
+}
+
+static enum impairment_kind disk_state(const struct disk_sample *sample, const struct verdict *verdict)
+{
+	enum impairment_kind before = verdict->kind;
+
 	if (sample->error == EROFS)
 		return IMPAIRMENT_DISK_READ_ONLY;
 	if (sample->error == ENOSPC || sample->error == EDQUOT)
@@ -36,15 +51,23 @@ static enum impairment_kind disk_state(const struct disk_sample *sample, enum im
 		return IMPAIRMENT_DISK_HUNG;
 	if (space_is_exhausted(&sample->use, before == IMPAIRMENT_DISK_FULL))
 		return IMPAIRMENT_DISK_FULL;
-	if (sample->took_ms >= (before == IMPAIRMENT_DISK_SLOW ? SLOW_MS / 2 : SLOW_MS))
+	if (verdict->slowness >= (before == IMPAIRMENT_DISK_SLOW ? SLOWNESS_MAX / 2 : SLOWNESS_MAX))
 		return IMPAIRMENT_DISK_SLOW;
 	return IMPAIRMENT_NONE;
 }
 
 void judge_disk(struct verdict *verdict, const struct disk_sample *sample)
 {
-	if (sample->error != EMFILE && sample->error != ENFILE && sample->error != ENOMEM)
-		observe(verdict, disk_state(sample, verdict->kind));
+	if (sample->error == EMFILE || sample->error == ENFILE || sample->error == ENOMEM)
+		return;
+	verdict->slowness = weigh(verdict, sample->took_ms);
+	observe(verdict, disk_state(sample, verdict));
+}
+
+bool disk_is_in_doubt(const struct verdict *verdict)
+{
+	return verdict->slowness &&
+	       (verdict->kind != IMPAIRMENT_DISK_SLOW || verdict->slowness < SLOWNESS_MAX);
 }
 
 /* A limit may be near 2^63, so an integer product would overflow. */

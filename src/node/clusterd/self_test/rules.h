@@ -8,10 +8,11 @@
 /* The verdict about one thing.  All 0 at the beginning. */
 struct verdict {
 	enum impairment_kind kind;
-	unsigned streak; /* measurements in a row that contradict it */
+	unsigned streak;   /* measurements in a row that contradict it */
+	unsigned slowness; /* of a disk: rises with each slow write, and falls with each quick one */
 };
 
-#define DISK_HUNG_MS 4000
+#define DISK_HUNG_MS   4000
 
 struct disk_sample {
 	int error;	  /* of the write; 0: none */
@@ -19,6 +20,8 @@ struct disk_sample {
 	struct space_use use;
 };
 void judge_disk(struct verdict *verdict, const struct disk_sample *sample);
+/* True: the next test should not wait for its round. */
+bool disk_is_in_doubt(const struct verdict *verdict);
 
 /* limit 0: there is none. */
 struct usage {
