@@ -94,6 +94,7 @@ FEATURE(PUBLIC_LINK, 5, "a link on the public network", "the request `link_add_p
 FEATURE(RACE_BY_LOSS, 5, "the head start for the side whose loss would cost more", "")
 FEATURE(IMPAIRMENTS, 5, "the avoidance of impaired nodes", "the message `rgm.impaired`")
 FEATURE(BEHIND, 5, "a member whose disk is behind", "the message `again`; `behind` of hellos and epochs; `keep` of `device.take`")
+FEATURE(FREEZE, 5, "patience for a node whose file system is frozen", "the message `pause.expected`")
 FEATURE(JOB_CONTROL, 5, "a run of a job on request, or a time limit", "the request `job_run`; the property `Time_limit`")
 FEATURE(SERVICE_OPERATIONS, 5, "operations of a service", "the records `service:NAME` of the table `operations`; the request `resource_restart`")
 FEATURE(AVAILABILITY, 5, "the record of availability", "the messages `availability.lines` and `availability.summary`")

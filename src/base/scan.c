@@ -71,6 +71,15 @@ bool scan_hangs(pid_t id, unsigned silent_s)
 	return process.state == 'T' || (silent_s >= BUSY_S && (process.state == 'S' || process.state == 'R'));
 }
 
+/* Linux 5.7 has renamed the function.  Other locks of that kind are held only for moments. */
+bool scan_waits_for_thaw(pid_t id)
+{
+	char function[32];
+
+	SCAN_LINE(function, sizeof function, "/proc/%d/wchan", (int)id);
+	return streq(function, "percpu_rwsem_wait") || streq(function, "__sb_start_write");
+}
+
 void kill_children(void)
 {
 	int child;

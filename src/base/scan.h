@@ -44,5 +44,7 @@ bool scan_process(pid_t id, struct process_stat *ret);
 /* Does a daemon hang that has not answered for so many seconds?  One that waits for a disk does not: another
  * one would wait, too. */
 bool scan_hangs(pid_t id, unsigned silent_s);
+/* Does this process or thread wait to write to a frozen file system?  False also if the kernel hides it. */
+bool scan_waits_for_thaw(pid_t id);
 /* Sends KILL to the children of our first thread, as quickly as possible. */
 void kill_children(void);

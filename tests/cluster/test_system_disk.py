@@ -324,6 +324,31 @@ def test_a_database_keeps_its_primary_unless_only_its_disk_hangs(cluster, engine
     assert not db.lost(writer)
 
 
+@pytest.mark.timers
+def test_a_primary_outlasts_its_snapshot_but_not_an_endless_freeze(cluster):
+    db, primary, writer = start_database(cluster, "postgresql")
+    timeline = writer.commit_after(time.monotonic()).timeline
+
+    def patience_ms():
+        return next(node for node in cluster.status()["nodes"] if node["name"] == primary)["patience"]["ms"]
+
+    cluster.lab.sh(primary, "cluster set -p max_patience=3000")
+    assert patience_ms() == 0
+    cluster.lab.system_disk(primary, "freeze")
+    assert poll(lambda: patience_ms() > 2000, 10)
+    pause(cluster, primary, 0.5)
+    stays_up(cluster, 35)       # longer than Probe_timeout
+    cluster.lab.system_disk(primary, "ok")
+    assert (db.settle(), writer.commit_after(time.monotonic()).timeline) == (primary, timeline)
+
+    cluster.lab.system_disk(primary, "freeze")
+    print(f"replaced after {writer.gap_before(writer.commit_after(time.monotonic(), timeline, 90)):.1f} s")
+    cluster.lab.system_disk(primary, "ok")
+    assert db.settle() != primary
+    writer.stop()
+    assert not db.lost(writer)
+
+
 def test_a_primary_changes_its_record_while_all_disks_are_slow(cluster):
     """A commit of the configuration then takes longer than the keeper waits at a time."""
     db = Database(cluster)

@@ -55,6 +55,30 @@ static void report_sessions(void)
 	run_until(w.now + SLACK_MS);
 }
 
+/* Its result needs a decision, which ends the wait. */
+static bool runs_a_method(void)
+{
+	for (uint32_t id = 1; id <= w.nodes; id++)
+		if (json_object_size(w.node[id].running))
+			return true;
+	return false;
+}
+
+static void report_freeze(uint32_t id)
+{
+	uint64_t before_ms = known_of(id).patience_ms;
+	bool matters = engine_freeze_matters(w.node[id].engine) && !runs_a_method();
+	struct engine_update u;
+
+	engine_frozen(w.node[id].engine, clock_of(&w.node[id]), &u);
+	take(id, &u);
+	run_until(w.now + SLACK_MS);
+	trace("node%u has reported a freeze: patience %" PRIu64 ", was %" PRIu64, id,
+	      known_of(id).patience_ms, before_ms);
+	if (matters && known_of(id).patience_ms <= before_ms)
+		fail("the freeze of node%u has not raised its patience", id);
+}
+
 /* A node without a public network may have to end, which would be a second fault. */
 bool plug_in_cables(void)
 {
@@ -87,15 +111,6 @@ static void silence(uint32_t id, uint64_t ms)
 		schedule(w.now + ms, EV_HEAL, 0, 0, NULL);
 	}
 	run_until(w.now + ms);
-}
-
-/* Its result needs a decision, which ends the wait. */
-static bool runs_a_method(void)
-{
-	for (uint32_t id = 1; id <= w.nodes; id++)
-		if (json_object_size(w.node[id].running))
-			return true;
-	return false;
 }
 
 /* A group may start when the hold after an evacuation ends, with or without a pause. */
@@ -158,6 +173,8 @@ void try_pauses(void)
 	    cmm_heartbeat_ms(cmm_of(id)) < 3 * cmm_timers(cmm_of(id))->takeover_ms)
 		return;
 	report_sessions();
+	if (chance(50))
+		report_freeze(id);
 	for (unsigned i = 0; i < 3 && plug_in_cables(); i++)
 		pause_one(id);
 	if (plug_in_cables())

@@ -95,6 +95,7 @@ MAY_BLOCK = {
     'src/node/clusterd/network/scaler.c': ('poll', 'when the node leaves, after its services have stopped'),
     'src/node/clusterd/jobs/shipped_types.c': ('file_read', 'before the loop'),
     'src/node/clusterd/disk/space_watch.c': ('stat open fdatasync', 'on a worker'),
+    'src/node/clusterd/self_test/freeze.c': ('open', 'on a worker'),
     'src/node/clusterd/self_test/gauges.c': ('open opendir connect', 'on /proc and cgroups; a non-blocking socket'),
     'src/node/clusterd/disk/bundles.c': ('open openat mkdir fsync renameat unlink unlinkat file_read file_put FOR_NAMES', 'only the store calls it'),
     'src/node/clusterd/disk/store.c': ('open opendir fopen getline file_read file_write_fd file_put fsync fdatasync rename unlink path_mkdirs',

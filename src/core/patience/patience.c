@@ -59,7 +59,7 @@ static size_t groups_on(const struct rgm *rgm, const struct rgm_rg **slowest, ui
 	return n;
 }
 
-static void find_each(const struct cmm *cmm, const struct rgm *rgm, struct patiences *all)
+static void find_each(const struct cmm *cmm, const struct rgm *rgm, nodeset may_pause, struct patiences *all)
 {
 	_cleanup_free_ struct patience_group *groups = xcalloc(rgm->rg_count + 1, sizeof *groups);
 	_cleanup_free_ const struct rgm_rg **slowest = NULL;
@@ -71,7 +71,7 @@ static void find_each(const struct cmm *cmm, const struct rgm *rgm, struct patie
 	FOR_EACH_NODE(id, cmm_membership(cmm)->ready) {
 		const struct patience_node node = { .max_ms = all->max_ms,
 						    .heartbeat_ms = parks ? cmm_heartbeat_ms(cmm) : 0,
-						    .machines_pause = all->machines_pause,
+						    .machines_pause = nodeset_has(may_pause, id),
 						    .has_fence_agent = nodeset_has(votes->fence, id),
 						    .fencing_required = votes->fence_required };
 
@@ -79,8 +79,8 @@ static void find_each(const struct cmm *cmm, const struct rgm *rgm, struct patie
 	}
 }
 
-void patiences_find(const struct core_context *c, const struct rgm *rgm, const struct pauses *pauses,
-		    struct patiences *ret)
+static void find(const struct core_context *c, const struct rgm *rgm, const struct pauses *pauses,
+		 nodeset frozen, struct patiences *ret)
 {
 	const json_t *table = ccr_table(c->ccr, "infrastructure");
 	const char *setting = infra_cluster(table, CLUSTER_MACHINES_PAUSE);
@@ -92,5 +92,24 @@ void patiences_find(const struct core_context *c, const struct rgm *rgm, const s
 	ret->machines_pause =
 		streq(setting, "yes") || (!streq(setting, "no") && pauses_are_recent(pauses, c->clock_ms));
 	if (ret->max_ms)
-		find_each(c->cmm, rgm, ret);
+		find_each(c->cmm, rgm,
+			  ret->machines_pause	 ? ~(nodeset)0
+			  : streq(setting, "no") ? 0
+						 : frozen,
+			  ret);
+}
+
+void patiences_find(const struct core_context *c, const struct rgm *rgm, const struct pauses *pauses,
+		    struct patiences *ret)
+{
+	find(c, rgm, pauses, pauses_expected(pauses, c->now_ms), ret);
+}
+
+bool patience_needs_warning(const struct core_context *c, const struct rgm *rgm, const struct pauses *pauses)
+{
+	struct patiences steady, frozen;
+
+	find(c, rgm, pauses, 0, &steady);
+	find(c, rgm, pauses, node_bit(c->self), &frozen);
+	return frozen.of[c->self].ms > steady.of[c->self].ms && frozen.of[c->self].cause != PATIENCE_IDLE;
 }

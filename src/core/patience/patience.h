@@ -14,3 +14,5 @@ struct patiences {
 
 void patiences_find(const struct core_context *c, const struct rgm *rgm, const struct pauses *pauses,
 		    struct patiences *ret);
+/* Has this node groups to lose, and would the others wait longer for it if it announced a pause? */
+bool patience_needs_warning(const struct core_context *c, const struct rgm *rgm, const struct pauses *pauses);

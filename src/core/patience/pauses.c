@@ -14,10 +14,15 @@ struct earlier_pause {
 	int64_t at_ms;
 };
 static const struct record_field earlier_fields[] = { FIELD(struct earlier_pause, at_ms), { 0 } };
-enum { PAUSE, EARLIER };
+struct expected_pause {
+	uint32_t within_ms;
+};
+static const struct record_field expected_fields[] = { FIELD(struct expected_pause, within_ms), { 0 } };
+enum { PAUSE, EARLIER, EXPECTED };
 static const struct message_kind messages[] = {
 	[PAUSE] = MESSAGE_KIND("pause", struct pause_message, pause_fields),
 	[EARLIER] = MESSAGE_KIND("pause.earlier", struct earlier_pause, earlier_fields),
+	[EXPECTED] = MESSAGE_KIND("pause.expected", struct expected_pause, expected_fields),
 	{ 0 }
 };
 
@@ -25,6 +30,21 @@ static const struct message_kind messages[] = {
 bool pauses_are_recent(const struct pauses *p, int64_t clock_ms)
 {
 	return p->last_ms && p->last_ms > clock_ms - MEMORY_MS && p->last_ms < clock_ms + MEMORY_MS;
+}
+
+nodeset pauses_expected(const struct pauses *p, uint64_t now_ms)
+{
+	nodeset nodes = 0;
+
+	for (uint32_t id = 1; id <= NODE_ID_MAX; id++)
+		if (now_ms < p->expected_until_ms[id])
+			nodes |= node_bit(id);
+	return nodes;
+}
+
+json_t *pauses_freeze_message(void)
+{
+	return message_write(&messages[EXPECTED], &(struct expected_pause){ FREEZE_HOLDS_MS });
 }
 
 static uint64_t silence_ms(const struct core_context *c)
@@ -116,6 +136,17 @@ static bool is_second_report(const struct pauses *p, const struct core_context *
 	return seen->reporter && seen->reporter != message->from && c->now_ms < seen->reported_ms + pause->ms;
 }
 
+static void expect_pause(struct pauses *p, const struct core_context *c, const struct message *message,
+			 struct core_update *u)
+{
+	const struct expected_pause *pause = message_body(message);
+
+	if (c->now_ms >= p->expected_until_ms[message->from])
+		core_note(u, "notice", "CMM: The file system of node %u is frozen, so a pause is expected.",
+			  message->from);
+	p->expected_until_ms[message->from] = c->now_ms + pause->within_ms;
+}
+
 static void on_message(void *core, const struct core_context *c, const struct message *message,
 		       struct core_update *u)
 {
@@ -123,6 +154,8 @@ static void on_message(void *core, const struct core_context *c, const struct me
 	struct pauses *p = core;
 	struct node_pauses *of;
 
+	if (message->kind == &messages[EXPECTED])
+		expect_pause(p, c, message, u);
 	if (message->kind == &messages[EARLIER]) {
 		p->shared_ms =
 			MAX(p->shared_ms, ((const struct earlier_pause *)message_body(message))->at_ms);

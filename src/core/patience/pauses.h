@@ -4,6 +4,7 @@
 #include "base/core.h"
 
 #define PAUSE_MEMORY_DAYS 30
+#define FREEZE_HOLDS_MS	  10000 /* so long after the report of a freeze, a pause of its node is expected */
 
 /* From a node that has heard the end of a pause. */
 struct pause_message {
@@ -32,8 +33,13 @@ struct pauses {
 	int64_t shared_ms; /* the last one that the other members know, too */
 	struct node_pauses of[NODE_ID_MAX + 1];
 	struct witnessed seen[NODE_ID_MAX + 1];
+	uint64_t expected_until_ms[NODE_ID_MAX + 1];
 };
 
 extern const struct core_ops pauses_core; /* its first message is a struct pause_message */
 
 bool pauses_are_recent(const struct pauses *pauses, int64_t clock_ms);
+/* The nodes that have announced a pause. */
+nodeset pauses_expected(const struct pauses *pauses, uint64_t now_ms);
+/* From a node whose file system is frozen. */
+json_t *pauses_freeze_message(void);

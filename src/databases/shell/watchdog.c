@@ -22,6 +22,7 @@
 #define KEEPER_GRACE_MS	 30000 /* beyond Probe_timeout: its own waits for the server are that long */
 #define LEAST_TIMEOUT_MS 2000  /* of Probe_timeout */
 #define ASK_MS		 1000
+#define FREEZE_EXTRA_MS	 30000 /* Probe_timeout begins only when a freeze has lasted so long */
 
 /* How long something has lasted.  It adds up pauses, so the time does not count in which the node stood
  * still. */
@@ -43,7 +44,7 @@ struct watchdog {
 	struct stopwatch silence, overdue, disk, server, stopped;
 	struct case_file disk_case, server_case, stopped_case;
 	struct witness witness;
-	pid_t asker;
+	pid_t worker, asker;
 	int64_t paused_ms; /* before this look */
 	int64_t ask_after_ms;
 };
@@ -207,12 +208,21 @@ static bool has_ready_replica(const struct watchdog *w)
 	return false;
 }
 
+/* A snapshot thaws the file system again, and the server still answers what needs no write. */
+static bool awaits_thaw(const struct watchdog *w)
+{
+	const struct health_config config = config_of(w->in->m);
+
+	return !config.start_ms && monotonic_ms() - w->probe.disk.since_ms < FREEZE_EXTRA_MS &&
+	       scan_waits_for_thaw(w->worker);
+}
+
 /* Virtual machines often share their storage.  If it stalls, no other instance is better off. */
 static bool must_await_disk(const struct watchdog *w)
 {
 	bool stalls = disk_trial_ask().stalls || probe_disk_hangs(&w->probe, monotonic_ms());
 
-	return stalls && !(w->keeper.primary && has_ready_replica(w));
+	return stalls && (awaits_thaw(w) || !(w->keeper.primary && has_ready_replica(w)));
 }
 
 /* A replica counts only if it has been ready during the whole wait: its disk may return a moment earlier. */
@@ -303,6 +313,7 @@ int watchdog_run(struct instance *in, struct err *err)
 		probe_run(in, self);
 		_exit(0);
 	}
+	w.worker = worker;
 	news = news_open(role);
 	ended = pidfd_open(worker, 0);
 	for (int64_t pause_ms = TICK_MS; waitpid(worker, NULL, WNOHANG) == 0;) {

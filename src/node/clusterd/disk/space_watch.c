@@ -14,6 +14,7 @@
 #include "core/rgm/needed_paths.h"
 #include "node/clusterd/disk/space.h"
 #include "node/clusterd/node.h"
+#include "node/clusterd/self_test/freeze.h"
 #include "node/clusterd/self_test/gauges.h"
 #include "node/clusterd/self_test/rules.h"
 
@@ -21,7 +22,6 @@
 #define DOUBT_MS     1500 /* between the beginnings of two tests of a disk that may be slow */
 #define WORKERS_MAX  4	  /* with so many directories that hang, only the system disk is looked at */
 #define REPORTED_MAX 16	  /* file systems */
-#define TEST_FILE    ".self_test"
 #define TEST_BYTES   4096
 
 /* The directories of the cluster.  The first two are on the system disk. */
@@ -57,6 +57,7 @@ struct space_watch {
 	struct probe *running;
 	unsigned busy;
 	struct gauges *gauges;
+	struct freeze_watch *freeze;
 	json_t *shortages; /* the impairments that the gauges have found in this round */
 };
 
@@ -216,7 +217,7 @@ static void want(struct space_watch *w, const struct needed_path *needed)
 				     .work.data = p,
 				     .job.path = xstrdup(path_state(needed->path)) };
 	if (!*at && (streq(needed->path, own_paths[OWN_ETC]) || streq(needed->path, own_paths[OWN_VAR])))
-		p->test_file = xasprintf("%s/" TEST_FILE, p->job.path);
+		p->test_file = xasprintf("%s/" DISK_TEST_FILE, p->job.path);
 	*at = p;
 	shape_free(p->needed);
 	p->needed = needed;
@@ -263,6 +264,7 @@ static void find_hung_disks(struct space_watch *w)
 static void test_node(struct space_watch *w)
 {
 	find_hung_disks(w);
+	freeze_watch_review(w->freeze);
 	json_decref(w->shortages);
 	w->shortages = json_array();
 	gauges_read(w->gauges, uv_now(w->node->loop), w->shortages);
@@ -315,6 +317,7 @@ struct space_watch *space_watch_start(struct node *node)
 
 	w->node = node;
 	w->gauges = gauges_new();
+	w->freeze = freeze_watch_new(node);
 	w->timer.data = w->early.data = w->again.data = w;
 	uv_timer_init(node->loop, &w->again);
 	uv_timer_init(node->loop, &w->early);

@@ -82,6 +82,20 @@ void engine_sessions_last(struct engine *e, struct engine_time now, struct engin
 	engine_finish_event(e, now, u);
 }
 
+bool engine_freeze_matters(const struct engine *e)
+{
+	return engine_is_ready(e) && level_has(cmm_level(e->cmm), FEATURE_FREEZE) &&
+	       patience_needs_warning(&e->context, e->rgm, &e->pauses);
+}
+
+void engine_frozen(struct engine *e, struct engine_time now, struct engine_update *u)
+{
+	engine_begin_event(e, now, u);
+	if (engine_freeze_matters(e))
+		engine_say_in_order(e, pauses_freeze_message());
+	engine_finish_event(e, now, u);
+}
+
 int64_t engine_last_pause_ms(const struct engine *e)
 {
 	return e->pauses.last_ms;

@@ -13,6 +13,7 @@ struct verdict {
 };
 
 #define DISK_HUNG_MS   4000
+#define DISK_TEST_FILE ".self_test"
 
 struct disk_sample {
 	int error;	  /* of the write; 0: none */
