@@ -1,4 +1,5 @@
 """A program runs on all its nodes, and its address goes to an instance that is well."""
+import contextlib
 import json
 import subprocess
 import time
@@ -25,6 +26,21 @@ s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 s.settimeout(1)
 s.sendto(b"?", ("10.88.0.201", 8000))
 print(s.recv(99).decode())
+"""
+# Sends a datagram every 2 ms until its input ends.  Prints their number, and who has answered how many.
+STREAM = """import collections, json, select, socket, sys
+s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 20)
+sent, answers = 0, collections.Counter()
+def read(seconds):
+    while answers.total() < sent and select.select([s], [], [], seconds)[0]:
+        answers[s.recv(99).split()[-1].decode()] += 1
+while not select.select([sys.stdin], [], [], 0.002)[0]:
+    if sent - answers.total() < 100:       # more could overflow the socket of a server that gets no CPU
+        sent += s.sendto(b"?", ("10.88.0.201", 8000))
+    read(0)
+read(3)
+print(json.dumps([sent, answers]))
 """
 
 
@@ -53,6 +69,20 @@ class Session:
     def ask(self):
         print(file=self.process.stdin, flush=True)
         return self.process.stdout.readline().strip()
+
+
+@contextlib.contextmanager
+def address_stays(cluster, node):
+    """The kernel of that node never removes the address, and its server answers each datagram."""
+    pipes = {"text": True, "stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    changes = cluster.lab.popen(node, "sh", "-c", "ip -o monitor address & read _; kill $!", **pipes)
+    stream = cluster.lab.popen("client1", "/usr/bin/python3", "-c", STREAM, **pipes)
+    try:
+        yield
+    finally:
+        (sent, answers), changed = json.loads(stream.communicate()[0]), changes.communicate()[0]
+    print("datagrams:", sent)
+    assert (answers, [line for line in changed.splitlines() if "10.88.0.201" in line]) == ({node: sent}, [])
 
 
 @pytest.mark.parametrize("fault", ["pkill -KILL -x app", "pkill -STOP -x app", "touch /run/broken"])
@@ -204,7 +234,7 @@ def test_it_is_switched_on_and_off_under_its_clients(cluster):
     sh(cluster, f"{PLAIN}; cluster service move web -n node2; "
                 "cluster service add more --with web --port 8001 --run 'PORT=8001 /opt/app more'")
     plain, before = sh(cluster, tables), pids(cluster)
-    with visitors(cluster) as seen:
+    with visitors(cluster) as seen, address_stays(cluster, "node2"):
         session = Session(cluster)
         assert session.ask() == "node2"
         sh(cluster, "cluster service set web --hot-standby")
@@ -215,6 +245,17 @@ def test_it_is_switched_on_and_off_under_its_clients(cluster):
         assert session.ask() == "node2"
     assert (seen.failures, pids(cluster), sh(cluster, tables)) == ([], before, plain)
     print("the longest request:", max(visit.ended - visit.began for visit in seen.visits))
+
+
+@pytest.mark.parametrize("add, option", [(PLAIN, "--hot-standby"), (ADD, "--no-hot-standby")])
+def test_the_address_is_watched_and_moves_after_it_has_changed_its_group(cluster, add, option):
+    sh(cluster, f"{add}; cluster service set web {option}")
+    assert sh(cluster, "pgrep -cx lh_probe").strip() == "1"
+    sh(cluster, "ip address del $(ip -o address show to 10.88.0.201 | awk '{print $4, \"dev\", $2}')")
+    await_answer(cluster, "v1 node1")
+    sh(cluster, "cluster service move web -n node3")
+    assert answer(cluster) == "v1 node3"
+    assert sh(cluster, "ip -o address show to 10.88.0.201; pgrep -x lh_probe || :") == ""
 
 
 def test_services_that_share_the_address_move_together(cluster):

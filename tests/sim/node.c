@@ -47,6 +47,7 @@ static void run_method(uint32_t id, const json_t *run)
 	kernel_method_begins(id, rs, method);
 	job_method_begins(id, rs, method);
 	service_method_begins(id, rs, method);
+	standby_method_begins(rs, method);
 	if (streq(method, "Start") || streq(method, "Prenet_start")) {
 		ju_set_bool(n->truth, rs, true);
 		check_running(rs);

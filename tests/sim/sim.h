@@ -300,6 +300,7 @@ void try_ailment(void);
 bool has_standbys(void);                                /* standbys.c */
 void put_standbys(json_t *disk, json_t *patient /* taken */);
 uint32_t node_with_clients(void);
+void standby_method_begins(const char *rs, const char *method);
 void try_standbys(void);
 
 /* services.c */

@@ -1,5 +1,6 @@
 /* In every second seed with a patient, it has a hot standby on each node.  After the recovery, instances fall
- * ill.  Then the service loses its standbys and gets them back, mostly with a crash meanwhile. */
+ * ill.  Then the service loses its standbys and gets them back, mostly with a crash or a move meanwhile.
+ * Otherwise its address must stay up. */
 #include "database_operations.h"
 
 #define GROUP	"patient-rg"
@@ -116,14 +117,32 @@ static void try_illness(void)
 	w.ailments++;
 }
 
+static unsigned address_stops;
+
+void standby_method_begins(const char *rs, const char *method)
+{
+	address_stops += streq(rs, ADDRESS) && streq(method, "Stop");
+}
+
+static void move_clients(bool has_front)
+{
+	_cleanup_free_ char *node = xasprintf("node%u", (unsigned)rnd_range(1, w.nodes));
+
+	admin_request(runner_node(),
+		      ju_pack("{ss,ss,s[s]}", "op", chance(70) ? "group_switch" : "group_restart", "rg",
+			      has_front && chance(50) ? FRONT : GROUP, "nodes", node),
+		      NULL);
+}
+
 static void switch_standbys(bool to_on)
 {
 	const struct ccr *ccr = engine_ccr(w.node[runner_node()].engine);
 	json_t *patient = patient_table(to_on, ccr_table(ccr, "rgm_rg_" GROUP));
 	uint32_t first = node_with_clients();
 	uint64_t upsets = w.deaths + w.rejoins;
-	bool crashes = chance(70);
+	bool crashes = chance(50), moves = chance(40);
 
+	address_stops = 0;
 	trace("the patient %s its standbys", to_on ? "gets" : "loses");
 	admin_request(runner_node(),
 		      ju_pack("{ss,s{so,so},so,sb}", "op", "config_change", "tables", "rgm_rg_" GROUP,
@@ -131,16 +150,22 @@ static void switch_standbys(bool to_on)
 			      to_on ? front_table() : json_null(), "start",
 			      to_on ? ju_pack("[s]", FRONT) : json_array(), "stop", true),
 		      NULL);
+	if (moves) {
+		run_until(w.now + rnd_upto(chance(80) ? 60 : 300));
+		move_clients(!to_on);
+	}
 	run_until(w.now + rnd_upto(chance(50) ? 100 : 1500));
 	if (crashes)
 		crash((uint32_t)rnd_range(1, w.nodes), "power cut");
 	run_until(w.now + 10000);
 	mend_cables();
+	if (moves && db_look()) /* a switch of the instances leaves only one */
+		(void)db_ask(ju_pack("{ss,ss}", "op", "group_bring", "rg", GROUP));
 	if (!db_await(is_whole, CALM_MS))
 		fail("the service does not run as it is configured after the change of its standbys");
-	else if (!crashes && upsets == w.deaths + w.rejoins &&
-		 (node_with_clients() != first || (instances() > 1) != to_on))
-		fail("the change of the standbys was refused, or has taken the clients from node%u", first);
+	else if (!crashes && !moves && upsets == w.deaths + w.rejoins &&
+		 (address_stops || node_with_clients() != first || (instances() > 1) != to_on))
+		fail("the change of the standbys was refused, or has stopped the address on node%u", first);
 }
 
 void try_standbys(void)

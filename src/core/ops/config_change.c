@@ -13,6 +13,7 @@
 
 #include "core/ccr/ccr.h"
 #include "core/ops/plan.h"
+#include "core/rgm/handover.h"
 
 #define PARALLEL  32   /* parts that run a method, or move a group, at a time */
 #define AHEAD_MS  2000 /* a plan waits so long before groups go ahead of it, and between such commits */
@@ -223,16 +224,21 @@ static bool propose(struct rgm *rgm, struct op *op)
 /* The stop of an earlier stage may have failed, or somebody has started the group again. */
 static int need_stopped(struct rgm *rgm, struct op *op, const struct rgm_rg *rg, const json_t *after)
 {
+	const json_t *tables = stage_member(op->config, "tables");
 	nodeset here = rg_nodes_in(rg, ~IN(RG_OFFLINE));
+	bool hands_over = false;
 
-	if (here &&
-	    (group_goes_offline(rg, after) || runs_outside(rgm, rg, ju_str(after, "rg.prop.Nodelist", ""))))
+	for (size_t i = 0; i < rg->rs_count; i++)
+		hands_over |= handover_is_possible(rg->rs[i], tables);
+	if (here && ((group_goes_offline(rg, after) && !hands_over) ||
+		     runs_outside(rgm, rg, ju_str(after, "rg.prop.Nodelist", ""))))
 		return op_fail(op, SCHA_ERR_STATE,
 			       "resource group %s has not left %s; see: clresourcegroup explain %s", rg->name,
 			       rgm_node_name(rgm, nodeset_next(here, 0)), rg->name);
 	for (size_t i = 0; i < rg->rs_count; i++)
 		FOR_EACH_NODE(id, ju_strf(after, NULL, "rs.%s.type", rg->rs[i]->name) ? 0 : here)
-			if (rg->rs[i]->all.on[id].state != RS_OFFLINE)
+			if (rg->rs[i]->all.on[id].state != RS_OFFLINE &&
+			    !handover_is_possible(rg->rs[i], tables))
 				return op_fail(op, SCHA_ERR_STATE, "resource %s is %s on %s", rg->rs[i]->name,
 					       rs_state_names[rg->rs[i]->all.on[id].state],
 					       rgm_node_name(rgm, id));

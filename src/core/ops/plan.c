@@ -2,7 +2,8 @@
  *
  *   shrink  a group that loses its hot standby keeps one instance
  *   stop    up to three: applications, then cluster file systems, then device groups
- *   disable the resources of groups that have gone offline, so that nothing can start them
+ *   disable the resources of groups that have gone offline, so that nothing can start them; stops the
+ *           monitor of an address that changes its group while it is up (core/rgm/handover.h)
  *   clear   removes resources whose Fini needs their group, or that are created anew
  *   create  one for each level of new storage, because Validate of its users needs it online */
 #include "core/ops/plan.h"
@@ -11,6 +12,7 @@
 #include "core/ccr/ccr.h"
 #include "core/ccr/history.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/handover.h"
 #include "core/rgm/links.h"
 
 enum layer { DEVICE_GROUP, FILE_SYSTEM, APPLICATION };
@@ -158,6 +160,9 @@ static bool may_run(const struct rgm_rg *rg)
 
 static bool goes_offline(const struct planning *p, const struct rgm_rg *rg)
 {
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if (handover_is_possible(rg->rs[i], p->goal))
+			return false;
 	return group_goes_offline(rg, table_of(p->goal, rg));
 }
 
@@ -323,8 +328,7 @@ static void plan_stop(struct planning *p, enum layer layer)
 	stage_add(p, stage);
 }
 
-/* The instance with the clients stays.  The others stop before the address does, because that takes longer.
- */
+/* The instance with the clients stays. */
 static void plan_standbys(struct planning *p)
 {
 	json_t *stage = stage_new();
@@ -347,6 +351,10 @@ static void plan_clear(struct planning *p)
 
 	for (size_t g = 0; g < p->rgm->rg_count; g++)
 		disable(p, stage, p->rgm->rgs[g], false);
+	for (size_t i = 0; i < p->rgm->resource_count; i++)
+		if (handover_is_possible(p->rgm->resources[i], p->goal))
+			switch_to_table(edit(p, stage, p->rgm->resources[i]->rg), p->rgm->resources[i]->name,
+					"monitored", &(struct rs_switch){ 0 });
 	stage_add(p, stage);
 	stage = stage_new();
 	for (size_t i = 0; i < p->rgm->resource_count; i++) {
@@ -365,7 +373,8 @@ static void plan_clear(struct planning *p)
 static void tell_steps(struct planning *p, const struct rgm_rg *rg)
 {
 	if (group_is_replaced(rg, table_of(p->goal, rg))) {
-		ju_push(p->steps, json_sprintf("stop and delete resource group %s", rg->name));
+		ju_push(p->steps, json_sprintf("%sdelete resource group %s",
+					       goes_offline(p, rg) ? "stop and " : "", rg->name));
 		return;
 	}
 	for (size_t i = 0; i < rg->rs_count; i++)
@@ -386,6 +395,8 @@ static void make_way(struct planning *p)
 		const struct rgm_rs *rs = p->rgm->resources[i];
 		bool is_changed = group_in(p->goal, rs->rg->name);
 
+		if (handover_is_possible(rs, p->goal))
+			continue;
 		if (has(p->leaving, rs) || (is_changed && ((rs->rg->managed && goes_offline(p, rs->rg)) ||
 							   plan_changes(rs, p->goal, TUNE_WHEN_DISABLED))))
 			pause_resource(p, rs, false);
@@ -501,8 +512,12 @@ json_t *plan_make(struct rgm *rgm, const json_t *tables, const json_t *online, b
 			      *leaving = may_stop ? plan_leaving(rgm, tables) : NULL;
 	struct planning p = { rgm,     draft, tables, starts,	    leaving,	   paused,
 			      changed, waves, { 0 },  json_array(), json_object(), json_array() };
-	int last = draft ? find_waves(&p) : 0;
+	int last;
 
+	for (size_t i = 0; may_stop && i < rgm->resource_count; i++)
+		if (handover_is_possible(rgm->resources[i], tables))
+			json_object_del(leaving, rgm->resources[i]->name);
+	last = draft ? find_waves(&p) : 0;
 	if (may_stop)
 		make_way(&p);
 	for (int wave = 0; wave <= last; wave++)

@@ -8,6 +8,7 @@
 #include "core/rgm/costs.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
+#include "core/rgm/handover.h"
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/method_exec.h"
 #include "core/rgm/reach.h"
@@ -181,7 +182,7 @@ void on_report(struct rgm *rgm, const struct message *message, struct core_updat
 		rg->all.on[from].settled = report->settled;
 	if (report->failed)
 		note_failed_start(rgm, rg, from, report);
-	if (report->state != rg->all.on[from].state) {
+	if (report->state != rg->all.on[from].state && !handover_outdates(&rg->all.on[from], report)) {
 		rg->all.on[from].state = report->state;
 		if (report->state == RG_OFFLINE && rg->all.elected == from)
 			rg->all.elected = 0;

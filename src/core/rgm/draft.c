@@ -3,6 +3,7 @@
 #include "core/ccr/ccr.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
+#include "core/rgm/handover.h"
 #include "core/rgm/method_exec.h"
 
 struct draft {
@@ -49,6 +50,7 @@ void rgm_load_tables(struct rgm *rgm, const json_t *tables, struct core_update *
 	const char *table;
 	json_t *data;
 
+	handover_apply(rgm, tables);
 	for (int rank = 0; rank < TABLE_RANKS; rank++)
 		json_object_foreach((json_t *)tables, table, data)
 			if (table_rank(table, data) == rank &&

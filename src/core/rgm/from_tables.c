@@ -376,6 +376,32 @@ struct rgm_rg *rg_swap(struct rgm *rgm, const char *name, struct rgm_rg *rg)
 	return old;
 }
 
+static struct rgm_rg *rg_get_or_add(struct rgm *rgm, const char *name)
+{
+	if (!rg_find(rgm, name))
+		(void)rg_swap(rgm, name, rg_new(rgm, name));
+	return rg_find(rgm, name);
+}
+
+void rs_change_group(struct rgm_rs *rs, const char *name)
+{
+	struct rgm_rg *old = rs->rg, *new = rg_get_or_add(old->rgm, name);
+	size_t at = 0;
+
+	index_forget(old);
+	index_forget(new);
+	unlist_resources(old->rgm, old);
+	unlist_resources(old->rgm, new);
+	while (old->rs[at] != rs)
+		at++;
+	memmove(old->rs + at, old->rs + at + 1, (--old->rs_count - at) * sizeof(struct rgm_rs *));
+	new->rs = xrealloc(new->rs, (new->rs_count + 1) * sizeof(struct rgm_rs *));
+	new->rs[new->rs_count++] = rs;
+	rs->rg = new;
+	list_resources(old->rgm, old);
+	list_resources(old->rgm, new);
+}
+
 static void rg_take_table(struct rgm *rgm, struct rgm_rg *rg, const json_t *data)
 {
 	const char *key;
@@ -415,9 +441,9 @@ static const char *elected_name(const struct rgm_rg *rg)
 static int load_group(struct rgm *rgm, const char *name, uint64_t gen, const json_t *data,
 		      struct core_update *u, struct err *err)
 {
-	struct rgm_rg *rg = rg_find(rgm, name);
 	_cleanup_free_ char *was_elected = NULL;
 	struct managed_list *before;
+	struct rgm_rg *rg;
 	bool was_managed;
 	int r;
 
@@ -428,10 +454,7 @@ static int load_group(struct rgm *rgm, const char *name, uint64_t gen, const jso
 	r = check_resources(rgm, name, data, err);
 	if (r < 0)
 		return r;
-	if (!rg) {
-		rg = rg_new(rgm, name);
-		(void)rg_swap(rgm, name, rg);
-	}
+	rg = rg_get_or_add(rgm, name);
 	was_managed = rg->managed;
 	before = boot_before(rgm, rg);
 	was_elected = xstrdup(elected_name(rg));

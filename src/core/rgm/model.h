@@ -138,6 +138,7 @@ struct rg_node {
 	bool          held_strictly;                    /* ... not even when no other node is left */
 	uint64_t      owed, prepared;                   /* number of Init, Fini and Boot rounds due there, and done; boot.c */
 	uint64_t      settled;                          /* table generation that the node has carried out */
+	uint64_t      inherited;                        /* table generation that gave the group an address which may be up there; handover.h */
 };
 
 struct rgm_rg {
@@ -406,6 +407,7 @@ struct rgm_rg *rg_from_table(struct rgm *rgm, const char *name, const json_t *da
 /* Replaces the group of that name by rg, or removes it if rg is NULL.  Returns the old one. */
 struct rgm_rg *rg_swap(struct rgm *rgm, const char *name, struct rgm_rg *rg);
 struct rgm_rg *rg_free(struct rgm_rg *rg);
+void rs_change_group(struct rgm_rs *rs, const char *name);      /* creates the group if need be; the caller loads the tables of both next */
 
 /* apply_members.c */
 void container_clear(struct rgm *rgm, uint32_t id);     /* the container is down */

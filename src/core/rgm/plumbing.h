@@ -8,3 +8,4 @@
 
 bool rs_skips_prenet_start(const struct rgm_rs *rs);
 bool rs_skips_postnet_stop(const struct rgm_rs *rs); /* ask when its Stop is launched */
+bool rs_is_shipped_address(const struct rgm_rs *rs);

@@ -39,7 +39,7 @@ static const struct record_field rg_fields[] = {
 static const struct record_field rg_node_fields[] = {
 	FIELD(struct rg_node, state, OPTIONAL), TIMES_FIELD(struct rg_node, failures, OPTIONAL), FIELD(struct rg_node, gave_over, OPTIONAL),
 	FIELD(struct rg_node, held_until, OPTIONAL), FIELD(struct rg_node, held_strictly, OPTIONAL), FIELD(struct rg_node, owed, OPTIONAL),
-	FIELD(struct rg_node, prepared, OPTIONAL), FIELD(struct rg_node, settled, OPTIONAL),
+	FIELD(struct rg_node, prepared, OPTIONAL), FIELD(struct rg_node, settled, OPTIONAL), FIELD(struct rg_node, inherited, OPTIONAL),
 	NAME_FIELD(struct rg_node, answer, answer_names, OPTIONAL), FIELD(struct rg_node, major, OPTIONAL), FIELD(struct rg_node, minor, OPTIONAL),
 	FIELD(struct rg_node, said, OPTIONAL), FIELD(struct rg_node, asked, OPTIONAL), FIELD(struct rg_node, asked_ms, OPTIONAL),
 	FIELD(struct rg_node, refusals, OPTIONAL), { 0 }

@@ -118,18 +118,9 @@ static enum instance_grade front_rank(const struct rgm_rg *rg, uint32_t id)
 	return grade == INSTANCE_STARTS && front_rank_changes_ms(rg) ? INSTANCE_WELL : grade;
 }
 
-/* A new front takes over the clients of the instance that has run before the others. */
 int front_compare(const struct rgm_rg *rg, uint32_t a, uint32_t b)
 {
-	const struct rgm_rg *target = front_target(rg);
-	int64_t lead_ms;
-
-	if (front_rank(rg, a) != front_rank(rg, b))
-		return (int)front_rank(rg, a) - (int)front_rank(rg, b);
-	if (!target || rg->all.ran_on || MIN(front_grade(rg, a), front_grade(rg, b)) != INSTANCE_WELL)
-		return 0;
-	lead_ms = well_since_ms(target, link_node(target, b)) - well_since_ms(target, link_node(target, a));
-	return (lead_ms > GRACE_MS) - (lead_ms < -GRACE_MS);
+	return (int)front_rank(rg, a) - (int)front_rank(rg, b);
 }
 
 /* A degraded instance keeps its clients: its monitor has not blamed it yet, or knows no better one. */
@@ -225,7 +216,7 @@ void standbys_follow_hold(const struct rgm_rs *rs, uint32_t from, const json_t *
 				  .addresses = found, .hold_ms = asks_for_hold(values) ? HOLD_MS : 0 }));
 }
 
-/* A front that is switched off may return at once, as when a service loses its hot standby. */
+/* A front that is switched off may return at once, and then its connections go on. */
 bool front_resets_clients(const struct rgm_rs *rs)
 {
 	const struct rgm_rg *rg = rs->rg;

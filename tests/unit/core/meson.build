@@ -26,6 +26,7 @@ foreach name, parts : {
   'blame':      [[], [footprint_blame_dep]],
   'rgm_election': [['rgm_world.c'], [ops_dep]],
   'rgm_drain':  [['rgm_world.c'], [ops_dep]],
+  'rgm_handover': [['rgm_world.c'], [ops_dep]],
   'rgm_freeze': [['rgm_world.c'], [ops_dep]],
   'rgm_links':  [['rgm_world.c'], [ops_dep]],
   'rgm_boot':   [['rgm_world.c'], [ops_dep]],

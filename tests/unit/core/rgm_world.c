@@ -345,7 +345,7 @@ static void end_method(const json_t *r)
 	json_decref(result);
 }
 
-bool world_wave(void)
+bool world_end_methods(void)
 {
 	json_t *ending = json_array(), *staying = json_array(), *v;
 	size_t i;
@@ -364,6 +364,13 @@ bool world_wave(void)
 	bool any = json_array_size(ending) > 0;
 
 	json_decref(ending);
+	return any;
+}
+
+bool world_wave(void)
+{
+	bool any = world_end_methods();
+
 	world_deliver();
 	return any;
 }

@@ -24,6 +24,7 @@ void world_deliver(void);
 void world_lag(uint32_t id, size_t messages);
 /* Ends one wave of methods.  Returns false if no method runs. */
 bool world_wave(void);
+bool world_end_methods(void);                           /* the same, but their reports stay on their way */
 /* Sets the exit code of a method like "1:app.Start" from now on; -1: it times out; 0: it succeeds again. */
 void world_outcome(const char *method, int code);
 void world_output(const char *text);                    /* output of every method from now on; @ is replaced by its node; NULL: none */
