@@ -72,7 +72,8 @@ static bool is_whole(void)
 	const struct group_status *group = FIND(seen.scene.status->groups, name, GROUP);
 
 	FOR_ALL(node, seen.scene.status->nodes)
-		if (!node->member || *node->standby || !db_can_ask_cluster((uint32_t)node->id))
+		if (!node->member || *node->standby || node->held_until ||
+		    !db_can_ask_cluster((uint32_t)node->id))
 			return false;
 	FOR_ALL(on, group->nodes)
 		if (text_after(on->state, "PENDING"))
