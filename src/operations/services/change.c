@@ -204,9 +204,20 @@ static enum step_result unguard_on_failure(struct runner *r, enum step_result re
 	return STEP_FAILED;
 }
 
+/* It did not start before, so if it runs now, it has the new settings. */
+static bool may_be_mended(const struct runner *r)
+{
+	const struct change_facts *f = facts(r);
+
+	return f->ends_start && !f->is_watched && f->done && json_array_size(f->back) &&
+	       service_resource(r)->json;
+}
+
 /* After a failover it may run with the new settings, although nobody has restarted it. */
 static enum step_result undo_edits(struct runner *r)
 {
+	if (may_be_mended(r) && service_stop(r) == STEP_WAITS)
+		return STEP_WAITS;
 	facts(r)->has_restarted |=
 		facts(r)->restarts && (json_array_size(facts(r)->back) || !facts(r)->edits);
 	return unguard_on_failure(r, edits_take_back(r));

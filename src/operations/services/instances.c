@@ -130,6 +130,14 @@ enum step_result service_begin_start(struct runner *r)
 										      : STEP_DONE;
 }
 
+/* A start that is under way is left to service_end_start(). */
+enum step_result service_stop(struct runner *r)
+{
+	if (!*service_nodes(r) || FIND(service_group(r)->nodes, state, "PENDING_ONLINE"))
+		return STEP_DONE;
+	return runner_only_warn(r, runner_request(r, group_request(r, "group_offline"), NULL));
+}
+
 /* It is repeated while the start lasts, because the group may have moved meanwhile. */
 static enum step_result kill_start(struct runner *r)
 {

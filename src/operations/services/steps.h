@@ -23,6 +23,7 @@ step_fn service_bring_online;
 step_fn service_start_if_down;	/* after a start that was killed */
 step_fn service_begin_start;	/* does not wait for its end */
 step_fn service_end_start;	/* takes its group offline */
+step_fn service_stop;		/* the same if it runs */
 step_fn service_await_no_start; /* on the way back it kills the start, which may be that of a bad version */
 
 /* ---- standbys.c ---- */
