@@ -139,6 +139,9 @@ static enum step_result send(struct runner *r, json_t *json, int64_t limit_ms, s
 			return result;
 	}
 	result = runner_request_within(r, json_incref(json), limit_ms);
+	if (result == STEP_FAILED && r->failure.code != SCHA_ERR_TIMEOUT && r->memory->is_resumed &&
+	    has_taken_effect(r, request))
+		return STEP_DONE; /* the request of the last runner was still on its way */
 	_cleanup_shape_ const struct request_reply *reply = request_reply_read(runner_reply(r, json));
 
 	FOR_ALL(part, reply->results)
