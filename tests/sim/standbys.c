@@ -1,6 +1,7 @@
 /* In every second seed with a patient, it has a hot standby on each node.  After the recovery, instances fall
  * ill.  Then the service loses its standbys and gets them back, mostly with a crash or a move meanwhile.
  * Otherwise its address must stay up. */
+#include "core/rgm/model.h"
 #include "database_operations.h"
 
 #define GROUP	"patient-rg"
@@ -66,13 +67,19 @@ static unsigned instances(void)
 	return n;
 }
 
+/* When an evacuation ends, a further instance starts. */
+static bool is_held(uint32_t id)
+{
+	return rg_find(engine_rgm(w.node[runner_node()].engine), GROUP)->all.on[id].held_until;
+}
+
 static bool is_whole(void)
 {
 	const struct group_status *front = FIND(seen.scene.status->groups, name, FRONT);
 	const struct group_status *group = FIND(seen.scene.status->groups, name, GROUP);
 
 	FOR_ALL(node, seen.scene.status->nodes)
-		if (!node->member || *node->standby || node->held_until ||
+		if (!node->member || *node->standby || is_held((uint32_t)node->id) ||
 		    !db_can_ask_cluster((uint32_t)node->id))
 			return false;
 	FOR_ALL(on, group->nodes)
