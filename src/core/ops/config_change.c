@@ -230,6 +230,10 @@ static int need_stopped(struct rgm *rgm, struct op *op, const struct rgm_rg *rg,
 
 	for (size_t i = 0; i < rg->rs_count; i++)
 		hands_over |= handover_is_possible(rg->rs[i], tables);
+	if (group_loses_standbys(rg, after))
+		return op_fail(op, SCHA_ERR_STATE,
+			       "resource group %s still has standbys; see: clresourcegroup explain %s",
+			       rg->name, rg->name);
 	if (here && ((group_goes_offline(rg, after) && !hands_over) ||
 		     runs_outside(rgm, rg, ju_str(after, "rg.prop.Nodelist", ""))))
 		return op_fail(op, SCHA_ERR_STATE,

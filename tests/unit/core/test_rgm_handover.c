@@ -82,6 +82,17 @@ static void test_an_address_with_other_properties_is_created_anew(void **state)
 	assert_non_null(strstr(world_trace(), "2:ip.Stop"));
 }
 
+static void test_suspended_standbys_refuse_the_change(void **state)
+{
+	(void)state;
+	begin(true);
+	ask("{'op':'group_suspend','rg':'g'}");
+	assert_non_null(strstr(world_ask_text(1, DROP).text, "still has standbys"));
+	assert_string_equal(world_group_states("g"), "ONLINE ONLINE ONLINE");
+	assert_string_equal(world_group_states("f"), "OFFLINE ONLINE OFFLINE");
+	assert_true(rs_monitored(rs_find(world_rgm(1), "ip"), 2));
+}
+
 /* Else the president would start the address on another node. */
 static void test_offline_from_before_the_commit_is_ignored(void **state)
 {
@@ -235,6 +246,7 @@ int main(void)
 		T(test_a_stopped_service_stays_stopped),
 		T(test_an_address_with_other_properties_is_created_anew),
 		T(test_offline_from_before_the_commit_is_ignored),
+		T(test_suspended_standbys_refuse_the_change),
 		T(test_mishap_at_each_moment),
 	};
 
