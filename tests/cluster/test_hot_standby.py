@@ -258,6 +258,29 @@ def test_the_address_is_watched_and_moves_after_it_has_changed_its_group(cluster
     assert sh(cluster, "ip -o address show to 10.88.0.201; pgrep -x lh_probe || :") == ""
 
 
+def test_a_service_that_is_switched_off_gets_standbys_and_starts_with_its_address(cluster):
+    sh(cluster, f"{PLAIN}; clrg offline web-rg; cluster service set web --hot-standby", "node2")
+    assert "is down" not in sh(cluster, "cluster status --short") and not any(pids(cluster).values())
+    for command in (":", "clrg offline web-sa-rg"):
+        sh(cluster, f"{command}; cluster service start web")
+        assert answer(cluster).startswith("v1")
+
+
+def test_the_switch_keeps_failback_and_forgets_a_choice_of_instances(cluster):
+    sh(cluster, f"{ADD}; clrg set -p Failback=true web-sa-rg; clrg switch -n node1 web-rg")
+    assert "True" in sh(cluster, "cluster service set web --no-hot-standby; clrg show -p Failback web-rg")
+    sh(cluster, "cluster service set web --hot-standby")
+    assert all(pids(cluster).values())
+
+
+@pytest.mark.parametrize("add, option", [(PLAIN, "--hot-standby"), (ADD, "--no-hot-standby")])
+def test_a_suspended_service_is_not_switched(cluster, add, option):
+    sh(cluster, f"{add}; clrg suspend web-rg")
+    said = attempt(cluster, f"cluster service set web {option}")[1]
+    sh(cluster, "clrg resume web-rg")
+    assert "first run clrg resume" in said and answer(cluster) == "v1 node1"
+
+
 def test_services_that_share_the_address_move_together(cluster):
     sh(cluster, f"{ADD}; cluster service add more --with web --port 8001 --run 'PORT=8001 /opt/app more'")
     node = listing(cluster)["nodes"][0]

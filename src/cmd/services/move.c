@@ -92,13 +92,30 @@ static int stop(const struct cmdline *line, const char *what, const struct objec
 	return run_command(line, "clresource disable", service->name);
 }
 
+/* front: the group of its address; may be NULL. */
+static int start_all(const struct cmdline *line, const struct resource_config *service, const char *front)
+{
+	const char *const groups[] = { service->group, front, NULL };
+	int code;
+
+	steps_begin(line);
+	code = step_on(line, "clresource enable", service->name);
+	for (const char *const *group = groups; *group; group++) {
+		step_print(line, "clresourcegroup online -M", *group);
+		step_start_group(line, *group);
+	}
+	return steps_end(line, code);
+}
+
 static int start(const struct cmdline *line, const char *what, const struct objects *objects,
 		 const struct resource_config *service)
 {
 	_cleanup_(strlist_done) struct strlist masters = { 0 };
 	const struct resource_status *status = resource_status(objects, service->name);
-	int code;
+	const char *front = service_front(objects, service);
 
+	if (front && !group_is_wanted(group_status(objects, front)))
+		return start_all(line, service, front);
 	group_masters(objects, service->group, &masters);
 	if (masters.n && service->enabled && FIND(status->nodes, state, "START_FAILED"))
 		return restart(line, what, objects, service);
@@ -106,11 +123,7 @@ static int start(const struct cmdline *line, const char *what, const struct obje
 		return run_command(line, "clresource enable", service->name);
 	if (service->enabled && !service->disabled_on.n)
 		return run_command(line, "clresourcegroup online -M", service->group);
-	steps_begin(line);
-	code = step_on(line, "clresource enable", service->name);
-	step_print(line, "clresourcegroup online -M", service->group);
-	step_start_group(line, service->group);
-	return steps_end(line, code);
+	return start_all(line, service, NULL);
 }
 
 static int on_service(const struct cmdline *line, const char *verb, typeof(move) *run)

@@ -8,6 +8,7 @@
 #include "cmd/config/tables.h"
 #include "cmd/services/order.h"
 #include "cmd/services/set.h"
+#include "observe/events/status.h"
 
 struct tables_change {
 	const struct service_change *c;
@@ -88,6 +89,7 @@ static void drop_standbys(const struct tables_change *t)
 
 	for (size_t i = 0; i < ARRAY_SIZE(dropped); i++)
 		set_property(t->program, dropped[i], "");
+	keys_replace(t->program, t->front, "rg.prop.Failback");
 	move_address(t, t->front, t->program);
 	set_dependencies(t, true);
 }
@@ -137,8 +139,9 @@ static int submit(const struct cmdline *line, const struct service_change *c, co
 	ju_set_new(tables, front_table, adds ? json_incref(t.front) : json_null());
 	json_decref(t.front);
 	s.request = request = change_of_tables(tables, generations, present, true);
-	if (adds)
-		ju_set_new(request, "start", ju_pack("[s]", front));
+	(void)json_object_del(request, "start"); /* a service that is switched off stays so */
+	if (adds && group_is_wanted(group_status(c->objects, c->service->group)))
+		ju_set_new(request, "start", ju_pack("[s,s]", c->service->group, front));
 	ju_set_bool(request, "check", cmdline_has(line, OPT_SHOW_ONLY));
 	r = change_submit(line, &s);
 	strlist_done(&s.refused);
@@ -176,6 +179,8 @@ int service_set_standby(const struct cmdline *line, const char *what, const stru
 		why = "it shares the group of another service; run the command for that one";
 	if (!adds && group_config(c->objects, front)->resources.n > 1)
 		why = "the group of its address has other resources; first delete them";
+	if (group_status(c->objects, c->service->group)->suspended)
+		why = "no standby starts or stops while its group is suspended; first run clrg resume";
 	r = why ? command_failed(line, EXIT_STATE, what, why)
 		: client_require(line, what, c->objects->status, FEATURE_HOT_STANDBY);
 	if (r != EXIT_OK)
@@ -183,9 +188,10 @@ int service_set_standby(const struct cmdline *line, const char *what, const stru
 	if (adds)
 		service_warn_of_probe(line, resource_prop(c->service, "Probe_command")->value,
 				      resource_prop(c->address, "HostnameList")->value);
-	(void)printf(adds ? "The address %s goes to the new group %s, and %s starts on its other nodes.\n"
-			  : "The standbys stop, and the address %s goes from the group %s to %s.\n",
-		     c->address->name, front ?: usual, c->service->group);
+	(void)printf(
+		adds ? "The address %s goes to the new group %s, and %s gets standbys on its other nodes.\n"
+		     : "The standbys stop, and the address %s goes from the group %s to %s.\n",
+		c->address->name, front ?: usual, c->service->group);
 	(void)fflush(stdout);
 	return submit(line, c, front ?: usual, adds);
 }
