@@ -349,10 +349,11 @@ sim-operations: build
 sim-cfs: build
 	@$(BUILD)/tests/sim-cfs/sim-cfs -n $(SEEDS) -j $(JOBS)
 
-# Searches all possible runs of small clusters for an error in the lease protocol or in elections; see tests/model/README.md.  Needs up to 5 GB.
+# Searches all possible runs of small clusters for an error in a protocol; see tests/model/README.md.  Needs up to 5 GB.
 model: build
 	@$(BUILD)/tests/model/clean-model --long
 	@$(BUILD)/tests/model/commits-model --long
+	@$(BUILD)/tests/model/records-model --long
 	@GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(BUILD)/tests/model/replicas-model --long
 	@GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(BUILD)/tests/model/lease-model --long
 

@@ -14,3 +14,5 @@ test('holdings-model', executable('holdings-model', 'holdings.c', include_direct
 test('race-model', executable('race-model', 'race.c', include_directories: inc, dependencies: [base_dep, cmm_dep]))
 test('commits-model', executable('commits-model', 'commits.c', include_directories: inc, dependencies: base_dep, c_args: bounds,
   override_options: ['optimization=3']))
+test('records-model', executable('records-model', 'records.c', include_directories: inc, dependencies: availability_dep,
+  override_options: ['optimization=3']))
