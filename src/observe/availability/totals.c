@@ -34,6 +34,15 @@ static bool begins_with_silence(enum availability_state state)
 	return state == CAUSE_NODE_FAILURE || state == CAUSE_NODE_PAUSE || state == CAUSE_CLUSTER_DOWN;
 }
 
+/* An interruption that is dated back to before a sign of service is written 1 ms after it.  So that sign was
+ * false, and the interruption before it has gone on. */
+static bool is_taken_back(const struct transition *before, const struct transition *t,
+			  const struct transition *next)
+{
+	return state_is_interruption(before->state) && t->state == STATE_SERVING &&
+	       state_is_interruption(next->state) && next->at == t->at + 1;
+}
+
 static void add_spans(struct totals *totals, const struct service_record *record)
 {
 	const struct totals_query *q = totals->query;
@@ -42,6 +51,8 @@ static void add_spans(struct totals *totals, const struct service_record *record
 	int64_t known_ms;
 
 	for (const struct transition *t = record->v; t < record->v + record->n; t++) {
+		if (t + 1 < record->v + record->n && is_taken_back(&open, t, t + 1))
+			continue;
 		if (t->state != STATE_PARKED) {
 			add_span(totals, open.state, open.detail, open.at, t->at);
 			before = open;

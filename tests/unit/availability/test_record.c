@@ -120,6 +120,23 @@ static void a_node_that_was_cut_off_has_served_until_it_parked(void **state)
 	assert_int_equal(cause_ms(got->lost_ms, CAUSE_NODE_FAILURE), 30);
 }
 
+static void a_sign_of_service_that_the_next_report_takes_back_is_none(void **state)
+{
+	_cleanup_(transitions_done) struct transitions all = { 0 };
+	_cleanup_shape_ const struct service_availability *got = NULL;
+	_cleanup_json_ json_t *json = NULL;
+
+	add(&all, "db", 100, STATE_SERVING);
+	add(&all, "db", 200, CAUSE_SERVICE_FAILURE);
+	add(&all, "db", 250, STATE_SERVING);
+	add(&all, "db", 251, CAUSE_SERVICE_FAILURE);
+	add(&all, "db", 300, STATE_SERVING);
+	json = totals_of(transitions_find(&all, "db"), &(struct totals_query){ 0, 400, 400 });
+	got = service_availability_read(json);
+	assert_int_equal(got->interruptions, 1);
+	assert_int_equal(cause_ms(got->lost_ms, CAUSE_SERVICE_FAILURE), 100);
+}
+
 /* ---- three members ---- */
 
 struct world {
@@ -278,6 +295,7 @@ int main(void)
 		cmocka_unit_test(services_that_flap_do_not_displace_others),
 		cmocka_unit_test(totals),
 		cmocka_unit_test(a_node_that_was_cut_off_has_served_until_it_parked),
+		cmocka_unit_test(a_sign_of_service_that_the_next_report_takes_back_is_none),
 		cmocka_unit_test(copies_become_equal_whatever_is_lost),
 		cmocka_unit_test(a_new_cluster_records_the_time_without_one),
 		cmocka_unit_test(without_a_sign_of_life_that_time_is_unknown),
