@@ -55,12 +55,12 @@ def main():
         run = Run(cluster, report)
         run.recover()
         end = time.monotonic() + 60 * args.minutes
-        with contextlib.closing(Visitors(cluster.lab)) as visitors:
+        with contextlib.closing(Visitors(run.scene)) as visitors:
             for kind, rng in itertools.islice(plan.faults(args.seed, set().union(*matches)), args.count):
                 if time.monotonic() > end:
                     break
                 run.play(kind, rng)
-            visitors.check(report)
+            visitors.check()
     except (Exception, KeyboardInterrupt):
         report.violation(judge.OTHER, f"the run ends early: {traceback.format_exc()}")
     finally:

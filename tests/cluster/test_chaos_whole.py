@@ -11,7 +11,7 @@ from conftest import BUILD, SOURCE
 sys.path.insert(0, str(SOURCE / "tests/chaos"))
 
 import verdict                                          # noqa: E402
-from whole import job, judge, plan, services, view           # noqa: E402
+from whole import availability, job, judge, plan, services, view        # noqa: E402
 from whole.report import Report                         # noqa: E402
 
 NODES = list(services.NODES)
@@ -137,6 +137,25 @@ def test_a_client_is_served_after_a_calm_time():
     assert experience.is_served(0, 12) and not experience.is_served(11, 12)
     assert not experience.is_served(0, 15)                              # the next request hangs
     assert judge.longest_wait([1, 2, 9, 10], 3, 11) == 6
+
+
+@pytest.mark.parametrize("asked, answers, lost", [
+    ([1, 2], [(0,), (1.01,), (2.01,)], []),
+    ([1, 1.25, 1.5], [(0,), (1.5,), (1.51,)], [(1, 1.5)]),      # late answers count, although none fails
+    ([5], [(0,), (5.01,)], []),                                 # the visitors themselves stood still
+    ([0.1, 0.6], [(0,), (0.5, 0.5), (1, 0.5)], []),             # it works for other clients
+    ([1], [(0,), (4, 0.5)], [(1, 3.5)]),
+])
+def test_what_the_visitors_have_lost(asked, answers, lost):
+    assert availability.gaps(asked, [availability.Answer(*answer) for answer in answers]) == lost
+
+
+def test_only_the_time_without_any_disk_before_a_reset_is_not_compared():
+    faults = {"1 system-fail-one-alone": (0, 99), "2 system-hang-all-crash": (100, 199),
+              "3 system-read-only-all-crash": (200, 299), "4 power-cut": (300, 399)}
+    history = [verdict.Event("crash", "node1", at) for at in (50, 150, 210, 250, 350)]
+    assert availability.unwritten(faults, history) == [(198, 250)]
+    assert availability.overlap_s([(190, 197), (199, 255)], [(198, 250)]) == 51
 
 
 MOVES = {"groups": [{"group": "db-rg", "after": ["node2"], "interrupted": True, "interrupted_ms": 5500}]}

@@ -1,64 +1,124 @@
 """Does each node know what the clients have lost?"""
+import bisect
 import collections
 import itertools
 import pathlib
+import re
 import subprocess
 import threading
 import time
+from typing import Iterable, NamedTuple
 
 import availability_lab
 import verdict
-from clusterlab_lib import Lab
 
 from whole import judge, services
-from whole.report import Report
+from whole.scene import Scene
 
 PROGRAM = (pathlib.Path(__file__).parent / "visitor_program.py").read_text()
 TARGETS = {"shop": f"{services.SHOP_ADDRESS}:{services.SHOP_PORT}", "ocf-rg": "10.88.0.204:8080",
            "box": "10.88.0.203:80"}
 INTERVAL_S = 0.2
+PROMPT_S = 0.1          # a server that is well has answered by then
+SLOW_S = 0.5            # in an overload, the shop works so long on each request; see shop_program.py
+SIGN_S = 2              # the three nodes take turns, and each writes a sign of life every 5 s
+LOSES_ALL_DISKS = re.compile(" system-(fail|read-only)-all-")
+
+Span = tuple[float, float]
+
+
+class Answer(NamedTuple):
+    at: float
+    work_s: float = 0.0     # for so long before it, the server has served this client
+
+
+def gaps(asked: list[float], answers: list[Answer]) -> list[Span]:
+    """The times in which a request was not answered, and no other client was served either."""
+    found = []
+    for last, answer in itertools.pairwise(answers):
+        i = bisect.bisect(asked, last.at)
+        if i < len(asked) and answer.at - answer.work_s - asked[i] > PROMPT_S:
+            found.append((asked[i], answer.at - answer.work_s))
+    return found
+
+
+def overlap_s(spans: Iterable[Span], others: list[Span]) -> float:
+    return sum(max(0, min(b, d) - max(a, c)) for a, b in spans for c, d in others)
+
+
+def unwritten(faults: dict[str, Span], history: list[verdict.Event]) -> list[Span]:
+    """If all system disks have failed, the test resets all nodes.  Each disk then is as after a power cut at
+    the time of its failure, so no record can know what has happened between the two."""
+    found = []
+    for fault, (began, ended) in faults.items():
+        resets = [event.at for event in history if event.kind == "crash" and began <= event.at <= ended]
+        if resets and LOSES_ALL_DISKS.search(fault):
+            found.append((began - SIGN_S, max(resets)))
+    return found
 
 
 class Visitors:
     """The other clients wait for each answer, so they cannot tell when an interruption has ended."""
 
-    def __init__(self, lab: Lab) -> None:
-        self.lab, self.began = lab, time.time()
-        self.answers: dict[str, list[float]] = collections.defaultdict(lambda: [self.began])
-        self.failures: dict[str, list[float]] = collections.defaultdict(list)       # when they were sent
-        self.process = lab.popen("client1", "python3", "-SIc", PROGRAM, str(INTERVAL_S),
-                                 *(f"{name}={address}" for name, address in TARGETS.items()),
-                                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
+    def __init__(self, scene: Scene) -> None:
+        self.scene, self.lab, self.report = scene, scene.lab, scene.report
+        self.asked: dict[str, list[float]] = collections.defaultdict(list)
+        self.answers: dict[str, list[Answer]] = collections.defaultdict(list)
+        self.faults: dict[str, Span] = {}       # each with its recovery
+        self.process = self.lab.popen("client1", "python3", "-SIc", PROGRAM, str(INTERVAL_S),
+                                      *(f"{name}={address}" for name, address in TARGETS.items()),
+                                      stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
         threading.Thread(target=self.read, daemon=True).start()
+        self.await_answers()
+        self.began = time.time()
 
     def read(self) -> None:
-        for name, sent, ended, answered in (line.split() for line in self.process.stdout if line[-1] == "\n"):
-            if answered == "1":
-                self.answers[name].append(float(ended))
-            if answered != "1" or float(ended) - float(sent) > judge.PATIENCE_S:
-                self.failures[name].append(float(sent))
+        with open(self.report.folder / "visits", "w", encoding="utf-8") as copy:
+            for line in self.process.stdout:
+                copy.write(line)
+                if line.endswith("\n"):
+                    name, at, event = line.split()
+                    self.note(name, float(at), event)
 
-    def gaps(self, name: str) -> list[tuple[float, float]]:
-        """The times between two answers in which a request has failed.  On a busy host many are only slow."""
-        return [(a + INTERVAL_S / 2, b - INTERVAL_S / 2)
-                for a, b in itertools.pairwise([*self.answers[name], time.time()])
-                if b - a > INTERVAL_S and any(a < sent < b for sent in self.failures[name])]
+    def note(self, name: str, at: float, event: str) -> None:
+        fault = self.report.fault
+        self.faults[fault] = (self.faults.get(fault, [at])[0], at)
+        if event == "asked":
+            self.asked[name].append(at)
+        else:
+            is_slow = name == "shop" and fault.endswith(" overload")
+            self.answers[name].append(Answer(at, SLOW_S if is_slow else 0))
 
-    def check(self, report: Report) -> None:
-        report.fault = "the end"
+    def await_answers(self) -> None:
+        since = time.time()
+        self.scene.wait(lambda: [f"{name} does not answer its visitors" for name in TARGETS
+                                 if not self.answers[name] or self.answers[name][-1].at < since])
+
+    def check(self) -> None:
+        self.report.fault = "the end"
+        self.await_answers()
+        left_out = unwritten(dict(self.faults), self.scene.history)
+        for begin, end in left_out:
+            self.report.say(f"not compared: {end - begin:.2f} s from {verdict.clock(begin)}, "
+                            "without a system disk until all nodes were reset")
         for name in TARGETS:
-            gaps = self.gaps(name)
-            result = availability_lab.compare(self.lab, list(services.NODES), name, self.began,
-                                              sum(b - a for a, b in gaps))
-            report.say(str(result))
-            if len(set(result.recorded_s.values())) > 1:
-                report.violation(judge.WRONG_RECORD, str(result))
-            if not result.agrees():
-                report.violation(judge.WRONG_RECORD, f"{name}: the record differs from the clients")
-                record = availability_lab.recorded(self.lab, "node1", self.began).get(name, [])
-                for begin, end, who in sorted([(*gap, "clients") for gap in gaps]
-                                              + [(*gap, "record") for gap in record]):
-                    report.say(f"  from {verdict.clock(begin)}: {end - begin:.2f} s by the {who}")
+            self.compare(name, left_out)
+
+    def compare(self, name: str, left_out: list[Span]) -> None:
+        lost = gaps(self.asked[name], self.answers[name])
+        result = availability_lab.compare(self.lab, list(services.NODES), name, self.began,
+                                          sum(b - a for a, b in lost) - overlap_s(lost, left_out))
+        record = availability_lab.recorded(self.lab, "node1", self.began).get(name, [])
+        result = result._replace(recorded_s={node: seconds - overlap_s(record, left_out)
+                                             for node, seconds in result.recorded_s.items()})
+        self.report.say(str(result))
+        if len(set(result.recorded_s.values())) > 1:
+            self.report.violation(judge.WRONG_RECORD, str(result))
+        if not result.agrees():
+            self.report.violation(judge.WRONG_RECORD, f"{name}: the record differs from the clients")
+            for begin, end, who in sorted([(*gap, "clients") for gap in lost]
+                                          + [(*gap, "record") for gap in record]):
+                self.report.say(f"  from {verdict.clock(begin)}: {end - begin:.2f} s by the {who}")
 
     def close(self) -> None:
         self.process.kill()
