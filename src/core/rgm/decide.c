@@ -224,11 +224,12 @@ static bool awaits_network(const struct rgm *rgm, const struct rgm_rg *rg, nodes
 	return false;
 }
 
-/* The same for a node that is impaired, unless the group can fail back to another node meanwhile. */
+/* The same for a node that is impaired, or whose hot standby is not well yet, unless the group can fail back to another node meanwhile. */
 static bool awaits_recovery(const struct rgm *rgm, const struct rgm_rg *rg, nodeset online)
 {
 	for (size_t i = 0; i < rg->node_count && online && !nodeset_has(online, rg->nodelist[i]); i++)
-		if (node_impairment(rgm, rg->nodelist[i]) && rgm->node[rg->nodelist[i]].state == NODE_UP)
+		if ((node_impairment(rgm, rg->nodelist[i]) || front_grade(rg, rg->nodelist[i]) != INSTANCE_WELL) &&
+		    rgm->node[rg->nodelist[i]].state == NODE_UP)
 			return rg_ideal(rgm, rg) == online;
 	return false;
 }
