@@ -281,6 +281,14 @@ def test_a_suspended_service_is_not_switched(cluster, add, option):
     assert "first run clrg resume" in said and answer(cluster) == "v1 node1"
 
 
+def test_the_switch_names_a_standby_that_does_not_start(cluster):
+    each(cluster, "mkdir -p /etc/app; echo v1 >/etc/app/version")
+    sh(cluster, "echo exits >/etc/app/version", "node3")
+    sh(cluster, PLAIN.replace("app v1", "app /etc/app/version"))
+    said = attempt(cluster, "cluster service set web --hot-standby")[1]
+    assert "No standby runs on node3" in said and "node2" not in said, said
+
+
 def test_services_that_share_the_address_move_together(cluster):
     sh(cluster, f"{ADD}; cluster service add more --with web --port 8001 --run 'PORT=8001 /opt/app more'")
     node = listing(cluster)["nodes"][0]

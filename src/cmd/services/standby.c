@@ -121,6 +121,18 @@ static json_t *copy_of(const json_t *tables, const char *name)
 	return json_copy(ju_obj(tables, name)) ?: json_object();
 }
 
+/* The change stays, because the service is no worse off than before. */
+static void tell_missing_standbys(const struct cmdline *line, const char *group)
+{
+	_cleanup_(objects_done) struct objects now = { 0 };
+
+	if (objects_read(line, &now) != EXIT_OK)
+		return;
+	FOR_ALL(on, group_status(&now, group)->nodes)
+		if (!streq(on->state, "ONLINE"))
+			command_note(line, "No standby runs on %s; see clrg explain %s", on->node, group);
+}
+
 static int submit(const struct cmdline *line, const struct service_change *c, const char *front, bool adds)
 {
 	_cleanup_free_ char *program_table = xasprintf(GROUP_TABLE "%s", c->service->group),
@@ -128,6 +140,7 @@ static int submit(const struct cmdline *line, const struct service_change *c, co
 	_cleanup_json_ json_t *present = NULL, *generations = NULL, *tables = json_object(), *request = NULL;
 	struct tables_change t = { c, c->address->name };
 	struct submission s = { 0 };
+	bool is_wanted = group_is_wanted(group_status(c->objects, c->service->group));
 	int r = tables_read(line, &present, &generations);
 
 	if (r != EXIT_OK)
@@ -139,14 +152,16 @@ static int submit(const struct cmdline *line, const struct service_change *c, co
 	ju_set_new(tables, front_table, adds ? json_incref(t.front) : json_null());
 	json_decref(t.front);
 	s.request = request = change_of_tables(tables, generations, present, true);
-	(void)json_object_del(request, "start"); /* a service that is switched off stays so */
-	if (adds && group_is_wanted(group_status(c->objects, c->service->group)))
-		ju_set_new(request, "start", ju_pack("[s,s]", c->service->group, front));
+	ju_set_new(request, "start", is_wanted ? ju_pack("[s]", c->service->group) : json_array());
+	if (adds && is_wanted)
+		ju_push(ju_arr(request, "start"), ju_string(front));
 	ju_set_bool(request, "check", cmdline_has(line, OPT_SHOW_ONLY));
 	r = change_submit(line, &s);
 	strlist_done(&s.refused);
 	if (r != EXIT_OK && !s.changed && s.outcome)
 		(void)fprintf(stderr, "%s\n", s.outcome);
+	if (r == EXIT_OK && adds && is_wanted && !cmdline_has(line, OPT_SHOW_ONLY))
+		tell_missing_standbys(line, c->service->group);
 	return r;
 }
 

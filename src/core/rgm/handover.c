@@ -107,6 +107,7 @@ static void begin_like(struct rgm_rg *heir, const struct rgm_rg *old)
 	heir->all.admin_offline = old->all.admin_offline;
 	heir->all.ran_on = old->all.ran_on;
 	heir->all.has_sessions = old->all.has_sessions;
+	rg_set_why(heir, old->all.why, json_incref(old->all.reason));
 	FOR_EACH_NODE(id, rg_nodes_in(old, ~(IN(RG_OFFLINE) | RG_MASK_HERE)))
 		stop_on(heir, id);
 	FOR_EACH_NODE(id, rg_nodes_in(old, RG_MASK_HERE)) {
@@ -141,7 +142,6 @@ static void hand_over(struct rgm_rs *rs, const char *name)
 	bool is_new = !rg_find(rgm, name);
 
 	rs_change_group(rs, name);
-	rg_set_why(rs->rg, old->all.why, json_incref(old->all.reason));
 	if (is_new)
 		begin_like(rs->rg, old);
 	else
