@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/disk_names.h"
+#include "base/shapes/operations.h"
 #include "storage/cfs/ask.h"
 #include "storage/cfs/options.h"
 #include "storage/cfs/solaris.h"
@@ -229,6 +230,29 @@ static void undo(const struct cmdline *line, const struct objects *before, const
 			: "The new groups were removed again.  Remove the cause, then repeat the command that you typed.");
 }
 
+/* Two partitions of a disk need the same one. */
+static bool batch_makes_group(const struct batch *batch, const char *name)
+{
+	for (size_t i = 0; i < batch->steps.n; i++) {
+		_cleanup_shape_ const struct change_step *step = change_step_read(batch->steps.v[i].body);
+
+		if (streq(step->op, "group_add") && streq(step->rg, name))
+			return true;
+	}
+	return false;
+}
+
+static int run_steps(const struct cmdline *line, const struct objects *objects, const struct filesystem *fs, bool has_server)
+{
+	bool needs_disks = fs->disk && !batch_makes_group(line->batch, fs->disks);
+	int code = make_group(line, fs) ?: (needs_disks ? make_device_group(line, fs) : 0);
+
+	code = code ?: step_register(line, objects, TYPE) ?: make_resource(line, fs);
+	if (code == 0)
+		(has_server ? step_online : step_manage)(line, fs->group);
+	return code;
+}
+
 /* One change.  A file system without a server is only managed by it, and starts when the members have mounted it. */
 static int configure(const struct cmdline *line, const struct objects *objects, const struct filesystem *fs, bool has_server)
 {
@@ -237,9 +261,7 @@ static int configure(const struct cmdline *line, const struct objects *objects, 
 
 	if (!only_prints)
 		steps_begin(line);
-	code = make_group(line, fs) ?: (fs->disk ? make_device_group(line, fs) : 0) ?: step_register(line, objects, TYPE) ?: make_resource(line, fs);
-	if (code == 0)
-		(has_server ? step_online : step_manage)(line, fs->group);
+	code = run_steps(line, objects, fs, has_server);
 	return only_prints ? step_exit(code) : steps_end(line, code);
 }
 
@@ -249,6 +271,8 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 	bool has_server = fs->disks || fs->is_cdrom, waits = !cmdline_has(line, OPT_SHOW_ONLY);
 	int r;
 
+	if (line->batch->is_open)       /* cluster mount --all collects the change */
+		return step_exit(run_steps(line, objects, fs, has_server));
 	client_finish_steps();
 	r = configure(line, objects, fs, has_server);
 	bool is_made = line->batch->changed;
@@ -273,6 +297,32 @@ const struct resource_config *filesystem_find(const struct objects *objects, con
 	return NULL;
 }
 
+static bool shares_device_group(const struct objects *objects, const struct resource_config *own)
+{
+	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
+
+	FOR_ALL(rs, all)
+		if (rs != own && streq(resource_prop(rs, "GlobalDevicePaths")->value, resource_prop(own, "GlobalDevicePaths")->value))
+			return true;
+	return false;
+}
+
+int filesystem_finish(const struct cmdline *line, const struct objects *before, const char *path, int code)
+{
+	_cleanup_(filesystem_done) struct filesystem fs = { .path = path, .group = filesystem_group_name(path) };
+	_cleanup_(objects_done) struct objects now = { 0 };
+	const struct group_config *group;
+	const struct resource_config *rs;
+	int r = code ?: wait_for_this_node(line, &fs);
+
+	if (r == EXIT_OK || objects_read(line, &now) != EXIT_OK || !(rs = filesystem_find(&now, path, &group)))
+		return r;
+	fs.disks = xstrdup(resource_prop(rs, "GlobalDevicePaths")->value);
+	fs.disk = shares_device_group(&now, rs) ? NULL : fs.disks;
+	undo(line, before, &fs);
+	return r;
+}
+
 char *filesystem_path(const char *given)
 {
 	char *path = xstrdup(given);
@@ -282,7 +332,7 @@ char *filesystem_path(const char *given)
 	return path;
 }
 
-int cluster_mount(const struct cmdline *line)
+static int mount_one(const struct cmdline *line)
 {
 	_cleanup_free_ char *path = filesystem_path(line->operands.v[1]), *what = xasprintf("mount %s", path);
 	_cleanup_(filesystem_done) struct filesystem fs = { .path = path, .name = name_of(path) };
@@ -311,6 +361,14 @@ int cluster_mount(const struct cmdline *line)
 	else if (r == EXIT_OK)
 		r = find_device(line, &objects, line->operands.v[0], what, &fs);
 	return r == EXIT_OK ? add(line, &objects, &fs) : r;
+}
+
+int cluster_mount(const struct cmdline *given)
+{
+	struct cmdline line = *given;
+
+	line.quiet |= given->batch->is_trial;
+	return mount_one(&line);
 }
 
 int filesystem_add_disk(const struct cmdline *line, const struct objects *objects, const char *device, const char *what)
