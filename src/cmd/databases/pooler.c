@@ -132,7 +132,6 @@ const char *pooler_own_group(const struct database_view *db)
 	return streq(text_after(group, db->config->name) ?: "", "-pooler-rg") ? group : "";
 }
 
-/* The property goes last, so that the command can be repeated. */
 int cluster_database_remove_pooler(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
@@ -147,10 +146,7 @@ int cluster_database_remove_pooler(const struct cmdline *line)
 		return command_failed(
 			line, EXIT_STATE, "remove the pooler",
 			"it was made by hand; first delete its resource with clresource delete -F");
-	r = steps_delete_groups(line, &objects, (const char *[]){ pooler_own_group(&db), NULL });
-	if (r != EXIT_OK)
-		return r;
-	steps_begin(line);
+	steps_collect_deletion(line, &objects, (const char *[]){ pooler_own_group(&db), NULL });
 	return steps_end(line, step_on(line, "clresource set -p Pooler=", db.config->name));
 }
 
