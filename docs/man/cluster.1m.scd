@@ -190,7 +190,8 @@ a device group (_/dev/vg1/web_), or with *-t nfs* and the like what *mount*(8) n
 each node. ext4, xfs and btrfs are mounted on one node, which serves the others; when it dies, another one takes over, and programs go on.
 *mount.cfs*(1m) lists the types and options. If a step fails, the command deletes the resource group and the device group that it has created.
 
-Each node runs *--all* after its boot. *mount.cfs*(1m) says which lines it takes. A line that fails does not stop the others.
+Each node runs *--all* after its boot. *mount.cfs*(1m) says which lines it takes. The new lines are one change. They are mounted one by one if one of them is refused;
+so is a file system without a server, and one above or below another new one. A line that fails does not stop the others.
 @more restore@
 _FILE_ is an export, as text or as XML. First create the cluster, and install the applications and their resource types on its nodes. The command then puts back
 the name and the properties of the cluster, the properties, load limits and fence settings of the nodes, containers, disks, quorum devices, types, device
@@ -288,8 +289,8 @@ First warns of what is not replicated, such as the rows of unlogged tables; *--d
 A node that *check* has found unfit needs *--force*, unless the primary is unfit, too.
 @more operation wait@
 *database create*, *add-node*, *remove-node*, *recopy*, *restart*, *encrypt-replication*, *restore*, *upgrade*, *follow*, *promote* and *handover* begin an operation, which the cluster carries out, and watch it.
-It goes on without them. They and this subcommand have no time limit unless *--deadline* is given. So may *service add*, *set*, *sync* and *remove*.
-A database or a service has one operation at a time.
+It goes on without them. They and this subcommand have no time limit unless *--deadline* is given. So may *service add*, *set*, *sync* and *remove*, and so does *clnode remove -F*.
+A database, a service or a node has one operation at a time.
 For *roll*, give *cluster.roll* in the place of the database.
 
 This prints the output of the last operation from its beginning, and exits with its code. The output needs root or the group cluster-admin.

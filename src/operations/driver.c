@@ -61,12 +61,13 @@ int driver_look(struct operation_driver *d, struct err *err)
 	return 0;
 }
 
-/* The history names the user who has begun the operation.  The commits for a service are one change there, so
- * that "cluster undo" takes back all of them. */
+/* The history names the user who has begun the operation.  The commits for a service or a node are one change
+ * there, so that "cluster undo" takes back all of them. */
 static json_t *request_params(const struct operation_driver *d, const struct operation_effect *effect)
 {
 	const char *by = d->operation->by;
-	int64_t run = subject_of(d->scene.subject).sort == SUBJECT_SERVICE
+	const struct subject subject = subject_of(d->scene.subject);
+	int64_t run = subject.sort == SUBJECT_SERVICE || subject.sort == SUBJECT_NODE
 			      ? d->work->run
 			      : (int64_t)clock_ns(CLOCK_REALTIME);
 

@@ -20,6 +20,7 @@ static const struct subject_class *class_of(const struct operation_status *opera
 	static const struct subject_class *const classes[] = {
 		[SUBJECT_DATABASE] = &database_class,
 		[SUBJECT_SERVICE] = &service_class,
+		[SUBJECT_NODE] = &node_class,
 		[SUBJECT_CLUSTER] = &cluster_class,
 	};
 

@@ -1,5 +1,5 @@
-/* An operation on a database, a service or the cluster: its record and a view of the cluster go in, one
- * effect comes out.  Pure.  README.md has the design. */
+/* An operation on a database, a service, a node or the cluster: its record and a view of the cluster go in,
+ * one effect comes out.  Pure.  README.md has the design. */
 #pragma once
 #include "base/shapes/operations.h"
 #include "core/ops/operation_table.h"

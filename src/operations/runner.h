@@ -42,7 +42,7 @@ struct subject_class {
 	const struct operation_kind *const *kinds; /* ends with NULL */
 	bool (*look)(struct runner *r); /* begins each turn; false: the subject is gone.  May be NULL */
 };
-extern const struct subject_class database_class, service_class, cluster_class;
+extern const struct subject_class database_class, service_class, node_class, cluster_class;
 
 /* ---- runner.c ---- */
 

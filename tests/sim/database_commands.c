@@ -1,8 +1,10 @@
 /* The commands that begin an operation: their checks, and what the servers show when it is done. */
+#include "base/feature.h"
 #include "database_operations.h"
 #include "databases/core/anchor.h"
 
 static uint64_t began;
+static json_t *change; /* that the next operation is to send */
 
 struct db_node *db_node_named(const char *name)
 {
@@ -44,6 +46,11 @@ static bool writes(const char *node)
 static bool is_ordinary(const char *node)
 {
 	return has_instance(node) && !phase() && writes(node);
+}
+
+static bool may_configure(const char *node)
+{
+	return is_ordinary(node) && level_has(seen.scene.status->level, FEATURE_WHOLE_OPERATIONS);
 }
 
 static bool is_replica(const char *node)
@@ -154,6 +161,22 @@ static void configure_anew(const char *first)
 		fail("the record outlives its resource");
 }
 
+/* The operation makes the groups. */
+static void remove_configuration(const char *first)
+{
+	static const char *const names[] = { "rgm_rg_" INSTANCES, "rgm_rg_" ROLES };
+	json_t *tables = json_object(), *none = json_object();
+
+	configure_anew(first);
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		ju_set_new(tables, names[i],
+			   json_deep_copy(ccr_table(engine_ccr(w.node[runner_node()].engine), names[i])));
+		ju_set_new(none, names[i], json_null());
+	}
+	change = ju_pack("{ss,so,s[s]}", "op", "config_change", "tables", tables, "start", INSTANCES);
+	must(ju_pack("{ss,so,sb}", "op", "config_change", "tables", none, "stop", true));
+}
+
 static void restore_configuration(const char *node)
 {
 	configure_anew("");
@@ -181,7 +204,8 @@ const struct db_command db_commands[DB_COMMANDS] = {
 	{ &operation_upgrade_back, 12, may_go_back, has_other_version, .loses = true },
 	{ &operation_upgrade_confirm, 7, may_confirm },
 	{ &operation_create, 7, is_ordinary, has_new_database, configure_anew },
-	{ &operation_restore_anew, 6, is_ordinary, has_new_database, restore_configuration },
+	{ &operation_create, 9, may_configure, has_new_database, remove_configuration },
+	{ &operation_restore_anew, 8, is_ordinary, has_new_database, restore_configuration },
 	{ &operation_follow, 6, may_follow, follows, force_peer, .loses = true },
 	{ &operation_handover, 8, may_follow, follows },
 	{ &operation_promote, 5, follows, writes, lose_peer },
@@ -256,16 +280,18 @@ bool db_begin(const struct db_command *command, const char *node)
 	bool chooses = kind == &operation_restart || kind == &operation_verify || kind == &operation_encrypt;
 	/* By the names that are stored.  Each kind reads its own. */
 	_cleanup_json_ json_t *facts =
-		ju_pack("{ss*,sb,s[ss],ss,sb,sb,sb,ss,ss,ss,ss}", "node", chooses ? NULL : node, "was_off",
+		ju_pack("{ss*,sb,s[ss],ss,sb,sb,sb,sb,ss,ss,ss,ss}", "node", chooses ? NULL : node, "was_off",
 			kind == &operation_encrypt, "groups", ROLES, INSTANCES, "id", id, "is_reusable", true,
-			"is_new", true, "may_lose", true, "plan", plan, "hosts", "peer", "ticket", id,
-			"promotion", promotion);
+			"is_new", true, "elects", true, "may_lose", true, "plan", plan, "hosts", "peer",
+			"ticket", id, "promotion", promotion);
 	const struct operation_work work = { .goal = id, .facts = facts };
 	json_t *request;
 
 	note_data(command);
 	if (command->set_scene)
 		command->set_scene(node);
+	if (change)
+		ju_set_new(facts, "change", TAKE_PTR(change));
 	trace("the operation %s begins", kind->name);
 	request = operation_begin_request(kind, INSTANCE, &work, seen.operation);
 	ju_set_bool(request, "force", operation_is_open(seen.operation));

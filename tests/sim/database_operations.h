@@ -60,7 +60,7 @@ json_t *service_tool_answer(const struct operation_effect *effect); /* NULL: the
 
 /* ---- database_commands.c: when a kind may begin, and how its result looks ---- */
 
-enum { DB_COMMANDS = 15 };
+enum { DB_COMMANDS = 16 };
 
 extern const struct db_command {
 	const struct operation_kind *kind;

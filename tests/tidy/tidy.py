@@ -164,7 +164,7 @@ FOREIGN_SUBJECTS = {'src/base/': re.compile(r'maria|mysql|postgres|pgsql|heartbe
                     'src/core/': re.compile(r'maria|mysql|postgres|pgsql|recopy', re.I)}
 
 # No command orders steps.  SENDS send a changing request; MAY_COLLECT do so unless a batch is open.
-OPENS_BATCH = {'steps_begin', 'batch_set_open'}
+OPENS_BATCH = {'steps_begin', 'steps_collect_deletion', 'batch_set_open'}
 CLOSES_BATCH = {'change_submit_batch', 'change_end', 'steps_end', 'batch_run'}
 SENDS = CLOSES_BATCH | {'change_submit', 'dialogue_run', 'operation_run', 'operation_carry_out', 'device_group_do', 'device_group_change'}
 MAY_COLLECT = {'request_run', 'requests_run', 'requests_each', 'step_run', 'step_on', 'step_in_time'}
@@ -176,8 +176,6 @@ SENDS_TWICE = {
     'groups/clrg_config.c': 'delete_one',
     # a kill can come between them
     'cluster/cluster_change.c': 'cluster_set',
-    'databases/database_create.c': 'configure_and_start print_start',
-    'databases/database_restore.c': 'cluster_database_restore',
     'disks/automatic_groups.c': 'store',
     'disks/disk_pair.c': 'format_disks start_storage disk_pair_start',
     'groups/filesystem.c': 'undo',

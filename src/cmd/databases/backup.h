@@ -1,5 +1,6 @@
 /* cluster database backup and restore --to.  The tool "backup" does their work on the nodes. */
 #pragma once
+#include "base/shapes/operations.h"
 #include "cmd/databases/database.h"
 
 #define OPT_BACKUP	      'B'
@@ -32,10 +33,8 @@ int cluster_database_list_backups(const struct cmdline *line);
 char *from_backups_place(const struct cmdline *line); /* caller frees */
 /* Before anything is written; it can only look into a directory. */
 int from_backups_check(const struct cmdline *line, const char *what, const char *name);
-/* Fails unless the repository has a backup.  *ret_stored: its properties; caller decrefs. */
-int from_backups_read(const struct cmdline *line, const struct database_view *db, const char *node,
-		      json_t **ret_stored);
-int from_backups_configure(const struct cmdline *line, const struct database_view *db, json_t *stored);
+void from_backups_add_facts(const struct cmdline *line, struct create_facts *facts);
+int from_backups_print_end(const struct cmdline *line, const struct database_view *db, const char *node);
 
 /* ---- database_recover.c ---- */
 

@@ -354,8 +354,8 @@ static void print_start(const struct plan *p)
 	_cleanup_free_ char *reset = xasprintf("clresource set -p First_node= -p Adopt=FALSE%s",
 					       empties ? " -p Empty_unlogged=FALSE" : "");
 
-	(void)step_on(p->line, "clresourcegroup online -eM", p->group);
-	(void)step_on(p->line, reset, p->name);
+	step_print(p->line, "clresourcegroup online -eM", p->group);
+	step_print(p->line, reset, p->name);
 }
 
 /* The change is made, but an instance or the address of the readers has not started. */
@@ -369,41 +369,67 @@ static void remove_again(const struct plan *p, const char *const *groups)
 		command_note(p->line, "To remove the rest: cluster database remove %s", p->name);
 }
 
-static int take_stored_properties(const struct plan *p, const struct database_view *db,
-				  const char *const *groups)
+/* The operation configures the database.  The check comes first, so that a refusal names its step. */
+static int hand_over_change(struct plan *p, struct create_facts *facts)
 {
-	_cleanup_json_ json_t *stored = NULL;
-	int r = from_backups_read(p->line, db, p->first, &stored);
+	struct cmdline trial = *p->line;
+	int r = step_exit(collect_steps(p, p->objects));
 
-	if (r != EXIT_OK)
-		remove_again(p, groups);
-	return r ?: from_backups_configure(p->line, db, stored);
+	facts->change = change_of_batch(p->line->batch);
+	trial.count[OPT_SHOW_ONLY] = 1;
+	r = change_end(&trial, r);
+	if (r != EXIT_OK && !exit_is_hopeless(r))
+		(void)fputs("Nothing was changed.\n", stderr);
+	return r;
 }
 
-/* Signals wait from the change until the operation has begun. */
-static int configure_and_start(struct plan *p, const struct cmdline *patient)
+/* Before level 5 only a database that exists can have an operation.  Signals wait until that has begun. */
+static int make_change(struct plan *p, const char *const *groups)
 {
-	const char *groups[] = { cmdline_has(p->line, OPT_POOLER) ? p->pooler_group : "", p->group,
-				 p->instances_group,
-				 cmdline_has(p->line, OPT_READERS) ? p->readers_group : "", NULL };
-	bool has_started = false;
-	const struct create_facts facts = { .node = p->first,
-					    .groups = { (char **)groups, ARRAY_SIZE(groups) - 1 } };
-	const struct operation_order order = { &operation_create, .replaces = true,
-					       .facts = ORDER_FACTS(create_facts, &facts),
-					       .ret_is_final = &has_started };
-	_cleanup_(objects_done) struct objects objects = { 0 };
 	int r = collect_steps(p, p->objects);
-	struct database_view db;
 
 	client_finish_steps();
 	r = steps_end(p->line, r);
 	if (r != EXIT_OK && p->line->batch->changed && !exit_is_hopeless(r))
 		remove_again(p, groups);
-	r = r ?: database_read(patient, "create", &objects, &db);
-	if (cmdline_has(p->line, OPT_FROM_BACKUPS))
-		return r ?: take_stored_properties(p, &db, groups);
-	r = r ?: operation_run(patient, &db, &order);
+	return r;
+}
+
+/* The operation of a removed database is in nobody's way.  One that is about to make this one is. */
+static bool is_being_configured(const struct operation_status *last)
+{
+	const struct operation_kind *kind = operation_kind_find(last);
+
+	return kind && kind->creates && operation_step_find(last) == kind->steps;
+}
+
+static int configure_and_start(struct plan *p, const struct cmdline *patient)
+{
+	const char *groups[] = { cmdline_has(p->line, OPT_POOLER) ? p->pooler_group : "", p->group,
+				 p->instances_group,
+				 cmdline_has(p->line, OPT_READERS) ? p->readers_group : "", NULL };
+	bool has_started = false, is_whole = level_has(p->objects->status->level, FEATURE_WHOLE_OPERATIONS);
+	bool is_from_backups = cmdline_has(p->line, OPT_FROM_BACKUPS);
+	struct create_facts facts = { .node = p->first,
+				      .title = p->engine->title,
+				      .groups = { (char **)groups, ARRAY_SIZE(groups) - 1 } };
+	struct operation_order order = { is_from_backups ? &operation_create_from_backups : &operation_create,
+					 .facts = ORDER_FACTS(create_facts, &facts),
+					 .ret_is_final = &has_started };
+	_cleanup_(objects_done) struct objects now = { 0 };
+	int r = (is_whole ? hand_over_change(p, &facts) : make_change(p, groups))
+			?: objects_read(patient, &now);
+	bool may_exist = is_whole ? r == EXIT_OK : p->line->batch->changed;
+
+	if (is_from_backups)
+		from_backups_add_facts(p->line, &facts);
+	if (r == EXIT_OK) {
+		order.replaces = !is_being_configured(operation_last(now.status, p->name));
+		r = operation_carry_out(patient, &(struct operation_target){ now.status, p->name, p->name },
+					&order, false);
+	}
+	json_decref(facts.change);
+	strlist_done(&facts.given);
 	if (r != EXIT_OK && p->line->batch->changed &&
 	    (exit_is_hopeless(r) ||
 	     (r == EXIT_TIMEOUT && !level_has(p->objects->status->level, FEATURE_OPERATIONS))))
@@ -413,7 +439,7 @@ static int configure_and_start(struct plan *p, const struct cmdline *patient)
 			     "and run: clresourcegroup online -eM %s; clresource set -p First_node= -p "
 			     "Adopt=FALSE %s",
 			     p->first, p->group, p->name);
-	if (p->line->batch->changed && !has_started && (r == EXIT_TIMEOUT || exit_is_hopeless(r)))
+	if (may_exist && !has_started && (r == EXIT_TIMEOUT || exit_is_hopeless(r)))
 		return EXIT_NUMBER + 1; /* as released */
 	return r;
 }
@@ -460,10 +486,9 @@ int cluster_database_create(const struct cmdline *line)
 			print_start(&p);
 		return r;
 	}
-	r = configure_and_start(&p, &patient);
+	r = configure_and_start(&p, &patient) ?: database_read(&patient, "create", &now, &db);
 	if (cmdline_has(line, OPT_FROM_BACKUPS))
-		return r;
-	r = r ?: database_read(&patient, "create", &now, &db);
+		return r ?: from_backups_print_end(&patient, &db, p.first);
 	if (r == EXIT_OK)
 		print_ready(&p, &now, &db);
 	return r ?: pooler_await(&patient);

@@ -10,7 +10,6 @@
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
 #include "cmd/databases/operation.h"
-#include "cmd/groups/steps.h"
 
 #define LOOK_MS 100
 
@@ -160,14 +159,28 @@ int databases_await_restored(const struct cmdline *line, const struct strlist *n
 	return r;
 }
 
-static int begin_on(const struct cmdline *line, const struct database_view *db, const char *node)
+static int carry_out(const struct cmdline *line, const struct database_view *db,
+		     const struct operation_order *order)
 {
-	const struct restore_anew_facts facts = { .node = node, .is_new = !cmdline_has(line, OPT_ADOPT) };
-	const struct operation_order order = { &operation_restore_anew, node,
-					       .facts = ORDER_FACTS(restore_anew_facts, &facts) };
 	int r;
 
-	return operation_preempts(line, db, &order, &r) ? r : operation_run(line, db, &order);
+	return operation_preempts(line, db, order, &r) ? r : operation_run(line, db, order);
+}
+
+/* node: gets the first data; NULL: the nodes have copies.  The runner of an older release does not elect. */
+static int begin(const struct cmdline *line, const struct database_view *db, const char *node)
+{
+	const struct restore_anew_facts facts = {
+		.node = node,
+		.is_new = !cmdline_has(line, OPT_ADOPT),
+		.elects = level_has(db->cluster->level, FEATURE_WHOLE_OPERATIONS),
+	};
+	const struct operation_order anew = { &operation_restore_anew, node,
+					      .facts = ORDER_FACTS(restore_anew_facts, &facts) };
+	const struct operation_order elect = { &operation_elect, .needs = FEATURE_WHOLE_OPERATIONS };
+	int r = carry_out(line, db, node ? &anew : &elect);
+
+	return r != EXIT_OK || !node || facts.elects ? r : operation_run(line, db, &elect);
 }
 
 int cluster_database_restore(const struct cmdline *given)
@@ -198,12 +211,5 @@ int cluster_database_restore(const struct cmdline *given)
 	if (first && take_census(&db).identity[0])
 		return command_failed(line, EXIT_EXISTS, what,
 				      "a node has a copy; leave out the option, or move that copy away");
-	r = first ? begin_on(line, &db, first) : EXIT_OK;
-	if (r != EXIT_OK)
-		return r;
-	/* A new election asks each node at once, and forgets the answers for data that were moved away. */
-	if (db.role->election.open)
-		(void)step_on(line, "clresourcegroup offline", db.role_config->group);
-	(void)step_on(line, "clresourcegroup online -eM", db.role_config->group);
-	return await_primary(line, db.config->name);
+	return begin(line, &db, first) ?: await_primary(line, db.config->name);
 }

@@ -116,7 +116,8 @@ int operation_carry_out(const struct cmdline *line, const struct operation_targe
 	int r = EXIT_OK;
 
 	(void)fflush(stdout);
-	driver.is_private = driver.scene.only_prints || !level_has(target->status->level, feature);
+	driver.is_private = driver.scene.only_prints || !level_has(target->status->level, feature) ||
+			    !level_has(target->status->level, order->needs);
 	if (driver.is_private)
 		driver.table = private_table(request);
 	else

@@ -227,7 +227,10 @@ int cluster_operation_cancel(const struct cmdline *given)
 	if (has_rounds(driver.operation))
 		return r ?: await_roll_stopped(&line, what, &driver);
 	r = r ?: force ? EXIT_OK : await_undone(&line, what, &driver);
-	left = xasprintf("left unfinished; see cluster %s status", subject_of(driver.scene.subject).noun);
+	left = subject_of(driver.scene.subject).sort == SUBJECT_NODE
+		       ? xstrdup("left unfinished; see clnode status")
+		       : xasprintf("left unfinished; see cluster %s status",
+				   subject_of(driver.scene.subject).noun);
 	if (r == EXIT_OK)
 		tell_state(driver.operation, force ? left : "undone");
 	return r;

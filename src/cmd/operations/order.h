@@ -1,6 +1,7 @@
 /* How a command begins an operation, and watches it.  src/operations has the steps.
  * Functions that return int: EXIT_OK, or the exit code after an error message. */
 #pragma once
+#include "base/feature.h"
 #include "cmd/common/options.h"
 #include "operations/driver.h"
 
@@ -18,6 +19,8 @@ struct operation_order {
 	const char *goal; /* equal in two commands that ask for the same; NULL: they all do */
 	bool replaces;	  /* an open operation of another kind or goal */
 	struct order_facts facts;
+	enum feature
+		needs; /* without it the command runs the steps, as it does before the subject has records */
 	bool *ret_is_final; /* it was seen past its point of no return; may be NULL */
 };
 

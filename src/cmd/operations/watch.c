@@ -155,8 +155,7 @@ static int tell_end(const struct watch *w)
 	if (streq(operation->state, OPERATION_FAILED) && !w->driver->scene.only_prints &&
 	    !(kind && kind->tell_stop))
 		command_note(w->line, "The operation is not complete.  Remove the cause, then %s",
-			     streq(operation->kind, operation_create.name) ? "see cluster database status"
-									   : "repeat the command");
+			     kind && kind->creates ? "see cluster database status" : "repeat the command");
 	return work->code == CODE_PLAIN ? EXIT_NUMBER + 1 : (int)failure_of(work);
 }
 

@@ -1,6 +1,7 @@
 /* The table OPERATION_TABLE has the last operation of each subject.  It is no configuration.
  *
- *     SUBJECT           an OperationStatus, as JSON: the name of a database, service:NAME, or ROLL_RECORD
+ *     SUBJECT           an OperationStatus, as JSON: the name of a database, service:NAME, node:NAME,
+ *                       or ROLL_RECORD
  *     SUBJECT.work      a text that only src/operations understands; it may quote a server
  *     cluster.identity  a random name.  It is here because no export has this table
  *
@@ -12,8 +13,10 @@
 #define OPERATION_OF_OPERATORS "restart" /* the one kind that the group cluster-operate may begin */
 #define OPERATION_VERIFY       "verify"	 /* routine work, and no problem of the status */
 #define OPERATION_ROLL	       "roll"
+#define OPERATION_CREATE       "create" /* begins the name of each kind that makes its database */
 
 #define SERVICE_SUBJECT	 "service:"
+#define NODE_SUBJECT	 "node:"
 #define CLUSTER_IDENTITY "cluster.identity"
 
 #define OPERATION_RUNNING "running"
@@ -32,7 +35,7 @@ static inline bool operation_is_open(const struct operation_status *operation)
 }
 
 struct subject {
-	enum { SUBJECT_DATABASE, SUBJECT_SERVICE, SUBJECT_CLUSTER } sort;
+	enum { SUBJECT_DATABASE, SUBJECT_SERVICE, SUBJECT_NODE, SUBJECT_CLUSTER } sort;
 	const char *name; /* as users give it to "cluster operation" */
 	const char *noun;
 };
@@ -43,6 +46,8 @@ static inline struct subject subject_of(const char *key)
 		return (struct subject){ SUBJECT_CLUSTER, key, "cluster" };
 	if (text_after(key, SERVICE_SUBJECT))
 		return (struct subject){ SUBJECT_SERVICE, text_after(key, SERVICE_SUBJECT), "service" };
+	if (text_after(key, NODE_SUBJECT))
+		return (struct subject){ SUBJECT_NODE, text_after(key, NODE_SUBJECT), "node" };
 	return (struct subject){ SUBJECT_DATABASE, key, "database" };
 }
 

@@ -44,7 +44,18 @@ static int check_base(struct op *op, const struct operation_status *last)
 	return 0;
 }
 
-/* A service may be about to be made. */
+static int check_node(struct rgm *rgm, struct op *op, const char *name)
+{
+	struct err err = { 0 };
+
+	if (level_require(rgm->level, FEATURE_WHOLE_OPERATIONS, "an operation of a node", &err) < 0)
+		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
+	if (!rgm_node_id(rgm, name))
+		return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration", name);
+	return 0;
+}
+
+/* A service or a database may be about to be made. */
 static int check_subject(struct rgm *rgm, struct op *op)
 {
 	const struct subject subject = subject_of(op->args.rs);
@@ -53,6 +64,11 @@ static int check_subject(struct rgm *rgm, struct op *op)
 	if (streq(op->args.kind, OPERATION_ROLL) != (subject.sort == SUBJECT_CLUSTER))
 		return op_fail(op, SCHA_ERR_INVAL,
 			       "a roll, and no other operation, has the name " ROLL_RECORD);
+	if (subject.sort == SUBJECT_NODE)
+		return check_node(rgm, op, subject.name);
+	if (subject.sort == SUBJECT_DATABASE && text_after(op->args.kind, OPERATION_CREATE) &&
+	    level_has(rgm->level, FEATURE_WHOLE_OPERATIONS))
+		return op_check_name(op, "database", subject.name);
 	if (subject.sort != SUBJECT_SERVICE)
 		return subject.sort == SUBJECT_CLUSTER || need_rs(rgm, op) ? 0 : -EINVAL;
 	if (level_require(rgm->level, FEATURE_SERVICE_OPERATIONS, "an operation of a service", &err) < 0)

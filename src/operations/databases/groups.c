@@ -58,6 +58,11 @@ enum step_result group_bring_online(struct runner *r, const char *name)
 	return runner_request(r, online_request(name), cmd);
 }
 
+enum step_result group_ask_online(struct runner *r, const char *name)
+{
+	return runner_request(r, online_request(name), NULL);
+}
+
 enum step_result group_take_offline(struct runner *r, const char *name, bool is_shown)
 {
 	const struct group_status *group = database_group(&r->db, name);

@@ -6,7 +6,8 @@
 extern const struct operation_kind operation_create, operation_add_node, operation_remove_node,
 	operation_recopy, operation_restart, operation_upgrade, operation_upgrade_back,
 	operation_upgrade_confirm, operation_restore, operation_restore_into, operation_restore_anew,
-	operation_follow, operation_promote, operation_handover, operation_verify, operation_encrypt;
+	operation_follow, operation_promote, operation_handover, operation_verify, operation_encrypt,
+	operation_create_from_backups, operation_elect;
 
 const char *
 verify_obstacle(const struct database_view *db); /* why no replica can try a backup; NULL: one can */

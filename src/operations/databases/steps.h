@@ -8,6 +8,7 @@
 bool group_has_node(const struct runner *r, const char *group, const char *node);
 bool group_is_on(const struct runner *r, const char *group, const char *node);
 enum step_result group_bring_online(struct runner *r, const char *group);
+enum step_result group_ask_online(struct runner *r, const char *group); /* once; also for the role */
 enum step_result group_take_offline(struct runner *r, const char *group, bool is_shown);
 enum step_result group_set_online(struct runner *r, const char *group, const char *node, bool online);
 enum step_result group_act_on(struct runner *r, const char *verb, const char *group,
@@ -44,7 +45,7 @@ enum step_result runner_best_replica(struct runner *r, const char **ret);
 /* ---- create.c ---- */
 
 bool create_was_elected(const struct runner *r);
-step_fn create_start, create_end_adoption;
+step_fn create_configure, create_remove_groups, create_start, create_end_adoption;
 
 /* ---- restart.c ---- */
 

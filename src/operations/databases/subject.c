@@ -3,6 +3,7 @@
 
 static const struct operation_kind *const kinds[] = {
 	&operation_create,
+	&operation_create_from_backups,
 	&operation_add_node,
 	&operation_remove_node,
 	&operation_recopy,
@@ -13,6 +14,7 @@ static const struct operation_kind *const kinds[] = {
 	&operation_restore,
 	&operation_restore_into,
 	&operation_restore_anew,
+	&operation_elect,
 	&operation_follow,
 	&operation_promote,
 	&operation_handover,
@@ -29,7 +31,7 @@ static bool look(struct runner *r)
 					   r->step->is_of_copy ? r->focus->into : name, &r->db);
 
 	r->resource = r->db.config->name;
-	return is_there;
+	return is_there || (r->kind->creates && r->step == r->kind->steps);
 }
 
 const struct subject_class database_class = { kinds, look };
