@@ -1,4 +1,4 @@
-"""A line for each form of a command that changes something.  test_killed_commands.py has the scene."""
+"""A line for each form of a command that changes something.  test_killed_commands.py has the scenes."""
 
 from typing import NamedTuple
 
@@ -66,6 +66,7 @@ ONE_REQUEST = [
     *for_device_ids("scdidadm"),
     *each("scdpm", "-m node1:d1; -u node1:d1; -f /shared/paths; -a node1; -n node1"),
     "scgdevs",
+    "pnmset -c nafo7 -o create eth0",
     *each("hactl", "-t -s old -l app7; -g -s old -l app7; -t -s old -p node2; -g -s old -p node1; -r -s old"),
     *each("hareg", "-y old; -n old; -Y; -N"),
     *each("haswitch", "node2 app7; -r"),
@@ -101,12 +102,19 @@ ONE_OPERATION = [
 
 class Killed(NamedTuple):
     line: str
-    before: str = ""    # commands that prepare the scene
+    before: str = ""    # commands that prepare the scene; for a database, the method of the scene that does
     gap: str = ""       # not empty: a kill leaves a half state, and why that is not mended
+    meanwhile: str = ""     # commands that leave something under way
+    code: int = 0
 
 
+SOCKETS = "unix_socket_directories=/run/postgresql"
 NEW_GROUP = "clrg create new-rg"
 DISABLED = NEW_GROUP + "; clrs create -d -g new-rg -t T.idle new"
+NODE4 = "clnode add -e 10.88.1.4,10.88.2.4 node4"
+USED_NODE4 = (NODE4 + "; clnode add-container node4:box; clrg add-node -n node4 on-rg off-rg; "
+              "clrt add-node -n node4 T.some; "
+              "clquorum add -t shared_disk -p path=/shared/small -n node3,node4 q")
 MOVE_IS_NO_STEP = "a move cannot be a step of config_change; the command finishes it when it is repeated"
 TWO_TABLES = "nodes and disks change by their own requests, before the groups; repeat the command"
 
@@ -167,34 +175,74 @@ KILLED = [
     Killed("cluster service set --data /srv/new --disk d2 svc"),
     Killed("cluster service add --run 'sleep 9998' --data /srv/new --disk d2 new"),
     Killed("cluster service remove svc"),
+    Killed("cluster service add -c 'podman run --ulimit=host -v /usr:/usr:ro localhost/idle sleep 9996' "
+           "-n node1 new", "podman image exists localhost/idle || sh -e /shared/image.sh"),
+    Killed("cluster operation cancel new",
+           meanwhile="cluster service add --deadline 1 --run 'sleep 9998' -P /bin/false -w svc new || true"),
+    Killed("cluster mount -a", "cp /shared/vfstab /etc/vfstab"),
+    Killed("cluster import --from-pacemaker /shared/cib.xml"),
+    Killed("ccradm replace -i /shared/table rgm_rg_empty-rg"),
+    Killed("clquorum add -a"),
+    Killed("clnode add -i /shared/node.xml node4"),
+    Killed("clnode set-address -e 10.88.1.5,10.88.2.5 node4", NODE4),
+    Killed("clnode remove -F node4", USED_NODE4),
+    Killed("clnode clear -F node4", USED_NODE4),
+    Killed("scconf {cluster} -F app6", "hareg -n old; "
+           "scconf {cluster} -L app6 -n node1,node2 -g /dev/did/dsk/d2 -i eth0,eth0,app6"),
 ]
+
+# Their first request is a notice to the users.
+SHUTDOWNS = ["cluster shutdown -y -g 0 -m bye", "scshutdown -y -g 0 bye"]
+
+ADDED_MACHINE = Killed("clnode add node4", gap="only the command has the user's ssh connection to the "
+                       "machine; run clnode remove, and repeat it")
+
+
+def of_database(*cases):
+    return [case._replace(line=f"cluster database {case.line} db") for case in cases]
+
+
+WITH_DATABASE = [
+    *of_database(
+        Killed("create -n node1,node2,node3 -s shared_buffers=32MB -s " + SOCKETS, "no_database"),
+        Killed("restore", "no_copy", code=9),
+        Killed("restore -E", "no_copy")),
+    Killed("clresource accept-loss -y db-primary", "unknown_data"),
+    *of_database(
+        Killed("set -N", "pooler"),
+        Killed("remove-node -n node3", "three_nodes"),
+        Killed("backup", "backups"),
+        Killed("verify", "backups"),
+        Killed("restore -y -T {moment}", "later_row"),
+        Killed("restore -T {moment} -I past --single", "later_row"),
+        Killed("backup -O -y", "emptied_repository"),
+        Killed("create --from-backups /shared/backups", "only_backups"),
+        Killed("upgrade -t 17", "old_version"),
+        Killed("upgrade --back -y", "new_version"),
+        Killed("upgrade --confirm", "new_version")),
+]
+
+# The command runs in the first of two clusters.
+WITH_PEER = of_database(
+    Killed("handover --peer node3,node4", "leads"),
+    Killed("promote -y", "follows"),
+    Killed("follow -y --peer node3,node4", "both_write"))
 
 # Other arguments give some of these forms further requests, between which a kill leaves a half state:
 #   clinterconnect add with two adapters; cluster set with installmode and another property;
 #   scconf with several changes; scconf -L with a device group; cldevicegroup create with DRBD;
 #   cluster mount of a file system without a server; a device group whose stop has failed;
+#   cluster mount -a with a line that is refused, or with one mount point below another: a request for each;
 #   a disk that is not claimed yet, such as at the first use of dsk/dN.
 
 # The forms that this test does not run, by the reason.
 NOT_RUN = {
-    "they send several requests, so a kill can leave a half state": [
-        "cluster database create", "cluster database restore", "cluster database restore -E",
-        "clnode remove -F",
-        "clnode clear -F", "cluster mount -a"],
-    "they work on files, devices or other machines, and not by requests alone": [
-        "ccradm recover -o", "cldevice attach", "cldevice detach", "clnode add", "clnode copy-key",
-        "clnode fence-test",
-        "clnode rename -n", "clnode set-address -e", "cluster check-removal", "cluster remove-device",
-        "cluster create --nodes", "cluster create --serve", "cluster create -i", "cluster force-quorum",
-        "cluster report",
-        "cluster rotate-key", "pnmset", "pnmset -c -o", "scconf -F"],
-    "they stop nodes": ["cluster shutdown", "scshutdown", "scadmin -a"],
-    "the scene has no backups, peer, pooler or second version of the database": each(
-        "cluster database", "backup; backup -O; verify; restore -T; restore -T -I; follow; handover; "
-        "promote; set -N; "
-        "remove-node -n; upgrade -t; upgrade --back; upgrade --confirm"),
-    "the scene lacks their object or their input": [
-        "ccradm replace -i", "clnode add -i", "clquorum add -a", "clresource accept-loss",
-        "cluster operation cancel",
-        "cluster import --from-pacemaker", "cluster service add -c"],
+    "they send no changing request, and change nothing": [
+        "clnode fence-test", "cluster check-removal", "scadmin -a"],
+    "they send no changing request, but write files or set up devices of this machine": [
+        "ccradm recover -o", "cldevice attach", "cldevice detach", "clnode rename -n", "cluster force-quorum",
+        "cluster remove-device", "cluster report", "cluster create -i", "cluster create --serve"],
+    "they send no changing request, but write files of other machines over ssh": [
+        "clnode copy-key", "cluster create --nodes", "cluster rotate-key"],
+    "it is a dialogue that runs pnmset -c -o for each answer": ["pnmset"],
 }

@@ -4,6 +4,7 @@ The forms come from the tables of the commands, and each needs a line in changin
 one request needs no kill, so it is only counted, and its request does not reach the cluster."""
 
 import base64
+import contextlib
 import json
 import re
 import shlex
@@ -11,18 +12,45 @@ import subprocess
 from xml.etree import ElementTree
 
 import pytest
-from changing_commands import KILLED, NOT_RUN, ONE_OPERATION, ONE_REQUEST
-from database_lab import Database, until
+from backup_lab import shared_directory
+from backup_suite import await_sound, backups, mark
+from changing_commands import (ADDED_MACHINE, KILLED, NOT_RUN, ONE_OPERATION, ONE_REQUEST, SHUTDOWNS,
+                               WITH_DATABASE, WITH_PEER)
+from cluster_lab import Cluster
+from clusterlab_lib import Lab, LabError
+from database_lab import NO_DEBIAN_SERVER, SOCKETS, Database, until
+from database_upgrade_lab import NEW, OLD, UpgradeDatabase
+from peer_lab import PeerDatabase, start_sides
+from polling import poll
+from ssh_lab import set_up_ssh
 
 from conftest import BUILD, needs_postgresql_15
 
-pytestmark = [pytest.mark.long, needs_postgresql_15]
+pytestmark = [pytest.mark.long, pytest.mark.timeout(600), needs_postgresql_15]
 HELPERS = BUILD / "tests/conformance"
 RTR = ("RESOURCE_TYPE = %s; VENDOR_ID = T; START = /bin/true; STOP = /bin/true;\n"
        "{ PROPERTY = Retry_count; DEFAULT = 2; }\n")
+FILES = {
+    **{f"{name}.rtr": RTR % name for name in ("idle", "some", "new")},
+    "vfstab": "/dev/did/dsk/d3 - /global/a ext4 - yes global\n"
+              "/dev/did/dsk/d4 - /global/b ext4 - yes global\n",
+    "cib.xml": """<cib><configuration><nodes><node uname="node1"/><node uname="node2"/></nodes><resources>
+        <primitive id="a" class="ocf" provider="heartbeat" type="Dummy"/>
+        <primitive id="b" class="ocf" provider="heartbeat" type="Dummy"/>
+        </resources><constraints><rsc_order first="a" then="b"/></constraints></configuration></cib>""",
+    # The lab has no overlay file system.
+    "image.sh": """mkdir -p /etc/containers /root/image/usr; cd /root/image
+        ln -sf usr/bin usr/lib usr/lib64 .
+        printf '%s\\n' [storage] 'driver="vfs"' 'runroot="/run/containers"' \\
+            'graphroot="/var/lib/containers/lab"' >/etc/containers/storage.conf
+        printf '%s\\n' [engine] 'cgroup_manager="cgroupfs"' 'events_logger="none"' \\
+            >/etc/containers/containers.conf
+        tar -c . | podman import -q - localhost/idle""",
+}
 SCENE = """
 cldevice populate
 mkfs.ext4 -q -b 4096 /dev/did/dsk/d3
+mkfs.ext4 -q -b 4096 /dev/did/dsk/d4
 cldg create -t rawdisk -n node1,node2 -d d1 dg
 clrt register -f /shared/idle.rtr T.idle
 clrt register -n node1,node2 -f /shared/some.rtr T.some
@@ -50,6 +78,11 @@ echo method.start=/bin/true >/etc/cluster/hads.d/own.conf
 echo m node1:d1 >/shared/paths
 cluster export --text >/shared/scene.conf
 
+clrg set -p RG_description=x empty-rg
+cp /etc/cluster/ccr/global/rgm_rg_empty-rg /shared/table
+clnode add -e 10.88.1.4,10.88.2.4 node4
+cluster export >/shared/node.xml
+clnode remove node4
 clrt register -f /shared/new.rtr T.new
 clrg create new-rg
 clrs create -g new-rg -t T.idle new
@@ -82,7 +115,8 @@ def form_of(line, forms):
 def test_each_form_has_a_line():
     listed = subprocess.run([HELPERS / "changing-forms"], capture_output=True, text=True, check=True).stdout
     forms = {row.split("\t")[0] for row in listed.splitlines()}
-    run = {form_of(line, forms) for line in [*ONE_REQUEST, *ONE_OPERATION, *(case.line for case in KILLED)]}
+    killed = [case.line for case in (*KILLED, ADDED_MACHINE, *WITH_DATABASE, *WITH_PEER)]
+    run = {form_of(line, forms) for line in [*ONE_REQUEST, *ONE_OPERATION, *SHUTDOWNS, *killed]}
     left_out = {form for group in NOT_RUN.values() for form in group}
     assert not forms - run - left_out, f"changing_commands.py lacks {sorted(forms - run - left_out)}"
     assert not (run | left_out) - forms and not run & left_out
@@ -90,7 +124,9 @@ def test_each_form_has_a_line():
 
 class Scene:
     def __init__(self, cluster):
-        self.cluster, self.lab = cluster, cluster.lab
+        self.cluster, self.lab, self.words = cluster, cluster.lab, {}
+        self.lab.exec("node1", "sh", "-c", "base64 -d >/shared/kill_after.so",
+                      input=base64.b64encode((HELPERS / "kill_after.so").read_bytes()).decode())
 
     def shell(self, script):
         self.lab.exec("node1", "sh", "-exc", script.format(cluster=self.cluster.status()["cluster"]),
@@ -98,13 +134,14 @@ class Scene:
 
     def run(self, line, *variables):
         """Returns how it has ended, and the names of its changing requests."""
-        words = shlex.split(line.format(cluster=self.cluster.ask_status("node1")["cluster"]))
+        words = shlex.split(line.format(cluster=self.cluster.ask_status("node1")["cluster"], **self.words))
         script = """: >/run/requests; PATH=$PATH:/usr/cluster/lib/sc
             setsid -w env LD_PRELOAD=/shared/kill_after.so REQUEST_LOG=/run/requests \\
                 ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 "$@" >&2
             code=$?; cat /run/requests; exit $code"""
-        done = self.lab.exec("node1", "sh", "-c", script, "sh", *variables, *words, check=False, timeout=120)
-        return done, [json.loads(text)["parameters"]["request"]["op"] for text in done.stdout.splitlines()]
+        done = self.lab.exec("node1", "sh", "-c", script, "sh", *variables, *words, check=False, timeout=300)
+        calls = map(json.loads, done.stdout.splitlines())
+        return done, [call["parameters"].get("request", {}).get("op", call["method"]) for call in calls]
 
     def places(self):
         """Where each group runs; None while something is under way."""
@@ -123,8 +160,7 @@ class Scene:
         texts = {self.lab.sh(node, "cat /srv/files/a || true") for node in ("node2", "node3")}
         return texts if len(texts) == 1 else None
 
-    def state(self):
-        places = until(self.places, lambda: "the cluster does not come to rest")
+    def configuration(self):
         table, keys = "", set()
         for line in self.lab.sh("node1", "cluster export --text").splitlines():
             if line.startswith("["):
@@ -132,10 +168,25 @@ class Scene:
                 keys.add(table)
             elif line and not line.startswith("#") and ".added_by = " not in line:
                 keys.add(f"{table} {line}")
-        return places | keys | until(self.files, lambda: "the files of the nodes stay different")
+        return keys
+
+    def rest(self):
+        return until(lambda: (places := self.places()) is not None and places | {"it is at rest"},
+                     lambda: "the cluster does not come to rest", 240)
+
+    def state(self):
+        return self.rest() | self.configuration() | until(self.files, lambda: "the nodes have other files")
+
+    def new_state(self):
+        return self.state()
+
+    def end_state(self, expected):
+        return self.state()
 
     def prepare(self, case):
         self.shell(f"""clnode unstandby node1
+            rm -f /etc/vfstab
+            if clnode list node4; then clnode remove -F node4; fi
             cluster apply --exact /shared/scene.conf
             dd if=/dev/zero of=/dev/did/dsk/d2 bs=1M count=32 conv=fsync status=none
             cldg online -e -n node1 dg
@@ -144,17 +195,47 @@ class Scene:
         return self.state()
 
 
-@pytest.fixture(scope="module")
-def scene(make_cluster):
-    cluster = make_cluster(nodes=3, takeover_ms=2000)
-    lab = cluster.lab
-    for n in range(3):
+def check_kills(scene, case):
+    def run(*variables):
+        scene.shell(case.meanwhile)
+        return scene.run(case.line, *variables)
+
+    old = scene.prepare(case)
+    done, requests = run()
+    assert done.returncode == case.code and requests, done.stderr
+    new, halves = scene.new_state(), []
+    for number in range(1, len(requests) + 1):
+        assert scene.prepare(case) == old
+        done, sent = run(f"KILL_AFTER={number}")
+        assert done.returncode == 128 + 9 and sent == requests[:number], (sent, requests, done.stderr)
+        if (state := scene.end_state((old, new))) not in (old, new):
+            halves.append(f"after {sent} of {requests}: {sorted(state ^ new)[:9]}")
+            break
+    assert bool(halves) == bool(case.gap), halves or "it is mended: remove its gap"
+
+
+@contextlib.contextmanager
+def own_lab(name):
+    lab = Lab(name)
+    try:
+        yield lab
+    finally:
+        lab.down()
+
+
+def start_cluster(lab):
+    cluster = Cluster(lab, str(BUILD / "stage"))
+    cluster.up(nodes=3, takeover_ms=2000)
+    return cluster
+
+
+def make_scene(lab):
+    made = Scene(start_cluster(lab))
+    for n in range(4):
         lab.disk_add(f"disk{n}", "32M", kind="scsi", wwid=f"naa.600140500000000{n}")
-    lab.exec("node1", "sh", "-c", "base64 -d >/shared/kill_after.so",
-             input=base64.b64encode((HELPERS / "kill_after.so").read_bytes()).decode())
-    for name in ("idle", "some", "new"):
-        lab.exec("node1", "sh", "-c", f"cat >/shared/{name}.rtr", input=RTR % name)
-    made = Scene(cluster)
+    lab.disk_add("small", "1M")
+    for name, text in FILES.items():
+        lab.exec("node1", "sh", "-c", f"cat >/shared/{name}", input=text)
     made.shell(SCENE + "cluster apply --exact /shared/scene.conf")
     tree = ElementTree.fromstring(lab.sh("node1", "cat /shared/new.xml"))
     for properties in tree.iter("propertyList"):
@@ -163,39 +244,277 @@ def scene(make_cluster):
     return made
 
 
-@pytest.mark.parametrize("case", KILLED, ids=lambda case: case.line)
-def test_old_state_or_new(scene, case):
-    old = scene.prepare(case)
-    done, requests = scene.run(case.line)
-    assert done.returncode == 0 and requests, done.stderr
-    new, halves = scene.state(), []
-    for number in range(1, len(requests) + 1):
-        assert scene.prepare(case) == old
-        done, sent = scene.run(case.line, f"KILL_AFTER={number}")
-        assert done.returncode == 128 + 9 and sent == requests[:number], (sent, requests, done.stderr)
-        if (state := scene.state()) not in (old, new):
-            halves.append(f"after {sent} of {requests}: {sorted(state ^ new)[:9]}")
-            break
-    assert bool(halves) == bool(case.gap), halves or "it is mended: remove its gap"
+def for_cases(cases):
+    return pytest.mark.parametrize("case", cases, ids=lambda case: case.line)
 
 
-@pytest.fixture(scope="module")
-def with_database(scene):
-    scene.prepare(KILLED[0]._replace(before=""))
-    database = Database(scene.cluster)
-    database.settle = lambda: Database.settle(database, ["node1", "node2"])
-    database.create("-n", "node1,node2")
-    return scene
+class TestCluster:
+    @pytest.fixture(scope="class")
+    def scene(self, lab_name):
+        with own_lab(lab_name) as lab:
+            yield make_scene(lab)
+
+    @for_cases(KILLED)
+    def test_old_state_or_new(self, scene, case):
+        check_kills(scene, case)
+
+    @pytest.mark.parametrize("line", SHUTDOWNS)
+    def test_all_nodes_stay_or_all_stop(self, scene, line):
+        nodes, lab = scene.cluster.nodes(), scene.lab
+        old = scene.prepare(KILLED[0]._replace(before=""))
+        done, sent = scene.run(line, "KILL_AFTER=1")
+        assert (done.returncode, sent) == (128 + 9, ["cluster_notice"]) and scene.state() == old
+        assert scene.run(line, "SWALLOW=1")[1] == ["cluster_notice", "cluster_shutdown"]
+        with contextlib.suppress(LabError):     # its node goes down
+            scene.run(line, "KILL_AFTER=2")
+        until(lambda: all(lab.status(node).state != "up" for node in nodes), lambda: "a node stays up")
+        for node in nodes:
+            lab.boot(node)
+        scene.cluster.wait_members()
+        scene.cluster.wait_online("on-rg")
+
+    @pytest.fixture(scope="class")
+    def with_database(self, scene):
+        scene.prepare(KILLED[0]._replace(before=""))
+        database = Database(scene.cluster)
+        database.settle = lambda: Database.settle(database, ["node1", "node2"])
+        database.create("-n", "node1,node2")
+        return scene
+
+    @pytest.mark.parametrize("line", ONE_REQUEST)
+    def test_one_request(self, with_database, line):
+        """A command that fails might have sent more."""
+        done, requests = with_database.run(line, "SWALLOW=1")
+        assert done.returncode == 0 and len(requests) <= 1, (requests, done.stderr)
+
+    @pytest.mark.parametrize("line", ONE_OPERATION)
+    def test_one_operation(self, with_database, line):
+        done, requests = with_database.run(line, "SWALLOW=1")
+        assert requests == ["operation_begin"], done.stderr
 
 
-@pytest.mark.parametrize("line", ONE_REQUEST)
-def test_one_request(with_database, line):
-    """A command that fails might have sent more."""
-    done, requests = with_database.run(line, "SWALLOW=1")
-    assert done.returncode == 0 and len(requests) <= 1, (requests, done.stderr)
+class MachineScene(Scene):
+    """Three nodes, and a bare machine."""
+
+    def state(self):
+        nodes = self.cluster.ask_status("node1")["nodes"]
+        return {f"{node['name']} is {'a' if node['member'] else 'no'} member" for node in nodes}
+
+    def prepare(self, case):
+        if "node4 is a member" in self.state():
+            self.lab.sh("node4", "/usr/cluster/lib/sc/node-service stop; "
+                        "rm -rf /etc/cluster/* /etc/corosync/authkey /var/cluster/*")
+            self.cluster.wait_members(["node1", "node2", "node3"])
+            self.shell("clnode remove -F node4")
+        return self.state()
 
 
-@pytest.mark.parametrize("line", ONE_OPERATION)
-def test_one_operation(with_database, line):
-    done, requests = with_database.run(line, "SWALLOW=1")
-    assert requests == ["operation_begin"], done.stderr
+def test_the_addition_of_a_machine(lab_name):
+    with own_lab(lab_name) as lab:
+        cluster = Cluster(lab, str(BUILD / "stage"))
+        lab.up(nodes=4, clients=1, stage=cluster.stage)
+        set_up_ssh(lab, "dropbear")
+        lab.exec("node1", "cluster", "create", "--nodes", "node1,node2,node3", timeout=120)
+        check_kills(MachineScene(cluster), ADDED_MACHINE)
+
+
+class DatabaseScene(Scene):
+    """A case names the method that prepares it.  Each of them begins with whatever the last case has left."""
+    # They differ from run to run, or stay from an earlier one.
+    LEFT_OUT = re.compile(r"^\[rgm_rt_|\.ext\.\w+ =$|"
+                          r"\.(Ticket|Promotion|Handover|Upgrade|Follows|Data_dir) =")
+
+    def __init__(self, db):
+        super().__init__(db.cluster)
+        self.db, self.last_operation, self.known_backups = db, 0, None
+        db.table = "rows"
+
+    def operations(self):
+        return self.cluster.ask_status("node1").get("operations", [])
+
+    def facts(self, name):
+        db = type(self.db)(self.cluster, name, None)
+        status = db.status()
+        if not status.get("primary"):
+            return {f"{name} has no primary; election: {status.get('election', {}).get('open')}"}
+        psql = f"runuser -u postgres -- psql -XAtq -h /run/postgresql -p {5433 if name == 'past' else 5432}"
+        said = self.lab.exec(status["primary"], *psql.split(), check=False, input="show server_version; "
+                             "select pg_is_in_recovery(); select n from rows order by n").stdout
+        return {f"{name} says {said.split()}", f"upgrade: {status.get('upgrade', {}).get('phase')}",
+                f"{name} archives: {status.get('backup', {}).get('archive') == 'ok'}"}
+
+    def state(self):
+        """A restore test begins by itself, too."""
+        self.rest()
+        state = {key for key in self.configuration() if not self.LEFT_OUT.search(key)}
+        state |= {f"{one['kind']} is {one['state']}" for one in self.operations()
+                  if one["id"] > self.last_operation and one["kind"] in self.words["line"].split()}
+        if self.known_backups is not None:
+            found = json.loads(self.db.command("backup", "--list", "--json", check=False).stdout or "{}")
+            labels = {backup["label"] for backup in found.get("backups", [])}
+            state.add(f"{len(labels - self.known_backups)} new backups")
+        return state | self.facts("db") | self.facts("past")
+
+    def new_state(self):
+        if (status := self.db.status()).get("primary") and status.get("backup"):
+            await_sound(self.db)
+        return self.state()
+
+    def end_state(self, expected):
+        """The keepers may still be at work, and no operation shows that.  A half state stays."""
+        return poll(lambda: (state := self.state()) in expected and state, 60) or self.state()
+
+    def prepare(self, case):
+        self.rest()
+        self.known_backups, self.words["line"] = None, case.line
+        getattr(self, case.before)()
+        self.rest()
+        self.last_operation = max((one["id"] for one in self.operations()), default=0)
+        return self.state()
+
+    def on_nodes(self, script):
+        for node in self.cluster.nodes():
+            self.lab.sh(node, script)
+
+    def remove(self, name):
+        self.shell(f"if clrs list {name}; then cluster database remove {name}; fi")
+
+    def no_database(self):
+        self.remove("past")
+        self.remove("db")
+        self.on_nodes("rm -rf /var/lib/postgresql/cluster/* /var/cluster/replicas/* /run/cluster/replicas/* "
+                      f"/usr/lib/postgresql/{NEW}; {NO_DEBIAN_SERVER}")
+
+    def database(self, *options):
+        self.no_database()
+        Database.create(self.db, *SOCKETS, *options)
+
+    def restore_configuration(self, script):
+        export = self.lab.sh("node1", "cluster export --text")
+        self.remove("db")
+        self.on_nodes(f"rm -rf /var/cluster/replicas/* /run/cluster/replicas/*; {script}")
+        done = self.lab.exec("node1", "cluster", "restore", "-", input=export, check=False, timeout=200)
+        assert done.returncode and self.db.status()["election"]["open"], done
+
+    def no_copy(self):
+        if not self.db.status() or self.db.status().get("backup"):
+            self.database()
+        self.restore_configuration(f"rm -rf {self.db.data_dir}*")
+
+    def unknown_data(self):
+        self.database()
+        self.restore_configuration(f"[ $(hostname) != node3 ] || rm -r {self.db.data_dir}/global")
+
+    def three_nodes(self):
+        if [one["status"] for one in self.db.status().get("instances", [])] != ["OK"] * 3:
+            self.database()
+
+    def pooler(self):
+        self.three_nodes()
+        self.db.command("set", "--pooler", "app2")
+
+    def repository(self):
+        self.remove("past")
+        self.on_nodes("rm -rf /var/lib/postgresql/cluster/past*")
+        if not (status := self.db.status()).get("primary") or not status.get("backup"):
+            self.no_database()
+            self.shell("rm -rf /shared/backups")
+            self.database(*shared_directory(self.db, "backups"), "-pBackup_keep=90d", "-swork_mem=5MB")
+        await_sound(self.db)
+
+    def backups(self):
+        self.repository()
+        self.known_backups = {backup["label"] for backup in backups(self.db)}
+
+    def later_row(self):
+        self.repository()
+        self.db.sql(self.db.settle(), "delete from rows")
+        self.words["moment"] = mark(self.db, 1).text
+        mark(self.db, 2)
+
+    def emptied_repository(self):
+        self.repository()
+        self.rest()
+        self.shell("rm -r /shared/backups/*")
+        until(lambda: "backup --take-over db" in self.db.story(), self.db.story)
+        self.known_backups = set()
+
+    def only_backups(self):
+        if self.db.status().get("primary") or self.lab.exec("node1", "ls", "/shared/backups",
+                                                            check=False).returncode:
+            self.repository()
+        self.no_database()
+
+    def old_version(self):
+        if self.db.phase():
+            self.db.upgrade("--back", "-y")
+            until(lambda: not self.db.phase(), self.db.story)
+        primary = self.db.status().get("primary")
+        if not primary or self.db.status().get("backup") or self.db.server_version(primary) != OLD:
+            self.database()
+        self.db.install(NEW)
+        self.db.await_ready()
+
+    def new_version(self):
+        if self.db.phase() != "unconfirmed":
+            self.old_version()
+            self.db.upgrade("-t", str(NEW))
+        self.db.await_ready()
+
+
+class TestDatabase:
+    @pytest.fixture(scope="class")
+    def scene(self, lab_name):
+        with own_lab(lab_name) as lab:
+            yield DatabaseScene(UpgradeDatabase(start_cluster(lab), address=None))
+
+    @for_cases(WITH_DATABASE)
+    def test_old_state_or_new(self, scene, case):
+        check_kills(scene, case)
+
+
+class PeerScene(DatabaseScene):
+    def __init__(self, db, peer):
+        super().__init__(db)
+        self.peer = peer
+        db.create()
+        db.admit_peer()
+        peer.create_follower(db.address)
+        db.command("set", "-p", f"Peer={peer.address}")
+
+    def state(self):
+        return super().state() | {f"the peer follows: {self.peer.status()['follows']}"}
+
+    def turn(self, leader, follower):
+        if leader.status()["follows"]:
+            leader.settle_following()
+            follower.command("handover", "--peer", leader.address)
+        elif not follower.status()["follows"]:
+            follower.command("follow", "-y", "--peer", leader.address)
+        leader.settle()
+        follower.settle_following()
+
+    def leads(self):
+        self.turn(self.db, self.peer)
+
+    def follows(self):
+        if not self.db.status()["follows"]:
+            self.leads()
+        self.turn(self.peer, self.db)
+
+    def both_write(self):
+        self.leads()
+        self.peer.command("promote", "-y")
+
+
+class TestPeer:
+    @pytest.fixture(scope="class")
+    def scene(self, lab_name):
+        with own_lab(lab_name) as lab:
+            sides = start_sides(lab, str(BUILD / "stage"), [["node1", "node2"], ["node3", "node4"]], 2000,
+                                nodes=4)
+            yield PeerScene(*(PeerDatabase(side, address=None) for side in sides))
+
+    @for_cases(WITH_PEER)
+    def test_old_state_or_new(self, scene, case):
+        check_kills(scene, case)

@@ -18,8 +18,13 @@ static bool is_change(const char *text, size_t length)
 	static const char *const harmless[] = { "\"check\":true", "\"op\":\"rehearse\"",
 						"\"op\":\"cluster_check\"", "\"op\":\"resource_tool\"" };
 
-	if (!length || text[length - 1] || !strstr(text, "\"org.parhelion.Cluster.Request\""))
+	if (!length || text[length - 1])
 		return false;
+	if (!strstr(text, "\"org.parhelion.Cluster.Request\""))
+		return strstr(text, "\"org.parhelion.Cluster.ChangeNetworks\"");
+	/* A task of the archiver.  With "seen" the request only asks for its progress. */
+	if (strstr(text, "\\\"do\\\":\\\"backup\\\"") || strstr(text, "\\\"do\\\":\\\"take-over\\\""))
+		return !strstr(text, "\\\"seen\\\":");
 	for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++)
 		if (strstr(text, harmless[i]))
 			return false;
