@@ -65,8 +65,8 @@ connections of the removed node to quorum devices are removed, too.
 
 *-F* does all that first: it declares the node off, as *confirm-off* does, and takes it out of groups, device groups and types. It removes its containers, and
 quorum devices that would keep only one node. It is refused if a group or a type has no other node, or a DRBD pair or a disk that was added by hand needs this one.
-This is an operation of the first node, which goes on without the command; see *operation wait* in *cluster*(1m).
 It checks that for all operands before its first change. It runs no Validate method and waits for no Update method. Neither a failed stop nor RG\_system prevents it.
+This is an operation of the first node, which goes on without the command; see *operation wait* in *cluster*(1m).
 @more rename@
 Run *cluster shutdown* while all nodes are members, and boot them outside the cluster (_/etc/cluster/off_, or *cluster=off* on the kernel's command line).
 Run the command on each node. Then change the host name, and start the cluster. The command changes node lists, disks, containers, NetIfList,
