@@ -40,7 +40,7 @@ static enum step_result note(struct runner *r)
 	bool is_new = !service_resource(r)->json;
 
 	f->has.is_watched = true;
-	f->is_watched = is_new || (f->watch_ms && service_is_well(r));
+	f->is_watched = is_new || (f->watch_ms && (service_is_well(r) || standbys_await_clients(r)));
 	f->goes_back &= f->is_watched;
 	if (!f->is_watched || is_new)
 		return STEP_DONE;

@@ -14,6 +14,14 @@ const char *clients_node(const struct runner *r)
 	return "";
 }
 
+bool standbys_await_clients(const struct runner *r)
+{
+	FOR_ALL(on, service_resource(r)->nodes)
+		if (*facts(r)->front && !*clients_node(r) && instance_is_well(r, on))
+			return true;
+	return false;
+}
+
 bool instance_is_on_trial(const struct runner *r, const char *node)
 {
 	const struct change_facts *f = facts(r);

@@ -28,7 +28,8 @@ step_fn service_await_no_start; /* on the way back it kills the start, which may
 
 /* ---- standbys.c ---- */
 
-const char *clients_node(const struct runner *r); /* of the front; "": there is none, or it is offline */
+const char *clients_node(const struct runner *r);    /* of the front; "": there is none, or it is offline */
+bool standbys_await_clients(const struct runner *r); /* one is well, and the address is on no node yet */
 /* With a hot standby, only the instances that a change has reached show whether it is good. */
 bool instance_is_on_trial(const struct runner *r, const char *node);
 /* As service_nodes(), but the standbys come first, and of these the well ones.  Notes the ill ones. */
