@@ -1,7 +1,6 @@
 /* In every second seed with a patient, it has a hot standby on each node.  After the recovery, instances fall
  * ill.  Then the service loses its standbys and gets them back, mostly with a crash or a move meanwhile.
  * Otherwise its address must stay up. */
-#include "core/rgm/model.h"
 #include "database_operations.h"
 
 #define GROUP	"patient-rg"
@@ -67,20 +66,13 @@ static unsigned instances(void)
 	return n;
 }
 
-/* When an evacuation ends, a further instance starts. */
-static bool is_held(uint32_t id)
-{
-	return rg_find(engine_rgm(w.node[runner_node()].engine), GROUP)->all.on[id].held_until;
-}
-
 static bool is_whole(void)
 {
 	const struct group_status *front = FIND(seen.scene.status->groups, name, FRONT);
 	const struct group_status *group = FIND(seen.scene.status->groups, name, GROUP);
 
 	FOR_ALL(node, seen.scene.status->nodes)
-		if (!node->member || *node->standby || is_held((uint32_t)node->id) ||
-		    !db_can_ask_cluster((uint32_t)node->id))
+		if (!node->member || *node->standby || !db_can_ask_cluster((uint32_t)node->id))
 			return false;
 	FOR_ALL(on, group->nodes)
 		if (text_after(on->state, "PENDING"))
@@ -89,6 +81,12 @@ static bool is_whole(void)
 	       ju_bool(w.node[node_with_clients()].serving, "patient", false) &&
 	       (front ? FIND(front->nodes, state, "ONLINE") && !front->suspended && instances() > 1
 		      : instances() == 1);
+}
+
+/* An instance that starts later, after its Boot or an evacuation, would be well. */
+static bool has_all_instances(void)
+{
+	return is_whole() && instances() == w.nodes;
 }
 
 static void set_status(uint32_t id, const char *status)
@@ -180,7 +178,8 @@ void try_standbys(void)
 {
 	db_record = SERVICE_SUBJECT "patient";
 	if (has_standbys() && !w.stepped && plug_in_cables() && db_await(is_whole, 1000)) {
-		try_illness();
+		if (db_await(has_all_instances, 6000))
+			try_illness();
 		if (!w.failure[0] && db_await(is_whole, CALM_MS))
 			switch_standbys(false);
 		if (!w.failure[0] && instances() == 1)
