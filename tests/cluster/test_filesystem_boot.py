@@ -88,6 +88,21 @@ def test_all_nodes_at_the_same_time(cluster, attempt):
     assert do(cluster, "cluster mount --all") == ""
 
 
+def test_a_line_that_does_not_start_is_removed_again(cluster):
+    """The other line of the change stays, and so does the device group that both need.  Only the mount
+    itself finds that this option does not go with data=ordered."""
+    write_tables(cluster, ["node1"], FSTAB.replace("noexec", "journal_async_commit"), VFSTAB)
+    done = cluster.cmd("node1", "cluster", "mount", "-a")
+    assert done.returncode and done.stdout.count("The new groups were removed again") == 1, done
+    assert done.stdout.index("global-web-rg") < done.stdout.index("undone")
+    assert do(cluster, "clrg list") == "global-web-rg\n"
+    do(cluster, "cluster umount /global/web")
+    do(cluster, "cldg delete disk-d1")
+    done = cluster.cmd("node1", "cluster", "mount", "-o", "journal_async_commit", "d1s2", "/global/mail")
+    assert done.returncode and "cldevicegroup delete disk-d1" in done.stdout, done
+    assert do(cluster, "clrg list") == "" and "disk-d1" not in do(cluster, "cldg list")
+
+
 def test_the_command_mount(cluster):
     write_tables(cluster, ["node1"], FSTAB, VFSTAB)
     mount = "/usr/cluster/bin/mount"

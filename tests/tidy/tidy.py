@@ -178,7 +178,6 @@ SENDS_TWICE = {
     'cluster/cluster_change.c': 'cluster_set',
     'disks/automatic_groups.c': 'store',
     'disks/disk_pair.c': 'format_disks start_storage disk_pair_start',
-    'groups/filesystem.c': 'undo',
     'hads/disk_sets.c': 'adopt',
 }
 

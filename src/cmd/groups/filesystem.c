@@ -218,14 +218,18 @@ static bool has_device_group(const struct objects *objects, const char *name) { 
 static void undo(const struct cmdline *line, const struct objects *before, const struct filesystem *fs)
 {
 	_cleanup_(objects_done) struct objects now = { 0 };
-	bool made_disks = fs->disk && !has_device_group(before, fs->disks) && objects_read(line, &now) == EXIT_OK &&
-			  has_device_group(&now, fs->disks);
-	int code;
+	int code = objects_read(line, &now);
 
 	(void)printf("This step failed, so the earlier ones are undone:\n");
-	code = step_on(line, "clresourcegroup delete -F", fs->group);
-	if (made_disks)
-		code |= step_on(line, "cldevicegroup delete", fs->disks);
+	if (code == EXIT_OK) {
+		steps_collect_deletion(line, &now, (const char *[]) { group_config(&now, fs->group)->name, NULL });
+		if (fs->disk && !has_device_group(before, fs->disks) && has_device_group(&now, fs->disks)) {
+			step_print(line, "cldevicegroup delete", fs->disks);
+			requests_add(&line->batch->steps, ju_pack("{ss,ss}", "op", "group_remove", "rg", fs->disks), "delete device group %s",
+				     fs->disks);
+		}
+		code = change_submit_batch(line);
+	}
 	(void)puts(code ? "Not all steps could be undone.  Remove the cause, then repeat the delete commands that failed."
 			: "The new groups were removed again.  Remove the cause, then repeat the command that you typed.");
 }
