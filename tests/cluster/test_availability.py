@@ -151,6 +151,31 @@ def test_a_node_without_the_interconnect_serves_until_it_parks(cluster, clients_
 
 
 @pytest.mark.long
+def test_a_node_that_is_back_before_the_next_ring_counts_from_its_last_beat(cluster, clients_lost):
+    victim, began = where(cluster), time.time()
+    cluster.lab.crash(victim)
+    crashed = time.time()
+    cluster.lab.boot(victim)
+    [lost] = ended_since(cluster, began, other_than(victim))
+    assert lost["cause"] == "node_failure" and began - 1 < lost["at"] / 1000 < crashed
+
+
+@pytest.mark.long
+def test_a_survivor_without_quorum_does_not_serve_while_it_is_parked(cluster, clients_lost):
+    server, began = where(cluster), time.time()
+    others = [node for node in NODES if node != server]
+    for node in others:
+        cluster.lab.crash(node)
+    time.sleep(3)       # longer than the lease
+    for node in others:
+        cluster.lab.boot(node)
+    [lost] = ended_since(cluster, began, server)
+    assert (lost["cause"], lost["to"]) == ("cluster_down", server)
+    assert lost["ms"] / 1000 == pytest.approx(clients_lost(), abs=1)
+    wait_equal(cluster)
+
+
+@pytest.mark.long
 def test_planned_interruptions(cluster, clients_lost):
     began = time.time()
     do(cluster, f"clrg switch -n {other_than(where(cluster))} shop-rg")

@@ -1,6 +1,7 @@
 #include "observe/availability/observer.h"
 
 #define CLOCK_SLACK_MS 5000 /* the clock of the last president may be so far ahead */
+#define WITNESS_MS     2000 /* the report of a pause comes within this time */
 
 struct watched {
 	char *name, *group;
@@ -8,6 +9,7 @@ struct watched {
 	int64_t since_ms;
 	char *detail; /* may be NULL */
 	bool is_ill;
+	bool was_parked;  /* with this node, and that is not written yet */
 	nodeset vital;	  /* while it runs */
 	uint64_t round;	  /* of the last look that found it */
 	int64_t began_ms; /* when it was first seen to serve; 0: never */
@@ -18,7 +20,8 @@ struct observer {
 	size_t n;
 	uint64_t changes, round;
 	int64_t last_beat_ms[NODE_ID_MAX + 1], paused_ms[NODE_ID_MAX + 1];
-	const struct sighting *o; /* during a look */
+	int64_t parked_ms, resumed_ms; /* of this node; 0: not yet */
+	const struct sighting *o;      /* during a look */
 };
 
 /* ---- writing ---- */
@@ -204,7 +207,7 @@ void observer_review(struct observer *observer, const struct sighting *o)
 
 /* ---- nodes ---- */
 
-void observer_node_fell_silent(struct observer *observer, uint32_t node, int64_t last_beat_ms)
+void observer_node_last_beat(struct observer *observer, uint32_t node, int64_t last_beat_ms)
 {
 	observer->last_beat_ms[node] = last_beat_ms;
 }
@@ -231,16 +234,58 @@ void observer_node_paused(struct observer *observer, const struct sighting *o, u
 	}
 }
 
-void observer_self_parked(const struct observer *observer, const struct sighting *o)
+/* What the president has written about that time stays. */
+static void write_parked_time(const struct observer *observer, const struct sighting *o,
+			      const struct watched *w)
 {
-	for (size_t i = 0; i < observer->n; i++) {
-		const struct watched *w = &observer->services[i];
+	const struct service_record *record = transitions_find(o->record, w->name);
+	const struct transition *last = transitions_last(record, observer->parked_ms);
+	const char *self = rgm_node_name(o->rgm, rgm_self(o->rgm));
+	_cleanup_free_ char *detail = xasprintf("%s had no quorum", self);
+	bool has_served_on = last == transitions_last(record, observer->resumed_ms);
 
-		if (w->state == STATE_SERVING && w->vital == node_bit(rgm_self(o->rgm)) &&
-		    transitions_find(o->record, w->name))
+	if (!last || last->state != STATE_SERVING)
+		return;
+	transitions_add(o->record, w->name, w->group, observer->parked_ms, CAUSE_CLUSTER_DOWN, detail,
+			o->written);
+	if (has_served_on)
+		transitions_add(o->record, w->name, w->group, observer->resumed_ms, STATE_SERVING, self,
+				o->written);
+}
+
+static void end_parking(struct observer *observer, const struct sighting *o)
+{
+	bool was_missed = observer->paused_ms[rgm_self(o->rgm)] >= observer->parked_ms;
+
+	for (size_t i = 0; i < observer->n && !was_missed; i++)
+		if (observer->services[i].was_parked)
+			write_parked_time(observer, o, &observer->services[i]);
+	observer->parked_ms = observer->resumed_ms = 0;
+}
+
+void observer_self_parked(struct observer *observer, const struct sighting *o)
+{
+	nodeset self = node_bit(rgm_self(o->rgm));
+
+	if (observer->resumed_ms)
+		end_parking(observer, o);
+	observer->parked_ms = o->now_ms;
+	for (size_t i = 0; i < observer->n; i++) {
+		struct watched *w = &observer->services[i];
+
+		w->was_parked = w->state == STATE_SERVING && (w->vital & self);
+		if (w->was_parked && w->vital == self && transitions_find(o->record, w->name))
 			transitions_add(o->record, w->name, w->group, o->now_ms, STATE_PARKED, "",
 					o->written);
 	}
+}
+
+void observer_self_goes_on(struct observer *observer, const struct sighting *o)
+{
+	if (observer->parked_ms && !observer->resumed_ms)
+		observer->resumed_ms = MAX(o->now_ms, observer->parked_ms + 1);
+	if (observer->resumed_ms && o->now_ms >= observer->resumed_ms + WITNESS_MS)
+		end_parking(observer, o);
 }
 
 struct observer *observer_new(void)

@@ -111,6 +111,8 @@ static void work(struct availability *a, const struct exchange_facts *f)
 	prune(a, f);
 	message = exchange_step(&a->exchange, f);
 	review(a, f);
+	observer_self_goes_on(a->observer, &(struct sighting){ engine_rgm(a->node->engine), f->wall_ms,
+							       &a->record, &a->exchange.written });
 	if (message)
 		node_send(a->node, message);
 	save(a, is_turn_to_sign(a, f));
@@ -155,14 +157,22 @@ static void on_tick(uv_timer_t *timer)
 
 /* ---- events ---- */
 
+/* Also of the nodes in the new view: one of them may have booted so fast that no view was without it. */
+static void note_last_beats(struct availability *a)
+{
+	struct engine_time now = node_time(a->node);
+
+	for (uint32_t id = 1; id <= NODE_ID_MAX; id++)
+		if (now.lease->heard_ms[id])
+			observer_node_last_beat(a->observer, id,
+						now.wall_ms -
+							(int64_t)(now.mono_ms - now.lease->heard_ms[id]));
+}
+
 static void read_entry(struct availability *a, const struct sighting *o, const struct tracked_entry *entry)
 {
-	const char *id;
-	json_t *ms;
-
-	json_object_foreach(entry->silent, id, ms)
-		observer_node_fell_silent(a->observer, rgm_node_id(o->rgm, id),
-					  o->now_ms - json_integer_value(ms));
+	if (entry->silent) /* a view */
+		note_last_beats(a);
 	if (streq(entry->msg.t, pauses_core.messages->name))
 		observer_node_paused(a->observer, o, (uint32_t)entry->msg.node, entry->msg.ms);
 }
