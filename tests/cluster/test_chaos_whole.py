@@ -155,6 +155,7 @@ def test_only_the_time_without_any_disk_before_a_reset_is_not_compared():
               "3 system-read-only-all-crash": (200, 299), "4 power-cut": (300, 399)}
     history = [verdict.Event("crash", "node1", at) for at in (50, 150, 210, 250, 350)]
     assert availability.unwritten(faults, history) == [(198, 250)]
+    assert availability.until_silence((198, 250), [(210, 212), (251, 255), (260, 261)]) == (198, 251)
     assert availability.overlap_s([(190, 197), (199, 255)], [(198, 250)]) == 51
 
 

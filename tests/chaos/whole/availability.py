@@ -16,9 +16,9 @@ from whole import judge, services
 from whole.scene import Scene
 
 PROGRAM = (pathlib.Path(__file__).parent / "visitor_program.py").read_text()
-TARGETS = {"shop": f"{services.SHOP_ADDRESS}:{services.SHOP_PORT}", "ocf-rg": "10.88.0.204:8080",
-           "box": "10.88.0.203:80"}
-INTERVAL_S = 0.2
+# Address, port, and the seconds between two requests.  More visitors would fill the queue of a busy shop.
+TARGETS = {"shop": f"{services.SHOP_ADDRESS}:{services.SHOP_PORT}:0.2", "ocf-rg": "10.88.0.204:8080:0.05",
+           "box": "10.88.0.203:80:0.05"}
 PROMPT_S = 0.1          # a server that is well has answered by then
 SLOW_S = 0.5            # in an overload, the shop works so long on each request; see shop_program.py
 SIGN_S = 2              # the three nodes take turns, and each writes a sign of life every 5 s
@@ -40,6 +40,12 @@ def gaps(asked: list[float], answers: list[Answer]) -> list[Span]:
         if i < len(asked) and answer.at - answer.work_s - asked[i] > PROMPT_S:
             found.append((asked[i], answer.at - answer.work_s))
     return found
+
+
+def until_silence(span: Span, lost: list[Span]) -> Span:
+    """The lab needs up to a second for a reset, and the node serves meanwhile."""
+    began, reset = span
+    return began, max(reset, next((a for a, b in lost if b > reset), reset))
 
 
 def overlap_s(spans: Iterable[Span], others: list[Span]) -> float:
@@ -65,8 +71,8 @@ class Visitors:
         self.asked: dict[str, list[float]] = collections.defaultdict(list)
         self.answers: dict[str, list[Answer]] = collections.defaultdict(list)
         self.faults: dict[str, Span] = {}       # each with its recovery
-        self.process = self.lab.popen("client1", "python3", "-SIc", PROGRAM, str(INTERVAL_S),
-                                      *(f"{name}={address}" for name, address in TARGETS.items()),
+        self.process = self.lab.popen("client1", "python3", "-SIc", PROGRAM,
+                                      *(f"{name}:{target}" for name, target in TARGETS.items()),
                                       stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
         threading.Thread(target=self.read, daemon=True).start()
         self.await_answers()
@@ -104,8 +110,9 @@ class Visitors:
         for name in TARGETS:
             self.compare(name, left_out)
 
-    def compare(self, name: str, left_out: list[Span]) -> None:
+    def compare(self, name: str, without_disks: list[Span]) -> None:
         lost = gaps(self.asked[name], self.answers[name])
+        left_out = [until_silence(span, lost) for span in without_disks]
         result = availability_lab.compare(self.lab, list(services.NODES), name, self.began,
                                           sum(b - a for a, b in lost) - overlap_s(lost, left_out))
         record = availability_lab.recorded(self.lab, "node1", self.began).get(name, [])

@@ -1,4 +1,4 @@
-"""Asks web servers at a fixed rate.  Runs on a machine of the lab: python3 -c TEXT SECONDS NAME=HOST:PORT...
+"""Asks web servers at a fixed rate.  Runs on a machine of the lab: python3 -c TEXT NAME:HOST:PORT:SECONDS...
 
 A request does not wait for the one before it, so the end of an interruption is seen at once.
 Prints "NAME TIME asked" for each request, and "NAME TIME answered" for each answer of that server to any
@@ -51,16 +51,16 @@ async def visit(name: str, host: str, port: int) -> None:
         await asyncio.wait_for(ask(host, port), GIVE_UP_S)
 
 
-async def main() -> None:
-    words = [target.replace("=", ":").split(":") for target in sys.argv[2:]]
-    targets = [(name, host, int(port)) for name, host, port in words]
-    for target in targets:
-        listen(*target)
+async def keep_visiting(name: str, host: str, port: str, interval_s: str) -> None:
+    listen(name, host, int(port))
     async with asyncio.TaskGroup() as visits:
         while True:
-            for target in targets:
-                visits.create_task(visit(*target))
-            await asyncio.sleep(float(sys.argv[1]))
+            visits.create_task(visit(name, host, int(port)))
+            await asyncio.sleep(float(interval_s))
+
+
+async def main() -> None:
+    await asyncio.gather(*(keep_visiting(*target.split(":")) for target in sys.argv[1:]))
 
 
 asyncio.run(main())
