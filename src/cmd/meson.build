@@ -16,7 +16,7 @@ commands_deps = [url_probe_dep, engine_profiles_dep, operation_driver_dep, cfs_a
 command_sources = files(command_files, 'commands.c', '../node/clusterd/disk/bundles.c', '../node/clusterd/disk/epoch_file.c')
 # The files that commands.inc does not name.
 foreach room, names : {
-  'agents': ['builder', 'builder_import', 'template'],
+  'agents': ['builder', 'builder_import', 'shell_line', 'template'],
   'cluster': ['cluster_manager', 'cluster_timers', 'measured_delays', 'patience_table'],
   'common': ['by_name', 'cl_print', 'client', 'dialogue', 'edits', 'objects', 'options', 'output', 'print', 'props', 'view'],
   'config': ['apply', 'change', 'config_text', 'converge', 'converge_cluster', 'converge_devices', 'converge_groups', 'converge_wanted',

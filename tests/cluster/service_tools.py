@@ -1,4 +1,13 @@
 """Shell scripts on the nodes of a lab, for the tests of cluster service."""
+# The lab has no overlay file system, and may not raise limits.
+PODMAN = """
+mkdir -p /etc/containers /root/image/usr; cd /root/image; ln -sf usr/bin usr/lib usr/lib64 .
+printf '[storage]\\ndriver="vfs"\\nrunroot="/run/containers"\\ngraphroot="/var/lib/containers/lab"\\n' \
+    >/etc/containers/storage.conf
+printf '[engine]\\ncgroup_manager="cgroupfs"\\nevents_logger="none"\\n' \
+    >/etc/containers/containers.conf
+tar -c . | podman import -q - localhost/site
+"""
 
 
 def each(cluster, script, **more):

@@ -4,7 +4,7 @@ import shlex
 import shutil
 
 import pytest
-from service_tools import attempt, each, refused, sh, until
+from service_tools import PODMAN, attempt, each, refused, sh, until
 
 pytestmark = pytest.mark.long
 
@@ -202,17 +202,6 @@ def test_the_short_export_names_the_commands_that_give_the_same_groups(cluster, 
     assert export() == (commands, before)
     sh(cluster, "clrg set -p Failback=TRUE web-rg")
     assert export()[0] == []
-
-
-# The lab has no overlay file system, and may not raise limits.
-PODMAN = """
-mkdir -p /etc/containers /root/image/usr; cd /root/image; ln -sf usr/bin usr/lib usr/lib64 .
-printf '[storage]\\ndriver="vfs"\\nrunroot="/run/containers"\\ngraphroot="/var/lib/containers/lab"\\n' \
-    >/etc/containers/storage.conf
-printf '[engine]\\ncgroup_manager="cgroupfs"\\nevents_logger="none"\\n' \
-    >/etc/containers/containers.conf
-tar -c . | podman import -q - localhost/site
-"""
 
 
 def test_a_container(cluster):

@@ -43,6 +43,8 @@ int agent_from_unit(struct agent *agent, const char *name, const char *text, str
 int agent_from_container(struct agent *agent, const char *command, struct buf *ret_run, struct buf *ret_stop, struct strlist *notes,
 			 struct err *err);
 /* For a service: what follows "podman run", quoted, without the options that the cluster sets.  The caller frees the results in any case. */
-int container_arguments(const char *command, struct buf *ret, char **ret_image, struct strlist *notes, struct err *err);
+struct container_line { struct buf arguments; char *image; int stop_s; struct strlist notes; };
+int  container_arguments(const char *command, struct container_line *ret, struct err *err);
+void container_line_done(struct container_line *line);  /* also after an error */
 /* Splits a line like systemd and shells: blanks, "..", '..', \.  -EINVAL: missing closing quote. */
 int words_split(const char *text, struct strlist *ret, struct err *err);

@@ -3,9 +3,12 @@
  * reported. */
 #include <ctype.h>
 #include <errno.h>
+#include <limits.h>
 
 #include "cmd/agents/builder.h"
 #include "cmd/agents/signame.h"
+#include "base/secret.h"
+#include "cmd/agents/shell_line.h"
 #include "cmd/agents/template.h"
 
 #define HEAD "#!/bin/sh\n# Made by scdscreate %s%s; yours from now on, nothing writes it again.\nset -f\n"
@@ -462,6 +465,8 @@ int agent_from_unit(struct agent *agent, const char *name, const char *text, str
 
 /* ---- containers ---- */
 
+#define PODMAN_STOP_S 10
+
 enum option_kind { KEEP, KEEP_VALUE, DROP, DROP_VALUE, REFUSE, PUBLISH };
 
 /* Options of "run" with a meaning for the agent.  Other options are kept if they have the form --NAME=VALUE, else refused, because it is unknown
@@ -487,6 +492,7 @@ struct container {
 	struct buf  arguments;          /* of "run", quoted */
 	struct buf  ports;
 	const char *image;
+	int         stop_s;             /* --stop-timeout */
 	bool        is_service;         /* of "cluster service add" */
 	struct strlist *notes;
 	struct err *err;
@@ -520,6 +526,19 @@ static void note_port(struct container *c, const char *value)
 	buf_printf(&c->ports, "%s%s/%s", c->ports.len ? "," : "", host, slash ? slash + 1 : "tcp");
 }
 
+static void note_variable(struct container *c, const char *assignment)
+{
+	_cleanup_free_ char *name = xstrndup(assignment, strcspn(assignment, "=")), *lower = xstrdup(name);
+	const char *value = assignment + strlen(name), *login = strstr(value, "://");
+
+	for (char *at = lower; *at; at++)
+		*at = (char)tolower((unsigned char)*at);
+	if (strlen(value) > 1 && (secret_is_name(lower) || text_ends_with(lower, "_pass") || text_ends_with(lower, "_pwd") ||
+				  (login && strchr(login, '@') && memchr(login + 1, ':', strcspn(login + 1, "@")))))
+		strlist_take(c->notes, xasprintf("%s looks like a secret, and every user can read the configuration and the command lines; "
+						 "put it into a file that only root can read, and give podman --env-file FILE", name));
+}
+
 /* Reads an option at words[i]; *ret_used: 1, or 2 if its value is the next word. */
 static int container_option(struct container *c, const struct strlist *words, size_t i, size_t *ret_used)
 {
@@ -544,6 +563,10 @@ static int container_option(struct container *c, const struct strlist *words, si
 			return err_set(c->err, -EINVAL, "%s needs a value", word);
 		value = equals ? equals + 1 : takes ? words->v[i + 1] : NULL;
 		*ret_used = takes && !equals ? 2 : 1;
+		if (streq(name, "-e") || streq(name, "--env"))
+			note_variable(c, value);
+		if (streq(name, "--stop-timeout") && number_parse(value, 0, INT_MAX / 2, &c->stop_s) < 0)
+			return err_set(c->err, -EINVAL, "--stop-timeout takes a number of seconds, not \"%s\"", value);
 		if (kind == PUBLISH)
 			note_port(c, value);
 		if (kind == DROP_VALUE)
@@ -609,7 +632,7 @@ int agent_from_container(struct agent *agent, const char *command, struct buf *r
 	_cleanup_(strlist_done) struct strlist words = { 0 };
 	_cleanup_free_ char *name = xasprintf("%s-%s", agent->values[SET_VENDOR], agent->values[SET_NAME]);
 	struct container c = { .name = name, .notes = notes, .err = err };
-	int r = words_split(command, &words, err);
+	int r = shell_line_split(command, &words, notes, err);
 
 	if (r < 0)
 		return r;
@@ -624,16 +647,25 @@ int agent_from_container(struct agent *agent, const char *command, struct buf *r
 	return r;
 }
 
-int container_arguments(const char *command, struct buf *ret, char **ret_image, struct strlist *notes, struct err *err)
+int container_arguments(const char *command, struct container_line *ret, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist words = { 0 };
-	struct container c = { .is_service = true, .notes = notes, .err = err };
-	int r = words_split(command, &words, err);
+	struct strlist *notes = &ret->notes;
+	struct container c = { .is_service = true, .stop_s = PODMAN_STOP_S, .notes = notes, .err = err };
+	int r = shell_line_split(command, &words, notes, err);
 
 	if (r == 0 && (!words.n || !streq(words.v[0], "podman")))
 		return err_set(err, -EINVAL, "write it as: podman run [OPTION ...] IMAGE [COMMAND ...]");
 	r = r ?: container_words(&c, &words);
-	*ret = c.arguments;
-	*ret_image = r == 0 ? xstrdup(c.image) : NULL;
+	ret->arguments = c.arguments;
+	ret->image = r == 0 ? xstrdup(c.image) : NULL;
+	ret->stop_s = c.stop_s;
 	return r;
+}
+
+void container_line_done(struct container_line *line)
+{
+	buf_done(&line->arguments);
+	free(line->image);
+	strlist_done(&line->notes);
 }

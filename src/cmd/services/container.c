@@ -5,9 +5,7 @@
 int service_container_check(const struct cmdline *line)
 {
 	const char *command = cmdline_get(line, OPT_CONTAINER), *run = cmdline_get(line, OPT_RUN) ?: "";
-	_cleanup_(strlist_done) struct strlist notes = { 0 };
-	_cleanup_(buf_done) struct buf arguments = { 0 };
-	_cleanup_free_ char *image = NULL;
+	_cleanup_(container_line_done) struct container_line read = { 0 };
 	struct err err = { 0 };
 
 	if (strstr(run, "podman run ") || strstr(run, "docker run "))
@@ -16,9 +14,9 @@ int service_container_check(const struct cmdline *line)
 			"With --run the cluster cannot stop a container or find its image; use --container");
 	if (command && *run)
 		return command_usage(line, "give --run or --container, not both");
-	if (command && container_arguments(command, &arguments, &image, &notes, &err) < 0)
+	if (command && container_arguments(command, &read, &err) < 0)
 		return command_usage(line, "--container: %s", err.text);
-	FOR_ALL(note, notes)
+	FOR_ALL(note, read.notes)
 		command_note(line, "%s", note);
 	return EXIT_OK;
 }

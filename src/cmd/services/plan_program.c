@@ -15,9 +15,11 @@
 
 /* Without cgroups of its own the container stays in that of the resource, so it parks and ends with it.
  * --replace takes over the name after a crash. */
-#define RUN	   "podman run --rm --replace --name %s --pull=never --cgroups=disabled --network=host%s"
-#define STOP	   "podman rm --force --ignore --time 10 %s"
-#define IMAGE_TOOL "/usr/bin/env podman image " /* begins the Validate_command of a container */
+#define RUN	       "podman run --rm --replace --name %s --pull=never --cgroups=disabled --network=host%s"
+#define STOP	       "podman rm --force --ignore --time %d %s"
+#define STOP_TIMEOUT_S 300 /* the default of the type, which gives four fifths to Stop_command */
+#define REMOVAL_S      30
+#define IMAGE_TOOL     "/usr/bin/env podman image " /* begins the Validate_command of a container */
 #define VALIDATE                                                                          \
 	IMAGE_TOOL "exists %s || { echo this node has no image %s: run podman pull >&2; " \
 		   "exit 1; }"
@@ -68,17 +70,20 @@ static char *reload_command(const char *reload)
 
 static void add_container(const struct service_choice *choice, struct strlist *properties)
 {
-	_cleanup_free_ char *own = xasprintf("parhelion-%s", choice->name), *image = NULL;
-	_cleanup_(buf_done) struct buf arguments = { 0 }, quoted = { 0 }, name = { 0 };
-	_cleanup_(strlist_done) struct strlist notes = { 0 };
+	_cleanup_free_ char *own = xasprintf("parhelion-%s", choice->name);
+	_cleanup_(container_line_done) struct container_line read = { 0 };
+	_cleanup_(buf_done) struct buf quoted = { 0 }, name = { 0 };
+	int timeout_s;
 
-	if (!choice->container ||
-	    container_arguments(choice->container, &arguments, &image, &notes, NULL) < 0)
+	if (!choice->container || container_arguments(choice->container, &read, NULL) < 0)
 		return;
 	template_shell_argument(&name, own);
-	template_shell_argument(&quoted, image);
-	take_property(properties, "Start_command", xasprintf(RUN, name.s, arguments.s));
-	take_property(properties, "Stop_command", xasprintf(STOP, name.s));
+	template_shell_argument(&quoted, read.image);
+	take_property(properties, "Start_command", xasprintf(RUN, name.s, read.arguments.s));
+	take_property(properties, "Stop_command", xasprintf(STOP, read.stop_s, name.s));
+	timeout_s = (read.stop_s + REMOVAL_S) / 4 * 5;
+	if (timeout_s > STOP_TIMEOUT_S && !service_choice_sets(choice, "Stop_timeout"))
+		take_property(properties, "Stop_timeout", xasprintf("%d", timeout_s));
 	take_property(properties, "Validate_command", xasprintf(VALIDATE, quoted.s, quoted.s));
 }
 
