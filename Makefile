@@ -15,7 +15,7 @@ export BUILD SUITE PARHELION_CACHE
 .NOTPARALLEL:
 .PHONY: check-fresh check-oldest check-arm64 deb-trixie whole
 .PHONY: coverage configure product check-source check-programs servers costs releases axe-core deb-of-release sim-release
-.PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-operations sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-jobs bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
+.PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-operations sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-jobs bench-writes bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
 
@@ -194,6 +194,10 @@ bench-idle: stage
 # The processor time of 100 jobs, relative to 10: bench-jobs [MINUTES=2].
 bench-jobs: stage
 	@$(PYTHON) -B bench/jobs.py $(STAGE) $(MINUTES)
+
+# What it costs a busy server that the kernel reports where it writes: bench-writes [SECONDS=20].
+bench-writes: stage
+	@$(PYTHON) -B bench/writes.py $(STAGE) $(SECONDS)
 
 # What 200 browsers that watch the manager cost clusterd: bench-manager [SECONDS=20].
 bench-manager: stage

@@ -40,6 +40,9 @@ the group fails over. A server that answers that it has too many connections get
 	Seconds within which a server that does not answer leaves its node; see *SUNW.gds*(5).
 	Default: 0, no limit. *cluster service add* sets 45.
 
+*Local_files*
+	Files and directories that the server may write without a warning that they do not move.
+
 *Monitor_retry_count*, *Monitor_retry_interval*
 	A fault monitor that dies is restarted this often (4) in this many minutes (2).
 

@@ -199,21 +199,6 @@ def test_a_replaced_program_is_told_until_the_restart(cluster, run, file):
     assert "replaced" not in attempt(cluster, "clrs status app; cluster status --short")[1]
 
 
-@pytest.mark.parametrize(
-    "run", ["exec sleep 999 3>>/var/lib/app/count", "while sleep 0.2; do date >count; done"]
-)
-def test_files_that_stay_behind_are_told(cluster, run):
-    each(cluster, "install -d -o app /var/lib/app")
-    sh(
-        cluster,
-        f"cluster service add app --run '{run}' --user app --dir /var/lib/app -p Thorough_probe_interval=1",
-    )
-    until(cluster, "cluster status --short", "app has files that do not move with it")
-    assert "no shared data" not in sh(cluster, "clrg explain app-rg")
-    sh(cluster, "clrs set -p Local_files=/var/lib/app app")
-    until(cluster, "clrg explain app-rg", "no shared data")
-
-
 @pytest.mark.quick
 def test_data_moves_to_a_disk_and_survives_a_crash(cluster):
     disk = new_disk(cluster, "one")

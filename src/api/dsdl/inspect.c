@@ -2,10 +2,10 @@
 
 #include <fcntl.h>
 #include <limits.h>
-#include <mntent.h>
 #include <sys/stat.h>
 #include <time.h>
 
+#include "api/dsdl/local_files.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/paths.h"
@@ -13,7 +13,7 @@
 #include "base/scan.h"
 
 #define DELETED	  " (deleted)"
-#define FILES_MAX 1000 /* of a process, and of its working directory */
+#define FILES_MAX 1000 /* of a process */
 
 struct process {
 	pid_t pid;
@@ -127,42 +127,6 @@ static const char *replaced_file(struct process *p)
 
 /* ---- files ---- */
 
-/* 0: unknown.  A path that does not exist yet has the mount of its nearest parent. */
-static uint64_t mount_of(const char *path)
-{
-	_cleanup_free_ char *parent = xstrdup(path);
-	struct statx st;
-
-	while (statx(AT_FDCWD, *parent ? parent : "/", AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT, STATX_MNT_ID,
-		     &st) < 0) {
-		if (!strrchr(parent, '/'))
-			return 0;
-		*strrchr(parent, '/') = '\0';
-	}
-	return st.stx_mask & STATX_MNT_ID ? st.stx_mnt_id : 0;
-}
-
-static bool is_mounted_at_boot(const struct mntent *line)
-{
-	static const char *const types[] = { "auto", "btrfs", "ext2", "ext3", "ext4", "f2fs", "xfs", "zfs" };
-
-	return IS_ONE_OF(line->mnt_type, types) && !hasmntopt(line, "noauto") && !hasmntopt(line, "global");
-}
-
-/* On a file system of the node itself.  What else is mounted may move, or be on all nodes. */
-static bool is_local(const char *path)
-{
-	uint64_t mount = mount_of(path);
-	bool local = mount == mount_of("/") || mount == mount_of(PATH_LOGS);
-	FILE *table = setmntent("/etc/fstab", "re");
-
-	for (const struct mntent *line; table && !local && (line = getmntent(table));)
-		local = is_mounted_at_boot(line) && mount == mount_of(line->mnt_dir);
-	if (table)
-		(void)endmntent(table);
-	return mount && local;
-}
-
 static bool is_below(const char *path, const char *directory)
 {
 	const char *rest = text_after(path, directory);
@@ -172,31 +136,56 @@ static bool is_below(const char *path, const char *directory)
 
 static bool may_stay(const struct method *m, const char *path)
 {
-	static const char *const places[] = { "/dev",	    "/proc",	    "/run",	"/sys",	   "/tmp",
-					      "/var/cache", "/var/cluster", "/var/log", "/var/tmp" };
-	static const char *const endings[] = { ".log", ".pid", ".lock" };
 	_cleanup_(strlist_done) struct strlist allowed = { 0 };
-	bool stays = *path != '/';
+	bool stays = path_is_scratch(path);
 
 	method_list(m, "Local_files", &allowed);
-	for (size_t i = 0; i < ARRAY_SIZE(places); i++)
-		strlist_add(&allowed, places[i]);
 	for (size_t i = 0; i < allowed.n; i++)
 		stays |= *allowed.v[i] && is_below(path, allowed.v[i]);
-	for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
-		stays |= text_ends_with(path, endings[i]);
 	return stays;
 }
 
-static bool looks_for_files(const struct inspection *found, const struct method *m)
+static bool looks_for_files(const struct method *m)
 {
-	return !*found->local_files && method_prop(m, "Local_files") && !method_bool(m, "Scalable", false);
+	return method_prop(m, "Local_files") && !method_bool(m, "Scalable", false);
+}
+
+/* The list takes as many as fit. */
+static void add_place(struct inspection *found, const char *path)
+{
+	_cleanup_(strlist_done) struct strlist known = { 0 };
+	size_t length = strlen(found->local_files);
+	char plain[sizeof found->local_files];
+
+	plain_copy(plain, sizeof plain, path);
+	strlist_split(&known, found->local_files, ",");
+	for (size_t i = 0; i < known.n; i++)
+		if (is_below(plain, known.v[i] + (i && *known.v[i] == ' ')))
+			return;
+	if (!length || length + strlen(", ") + strlen(plain) < sizeof plain)
+		text_printf(found->local_files + length, sizeof plain - length, "%s%s", length ? ", " : "",
+			    plain);
+}
+
+static void add_file(struct inspection *found, const char *file)
+{
+	_cleanup_free_ char *directory = data_directory_of(file);
+
+	add_place(found, directory);
 }
 
 void inspect_directory(struct inspection *found, const struct method *m, const char *path)
 {
-	if (looks_for_files(found, m) && !may_stay(m, path) && is_local(path))
-		plain_copy(found->local_files, sizeof found->local_files, path);
+	if (looks_for_files(m) && !may_stay(m, path) && path_is_local(path))
+		add_place(found, path);
+}
+
+void inspect_writes(struct inspection *found, const struct method *m)
+{
+	if (looks_for_files(m))
+		FOR_LINES(file, "%s/%s", path_state(PATH_WRITES), m->rs)
+			if (!may_stay(m, file) && path_is_local(file) && access(file, F_OK) == 0)
+				add_file(found, file);
 }
 
 /* The link of a descriptor has its mode.  Only a local file is examined: another one may hang. */
@@ -210,36 +199,13 @@ static void inspect_open_files(struct inspection *found, const struct method *m,
 		char path[PATH_MAX];
 		struct stat st;
 
-		if (++count > FILES_MAX || *found->local_files)
+		if (++count > FILES_MAX)
 			return;
 		if (streq(fd, "1") || streq(fd, "2") || lstat(link, &st) < 0 || !(st.st_mode & S_IWUSR))
 			continue;
 		read_link(path, pid, name);
-		if (!may_stay(m, path) && is_local(path) && stat(path, &st) == 0 && S_ISREG(st.st_mode))
-			plain_copy(found->local_files, sizeof found->local_files, path);
-	}
-}
-
-/* Many programs open a file only for a moment.  Root also owns the files that an administrator edits. */
-static void inspect_working_directory(struct inspection *found, const struct method *m,
-				      const struct process *p)
-{
-	_cleanup_free_ char *own = xasprintf("/proc/%d", p->pid);
-	struct stat process, st;
-	unsigned count = 0;
-
-	if (stat(own, &process) < 0 || process.st_uid == 0 || may_stay(m, p->directory) ||
-	    !is_local(p->directory))
-		return;
-	FOR_NAMES(name, "%s", p->directory) {
-		_cleanup_free_ char *path = xasprintf("%s/%s", p->directory, name);
-
-		if (++count > FILES_MAX || *found->local_files)
-			return;
-		if (lstat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_uid == process.st_uid &&
-		    !(st.st_mode & S_IXUSR) && seconds(st.st_mtim) > p->started && !streq(path, p->script) &&
-		    !may_stay(m, path))
-			plain_copy(found->local_files, sizeof found->local_files, path);
+		if (!may_stay(m, path) && path_is_local(path) && stat(path, &st) == 0 && S_ISREG(st.st_mode))
+			add_file(found, path);
 	}
 }
 
@@ -259,10 +225,8 @@ void inspect_process(struct inspection *found, const struct method *m, pid_t pid
 	replaced = *found->replaced || is_wrapper(&p.words) ? NULL : replaced_file(&p);
 	if (replaced)
 		plain_copy(found->replaced, sizeof found->replaced, replaced);
-	if (looks_for_files(found, m))
+	if (looks_for_files(m))
 		inspect_open_files(found, m, pid);
-	if (looks_for_files(found, m))
-		inspect_working_directory(found, m, &p);
 	strlist_done(&p.words);
 }
 
@@ -274,7 +238,8 @@ char *inspection_text(const struct inspection *found)
 	if (*found->replaced)
 		buf_printf(&text, " %s was replaced on disk.", found->replaced);
 	if (*found->local_files)
-		buf_printf(&text, " %s does not move with it.", found->local_files);
+		buf_printf(&text, " %s %s not move with it.", found->local_files,
+			   strstr(found->local_files, ", ") ? "do" : "does");
 	return buf_take(&text);
 }
 

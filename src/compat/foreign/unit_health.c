@@ -135,6 +135,7 @@ void unit_inspect(struct unit *unit, const struct method *m, struct inspection *
 
 	*found->replaced = '\0';
 	inspect_settings(unit, m, found);
+	inspect_writes(found, m);
 	if (*cgroup)
 		FOR_LINES(pid, "/sys/fs/cgroup%s/cgroup.procs", cgroup)
 			inspect_process(found, m, (pid_t)strtol(pid, NULL, 10));

@@ -290,6 +290,7 @@ void node_take(struct node *node, struct engine_update *u)
 	touch_devices(node, update.device, update.fence);
 	scaler_look(node->scaler, engine_rgm(node->engine));
 	waker_look(node);
+	writers_look(node);
 	json_array_foreach(update.release, i, v)
 		waker_release(node, v);
 	arrivals_look(&node->arrivals, node->loop, engine_rgm(node->engine), &update);

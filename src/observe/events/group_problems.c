@@ -5,6 +5,7 @@
 #include "observe/events/checks.h"
 #include "observe/events/problem_search.h"
 #include "observe/events/routine.h"
+#include "observe/events/takeover.h"
 
 #define RESUME "Resume it when the maintenance is done."
 #define LONG_STOP                                                                                     \
@@ -514,18 +515,19 @@ static void check_inspection(struct search *s, const struct group_status *group,
 				    .node = on->node, .group = g,
 				    .command = text(s, "clresourcegroup restart -n %s %s", on->node, g),
 				    .of_many = "run programs that were replaced" });
+		_cleanup_free_ char *cure = files ? local_files_cure(r, files) : NULL;
+
 		if (files && group->nodes.n > 1)
 			add(s, RISK,
 			    (struct draft){ text(s, "%s has files that do not move with it", r),
 					    text(s,
-						 "%s is on a disk of %s alone, so after a failover the "
-						 "service has other files.",
+						 "It writes in %s, on a disk of %s alone. After a failover "
+						 "it has other files.",
 						 files, on->node),
 					    text(s,
-						 "Remove the service, and add it with --data. If it does not "
-						 "need them, "
-						 "add the path to the property Local_files of %s.",
-						 r),
+						 "Put them on a disk that moves: %s. If it does not need "
+						 "them, add them to the property Local_files of %s.",
+						 cure, r),
 					    .node = on->node, .group = g,
 					    .of_many = "have files that do not move with them" });
 	}

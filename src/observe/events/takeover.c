@@ -7,6 +7,7 @@
 #include "observe/events/status.h"
 
 #define HEARTBEAT_ADVISED_MS 10000
+#define PLAIN_IN_SHELL	     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./@+"
 
 /* The kinds of data for which a group waits until the second deadline. */
 static const struct {
@@ -108,6 +109,23 @@ char *takeover_why_unparkable(const struct status_reply *status)
 		return NULL;
 	return xasprintf("%s cannot pause, and reboots when no majority confirms it for %g s: %s.",
 			 status->self, (double)status->takeover_time_ms / 1000, status->cannot_park);
+}
+
+char *local_files_cure(const char *resource, const char *places)
+{
+	_cleanup_(strlist_done) struct strlist each = { 0 };
+	struct buf command = { 0 };
+
+	strlist_split(&each, places, ",");
+	buf_printf(&command, "cluster service set %s", resource);
+	FOR_ALL(place, each) {
+		const char *path = place + (*place == ' ');
+
+		buf_printf(&command, " --data %s",
+			   *path == '/' && !path[strspn(path, PLAIN_IN_SHELL)] ? path : "DIRECTORY");
+	}
+	buf_puts(&command, " --size 10G");
+	return buf_take(&command);
 }
 
 static bool has_local_files(const struct group_status *group)
