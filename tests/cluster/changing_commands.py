@@ -58,7 +58,7 @@ ONE_REQUEST = [
           "register -N SUNW.nfs; set -n node1 -p RT_system=true T.some; set -N T.some; unregister T.some"),
     *each("cluster", "rename -c other; restore-netprops; "
           "set -p global_fencing=nofencing -p quarantine_deaths=3; "
-          "set-netprops -p private_netaddr=172.20.0.0; undo 3"),
+          "set-netprops -p private_netaddr=172.20.0.0; undo {commit}"),
     *each("cluster job", "add -s @daily --run /bin/true new; remove job; set -s @hourly -T 60 job; log job"),
     *each("cluster service", "log svc; move -n node2 svc; reload svc"),
     *each("cluster database", "switch db; remove db; set -s work_mem=5MB -p Durability=ALWAYS db"),
@@ -239,10 +239,10 @@ WITH_PEER = of_database(
 NOT_RUN = {
     "they send no changing request, and change nothing": [
         "clnode fence-test", "cluster check-removal", "scadmin -a"],
-    "they send no changing request, but write files or set up devices of this machine": [
+    "they send no changing request, but work on the files, devices or daemons of this machine": [
         "ccradm recover -o", "cldevice attach", "cldevice detach", "clnode rename -n", "cluster force-quorum",
         "cluster remove-device", "cluster report", "cluster create -i", "cluster create --serve"],
-    "they send no changing request, but write files of other machines over ssh": [
+    "they send no changing request, but work on the files or daemons of other machines, over ssh": [
         "clnode copy-key", "cluster create --nodes", "cluster rotate-key"],
     "it is a dialogue that runs pnmset -c -o for each answer": ["pnmset"],
 }

@@ -279,6 +279,9 @@ class TestCluster:
         database = Database(scene.cluster)
         database.settle = lambda: Database.settle(database, ["node1", "node2"])
         database.create("-n", "node1,node2")
+        scene.shell("clrg set -p RG_description=to-undo empty-rg")
+        history = scene.lab.sh("node1", "cluster history")
+        scene.words["commit"] = max(map(int, re.findall(r"^ *(\d+) .*rgm_rg_empty-rg", history, re.M)))
         return scene
 
     @pytest.mark.parametrize("line", ONE_REQUEST)
