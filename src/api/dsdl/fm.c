@@ -1,27 +1,22 @@
-/* The fault monitor, and the wait in Start.  core/health/fm_action.c makes the decisions; this file carries
- * them out. */
+/* The fault monitor, and the wait in Start.  core/health/fm_action.c makes the decisions; this file carries them out. */
 #include <errno.h>
 #include <poll.h>
 #include <scha.h>
 
-#include "api/dsdl/command.h"
-#include "api/dsdl/handle.h"
-#include "api/dsdl/pmf_client.h"
-#include "api/dsdl/trees.h"
-#include "api/lib/scha_act.h"
 #include "base/disk_trial.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/service_clock.h"
+#include "api/dsdl/handle.h"
+#include "api/dsdl/trees.h"
+#include "api/dsdl/command.h"
+#include "api/dsdl/pmf_client.h"
+#include "api/lib/scha_act.h"
 
-#define RESPAWN_MS 100 /* pause before a dead tree is restarted; doubled each time ... */
-#define RESPAWN_MAX_MS \
-	1000 /* ... up to this limit.  With Retry_count -1 nothing else slows the restarts down */
-#define ALONE_MAX_S \
-	60 /* longest pause between restarts of an application that keeps dying and cannot fail over */
-#define DEATHS_MAX                                                                                         \
-	FM_HISTORY_MAX /* deaths that are counted; a higher Retry_count has the same effect as this number \
-			*/
+#define RESPAWN_MS     100              /* pause before a dead tree is restarted; doubled each time ... */
+#define RESPAWN_MAX_MS 1000             /* ... up to this limit.  With Retry_count -1 nothing else slows the restarts down */
+#define ALONE_MAX_S    60               /* longest pause between restarts of an application that keeps dying and cannot fail over */
+#define DEATHS_MAX     FM_HISTORY_MAX   /* deaths that are counted; a higher Retry_count has the same effect as this number */
 
 static scha_err_t control(scds_handle_t handle, const char *tag)
 {
@@ -30,18 +25,9 @@ static scha_err_t control(scds_handle_t handle, const char *tag)
 	return s ? scha_control(tag, s->m.rg, s->m.rs) : SCHA_ERR_INVAL;
 }
 
-scha_err_t scds_restart_resource(scds_handle_t handle)
-{
-	return control(handle, SCHA_RESOURCE_RESTART);
-}
-scha_err_t scds_restart_rg(scds_handle_t handle)
-{
-	return control(handle, SCHA_RESTART);
-}
-scha_err_t scds_failover_rg(scds_handle_t handle)
-{
-	return control(handle, SCHA_GIVEOVER);
-}
+scha_err_t scds_restart_resource(scds_handle_t handle) { return control(handle, SCHA_RESOURCE_RESTART); }
+scha_err_t scds_restart_rg(scds_handle_t handle)       { return control(handle, SCHA_RESTART); }
+scha_err_t scds_failover_rg(scds_handle_t handle)      { return control(handle, SCHA_GIVEOVER); }
 
 /* ---- actions ---- */
 
@@ -50,8 +36,7 @@ static scha_err_t ask_rgm(struct scds *s, const char *tag, const char *what)
 {
 	struct err err = { 0 };
 	bool may_fail_over = streq(tag, SCHA_RESOURCE_RESTART) && !scds_is_shipped(s) && !scds_is_as_0_3(s);
-	scha_err_t e = may_fail_over ? act_restart_or_fail_over(s->m.rg, s->m.rs, &err)
-				     : act_control(tag, s->m.rg, s->m.rs, NULL, &err);
+	scha_err_t e = may_fail_over ? act_restart_or_fail_over(s->m.rg, s->m.rs, &err) : act_control(tag, s->m.rg, s->m.rs, NULL, &err);
 
 	if (e != SCHA_ERR_NOERR)
 		log_err("The %s was refused: %s.", what, err.code ? err.text : scha_strerror(e));
@@ -88,7 +73,7 @@ static scha_err_t do_restart(struct scds *s)
 	scha_err_t e = restart(s, SCHA_RESOURCE_RESTART);
 
 	if (e == SCHA_ERR_NOERR)
-		trees_forget(s); /* the restarted resource has new trees */
+		trees_forget(s);                /* the restarted resource has new trees */
 	return e;
 }
 
@@ -100,15 +85,12 @@ static scha_err_t do_failover(struct scds *s)
 	e = ask_rgm(s, SCHA_GIVEOVER, "failover");
 	if (e == SCHA_ERR_NOERR)
 		return e;
-	if (e != SCHA_ERR_RECONF) /* SCHA_ERR_RECONF: the cluster was busy and made no decision */
+	if (e != SCHA_ERR_RECONF)               /* SCHA_ERR_RECONF: the cluster was busy and made no decision */
 		fm_refused(&s->fm, method_restarts(&s->m));
 	return SCHA_ERR_FAIL;
 }
 
-static scha_err_t do_nothing(struct scds *s)
-{
-	return SCHA_ERR_NOERR;
-}
+static scha_err_t do_nothing(struct scds *s) { return SCHA_ERR_NOERR; }
 
 static scha_err_t do_limit(struct scds *s)
 {
@@ -118,10 +100,7 @@ static scha_err_t do_limit(struct scds *s)
 }
 
 static scha_err_t (*const actions[FM_ACTION_COUNT])(struct scds *s) = {
-	[FM_NOTHING] = do_nothing,
-	[FM_RESTART] = do_restart,
-	[FM_FAILOVER] = do_failover,
-	[FM_LIMIT] = do_limit,
+	[FM_NOTHING] = do_nothing, [FM_RESTART] = do_restart, [FM_FAILOVER] = do_failover, [FM_LIMIT] = do_limit,
 };
 
 /* With several trees, restarts only the one that has died.  The RGM counts the restart. */
@@ -166,10 +145,8 @@ static scha_err_t act(struct scds *s, int status, struct tree *tree)
 	if (status != 0 && scds_reload(s, &err) != SCHA_ERR_NOERR)
 		log_err("%s", err.text);
 	config = fm_config_of(&s->m);
-	action = fm_probe(&s->fm, &config,
-			  &(struct fm_event){ .now_ms = (uint64_t)clock_ms(),
-					      .status = status,
-					      .restarts = method_restarts(&s->m) });
+	action = fm_probe(&s->fm, &config, &(struct fm_event) { .now_ms = (uint64_t)clock_ms(), .status = status,
+								.restarts = method_restarts(&s->m) });
 	outage_note(&s->m, action != FM_NOTHING);
 	if (status == 0 && is_inspected(s))
 		inspect_and_report(s);
@@ -177,19 +154,15 @@ static scha_err_t act(struct scds *s, int status, struct tree *tree)
 		status_send(&s->status, &s->m, SCHA_RSSTATUS_OK, "Service is online.");
 	if (status != 0)
 		log_notice("Probe status %d; action: %s.", status, fm_action_names[action]);
-	if (status >= FM_COMPLETE / 2 && action == FM_NOTHING &&
-	    is_inspected(s)) /* such as a probe that has timed out */
+	if (status >= FM_COMPLETE / 2 && action == FM_NOTHING && is_inspected(s))       /* such as a probe that has timed out */
 		status_send(&s->status, &s->m, SCHA_RSSTATUS_DEGRADED, "Service is degraded.");
-	return action == FM_RESTART && tree && s->tree_count > 1 ? do_restart_tree(s, tree)
-								 : actions[action](s);
+	return action == FM_RESTART && tree && s->tree_count > 1 ? do_restart_tree(s, tree) : actions[action](s);
 }
 
-/* No other node can run the application, so restart it here: at first at once, then after 1, 2, 4 ...
- * seconds. */
+/* No other node can run the application, so restart it here: at first at once, then after 1, 2, 4 ... seconds. */
 static scha_err_t restart_alone(struct scds *s)
 {
-	int64_t retries = method_int(&s->m, "Retry_count", 2),
-		over = method_restarts(&s->m) - MAX(retries, (int64_t)0);
+	int64_t retries = method_int(&s->m, "Retry_count", 2), over = method_restarts(&s->m) - MAX(retries, (int64_t)0);
 	int pause_s = 1;
 
 	while (--over > 0 && pause_s < ALONE_MAX_S)
@@ -207,8 +180,7 @@ scha_err_t scds_cure(struct scds *s)
 
 	if (e != SCHA_ERR_FAIL)
 		return e;
-	return outage_policy(&s->m)->judges ? do_restart(s)
-					    : restart_alone(s); /* the judge has its own pauses */
+	return outage_policy(&s->m)->judges ? do_restart(s) : restart_alone(s);         /* the judge has its own pauses */
 }
 
 static scha_err_t act_on_probe(struct scds *s, int status)
@@ -218,8 +190,8 @@ static scha_err_t act_on_probe(struct scds *s, int status)
 	return scds_cure(s);
 }
 
-/* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure
- * does not count.  Nor does that of a probe that may wait for the system disk: a restart would wait, too. */
+/* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure does not count.  Nor does
+ * that of a probe that may wait for the system disk: a restart would wait, too. */
 scha_err_t scds_act_on_result(struct scds *s, int probe_status)
 {
 	uint64_t parked_ns = service_clock_parked_ns();
@@ -229,11 +201,9 @@ scha_err_t scds_act_on_result(struct scds *s, int probe_status)
 	if (probe_status == 0 || s->has_ended)
 		return act_on_probe(s, probe_status);
 	if (was_parked)
-		log_notice("Probe status %d is ignored: this node was parked during the probe.",
-			   probe_status);
+		log_notice("Probe status %d is ignored: this node was parked during the probe.", probe_status);
 	else if (probe_status != SCDS_PROBE_IMMEDIATE_FAILOVER && disk_trial_finds_stall())
-		log_notice("Probe status %d is ignored: the system disk of this node does not answer.",
-			   probe_status);
+		log_notice("Probe status %d is ignored: the system disk of this node does not answer.", probe_status);
 	else
 		return act_on_probe(s, probe_status);
 	return SCHA_ERR_NOERR;
@@ -272,8 +242,7 @@ bool scds_await_death(struct scds *s, bool refreshes, int fd, int64_t end_ms, sc
 	if (r < 0)
 		log_err("Cannot monitor the application: %s", err.text);
 	tree = trees_wait(s, fd, end_ms - clock_ms());
-	if (!tree &&
-	    clock_ms() >= end_ms) /* a tree whose restart was refused: retry only after the timeout */
+	if (!tree && clock_ms() >= end_ms)      /* a tree whose restart was refused: retry only after the timeout */
 		tree = trees_dead(s);
 	*ret = tree ? act_on_death(s, tree) : scds_code(r);
 	return tree;
@@ -295,9 +264,8 @@ static bool too_many_deaths(struct scds *s)
 {
 	struct fm_config config = fm_config_of(&s->m);
 
-	config.mode = FM_MODE_LOG_ONLY; /* only count, take no action */
-	(void)fm_probe(&s->deaths, &config,
-		       &(struct fm_event){ .now_ms = (uint64_t)clock_ms(), .status = 1 });
+	config.mode = FM_MODE_LOG_ONLY;         /* only count, take no action */
+	(void)fm_probe(&s->deaths, &config, &(struct fm_event) { .now_ms = (uint64_t)clock_ms(), .status = 1 });
 	return config.retry_count >= 0 && fm_sum(&s->deaths) >= MIN(config.retry_count, (int64_t)DEATHS_MAX);
 }
 
@@ -325,8 +293,7 @@ static scha_err_t wait_and_respawn(struct scds *s, time_t timeout)
 		if (!tree)
 			tree = trees_wait(s, -1, (int64_t)timeout * 1000);
 		if (!tree)
-			return outage_start_stalls(&s->m, "", &s->progress) ? give_up_start(s)
-									    : SCHA_ERR_NOERR;
+			return outage_start_stalls(&s->m, "", &s->progress) ? give_up_start(s) : SCHA_ERR_NOERR;
 		_cleanup_free_ char *words = tree_last_words(tree);
 
 		log_err("The application died during its start%s", words);
