@@ -173,7 +173,7 @@ void try_pauses(void)
 	    cmm_heartbeat_ms(cmm_of(id)) < 3 * cmm_timers(cmm_of(id))->takeover_ms)
 		return;
 	report_sessions();
-	if (chance(50))
+	if (chance(50) && plug_in_cables())
 		report_freeze(id);
 	for (unsigned i = 0; i < 3 && plug_in_cables(); i++)
 		pause_one(id);
