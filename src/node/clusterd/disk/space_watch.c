@@ -71,12 +71,18 @@ static int write_block(const char *file)
 	return fd < 0 || pwrite(fd, block, sizeof block, 0) < 0 || fdatasync(fd) < 0 ? errno : 0;
 }
 
+static uint64_t ms_since(uint64_t began_ns)
+{
+	return (uv_hrtime() - began_ns) / 1000000;
+}
+
 static void look(uv_work_t *work)
 {
 	struct probe *p = work->data;
 	uint64_t began_ns = uv_hrtime();
 	struct statvfs fs;
 	struct stat st;
+	bool writes;
 
 	p->job.writable = false;
 	if (stat(p->job.path, &st) < 0 || statvfs(p->job.path, &fs) < 0) {
@@ -86,9 +92,15 @@ static void look(uv_work_t *work)
 	p->job.id = st.st_dev;
 	p->job.writable = !(fs.f_flag & ST_RDONLY);
 	p->job.error = p->job.writable ? 0 : EROFS;
-	if (p->job.writable && p->job.writes && p->job.id != p->job.tested_id)
+	writes = p->job.writable && p->job.writes && p->job.id != p->job.tested_id;
+	if (writes)
 		p->job.error = write_block(p->test_file);
-	p->job.took_ms = (uv_hrtime() - began_ns) / 1000000;
+	p->job.took_ms = ms_since(began_ns);
+	if (writes && !p->job.error && disk_sample_is_unclear(p->job.took_ms)) {
+		began_ns = uv_hrtime();
+		p->job.error = write_block(p->test_file);
+		p->job.took_ms = MAX(p->job.took_ms, ms_since(began_ns));
+	}
 	p->job.use = (struct space_use){ (uint64_t)fs.f_blocks * fs.f_frsize,
 					 (uint64_t)fs.f_bavail * fs.f_frsize, fs.f_files, fs.f_favail };
 }

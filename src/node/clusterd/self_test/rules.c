@@ -7,6 +7,7 @@
 #include "base/macros.h"
 
 #define SLOW_MS		750
+#define QUICK_MS	50
 #define HIGH_PERCENT	90
 #define RELIEF_PERCENT	80
 #define STALLED_PERCENT 10
@@ -62,6 +63,11 @@ void judge_disk(struct verdict *verdict, const struct disk_sample *sample)
 		return;
 	verdict->slowness = weigh(verdict, sample->took_ms);
 	observe(verdict, disk_state(sample, verdict));
+}
+
+bool disk_sample_is_unclear(uint64_t took_ms)
+{
+	return took_ms >= QUICK_MS && took_ms < SLOW_MS;
 }
 
 bool disk_is_in_doubt(const struct verdict *verdict)

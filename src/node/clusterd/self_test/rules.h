@@ -21,6 +21,8 @@ struct disk_sample {
 	struct space_use use;
 };
 void judge_disk(struct verdict *verdict, const struct disk_sample *sample);
+/* True: the write may have joined the end of a slow sync of another process.  A second one tells. */
+bool disk_sample_is_unclear(uint64_t took_ms);
 /* True: the next test should not wait for its round. */
 bool disk_is_in_doubt(const struct verdict *verdict);
 
