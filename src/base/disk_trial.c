@@ -92,10 +92,21 @@ static bool read_fails(void)
 	return (fd < 0 || read(fd, &byte, 1) < 0) && errno == EIO;
 }
 
+/* A container sees neither failfastd nor the files of its machine. */
+static bool own_program_is_unreadable(void)
+{
+	static _Alignas(4096) char block[4096];
+	_cleanup_close_ int fd = open("/proc/self/exe", O_RDONLY | O_DIRECT | O_CLOEXEC);
+
+	return (fd < 0 || read(fd, block, sizeof block) < 0) && errno == EIO;
+}
+
 bool disk_trial_finds_unreadable(void)
 {
 	struct disk_trial trial = await_trial();
 
+	if (!page)
+		return own_program_is_unreadable();
 	return trial.error && !trial.stalls && read_fails();
 }
 
