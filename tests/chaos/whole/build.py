@@ -21,7 +21,9 @@ error_log /var/log/nginx-ocf.log;
 events {}
 http { access_log off; server { listen 8080; return 200 served; } }
 """
-FILES = {"/opt/probe": PROBE, "/opt/box": test_containers.SERVER, "/etc/nginx-ocf.conf": NGINX,
+# One process: workers whose master was killed in a suspended group would serve on for good.
+BOX = test_containers.SERVER.replace("events {}", "master_process off; events {}")
+FILES = {"/opt/probe": PROBE, "/opt/box": BOX, "/etc/nginx-ocf.conf": NGINX,
          "/opt/minutely": job.PROGRAM}
 
 OFTEN = f"-p Thorough_probe_interval={services.PROBE_INTERVAL_S} -p Retry_interval={services.MEMORY_S}"
