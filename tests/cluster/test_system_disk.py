@@ -262,6 +262,22 @@ def test_a_service_that_the_disk_blocks_moves(cluster):
     assert not cluster.lab.sh("node1", "pgrep -x nginx || :")
 
 
+@pytest.mark.parametrize("disks, goal", [("node1", "node2"), ("all", "node1")])
+def test_a_service_that_dies_beside_a_hung_disk_restarts_where_a_disk_works(cluster, disks, goal):
+    serve(cluster)
+    cluster.lab.system_disk(disks, "freeze")
+    cluster.wait_for(lambda status: all(node.get("impairments") for node in status["nodes"]
+                                        if disks in ("all", node["name"])), "node2", 20)
+    stays_up(cluster, 1)        # a trial counts as stalled after 0.5 s
+    cluster.lab.sh("node1", "pkill -KILL -x nginx")
+    if disks == "all":
+        stays_up(cluster, 5)
+    else:
+        cluster.wait_online("web-rg", goal, node=goal, timeout=5)
+    cluster.lab.system_disk(disks, "ok")
+    assert cluster.wait_online("web-rg") == goal
+
+
 def test_it_stays_if_all_disks_block_it(cluster):
     client = serve_with_access_log(cluster)
     before, start = pids(cluster, "node1", "nginx"), time.monotonic()

@@ -8,6 +8,7 @@
 #include "base/paths.h"
 #include "base/service_clock.h"
 #include "api/dsdl/handle.h"
+#include "api/dsdl/hung_node.h"
 #include "api/dsdl/trees.h"
 #include "api/dsdl/command.h"
 #include "api/dsdl/pmf_client.h"
@@ -156,6 +157,9 @@ static scha_err_t act(struct scds *s, int status, struct tree *tree)
 		log_notice("Probe status %d; action: %s.", status, fm_action_names[action]);
 	if (status >= FM_COMPLETE / 2 && action == FM_NOTHING && is_inspected(s))       /* such as a probe that has timed out */
 		status_send(&s->status, &s->m, SCHA_RSSTATUS_DEGRADED, "Service is degraded.");
+	if (action == FM_RESTART && config.mode == FM_MODE_NORMAL && config.retry_count >= 0 && hung_node_has_relief(&s->m) &&
+	    ask_rgm(s, SCHA_GIVEOVER, "failover") == SCHA_ERR_NOERR)
+		return SCHA_ERR_NOERR;
 	return action == FM_RESTART && tree && s->tree_count > 1 ? do_restart_tree(s, tree) : actions[action](s);
 }
 

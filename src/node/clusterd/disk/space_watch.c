@@ -9,6 +9,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "base/disk_trial.h"
 #include "base/paths.h"
 #include "base/shapes/daemons.h"
 #include "core/rgm/needed_paths.h"
@@ -269,8 +270,10 @@ static void find_hung_disks(struct space_watch *w)
 	uint64_t now_ms = uv_now(w->node->loop);
 
 	for (struct probe *p = w->probes; p; p = p->next)
-		if (p->test_file && p->busy && now_ms - p->began_ms >= DISK_HUNG_MS)
+		if (p->test_file && p->busy && now_ms - p->began_ms >= DISK_HUNG_MS) {
 			judge_disk(&p->verdict, &(struct disk_sample){ .took_ms = now_ms - p->began_ms });
+			(void)disk_trial_ask(); /* then the fault monitors see the stall without a wait */
+		}
 }
 
 static void test_node(struct space_watch *w)
