@@ -179,6 +179,16 @@ static bool device_is_due(context *c, const json_t *step)
 	return true;
 }
 
+/* A member that is behind gets no key, and other changes would wait with this one. */
+static bool key_is_hopeless(context *c, const json_t *step)
+{
+	for (uint32_t id = 1; id <= CMM_DEVICE_ID_MAX; id++)
+		if (*devicetable_name(step, id) && is_new_vote(c->table, step, id) &&
+		    (cmm_config_votes(c->cmm)->device[id].ports & cmm_membership(c->cmm)->behind & ~cmm_device(c->cmm, id).good))
+			return true;
+	return false;
+}
+
 static void say_what_is_missing(struct change *r, context *c, const json_t *step)
 {
 	for (uint32_t id = 1; id <= CMM_DEVICE_ID_MAX; id++) {
@@ -498,7 +508,7 @@ static bool next_step(struct change *r, context *c, struct core_update *u)
 	} else if (!next) {
 		end_change(r, c, u);
 	} else if (votes && !r->error[0] && !device_is_due(c, next)) {
-		if (c->now_ms >= r->until_ms)
+		if (c->now_ms >= r->until_ms || key_is_hopeless(c, next))
 			say_what_is_missing(r, c, next);
 		else
 			core_wake(u, r->until_ms);
