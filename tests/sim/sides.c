@@ -115,7 +115,9 @@ void try_deafness(void)
 			      json_sprintf("%" PRIu64, 3 * due_ms)),
 		      NULL);
 	if (!await_recovery() || !all_park_and_vote() ||
-	    cmm_heartbeat_ms(engine_cmm(w.node[id].engine)) != 3 * due_ms || awaits_heal())
+	    cmm_heartbeat_ms(engine_cmm(w.node[id].engine)) != 3 * due_ms || awaits_heal() ||
+	    cmm_has_race(cmm_config_votes(
+		    engine_cmm(w.node[id].engine)))) /* an earlier request may have added a device */
 		return;
 	deafen_all(due_ms);
 	if (!w.failure[0] && plug_in_cables() && all_park_and_vote())
