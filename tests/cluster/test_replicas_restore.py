@@ -131,6 +131,12 @@ def test_without_a_copy_the_named_commands_work(db):
     done = send(db)
     assert done.returncode and "cluster database restore --adopt NODE db" in done.stderr, done.stderr
     assert "cluster database restore" in db.story()
+    db.lab.sh("node1", "groupadd -f cluster-operate")
+    as_operator = ["setpriv", "--reuid", "65534", "--regid", "cluster-operate", "--clear-groups"]
+    restore = [*as_operator, "cluster", "database", "restore", "--deadline", "5", "db"]
+    until(lambda: db.cluster.cmd("node1", *restore).returncode != 6, db.story)      # the group is new
+    assert [(one["kind"], one["by"]) for one in db.cluster.status()["operations"]] == [
+        ("elect", "nobody@node1")]
     assert "no database to adopt" in db.command("restore", "--adopt", primary, check=False).stderr
     db.command("restore", "--empty")
     other = db.settle()

@@ -43,7 +43,7 @@ json_t *operation_table_excerpt(const json_t *table, bool for_operator)
 	json_t *excerpt = json_object();
 
 	FOR_EACH_READ(operation_status, one, all) {
-		bool is_shown = for_operator && streq(one->kind, OPERATION_OF_OPERATORS);
+		bool is_shown = for_operator && operation_is_of_operators(one->kind);
 
 		operation_table_put(excerpt, one,
 				    is_shown ? operation_table_work(table, one->database) : NULL);

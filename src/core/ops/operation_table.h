@@ -10,10 +10,11 @@
 #include "base/shapes/cluster.h"
 #include "core/ccr/ccr.h"
 
-#define OPERATION_OF_OPERATORS "restart" /* the one kind that the group cluster-operate may begin */
-#define OPERATION_VERIFY       "verify"	 /* routine work, and no problem of the status */
-#define OPERATION_ROLL	       "roll"
-#define OPERATION_CREATE       "create" /* begins the name of each kind that makes its database */
+#define OPERATION_RESTART "restart"
+#define OPERATION_ELECT	  "elect"
+#define OPERATION_VERIFY  "verify" /* routine work, and no problem of the status */
+#define OPERATION_ROLL	  "roll"
+#define OPERATION_CREATE  "create" /* begins the name of each kind that makes its database */
 
 #define SERVICE_SUBJECT	 "service:"
 #define NODE_SUBJECT	 "node:"
@@ -32,6 +33,12 @@
 static inline bool operation_is_open(const struct operation_status *operation)
 {
 	return streq(operation->state, OPERATION_RUNNING) || streq(operation->state, OPERATION_UNDOING);
+}
+
+/* May the group cluster-operate begin and watch it? */
+static inline bool operation_is_of_operators(const char *kind)
+{
+	return streq(kind, OPERATION_RESTART) || streq(kind, OPERATION_ELECT);
 }
 
 struct subject {

@@ -149,7 +149,8 @@ static const struct op_kind kinds[] = {
 	{ { "record_skip", "rs term", "raises the term of the record while its group is switched off; needs level 4", CONFIG }, start_record_skip,
 	  outcome_none, .feature = FEATURE_OPERATIONS, .ignores_group = true },
 	{ { "operation_begin", "rs kind work base force?", "begins an operation of a database, of service:NAME or node:NAME, or a roll; base: "
-	    "the serial of its last one, or 0; force: replaces an open one; cluster-operate may begin a restart; needs level 4", CONFIG },
+	    "the serial of its last one, or 0; force: replaces an open one; cluster-operate may begin a restart or an election; "
+	    "needs level 4", CONFIG },
 	  start_operation_begin, outcome_none, .feature = FEATURE_OPERATIONS, .ignores_group = true },
 	{ { "operation_write", "rs base data work?", "its runner notes state, step, doing, pending or untold; base: its serial; needs level 4",
 	    CONFIG }, start_operation_write, outcome_none, .feature = FEATURE_OPERATIONS, .ignores_group = true },
@@ -383,7 +384,7 @@ int ops_check(const json_t *request, enum op_right *ret_right, struct err *err)
 	if (!kind)
 		return op ? err_set(err, -EINVAL, "there is no request \"%s\"", op) : err_set(err, -EINVAL, "the request has no \"op\"");
 	*ret_right = kind->about.right;
-	if (kind->start == start_operation_begin && streq(ju_str(request, "kind", ""), OPERATION_OF_OPERATORS) && !ju_bool(request, "force", false) &&
+	if (kind->start == start_operation_begin && operation_is_of_operators(ju_str(request, "kind", "")) && !ju_bool(request, "force", false) &&
 	    subject_of(ju_str(request, "rs", "")).sort != SUBJECT_SERVICE && subject_of(ju_str(request, "rs", "")).sort != SUBJECT_NODE)
 		*ret_right = OPERATES;
 	return op_check_args(kind, request, true, err) ?: kind->has_parts ? check_steps(request, ret_right, err)

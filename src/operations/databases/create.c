@@ -137,7 +137,7 @@ static const struct operation_step elect_steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_elect = { "elect", "restore", elect_steps };
+const struct operation_kind operation_elect = { OPERATION_ELECT, "restore", elect_steps };
 
 /* ---- "restore-anew": the first data of a database whose configuration was restored ---- */
 

@@ -103,5 +103,4 @@ static const struct operation_step steps[] = {
 	{ 0 },
 };
 
-const struct operation_kind operation_restart = { OPERATION_OF_OPERATORS, "restart", steps,
-						  &restart_facts_shape };
+const struct operation_kind operation_restart = { OPERATION_RESTART, "restart", steps, &restart_facts_shape };
