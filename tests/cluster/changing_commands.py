@@ -115,21 +115,18 @@ NODE4 = "clnode add -e 10.88.1.4,10.88.2.4 node4"
 USED_NODE4 = (NODE4 + "; clnode add-container node4:box; clrg add-node -n node4 on-rg off-rg; "
               "clrt add-node -n node4 T.some; "
               "clquorum add -t shared_disk -p path=/shared/small -n node3,node4 q")
-MOVE_IS_NO_STEP = "a move cannot be a step of config_change; the command finishes it when it is repeated"
 TWO_TABLES = "nodes and disks change by their own requests, before the groups; repeat the command"
 
 KILLED = [
-    Killed("clresourcegroup online -eM new-rg", DISABLED, MOVE_IS_NO_STEP),
-    Killed("clresourcegroup switch -eM -n node2 new-rg", DISABLED, MOVE_IS_NO_STEP),
-    Killed("cldevicegroup disable dg", "", MOVE_IS_NO_STEP),
-    Killed("scswitch -m -D dg", "", MOVE_IS_NO_STEP),
-    Killed("cldevicegroup online -e -n node2 dg", "cldg disable dg", MOVE_IS_NO_STEP),
-    Killed("haswitch -m app7", "", MOVE_IS_NO_STEP),
+    Killed("clresourcegroup online -eM new-rg", DISABLED),
+    Killed("clresourcegroup switch -eM -n node2 new-rg", DISABLED),
+    Killed("cldevicegroup disable dg"),
+    Killed("scswitch -m -D dg"),
+    Killed("cldevicegroup online -e -n node2 dg", "cldg disable dg"),
+    Killed("haswitch -m app7"),
     Killed("cluster apply --exact /shared/exact.conf", "", TWO_TABLES),
     Killed("cluster restore /shared/exact.conf", "", TWO_TABLES),
-    Killed("cldevicegroup create -t rawdisk -n node1,node2 -d d2 --data /srv/new new", "",
-           "it formats between two changes, and a device group is no subject of operations; "
-           "delete it, and repeat"),
+    Killed("cldevicegroup create -t rawdisk -n node1,node2 -d d2 --data /srv/new new"),
 
     Killed("cldevicegroup create -t rawdisk -n node1,node2 -d d2 new"),
     Killed("cldevicegroup create -i /shared/dg.xml newdg"),

@@ -181,7 +181,8 @@ class Scene:
         return self.state()
 
     def end_state(self, expected):
-        return self.state()
+        """Between two requests of a sequel the cluster looks at rest for a moment."""
+        return poll(lambda: (state := self.state()) in expected and state, 10) or self.state()
 
     def prepare(self, case):
         self.shell(f"""clnode unstandby node1

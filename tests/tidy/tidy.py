@@ -167,7 +167,7 @@ FOREIGN_SUBJECTS = {'src/base/': re.compile(r'maria|mysql|postgres|pgsql|heartbe
 OPENS_BATCH = {'steps_begin', 'steps_collect_deletion', 'batch_set_open'}
 CLOSES_BATCH = {'change_submit_batch', 'change_end', 'steps_end', 'batch_run'}
 SENDS = CLOSES_BATCH | {'change_submit', 'dialogue_run', 'operation_run', 'operation_carry_out', 'device_group_do', 'device_group_change'}
-MAY_COLLECT = {'request_run', 'requests_run', 'requests_each', 'step_run', 'step_on', 'step_in_time'}
+MAY_COLLECT = {'request_run', 'requests_run', 'requests_each', 'requests_in_turn', 'step_run', 'step_on', 'step_in_time'}
 # The functions of src/cmd that have two such calls.  This list only shrinks.
 SENDS_TWICE = {
     # one or the other is sent, or one for each operand
@@ -177,7 +177,7 @@ SENDS_TWICE = {
     # a kill can come between them
     'cluster/cluster_change.c': 'cluster_set',
     'disks/automatic_groups.c': 'store',
-    'disks/disk_pair.c': 'format_disks start_storage disk_pair_start',
+    'disks/disk_pair.c': 'start_storage disk_pair_start',
     'hads/disk_sets.c': 'adopt',
 }
 

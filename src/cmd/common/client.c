@@ -218,10 +218,19 @@ int client_probe(const struct cmdline *line, const char *method, json_t *params,
 
 /* ---- several requests ---- */
 
+#define SEQUELS "sequels"       /* a parameter of the call; a body has it only until it is added */
+
 static void requests_take(struct requests *requests, json_t *body, char *what)
 {
 	requests->v = xrealloc(requests->v, (requests->n + 1) * sizeof *requests->v);
-	requests->v[requests->n++] = (struct request) { .what = what, .body = body };
+	requests->v[requests->n++] = (struct request) { .what = what, .body = body, .sequels = json_incref(json_object_get(body, SEQUELS)) };
+	json_object_del(body, SEQUELS);
+}
+
+json_t *with_sequel(json_t *request, const char *key, json_t *rest)
+{
+	ju_set_new(request, SEQUELS, ju_pack("[{ss,so}]", "key", key, "requests", rest ?: json_array()));
+	return request;
 }
 
 json_t *with_force(const struct cmdline *line, json_t *request)
@@ -242,6 +251,7 @@ void requests_done(struct requests *requests)
 		free(requests->v[i].what);
 		free(requests->v[i].reason);
 		json_decref(requests->v[i].body);
+		json_decref(requests->v[i].sequels);
 		json_decref(requests->v[i].answer);
 		vl_conn_close(requests->v[i].conn);
 	}
@@ -288,8 +298,9 @@ static void request_send(const struct cmdline *line, struct request *q)
 
 	if (r == 0)
 		r = vl_conn_send(q->conn, "org.parhelion.Cluster.Request",
-				 ju_pack("{sO, ss, sI, ss*, si, ss*}", "request", q->body, "cmd", line->text, "run", (json_int_t)line->run, "person",
-					 person(), "wait_ms", MAX(client_time_left(line), 1), "method", getenv(ENV_METHOD)), false, &err);
+				 ju_pack("{sO, ss, sI, ss*, si, ss*, sO*}", "request", q->body, "cmd", line->text, "run", (json_int_t)line->run,
+					 "person", person(), "wait_ms", MAX(client_time_left(line), 1), "method", getenv(ENV_METHOD),
+					 SEQUELS, q->sequels), false, &err);
 	if (r < 0)
 		request_end(line, q, r, NULL, NULL, &err);
 }
@@ -463,11 +474,15 @@ int requests_send(const struct cmdline *line, struct requests *requests)
 
 json_t *batch_request(const struct requests *steps)
 {
+	_cleanup_json_ json_t *sequels = json_array();
 	json_t *bodies = json_array();
 
-	for (size_t i = 0; i < steps->n; i++)
+	for (size_t i = 0; i < steps->n; i++) {
 		json_array_append(bodies, steps->v[i].body);
-	return ju_pack("{ss,so}", "op", "config_change", "steps", bodies);
+		if (steps->v[i].sequels)
+			json_array_extend(sequels, steps->v[i].sequels);
+	}
+	return ju_pack("{ss,so,sO*}", "op", "config_change", "steps", bodies, SEQUELS, json_array_size(sequels) ? sequels : NULL);
 }
 
 static bool are_steps(const struct requests *requests)
@@ -569,6 +584,20 @@ int request_run(const struct cmdline *line, json_t *body, const char *what_fmt, 
 
 	requests_take(&one, body, XFORMAT(what_fmt));
 	return requests_run(line, &one);
+}
+
+int requests_in_turn(const struct cmdline *line, const char *key, json_t *bodies, const char *what)
+{
+	int r = EXIT_OK;
+
+	while (r == EXIT_OK && json_array_size(bodies)) {
+		json_t *body = json_incref(json_array_get(bodies, 0));
+
+		json_array_remove(bodies, 0);
+		r = request_run(line, with_sequel(body, key, json_deep_copy(bodies)), "%s", what);
+	}
+	json_decref(bodies);
+	return r;
 }
 
 int request_if_allowed(const struct cmdline *line, json_t *body, const char *what)

@@ -26,6 +26,7 @@ int  client_require(const struct cmdline *line, const char *what, const struct s
 struct request {
 	char       *what;               /* "switch resource group web-rg to node2" */
 	json_t     *body;
+	json_t     *sequels;            /* of with_sequel(); may be NULL */
 	struct vl_conn *conn;           /* while the answer is awaited */
 	enum command_exit code;
 	char       *reason;             /* of a failure */
@@ -37,6 +38,11 @@ struct requests { struct request *v; size_t n; };
 
 /* Adds "force" to a request group_switch if the line has OPT_UNFIT; returns the request. */
 json_t *with_force(const struct cmdline *line, json_t *request);
+/* Adds the requests that the command will send next, if this one succeeds.  clusterd sends them if the command is killed.  The next request with
+ * this key must have a sequel, too; that of the last one is NULL.  rest: an array; taken.  Returns the request. */
+json_t *with_sequel(json_t *request, const char *key, json_t *rest);
+/* Runs the requests of an array one after the other until one fails, each with the rest as its sequel.  Takes the array. */
+int  requests_in_turn(const struct cmdline *line, const char *key, json_t *bodies, const char *what);
 void requests_add(struct requests *requests, json_t *body /* taken */, const char *what_fmt, ...) _printf_(3, 4);
 /* Sends all requests, waits for every answer, and reports each failure.  Returns the exit code of the first failure.  With --dry-run nothing is sent:
  * the requests are simulated, and the command prints their effects at its end (simulate.h). */

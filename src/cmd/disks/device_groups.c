@@ -263,6 +263,8 @@ static int create(const struct cmdline *line, struct view *view, const struct de
 	bool is_part = batch_set_open(line, true);
 
 	r = r ?: collect_creation(line, plan, change->name, what);
+	if (r == EXIT_OK && formats && !is_part)
+		line->batch->steps.v[line->batch->steps.n - 1].sequels = disk_pair_sequels(plan);
 	if (r == EXIT_OK && !formats)
 		strlist_add(&line->batch->start, change->name);
 	if (is_part)
@@ -420,14 +422,22 @@ int device_group_change(const struct cmdline *given, const json_t *json)
 
 /* ---- actions ---- */
 
-static int disable(const struct cmdline *line, const struct group_status *group, const char *what)
+static json_t *requests_of(const struct cmdline *line, enum device_group_action action, const struct group_status *group, const char *node)
 {
 	const char *name = group->name;
-	int r = ask(line, "group_offline", "rg", name, NULL, what);
+	json_t *list = json_array();
 
-	if (r == EXIT_OK)
-		r = request_run(line, ju_pack("{ss,s[s]}", "op", "resource_disable", "names", resource_of(group)->name), "%s", what);
-	return r == EXIT_OK ? ask(line, "group_unmanage", "rg", name, NULL, what) : r;
+	if (action == DG_OFFLINE || action == DG_DISABLE)
+		ju_push(list, ju_pack("{ss,ss}", "op", "group_offline", "rg", name));
+	else if (!node || !group->managed)
+		ju_push(list, ju_pack("{ss,ss}", "op", "group_bring", "rg", name));
+	if (action == DG_DISABLE) {
+		ju_push(list, ju_pack("{ss,s[s]}", "op", "resource_disable", "names", resource_of(group)->name));
+		ju_push(list, ju_pack("{ss,ss}", "op", "group_unmanage", "rg", name));
+	}
+	if (node)
+		ju_push(list, with_force(line, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", name, "nodes", node)));
+	return list;
 }
 
 static int act_on_stored(const struct cmdline *line, enum device_group_action action, const char *name, const char *node)
@@ -452,12 +462,8 @@ static int act_on_stored(const struct cmdline *line, enum device_group_action ac
 		goto out;               /* it is done */
 	if (r == EXIT_OK)
 		r = clear_failures(line, group, what);
-	if (r == EXIT_OK && (action == DG_OFFLINE || action == DG_DISABLE))
-		r = action == DG_OFFLINE ? ask(line, "group_offline", "rg", name, NULL, what) : disable(line, group, what);
-	else if (r == EXIT_OK && (!node || !group->managed))
-		r = ask(line, "group_bring", "rg", name, NULL, what);
-	if (r == EXIT_OK && node)
-		r = ask(line, "group_switch", "rg", name, with_force(line, ju_pack("{s[s]}", "nodes", node)), what);
+	if (r == EXIT_OK)
+		r = requests_in_turn(line, name, requests_of(line, action, group, node), what);
 out:
 	view_done(&view);
 	return r;

@@ -117,13 +117,27 @@ int disk_copy_plan(const struct cmdline *line, const struct view *view, const st
 static json_t *group_request(const char *op, const char *group) { return ju_pack("{ss,ss}", "op", op, "rg", group); }
 
 /* node: the one that formats them; NULL: any. */
+static json_t *format_requests(const char *name, const char *node)
+{
+	return ju_pack("[o,{ss,so,s{ss}}]", node ? ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", name, "nodes", node) :
+						   group_request("group_bring", name),
+		       "op", "resource_change", "rs", json_sprintf("%s-devices", name), "ext", "Format", "FALSE");
+}
+
 static int format_disks(const struct cmdline *line, const char *name, const char *node, const char *what)
 {
-	_cleanup_free_ char *rs = xasprintf("%s-devices", name);
-	int r = request_run(line, node ? ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", name, "nodes", node) :
-					 group_request("group_bring", name), "%s", what);
+	return requests_in_turn(line, name, format_requests(name, node), what);
+}
 
-	return r ? r : request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "resource_change", "rs", rs, "ext", "Format", "FALSE"), "%s", what);
+static bool only_formats(const struct device_group_change *change) { return !change->has.MountPoint || change->has.Copy_from; }
+
+json_t *disk_pair_sequels(const json_t *plan)
+{
+	_cleanup_shape_ const struct device_group_change *change = device_group_change_read(plan);
+
+	if (!only_formats(change))
+		return NULL;
+	return ju_pack("[{ss,so}]", "key", change->name, "requests", format_requests(change->name, change->has.Copy_from ? change->Copy_from : NULL));
 }
 
 /* The disks are formatted last, so that they stay blank if the cluster refuses the resource. */
@@ -151,7 +165,7 @@ int disk_pair_start(const struct cmdline *line, const struct device_group_change
 	_cleanup_free_ char *group = xasprintf("%s-rg", name);
 	int r;
 
-	if (!change->has.MountPoint || change->has.Copy_from)
+	if (only_formats(change))
 		return format_disks(line, name, change->has.Copy_from ? change->Copy_from : NULL, what);
 	r = rtr_register_once(line, STORAGE_TYPE);
 	if (r == EXIT_OK)                       /* Init has written the line of /etc/fstab, which the resource needs */

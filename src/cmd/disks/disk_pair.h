@@ -12,3 +12,5 @@ int disk_copy_plan(const struct cmdline *line, const struct view *view, const st
 /* Brings the new, managed device group online, and with --mount also a new resource group that mounts it.  After a failure only the device
  * group is left. */
 int disk_pair_start(const struct cmdline *line, const struct device_group_change *change, const char *what);
+/* What that would send, as the sequels of the creation (cmd/common/client.h).  NULL: it has more steps. */
+json_t *disk_pair_sequels(const json_t *plan);

@@ -15,6 +15,8 @@ struct plan {
 	const struct objects *objects;
 	struct strlist nodes;           /* -n */
 	struct strlist masters;         /* the nodes where the group is online or coming online */
+	const struct step *end;         /* behind the last step */
+	bool is_quiet;                  /* it only looks ahead */
 };
 
 struct step {
@@ -114,6 +116,8 @@ static json_t *these_masters(const struct plan *plan, const struct group_config 
 	const struct group_status *status = FIND(plan->objects->status->groups, name, group->name) ?: &no_group_status;
 	json_t *request = switch_to(strings_json(&plan->nodes), false);
 
+	if (plan->is_quiet)
+		return with_force(plan->line, request);
 	/* The cluster refuses the switch only if a new check finds the cause. */
 	if (reason_kind(status->reason.code) == REASON_START_FAILED && strlist_has(&plan->nodes, status->reason.node) && plan->masters.n &&
 	    !is_master(plan, status->reason.node))
@@ -154,21 +158,37 @@ static json_t *masters_again(const struct plan *plan, const struct group_config 
 
 /* ---- carrying it out ---- */
 
-static void add_request(const struct step *step, struct plan *plan, const struct group_config *group, struct requests *requests,
-			struct group_config_list *asked)
+/* NULL: the step has nothing to do for this group. */
+static json_t *request_of(const struct step *step, struct plan *plan, const struct group_config *group)
 {
-	const char *name = group->name;
 	json_t *body, *members;
 
-	group_masters(plan->objects, name, &plan->masters);
+	if (step->letter && !cmdline_has(plan->line, step->letter))
+		return NULL;
+	group_masters(plan->objects, group->name, &plan->masters);
 	members = step->members(plan, group);
 	strlist_done(&plan->masters);
 	if (!members)
-		return;
-	body = ju_pack("{ss, ss*}", "op", step->op, "rg", json_object_get(members, "names") ? NULL : name);
+		return NULL;
+	body = ju_pack("{ss, ss*}", "op", step->op, "rg", json_object_get(members, "names") ? NULL : group->name);
 	json_object_update(body, members);
 	json_decref(members);
-	requests_add(requests, body, "%s %s", step->what, name);
+	return body;
+}
+
+static void add_request(const struct step *step, struct plan *plan, const struct group_config *group, struct requests *requests,
+			struct group_config_list *asked)
+{
+	json_t *body = request_of(step, plan, group), *rest;
+
+	if (!body)
+		return;
+	rest = json_array();
+	plan->is_quiet = true;
+	for (const struct step *later = step + 1; later < plan->end; later++)
+		json_array_append_new(rest, request_of(later, plan, group));    /* ignores NULL */
+	plan->is_quiet = false;
+	requests_add(requests, with_sequel(body, group->name, rest), "%s %s", step->what, group->name);
 	LIST_ADD(*asked, group);
 }
 
@@ -201,7 +221,7 @@ static int run_step(const struct step *step, struct plan *plan, struct group_con
 static int run_steps(const struct cmdline *line, const struct step *steps, size_t n)
 {
 	struct objects objects = { 0 };
-	struct plan plan = { .line = line, .objects = &objects };
+	struct plan plan = { .line = line, .objects = &objects, .end = steps + n };
 	_cleanup_list_ struct group_config_list groups = { 0 };
 	int missing, first = EXIT_OK, r = objects_read(line, &objects);
 

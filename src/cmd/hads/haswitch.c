@@ -12,14 +12,22 @@ static json_t *automatic(const char *host, const char *value)
 	return ju_pack("{ss,ss,s{ss}}", "op", "group_change", "rg", host, "props", "Auto_start_on_new_cluster", value);
 }
 
-/* Maintenance mode: after a restart of the cluster, the logical host does not start by itself. */
-static int set_maintenance(const struct cmdline *line, const struct strlist *hosts, bool on)
+static json_t *move_of(const struct requests *moves, const char *host)
+{
+	for (size_t i = 0; moves && i < moves->n; i++)
+		if (streq(ju_str(moves->v[i].body, "rg", ""), host))
+			return ju_pack("[O]", moves->v[i].body);
+	return NULL;
+}
+
+/* Maintenance mode: after a restart of the cluster, the logical host does not start by itself.  moves: follow; may be NULL. */
+static int set_maintenance(const struct cmdline *line, const struct strlist *hosts, bool on, const struct requests *moves)
 {
 	_cleanup_(requests_done) struct requests requests = { 0 };
 
 	for (size_t i = 0; i < hosts->n; i++)
-		requests_add(&requests, automatic(hosts->v[i], on ? "FALSE" : "TRUE"), "%s the maintenance mode of logical host %s",
-			     on ? "begin" : "end", hosts->v[i]);
+		requests_add(&requests, with_sequel(automatic(hosts->v[i], on ? "FALSE" : "TRUE"), hosts->v[i], move_of(moves, hosts->v[i])),
+			     "%s the maintenance mode of logical host %s", on ? "begin" : "end", hosts->v[i]);
 	return requests_run(line, &requests);
 }
 
@@ -33,13 +41,13 @@ static void select_maintained(const struct hads *hads, const struct strlist *hos
 /* First the mode changes, then the logical hosts move.  If they do not move, the mode changes back. */
 static int change_all(const struct cmdline *line, const struct strlist *changed, bool maintain, struct requests *moves)
 {
-	int r = set_maintenance(line, changed, maintain);
+	int r = set_maintenance(line, changed, maintain, moves);
 
 	if (r != EXIT_OK)
 		return r;
 	r = requests_run(line, moves);
 	if (r != EXIT_OK && !exit_is_hopeless(r))
-		(void)set_maintenance(line, changed, !maintain);
+		(void)set_maintenance(line, changed, !maintain, NULL);
 	return r;
 }
 
@@ -69,13 +77,16 @@ static int move_hosts(const struct cmdline *impatient, const char *node, const s
 	hads_done(&hads);
 	if (r != EXIT_OK)
 		return r;
-	for (size_t i = 0; i < hosts->n; i++)
+	for (size_t i = 0; i < hosts->n; i++) {
+		const char *host = hosts->v[i];
+
 		if (node)
-			requests_add(&moves, with_force(&line, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", hosts->v[i], "nodes", node)),
-				     "switch logical host %s to %s", hosts->v[i], node);
+			requests_add(&moves, with_sequel(with_force(&line, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", host, "nodes", node)),
+							 host, NULL), "switch logical host %s to %s", host, node);
 		else
-			requests_add(&moves, ju_pack("{ss,ss}", "op", "group_offline", "rg", hosts->v[i]), "take logical host %s offline",
-				     hosts->v[i]);
+			requests_add(&moves, with_sequel(ju_pack("{ss,ss}", "op", "group_offline", "rg", host), host, NULL),
+				     "take logical host %s offline", host);
+	}
 	r = change_all(&line, &changing, !node, &moves);
 	for (size_t i = 0; i < released.n && r == EXIT_OK; i++)
 		r = device_group_do(&line, DG_OFFLINE, released.v[i], NULL);

@@ -77,6 +77,7 @@ struct node {
 	json_t *undo;                   /* for a rejoin */
 	json_t *footprints;             /* as the engine has them */
 	struct client *clients;         /* requests under way */
+	struct sequel *sequels;         /* that wait for the end of their sender */
 	struct client *watchers;        /* open calls of PublicNetworks */
 	struct methods *methods;        /* of methods.c; NULL until the first method */
 	struct projects *projects;

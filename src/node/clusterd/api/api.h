@@ -7,8 +7,13 @@
 struct client {
 	struct client *next;
 	int64_t token;
-	struct vl_call *call;
+	struct vl_call *call; /* NULL: the caller has gone */
+	struct sequel *sequels;
+	bool continues; /* it is part of a sequel, so it is not withdrawn */
 };
+
+/* Passes a request to the engine.  client: is copied, and gets its token. */
+void api_submit(struct node *node, struct client client, const json_t *request, const char *by);
 
 void api_refuse(struct vl_call *call, int64_t code, const char *text);
 /* op: of a request; NULL: the call needs a current state.  True: the call has been answered with an error. */

@@ -9,11 +9,14 @@
 #include "core/ops/ops.h"
 #include "node/clusterd/api/api.h"
 #include "node/clusterd/api/own_values.h"
+#include "node/clusterd/api/sequels.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "scha_err.h"
 
 #define MESSAGE_MAX 2000 /* bytes */
-#define ANSWER_MS   1000 /* a request is withdrawn so early that its client still learns of it */
+#define SEQUEL_MAX  8
+#define CONTINUES   "continues" /* a note in the parameters: they have taken the place of a sequel */
+#define ANSWER_MS   1000	/* a request is withdrawn so early that its client still learns of it */
 
 static struct client *client_take(struct node *node, int64_t token, const struct vl_call *call)
 {
@@ -28,23 +31,37 @@ static struct client *client_take(struct node *node, int64_t token, const struct
 	return NULL;
 }
 
+/* A request with a sequel still needs its answer. */
 static void on_gone(struct vl_call *call, void *ctx)
 {
 	struct node *node = ctx;
-	_cleanup_free_ struct client *c = client_take(node, 0, call);
+	struct client *c = client_take(node, 0, call);
 	struct engine_update u;
 
 	if (!c)
 		return;
-	engine_client_gone(node->engine, node_time(node), c->token, &u);
+	c->call = NULL;
+	if (c->sequels || c->continues) {
+		c->next = node->clients;
+		node->clients = c;
+		if (c->continues)
+			return;
+		engine_withdraw(node->engine, node_time(node), c->token, &u);
+	} else {
+		engine_client_gone(node->engine, node_time(node), c->token, &u);
+		free(c);
+	}
 	node_take(node, &u);
 }
 
 void api_answer(struct node *node, const struct client_answer *answer)
 {
-	struct client *c = client_take(node, answer->client, NULL);
+	_cleanup_free_ struct client *c = client_take(node, answer->client, NULL);
 
 	if (!c)
+		return;
+	sequels_settle(c->sequels, answer->code == SCHA_ERR_NOERR);
+	if (!c->call)
 		return;
 	if (answer->code == SCHA_ERR_NOERR && (answer->tool_output || answer->results))
 		vl_reply(c->call, ju_pack("{sO*,sO*}", "tool_output", answer->tool_output, "results",
@@ -64,7 +81,6 @@ void api_answer(struct node *node, const struct client_answer *answer)
 									 .message = answer->text }));
 	else
 		api_refuse(c->call, answer->code, answer->text);
-	free(c);
 }
 
 /* Works on this node only, without the cluster, because a quarantined node is not a member. */
@@ -215,17 +231,60 @@ static bool pause_request(struct node *node, struct vl_call *call, json_t *param
 	return true;
 }
 
+void api_submit(struct node *node, struct client client, const json_t *request, const char *by)
+{
+	struct client *c = xcalloc(1, sizeof *c);
+	struct engine_update u;
+
+	*c = client;
+	c->token = ++node->client_counter;
+	c->next = node->clients;
+	node->clients = c;
+	if (c->call && !vl_call_oneway(c->call))
+		vl_call_on_close(c->call, on_gone, node);
+	engine_request(node->engine, node_time(node), c->token, request, by, &u);
+	node_take(node, &u);
+}
+
+/* Adds what the history and the president need to know of the caller. */
+static json_t *for_engine(struct node *node, const struct rgm *rgm, const struct request_params *params,
+			  const struct client_request *request)
+{
+	json_t *copy = json_copy(request->json);
+
+	set_plain_text(copy, "cmd", params->has.cmd ? params->cmd : request->has.cmd ? request->cmd : NULL);
+	set_plain_text(copy, "message", request->has.message ? request->message : NULL);
+	ju_set_int(copy, "run", params->run);
+	set_plain_text(copy, "method_of", methods_group_of(node, params->method));
+	if (rgm_self(rgm) != node->self)
+		ju_set_int(copy, "as", rgm_self(rgm));
+	return copy;
+}
+
+static struct client client_of(struct node *node, const struct rgm *rgm, struct vl_call *call,
+			       const struct request_params *params, const char *by)
+{
+	struct client client = { .call = call, .continues = ju_bool(params->json, CONTINUES, false) };
+
+	FOR_ALL(sequel, params->sequels) {
+		json_t *requests = json_array();
+
+		FOR_EACH_READ(client_request, next, sequel->requests)
+			ju_push(requests, for_engine(node, rgm, params, next));
+		sequel_add(&client.sequels, node, vl_call_peer(call)->pid, sequel->key, requests, by);
+	}
+	return client;
+}
+
 static void submit_request(struct node *node, struct vl_call *call, json_t *json, const char *user)
 {
 	_cleanup_shape_ const struct request_params *params = request_params_read(json);
 	_cleanup_shape_ const struct client_request *request = client_request_read(params->request);
 	bool of_agent = streq(request->op, "control") || streq(request->op, "status");
 	const struct rgm *rgm = api_rgm_of_call(node, call, params->zone, of_agent ? request->rs : NULL);
-	json_t *copy;
+	_cleanup_json_ json_t *copy = NULL;
 	_cleanup_free_ char *by = NULL, *waiting = NULL;
 	struct err err = { 0 };
-	struct client *c;
-	struct engine_update u;
 
 	if (!rgm)
 		return;
@@ -246,26 +305,11 @@ static void submit_request(struct node *node, struct vl_call *call, json_t *json
 	if (pause_request(node, call, json, request->op, user) ||
 	    api_refuse_if_stale(call, node, request->op))
 		return;
-	c = xcalloc(1, sizeof *c);
-	c->token = ++node->client_counter;
-	c->call = call;
-	c->next = node->clients;
-	node->clients = c;
-	if (!vl_call_oneway(call))
-		vl_call_on_close(call, on_gone, node);
-	copy = json_copy(request->json);
-	set_plain_text(copy, "cmd", params->has.cmd ? params->cmd : request->has.cmd ? request->cmd : NULL);
-	set_plain_text(copy, "message", request->has.message ? request->message : NULL);
-	ju_set_int(copy, "run", params->run);
+	copy = for_engine(node, rgm, params, request);
 	if (params->wait_ms > 0)
 		ju_set_int(copy, "wait_ms", params->wait_ms - MIN(params->wait_ms / 4, (int64_t)ANSWER_MS));
-	set_plain_text(copy, "method_of", methods_group_of(node, params->method));
-	if (rgm_self(rgm) != node->self)
-		ju_set_int(copy, "as", rgm_self(rgm));
 	by = xasprintf("%s@%s", user, rgm_node_name(rgm, rgm_self(rgm)));
-	engine_request(node->engine, node_time(node), c->token, copy, by, &u);
-	json_decref(copy);
-	node_take(node, &u);
+	api_submit(node, client_of(node, rgm, call, params, by), copy, by);
 }
 
 /* A request that waits until its fence passwords are in the store for secrets. */
@@ -382,16 +426,41 @@ static bool may_ask(const struct node *node, struct vl_call *call, const json_t 
 	return false;
 }
 
+/* A sequel gets no help with secrets, so it may have none. */
+static bool may_ask_next(struct node *node, struct vl_call *call, const struct sequel_order *sequel)
+{
+	struct err err = { 0 };
+
+	FOR_EACH_READ(client_request, next, sequel->requests) {
+		if (!may_ask(node, call, next->json))
+			return false;
+		if (json_array_size(sequel->requests) > SEQUEL_MAX || is_about_cluster(next) ||
+		    secrets_are_in(next) || refuse_ocf_secrets(node, next, &err) < 0) {
+			api_refuse(call, SCHA_ERR_INVAL,
+				   "a sequel has 8 requests at most, no secret, and no change of the cluster "
+				   "itself");
+			return false;
+		}
+	}
+	return true;
+}
+
 void api_request(struct vl_call *call, json_t *json, void *ctx)
 {
 	_cleanup_shape_ const struct request_params *params = request_params_read(json);
 	struct node *node = ctx;
 	uid_t uid = vl_call_peer(call)->uid;
+	bool continues = false;
 	struct nameless *n;
 
+	FOR_ALL(sequel, params->sequels)
+		continues |= sequel_cancel(node, vl_call_peer(call)->pid, sequel->key);
+	ju_set_bool(params->json, CONTINUES, continues);
 	if (!may_ask(node, call, params->request))
 		return;
-
+	FOR_ALL(sequel, params->sequels)
+		if (!may_ask_next(node, call, sequel))
+			return;
 	if (uid == 0) {
 		_cleanup_free_ char *person = plain_text(params->person),
 				    *by = xasprintf("root (%.64s)", person);

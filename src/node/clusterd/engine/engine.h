@@ -91,6 +91,8 @@ void engine_request(struct engine *e, struct engine_time now, int64_t client, co
 		    struct engine_update *u);
 /* Its request is withdrawn, unless the president has begun it. */
 void engine_client_gone(struct engine *e, struct engine_time now, int64_t client, struct engine_update *u);
+/* The same, but the client still gets its answer. */
+void engine_withdraw(struct engine *e, struct engine_time now, int64_t client, struct engine_update *u);
 void engine_public_addresses(const struct engine *e, struct strlist *ret);      /* appends those of the other nodes */
 /* The network state of this node (netview.h), borrowed.  It is sent to the other nodes. */
 void engine_net(struct engine *e, struct engine_time now, const json_t *report, struct engine_update *u);

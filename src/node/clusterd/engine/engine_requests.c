@@ -135,15 +135,31 @@ void engine_request(struct engine *e, struct engine_time now, int64_t client, co
 	engine_finish_event(e, now, u);
 }
 
-void engine_client_gone(struct engine *e, struct engine_time now, int64_t client, struct engine_update *u)
+/* Returns the place of the request; it is empty if that has ended. */
+static struct pending **withdraw(struct engine *e, int64_t client)
 {
 	struct pending **at = &e->pending;
 
-	engine_begin_event(e, now, u);
 	while (*at && (*at)->client != client)
 		at = &(*at)->next;
 	if (*at && (*at)->presidents == 1 && level_has(cmm_level(e->cmm), FEATURE_WITHDRAWAL))
 		engine_say_in_order(e, ops_withdraw_message((*at)->id));
+	return at;
+}
+
+void engine_withdraw(struct engine *e, struct engine_time now, int64_t client, struct engine_update *u)
+{
+	engine_begin_event(e, now, u);
+	(void)withdraw(e, client);
+	engine_finish_event(e, now, u);
+}
+
+void engine_client_gone(struct engine *e, struct engine_time now, int64_t client, struct engine_update *u)
+{
+	struct pending **at;
+
+	engine_begin_event(e, now, u);
+	at = withdraw(e, client);
 	if (*at)
 		drop(at);
 	engine_finish_event(e, now, u);

@@ -1,0 +1,18 @@
+/* A command of several requests names, with each one, those that it will send next: its sequel.  If the
+ * request succeeds and the process ends before it goes on, clusterd sends them.  Private to
+ * src/node/clusterd. */
+#pragma once
+#include <jansson.h>
+#include <stdbool.h>
+#include <sys/types.h>
+
+struct node;
+struct sequel;
+
+/* Adds one to the list of a request.  requests: ready for the engine; taken.  Without any, it adds none. */
+void sequel_add(struct sequel **list, struct node *node, pid_t sender, const char *key, json_t *requests,
+		const char *by);
+/* The request of this list has ended.  Takes the list. */
+void sequels_settle(struct sequel *list, bool has_succeeded);
+/* The sender goes on by itself.  False: no such sequel has waited. */
+bool sequel_cancel(struct node *node, pid_t sender, const char *key);
