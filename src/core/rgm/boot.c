@@ -101,20 +101,26 @@ void boot_forget(struct rgm_rg *rg)
 	rg->here.jobs = NULL;
 }
 
-/* The type of an OCF agent has a Boot that it does not declare, so that types which an older release has registered get it, too. */
-static bool is_ocf_probe(const struct rgm *rgm, const struct rt *rt, enum rt_method method)
+/* The types of OCF agents and units have methods that they do not declare, so that types which an older release has registered get them,
+ * too.  Returns the program; NULL: none. */
+static const char *implied_program(const struct rgm *rgm, const struct rt *rt, enum rt_method method)
 {
-	return method == METHOD_BOOT && !rt->methods[method] && level_has(rgm->level, FEATURE_OCF_PROBE) &&
-	       streq(rt->methods[METHOD_START] ?: "", "ocf_start");
+	const char *start = rt->methods[method] ? "" : rt->methods[METHOD_START] ?: "";
+
+	if (method == METHOD_BOOT && streq(start, "ocf_start") && level_has(rgm->level, FEATURE_OCF_PROBE))
+		return "ocf_boot";
+	if ((method == METHOD_BOOT || method == METHOD_INIT) && streq(start, "unit_start") && level_has(rgm->level, FEATURE_HEALTH))
+		return "unit_boot";
+	return NULL;
 }
 
 static json_t *job_argv(const struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_method method)
 {
-	bool probes = is_ocf_probe(rg->rgm, rt, method);
-	json_t *argv = method_argv(rg->rgm, rt, probes ? METHOD_START : method, rs, rg->name);
+	const char *implied = implied_program(rg->rgm, rt, method);
+	json_t *argv = method_argv(rg->rgm, rt, implied ? METHOD_START : method, rs, rg->name);
 
-	if (probes)
-		json_array_set_new(argv, 0, json_sprintf("%s/ocf_boot", rt->basedir));
+	if (implied)
+		json_array_set_new(argv, 0, json_sprintf("%s/%s", rt->basedir, implied));
 	return argv;
 }
 
@@ -135,7 +141,7 @@ static void owe(struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_
 		const struct managed *was, nodeset *owing)
 {
 	nodes &= rgm_running_nodes(rg->rgm);
-	if (!(rt->methods[method] || is_ocf_probe(rg->rgm, rt, method)) || !nodes)
+	if (!(rt->methods[method] || implied_program(rg->rgm, rt, method)) || !nodes)
 		return;
 	*owing |= nodes;
 	if (nodeset_has(nodes, rg->rgm->self))
