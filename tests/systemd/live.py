@@ -4,7 +4,7 @@
     [SUITE=trixie] [RUST=1] live.py BUILD OLD [STORY...]
 
 The packages are in BUILD/deb, those of the last release in OLD.
-STORY: install, keepalived, parking, roll, service, stack, upgrade or years; default: all.
+STORY: install, keepalived, parking, roll, service, stack, units, upgrade or years; default: all.
 It needs root, and runs in namespaces of its own.
 """
 
@@ -25,13 +25,15 @@ import story_parking  # noqa: E402
 import story_roll  # noqa: E402
 import story_service  # noqa: E402
 import story_stack  # noqa: E402
+import story_units  # noqa: E402
 import story_upgrade  # noqa: E402
 import story_years  # noqa: E402
 from machines import Failure, Site, fresh_system, run  # noqa: E402
 from manual import wait_members  # noqa: E402
 
 STORIES = {"install": story_install, "parking": story_parking, "roll": story_roll, "service": story_service,
-           "stack": story_stack, "upgrade": story_upgrade, "years": story_years, "keepalived": story_keepalived}
+           "stack": story_stack, "upgrade": story_upgrade, "years": story_years, "keepalived": story_keepalived,
+           "units": story_units}
 
 
 def check_health(site):

@@ -226,7 +226,8 @@ class Machine(Shell):
                  "systemd-nspawn", "--quiet", "--boot", "--register=no", "--keep-unit", "--console=pipe",
                  f"--directory={self.root}", f"--machine={self.name}", "--resolv-conf=off", "--timezone=off",
                  "--link-journal=no", f"--network-namespace-path=/run/netns/{self.name}", "--capability=all",
-                 "--system-call-filter=bpf open_by_handle_at", f"--bind={self.site.top}/shared:/shared",
+                 "--system-call-filter=bpf open_by_handle_at fanotify_init fanotify_mark",
+                 f"--bind={self.site.top}/shared:/shared",
                  "--", *kernel_options],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                 env={**os.environ, "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network"})

@@ -15,7 +15,8 @@
 #include "compat/foreign/clone_instance.h"
 #include "compat/foreign/clone_notify.h"
 #include "compat/foreign/ocf_address.h"
-#include "compat/foreign/ocf_offline.h"
+#include "compat/foreign/ocf_resource.h"
+#include "compat/foreign/offline.h"
 #include "compat/foreign/promoted.h"
 
 #define ORDERLY_PCT   75                /* share of Stop_timeout before the processes are killed */
@@ -29,6 +30,13 @@ static struct ocf_result run_until(const struct ocf_resource *rs, const char *ac
 
 static bool is_up(const struct ocf_result *result) { return result->state == OCF_IS_RUNNING || result->state == OCF_IS_DEGRADED; }
 static bool has_processes(const struct ocf_resource *rs) { return pmf_query(rs->tag, NULL) == 1; }
+
+static enum ocf_state probe_state(const struct ocf_resource *rs, const struct scds *s)
+{
+	return ocf_agent_run(&rs->agent, &(struct ocf_call) { .action = "monitor", .timeout_ms = ocf_monitor_call(s).timeout_ms }).state;
+}
+
+static bool is_active(const struct scds *s, void *rs) { return is_up(&(struct ocf_result) { .state = probe_state(rs, s) }); }
 
 /* ---- Validate and Monitor_check ---- */
 
@@ -92,8 +100,8 @@ static int ocf_validate(struct scds *s, struct err *err)
 
 	if (r == 0)
 		method_warn_of_neighbours(&s->m);
-	if (r == 0 && method_is_check(&s->m))
-		r = ocf_check_off(&rs, s, err);
+	if (r == 0)
+		r = offline_check(s, is_active, &rs, err);
 	if (r < 0 || !method_bool(&s->m, "Validate_all", true))
 		return r;
 	result = run_until(&rs, "validate-all", end);
@@ -161,6 +169,22 @@ static int ocf_stop(struct scds *s, struct err *err)
 	if (r == 0 && rs.promoted_by)
 		clone_after_stop(&rs, end);
 	return r;
+}
+
+/* The state of a resource may outlive a boot, and its agent expects the cluster to find that out. */
+static int ocf_boot(struct scds *s, struct err *err)
+{
+	_cleanup_(ocf_resource_done) struct ocf_resource rs;
+	int r = ocf_resource_init(&rs, s, err);
+	enum ocf_state state;
+
+	if (r < 0 || !offline_is_enforced(s->m.resource, s->replies.group))
+		return r;
+	state = probe_state(&rs, s);
+	if (state == OCF_IS_STOPPED || state == OCF_IS_UNUSABLE)
+		return 0;
+	log_warn("The resource is active or has failed on this node, where it should be off: stopping it.");
+	return ocf_stop_service(&rs, foreign_deadline(s, "Stop_timeout", OCF_ACTION_PCT), err);
 }
 
 static int ocf_fini(struct scds *s, struct err *err) { return attributes_forget(s->m.rs, err); }

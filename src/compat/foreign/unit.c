@@ -8,12 +8,14 @@
 #include "base/buf.h"
 #include "base/plain.h"
 #include "base/program.h"
+#include "base/shape.h"
 #include "api/dsdl/command.h"
 
 /* The socket that systemctl uses as root.  It needs no bus daemon, so it also works late in a shutdown. */
 #define ADDRESS   "unix:path=/run/systemd/private"
 #define SYSTEMD   "org.freedesktop.systemd1"
 #define MANAGER   "/org/freedesktop/systemd1"
+#define DEPTH_MAX 4                     /* of units that start each other; they may form a cycle */
 #define LOG_BYTES 400                   /* of the log in a message */
 
 static int bus_failed(struct unit *unit, int r, const sd_bus_error *error, struct err *err)
@@ -118,15 +120,46 @@ void unit_kind_list(struct unit *unit, const char *name, struct strlist *ret)
 	read_list(unit, interface, name, ret);
 }
 
+void unit_list(struct unit *unit, const char *name, struct strlist *ret)
+{
+	read_list(unit, SYSTEMD ".Unit", name, ret);
+}
+
 bool unit_list_has(struct unit *unit, const char *name, const char *text)
 {
 	_cleanup_(strlist_done) struct strlist list = { 0 };
 
-	read_list(unit, SYSTEMD ".Unit", name, &list);
+	unit_list(unit, name, &list);
 	return text ? strlist_has(&list, text) : list.n > 0;
 }
 
-int unit_check_not_enabled(struct unit *unit, struct err *err)
+static int check_not_enabled(struct unit *unit, int depth, struct err *err);
+
+/* Such a link is from "systemctl enable --runtime", or from a generator.  "systemctl disable" removes neither, so this looks for the cause. */
+static int check_runtime_links(struct unit *unit, int depth, struct err *err)
+{
+	static const char *const lists[] = { "WantedBy", "RequiredBy" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(lists) && depth < DEPTH_MAX; i++) {
+		_cleanup_(strlist_done) struct strlist names = { 0 };
+
+		unit_list(unit, lists[i], &names);
+		FOR_ALL(name, names) {
+			_cleanup_(unit_done) struct unit other;
+
+			if (unit_init(&other, name, NULL) < 0)
+				continue;
+			if (check_not_enabled(&other, depth + 1, err) < 0)
+				return err_prefix(err, -EBUSY, "%s starts unit %s", name, unit->name);
+			if (text_ends_with(name, ".target") && unit_state(&other, NULL) == UNIT_UP)
+				return err_set(err, -EBUSY, "%s starts unit %s, so it would run on several nodes; run \"systemctl disable --runtime "
+					       "--now %s\" on each node, or change the generator that links it", name, unit->name, unit->name);
+		}
+	}
+	return 0;
+}
+
+static int check_not_enabled(struct unit *unit, int depth, struct err *err)
 {
 	static const char *const targets[] = { "multi-user.target", "sysinit.target", "local-fs.target", "remote-fs.target", "parhelion.target" };
 	_cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
@@ -134,7 +167,9 @@ int unit_check_not_enabled(struct unit *unit, struct err *err)
 
 	if (unit_call(unit, "GetUnitFileState", &reply, NULL, "s", unit->name) == 0)    /* fails for a unit without a file */
 		(void)sd_bus_message_read(reply, "s", &state);
-	if (streq(state, "enabled") || streq(state, "enabled-runtime"))
+	if (streq(state, "enabled-runtime"))
+		return check_runtime_links(unit, depth, err);
+	if (streq(state, "enabled"))
 		return err_set(err, -EBUSY, "unit %s is enabled at boot, so it would run on several nodes; run \"systemctl disable --now %s\" on "
 			       "each node", unit->name, unit->name);
 	/* Units from /etc/fstab or /etc/init.d are never "enabled". */
@@ -143,6 +178,34 @@ int unit_check_not_enabled(struct unit *unit, struct err *err)
 			return err_set(err, -EBUSY, "%s starts unit %s at boot, so it would run on several nodes; disable the unit on each node "
 				       "(in /etc/fstab: noauto)", targets[i], unit->name);
 	return 0;
+}
+
+int unit_check_not_enabled(struct unit *unit, struct err *err)
+{
+	_cleanup_(unit_done) struct unit wrapper = { 0 };
+
+	return unit->wrapper ? unit_init(&wrapper, unit->wrapper, err) ?: check_not_enabled(&wrapper, 0, err) : check_not_enabled(unit, 0, err);
+}
+
+static bool runs_nothing(struct unit *unit)
+{
+	_cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+	const char *program;
+	int r = sd_bus_get_property(unit->bus, SYSTEMD, unit->path, SYSTEMD ".Service", "ExecStart", NULL, &reply, "a(sasbttttuii)");
+
+	if (r < 0 || sd_bus_message_enter_container(reply, 'a', NULL) < 0)
+		return false;
+	while ((r = sd_bus_message_enter_container(reply, 'r', NULL)) > 0)
+		if (sd_bus_message_read(reply, "s", &program) < 0 || !streq(basename(program), "true") ||
+		    sd_bus_message_skip(reply, "asbttttuii") < 0 || sd_bus_message_exit_container(reply) < 0)
+			return false;
+	return r == 0 || r == -ENXIO;
+}
+
+void unit_parts(struct unit *unit, struct strlist *ret)
+{
+	if (unit_kind_flag(unit, "RemainAfterExit") && runs_nothing(unit))
+		unit_list(unit, "ConsistsOf", ret);
 }
 
 /* The last lines that the processes of the unit have written since its last start.  Caller frees. */
@@ -294,8 +357,26 @@ int unit_init(struct unit *unit, const char *name, struct err *err)
 	return r;
 }
 
+int unit_init_real(struct unit *unit, const char *name, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist parts = { 0 }, started = { 0 };
+	int r = unit_init(unit, name, err);
+
+	if (r == 0)
+		unit_parts(unit, &parts);
+	FOR_ALL(part, parts)
+		if (unit_list_has(unit, "Wants", part) || unit_list_has(unit, "Requires", part))
+			strlist_add(&started, part);
+	if (started.n == 1 && text_ends_with(started.v[0], ".service")) {
+		unit->wrapper = xstrdup(unit->name);
+		set_name(unit, xstrdup(started.v[0]));
+	}
+	return r == 0 && sd_bus_is_open(unit->bus) <= 0 ? bus_failed(unit, -ECONNRESET, NULL, err) : r;
+}
+
 void unit_done(struct unit *unit)
 {
+	free(unit->wrapper);
 	sd_bus_close_unref(unit->bus);
 	free(unit->name);
 	free(unit->path);

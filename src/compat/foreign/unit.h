@@ -6,11 +6,14 @@
 #include "base/buf.h"
 #include "base/err.h"
 
-#define UNIT_NO_END INT64_MAX
+#define UNIT_NO_END       INT64_MAX
+#define UNIT_RECONNECT_MS 100           /* pause while systemd executes itself again */
+#define CLUSTER_UNIT      "parhelion-clusterd.service"
 
 struct unit {
 	sd_bus *bus;
 	char   *name, *path;            /* the full name, not an alias; the path of its object */
+	char   *wrapper;                /* see unit_init_real(); NULL: none */
 	char   *job, *job_result;       /* the job that unit_run_job() waits for */
 	bool    changed;                /* an event has arrived since the last unit_wait() */
 };
@@ -19,12 +22,18 @@ enum unit_state { UNIT_DOWN, UNIT_CHANGING, UNIT_UP, UNIT_STATE_COUNT };
 
 /* name: ".service" may be left out.  The unit need not exist.  -ENOENT: systemd does not run.  Call unit_done() also after an error. */
 int  unit_init(struct unit *unit, const char *name, struct err *err);
+/* The same, but a wrapper with one part stands for that part.  `wrapper` is then its name. */
+int  unit_init_real(struct unit *unit, const char *name, struct err *err);
 void unit_done(struct unit *unit);
+/* A wrapper is a service that runs nothing, but starts and stops other units.  Lists the units that stop with it; none if it is no wrapper. */
+void unit_parts(struct unit *unit, struct strlist *ret);
 
 /* Returns an enum unit_state.  A unit that is down and has a job is UNIT_CHANGING. */
 int unit_state(struct unit *unit, struct err *err);
 /* Does a job that stops or restarts the unit wait or run? */
 bool unit_is_stopping(struct unit *unit);
+/* A list property of the interface Unit.  ret must be empty. */
+void unit_list(struct unit *unit, const char *name, struct strlist *ret);
 /* Does a list property of the interface Unit contain this text?  NULL: any text. */
 bool unit_list_has(struct unit *unit, const char *name, const char *text);
 /* A text property of the interface Unit; "" if it cannot be read.  Caller frees. */

@@ -1,28 +1,23 @@
 /* The methods for systemd units.  systemd_types(5) describes their steps. */
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <systemd/sd-daemon.h>
 
-#include "base/file.h"
 #include "api/dsdl/standby.h"
 #include "base/log.h"
-#include "base/paths.h"
 #include "base/type_name.h"
 #include "api/dsdl/command.h"
 #include "compat/foreign/methods.h"
+#include "compat/foreign/offline.h"
 #include "compat/foreign/unit.h"
+#include "compat/foreign/unit_guard.h"
 #include "compat/foreign/unit_health.h"
 #include "compat/foreign/unit_monitor.h"
 #include "compat/foreign/unit_parking.h"
 
-#define CLUSTER_UNIT  "parhelion-clusterd.service"
-#define DROP_IN_DIR   "/run/systemd/system/%s.d"
-#define DROP_IN       DROP_IN_DIR "/zz-parhelion.conf"  /* the last one in the alphabet wins */
 #define METHOD_PCT    90                /* share of a method's timeout for systemd; the rest is needed to report why it failed */
 #define ORDERLY_PCT   75                /* share of Stop_timeout before the processes are killed */
-#define RECONNECT_MS  100               /* pause while systemd executes itself again */
 #define PAUSE_MIN_MS  2                 /* between the probes of Start: a tenth of the time so far, within these limits */
 #define PAUSE_MAX_MS  1000
 #define TELL_AFTER_MS 10000             /* then the status says what Start waits for */
@@ -37,9 +32,9 @@ static int with_unit(const struct task *task, step_fn *step, struct err *err)
 
 	if (!name)
 		return err_set(err, -EINVAL, "%s is not the type of a systemd unit", task->s->m.rt);
-	for (;; (void)poll(NULL, 0, RECONNECT_MS)) {
+	for (;; (void)poll(NULL, 0, UNIT_RECONNECT_MS)) {
 		_cleanup_(unit_done) struct unit unit;
-		int r = unit_init(&unit, name, err);
+		int r = unit_init_real(&unit, name, err);
 
 		if (r == 0)
 			r = step(&unit, task, err);
@@ -60,6 +55,20 @@ static int fail_with_state(struct unit *unit, const char *what, struct err *err)
 	return err_set(err, -EIO, "%s: %s", what, state);
 }
 
+static bool is_active(const struct scds *s, void *unit) { return unit_state(unit, NULL) == UNIT_UP; }
+
+static void warn_of_parts(struct unit *unit)
+{
+	_cleanup_(strlist_done) struct strlist parts = { 0 };
+	_cleanup_free_ char *names = NULL;
+
+	unit_parts(unit, &parts);
+	names = strlist_join(&parts, ", ");
+	if (parts.n)
+		printf("caution: unit %s only groups other units, whose failure it does not notice. Make a resource of each instead: %s\n",
+		       unit->name, names);
+}
+
 static int check_unit(struct unit *unit, const struct task *task, struct err *err)
 {
 	_cleanup_free_ char *load = unit_property(unit, "LoadState");
@@ -69,40 +78,32 @@ static int check_unit(struct unit *unit, const struct task *task, struct err *er
 		return err_set(err, -EINVAL, "there is no unit %s; install it on each node of the group", unit->name);
 	if (!streq(load, "loaded"))
 		return err_set(err, -EINVAL, "systemd cannot load unit %s (%s); see \"systemctl status %s\"", unit->name, load, unit->name);
+	warn_of_parts(unit);
 	why_not = unit_why_unparkable(unit);
 	if (why_not)
 		printf("caution: unit %s cannot be frozen: %s. While it runs, its node does not park, and reboots after a short loss of the "
 		       "interconnect; see systemd_types(5)\n", unit->name, why_not);
 	unit_check_state_directory(unit, task->s);
-	return unit_check_not_enabled(unit, err) ?: unit_check_probe(task->s, err);
+	return unit_check_not_enabled(unit, err) ?: unit_check_probe(task->s, err) ?: offline_check(task->s, is_active, unit, err);
 }
 
-/* ---- the drop-in ---- */
+/* ---- Init, Boot and Fini ---- */
 
-/* Restart=no: the cluster counts the failures and decides.  Before=: at a shutdown, systemd leaves the unit to the cluster, which stops it in
- * the order of its group. */
-static int add_drop_in(struct unit *unit, struct err *err)
+/* Start would do it, too, but a reload of systemd holds up all starts of the node. */
+static int prepare_node(struct unit *unit, const struct task *task, struct err *err)
 {
-	_cleanup_free_ char *dir = xasprintf(DROP_IN_DIR, unit->name), *path = xasprintf(DROP_IN, unit->name);
-	_cleanup_free_ char *parking = unit_parking_settings(unit), *old = NULL;
-	_cleanup_free_ char *text = xasprintf("# The cluster starts and stops this unit.\n[Unit]\nBefore=" CLUSTER_UNIT "\n%s%s",
-					      streq(strrchr(unit->name, '.'), ".service") ? "[Service]\nRestart=no\n" : "", parking);
-	_cleanup_close_ int fd = -1;
+	const struct method *m = &task->s->m;
+	int r = unit_guard_bypass(m, false, err) ?: unit_prepare(unit, m, err) ?: unit_state(unit, err);
 
-	if (unit_list_has(unit, "DropInPaths", path) && file_read(path, strlen(text), &old, &(size_t) { 0 }, NULL) == 0 && streq(old, text))
-		return 0;
-	(void)path_mkdirs(dir, 0755);           /* open() reports the error */
-	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-	if (fd < 0 || write(fd, text, strlen(text)) < 0)
-		return err_set(err, -errno, "cannot write %s: %s", path, strerror(errno));
-	return unit_call(unit, "Reload", NULL, err, "");
+	if (r < 0)
+		return r;
+	log_info("Unit %s is prepared.", unit->name);
+	return r == UNIT_DOWN ? 0 : unit_guard_start(unit, m, err);
 }
 
-static int remove_drop_in(struct unit *unit, const struct task *task, struct err *err)
+static int unprepare_node(struct unit *unit, const struct task *task, struct err *err)
 {
-	_cleanup_free_ char *path = xasprintf(DROP_IN, unit->name);
-
-	return unlink(path) < 0 ? 0 : unit_call(unit, "Reload", NULL, err, "");
+	return unit_unprepare(unit, &task->s->m, err);
 }
 
 /* While systemd stops the cluster, Before= would make our job wait for the end of clusterd, which waits for us. */
@@ -160,10 +161,19 @@ static int run_start_job(struct unit *unit, const struct task *task, struct err 
 	return r;
 }
 
+/* "systemctl reload" needs an active wrapper.  The service does not, so errors do not count. */
+static void start_wrapper(struct unit *unit, const struct task *task)
+{
+	_cleanup_(unit_done) struct unit wrapper = { 0 };
+
+	if (unit->wrapper && unit_state(unit, NULL) == UNIT_UP && unit_init(&wrapper, unit->wrapper, NULL) == 0)
+		(void)unit_run_job(&wrapper, "StartUnit", job_mode(), task->end_ms, NULL);
+}
+
 static int start_unit(struct unit *unit, const struct task *task, struct err *err)
 {
 	_cleanup_free_ char *what = NULL;
-	int r = add_drop_in(unit, err);
+	int r = unit_prepare(unit, &task->s->m, err);
 
 	if (r >= 0)
 		r = unit_prepare_parking(unit, job_mode(), task->end_ms, err);
@@ -175,7 +185,11 @@ static int start_unit(struct unit *unit, const struct task *task, struct err *er
 		log_warn("%s", err->text);      /* a refusal now would only leave the service down */
 	(void)unit_call(unit, "ResetFailedUnit", NULL, NULL, "s", unit->name);  /* clears the start limit; fails if there is nothing to clear */
 	outage_note(&task->s->m, true);         /* until it serves */
-	r = run_start_job(unit, task, err);
+	r = unit_guard_bypass(&task->s->m, true, err) ?: run_start_job(unit, task, err);
+	if (r >= 0 && streq(unit->job_result, "done"))
+		start_wrapper(unit, task);
+	(void)unit_guard_bypass(&task->s->m, false, NULL);
+	unit_set_owner(unit, task->s->m.rs);    /* a unit outside a slice of its own had no cgroup before */
 	if (r == -ETIMEDOUT)
 		return fail_with_state(unit, "the start did not end within Start_timeout", err);
 	if (r >= 0)
@@ -207,9 +221,30 @@ static int stop_and_uncover(struct unit *unit, const struct task *task, struct e
 {
 	int r = stop_unit(unit, task, err);
 
-	standby_unplumb(&task->s->m);
 	if (r == 0)
 		unit_end_parking(unit, job_mode(), task->end_ms);
+	return r;
+}
+
+/* The stop job of a wrapper ends before those of its parts. */
+static int stop_with_parts(struct unit *unit, const struct task *task, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist parts = { 0 };
+	_cleanup_(unit_done) struct unit wrapper = { 0 };
+	struct unit *whole = unit->wrapper ? &wrapper : unit;
+	int r = unit->wrapper ? unit_init(&wrapper, unit->wrapper, err) : 0;
+
+	(void)unit_guard_bypass(&task->s->m, false, NULL);      /* Start may have been killed */
+	if (r == 0) {
+		unit_parts(whole, &parts);
+		r = stop_and_uncover(whole, task, err);
+	}
+	for (size_t i = 0; i < parts.n && r == 0; i++) {
+		_cleanup_(unit_done) struct unit part;
+
+		r = unit_init(&part, parts.v[i], err) ?: stop_and_uncover(&part, task, err);
+	}
+	standby_unplumb(&task->s->m);
 	return r;
 }
 
@@ -222,14 +257,18 @@ static int unit_start(struct scds *s, struct err *err)    { return run_step(s, "
 static int unit_validate(struct scds *s, struct err *err) { return run_step(s, "Validate_timeout", check_unit, err); }
 static int unit_probe(struct scds *s, struct err *err)    { return with_unit(&(struct task) { s, UNIT_NO_END }, watch_unit, err); }
 /* Without systemd no unit can run, so there is nothing to undo. */
-static int unit_stop(struct scds *s, struct err *err)     { return sd_booted() ? run_step(s, "Stop_timeout", stop_and_uncover, err) : 0; }
-static int unit_fini(struct scds *s, struct err *err)     { return sd_booted() ? run_step(s, "Fini_timeout", remove_drop_in, err) : 0; }
+static int unit_stop(struct scds *s, struct err *err)     { return sd_booted() ? run_step(s, "Stop_timeout", stop_with_parts, err) : 0; }
+static int unit_fini(struct scds *s, struct err *err)     { return sd_booted() ? run_step(s, "Fini_timeout", unprepare_node, err) : 0; }
+static int unit_boot(struct scds *s, struct err *err)     { return sd_booted() ? run_step(s, "Boot_timeout", prepare_node, err) : 0; }
 
 int main(int argc, char **argv)
 {
 	static const struct foreign_method methods[] = {
 		{ "start", unit_start }, { "stop", unit_stop }, { "validate", unit_validate }, { "fini", unit_fini }, { "probe", unit_probe },
+		{ "boot", unit_boot },
 	};
 
+	if (text_ends_with(argv[0], "_guard"))          /* it must work without the cluster */
+		return unit_guard_main(argc, argv);
 	return foreign_main(argc, argv, methods, ARRAY_SIZE(methods));
 }

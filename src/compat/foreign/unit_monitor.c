@@ -7,8 +7,11 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "compat/foreign/methods.h"
+#include "compat/foreign/packages.h"
 #include "compat/foreign/unit_health.h"
 #include "compat/foreign/unit_parking.h"
+
+#define PACKAGES_LOOK_MS 250
 
 struct watch {
 	struct scds *s;
@@ -84,15 +87,68 @@ static int64_t report_inactive(struct watch *w, enum unit_state state, bool is_d
 	return state == UNIT_CHANGING ? foreign_deadline(w->s, "Start_timeout", 100) : UNIT_NO_END;
 }
 
+/* A package stops its unit before it replaces the files, and does not start a disabled one afterwards.  That
+ * is no failure, and the unit must not run half installed.  Another node can run it, if that takes too long.
+ */
+static int await_packages(struct watch *w, struct err *err)
+{
+	const struct method *m = &w->s->m;
+	int64_t end_ms = foreign_deadline(w->s, "Start_timeout", 100);
+	int64_t move_ms = outage_is_limited(m) ? MIN(clock_ms() + outage_decision_ms(m), end_ms) : end_ms;
+	int state = UNIT_DOWN;
+
+	verdict_report(
+		&w->verdict, w->s, SCHA_RSSTATUS_FAULTED, 0,
+		"The unit was stopped while packages are being installed. It starts when they are done.");
+	while (state == UNIT_DOWN && packages_are_changing()) {
+		int64_t now_ms = clock_ms();
+		int r;
+
+		if (now_ms >= move_ms) {
+			move_ms = UNIT_NO_END;
+			(void)scds_failover_rg((scds_handle_t)w->s); /* after a refusal it goes on waiting */
+		}
+		if (now_ms >= end_ms)
+			return 0;
+		r = unit_wait(w->unit, -1, now_ms + PACKAGES_LOOK_MS, err);
+		state = r < 0 && r != -ETIMEDOUT ? r : unit_state(w->unit, err);
+	}
+	if (state != UNIT_DOWN)
+		return MIN(state, 0);
+	log_notice("The packages are installed: starting the unit.");
+	/* After an error the unit stays down, and that counts as its failure. */
+	(void)unit_call(w->unit, "StartUnit", NULL, NULL, "ss", w->unit->wrapper ?: w->unit->name, "replace");
+	return 0;
+}
+
+/* A crash is a failure, whatever else goes on.  But many servers exit with an error when they are stopped. */
+static bool was_stopped_for_packages(struct unit *unit, bool had_stop_job)
+{
+	_cleanup_free_ char *result = packages_are_changing() ? unit_kind_property(unit, "Result") : NULL;
+
+	return result && (streq(result, "success") || had_stop_job);
+}
+
 /* Returns when the unit is active: 1 if it was not. */
 static int await_active(struct watch *w, struct err *err)
 {
 	int64_t due_ms = UNIT_NO_END;
 	int last = UNIT_UP, state;
+	bool had_stop_job = false;
 
 	for (; (state = unit_state(w->unit, err)) >= 0 && state != UNIT_UP; last = state) {
 		int r;
 
+		if (state == UNIT_DOWN && last != UNIT_DOWN &&
+		    was_stopped_for_packages(w->unit, had_stop_job)) {
+			r = await_packages(w, err);
+			if (r < 0)
+				return r;
+			due_ms = 0; /* if it is still down, that is a failure */
+			had_stop_job = false;
+			continue;
+		}
+		had_stop_job = unit_is_stopping(w->unit);
 		if (state != last || clock_ms() >= due_ms)
 			due_ms = report_inactive(w, state, state == last);
 		r = unit_wait(w->unit, -1, due_ms, err);
@@ -103,6 +159,7 @@ static int await_active(struct watch *w, struct err *err)
 		return state;
 	if (unit_cover(w->unit, err) < 0)
 		log_warn("%s", err->text);
+	unit_set_owner(w->unit, w->s->m.rs);
 	if (last != UNIT_UP)
 		report_online(w);
 	return last != UNIT_UP;

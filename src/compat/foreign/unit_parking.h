@@ -12,7 +12,8 @@ char *unit_parking_settings(struct unit *unit);
 int unit_prepare_parking(struct unit *unit, const char *job_mode, int64_t end_ms, struct err *err);
 /* The same for a unit that runs: systemd may have restarted it in a new cgroup. */
 int unit_cover(struct unit *unit, struct err *err);
-/* After unit_prepare_parking(): what the unit does to the kernel counts as this resource's. */
+/* What the unit writes, and does to the kernel, counts as this resource's.  Call it after
+ * unit_prepare_parking(), and after each start: only a slice keeps its cgroup. */
 void unit_set_owner(struct unit *unit, const char *resource);
 /* Call it after the stop. */
 void unit_end_parking(struct unit *unit, const char *job_mode, int64_t end_ms);
