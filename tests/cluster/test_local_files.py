@@ -39,7 +39,7 @@ def test_an_upload_is_named_by_the_status_and_a_move(cluster):
                 f"-p Confdir_list=/etc/site {FAST}")
     sh(cluster, "curl -4sf -X PUT -d picture http://app1/2027/01/a.jpg")
     until(cluster, "cluster status --short", PROBLEM)
-    cure = "cluster service set app --data /srv/photos --size"
+    cure = "cluster service set app --data /srv/photos --disk"
     assert cure in " ".join(attempt(cluster, "cluster status --short")[1].split())
     code, said = attempt(cluster, "cluster service move app")
     assert code == 0 and "in /srv/photos stays on node1" in said and cure in said
@@ -70,8 +70,7 @@ def test_each_directory_is_named_also_after_a_restart(cluster):
     add(cluster, "test -e count || echo | tee count /srv/other/count; exec sleep 999")
     for _ in range(2):
         until(cluster, "clrs status app", " do not move")
-        assert all(f"--data {path} " in " ".join(attempt(cluster, "cluster status --short")[1].split())
-                   for path in ("/var/lib/app", "/srv/other"))
+        assert all(path in sh(cluster, "clrs status app") for path in ("/var/lib/app", "/srv/other"))
         sh(cluster, "cluster service restart app")
 
 

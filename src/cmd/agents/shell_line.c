@@ -64,7 +64,7 @@ int shell_line_split(const char *line, struct strlist *ret, struct strlist *note
 		else if (read_word(&r, &word))
 			strlist_take(ret, buf_take(&word));
 		else
-			return err_set(err, -EINVAL, "a closing quote is missing");
+			return err_set(err, -EINVAL, "missing closing quote");
 	}
 	if (r.special)
 		strlist_take(notes, xasprintf("No shell reads this line, so the container gets \"%c\" as it "

@@ -113,19 +113,10 @@ char *takeover_why_unparkable(const struct status_reply *status)
 
 char *local_files_cure(const char *resource, const char *places)
 {
-	_cleanup_(strlist_done) struct strlist each = { 0 };
-	struct buf command = { 0 };
+	_cleanup_free_ char *first = xstrndup(places, strcspn(places, ","));
 
-	strlist_split(&each, places, ",");
-	buf_printf(&command, "cluster service set %s", resource);
-	FOR_ALL(place, each) {
-		const char *path = place + (*place == ' ');
-
-		buf_printf(&command, " --data %s",
-			   *path == '/' && !path[strspn(path, PLAIN_IN_SHELL)] ? path : "DIRECTORY");
-	}
-	buf_puts(&command, " --size 10G");
-	return buf_take(&command);
+	return xasprintf("cluster service set %s --data %s --disk DISK", resource,
+			 first[strspn(first, PLAIN_IN_SHELL)] ? "DIRECTORY" : first);
 }
 
 static bool has_local_files(const struct group_status *group)
