@@ -58,6 +58,15 @@ static bool has_partly_disabled_resource(void)
 	return false;
 }
 
+/* slow_plans.c takes the last node out of a Nodelist. */
+static bool has_group_without_spare(void)
+{
+	FOR_ALL(group, seen.scene.status->groups)
+		if (group->nodes.n < w.nodes && group->nodes.n - (t.on_standby && t.on_standby < w.nodes) < 2)
+			return true;
+	return false;
+}
+
 /* No group needs a certain node, so nothing but a fault may stop the roll. */
 static bool is_plain(void)
 {
@@ -65,7 +74,7 @@ static bool is_plain(void)
 		if (w.shape[g].link_to >= 0 || w.shape[g].dep_on >= 0)
 			return false;
 	return !w.load_limit && !seen.scene.status->containers.n && !has_device_group() &&
-	       !needs_each_copy() && !has_partly_disabled_resource();
+	       !needs_each_copy() && !has_partly_disabled_resource() && !has_group_without_spare();
 }
 
 /* ---- an update that makes an application crash ---- */
