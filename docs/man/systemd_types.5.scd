@@ -28,6 +28,8 @@ letters, digits and the characters "-\_.@". The type can have one resource, in a
 *Fault monitor*
 	Waits for the signals of systemd, and probes the unit. A unit that has failed, was stopped or fails its probe is restarted. After Retry_count restarts within Retry_interval, the group
 	fails over. *systemctl restart* is not a failure, unless it takes longer than Start_timeout.
+	systemd does not know the main process of some forking services. With an Outage_limit, the monitor takes the only process whose parent is outside the unit. If that
+	ends and leaves only processes of its session, the unit has failed.
 
 The message about a failure has the last three lines that the unit has logged. Every user of the nodes can read them in the status of the resource.
 

@@ -14,6 +14,13 @@ RemainAfterExit=yes
 ExecStart=true
 """
 PART = f"[Unit]\nPartOf=whole.service\nBefore=whole.service\n{WORKER}ExecStop=sleep 4\n"
+FORKING = "[Service]\nType=forking\nGuessMainPID=no\nExecStart=setsid -f /opt/daemon\n"
+DAEMON = """#!/bin/sh
+echo $$ >/run/daemon
+trap 'setsid -f $0; kill $!; exit' HUP
+sleep infinity &
+wait
+"""
 # It has the file open only for a moment.
 WRITER = """[Service]
 ExecStart=sh -c 'while sleep 1; do echo x >/srv/{name}/upload; echo x >/var/tmp/scratch; done'
@@ -153,6 +160,22 @@ def parts(site):
     two.sh("systemctl is-active part@1; systemctl is-active part@2; cluster service remove whole")
 
 
+def successor(site):
+    """a daemon that systemd does not know may replace itself; the death of its successor is a failure"""
+    one = site["node1"]
+    for node in site.nodes():
+        node.write("/opt/daemon", DAEMON, 0o755)
+        node.write("/etc/systemd/system/daemon.service", FORKING)
+    one.sh("cluster service add daemon -t systemd:daemon -n node1,node2")
+    look = "systemctl show -P InvocationID daemon"
+    before = one.sh(look)
+    one.sh("sleep 5; kill -HUP $(cat /run/daemon); sleep 9")  # it takes two looks to trust a daemon
+    expect(before, one.sh(look))
+    one.sh("kill -KILL $(cat /run/daemon)")
+    wait(lambda: one.says(look) not in (before, "\n"), "the unit was restarted", 15)
+    one.sh("cluster service remove daemon")
+
+
 def real_unit(site):
     """postfix@- is refused while its wrapper starts at boot, with a cure that works"""
     one = site["node1"]
@@ -187,6 +210,20 @@ def killed(site):
     one.sh(f"kill -KILL $(cat {MASTER})")
     began = time.monotonic()
     until(one, GREET, "220 ", 20)
+    return f"down for {time.monotonic() - began:.1f} s"
+
+
+def killed_in_session(site):
+    """a killed postfix is also back while the process of a client keeps the unit active"""
+    one, two = site.nodes()
+    until(one, "clrs status mail", "Service is online.")
+    two.sh("systemd-run -u session bash -c 'exec 3</dev/tcp/app1/25; exec cat <&3'; sleep 4")  # two looks
+    until(two, "journalctl -u session", "220 ")
+    old = one.sh(f"cat {MASTER}; kill -KILL $(cat {MASTER})")
+    began = time.monotonic()
+    wait(lambda: one.says(f"cat {MASTER}") != old and "220 " in one.says(GREET), "postfix answers", 20)
+    expect("its daemon has ended", one.sh("journalctl -b -p err"))
+    expect("postfix@-.service", one.sh("cluster service log mail"))
     return f"down for {time.monotonic() - began:.1f} s"
 
 
@@ -225,4 +262,5 @@ def upgrade(site):
     expect_off(one, "postfix@-")
 
 
-STEPS = [install, prepared, spare, by_hand, forced, writers, parts, real_unit, wrapper, killed, upgrade]
+STEPS = [install, prepared, spare, by_hand, forced, writers, parts, successor, real_unit, wrapper,
+         killed, killed_in_session, upgrade]

@@ -28,13 +28,23 @@ static void add_end_of(struct buf *text, const struct method *m, const char *nam
 /* The newest lines come first, because the rest of a long output is dropped. */
 static int add_journal(struct buf *text, const char *unit, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
-	_cleanup_free_ char *output = NULL;
-	int r = program_do((const char *[]){ "journalctl", "--quiet", "--reverse", "--lines=1000", "--utc",
-					     "--no-hostname", "--output=short-iso-precise", "--unit", unit,
-					     NULL },
-			   &output, err);
+	_cleanup_(strlist_done) struct strlist lines = { 0 }, argv = { 0 }, units = { 0 };
+	_cleanup_free_ char *output = NULL, *parts = NULL;
+	int r;
 
+	/* A wrapper logs nothing itself. */
+	if (program_do((const char *[]){ "systemctl", "show", "--value", "-pConsistsOf", "--", unit, NULL },
+		       &parts, NULL) == 0)
+		strlist_split(&units, parts, " \n");
+	strlist_add(&units, unit);
+	strlist_split(
+		&argv,
+		"journalctl --quiet --reverse --lines=1000 --utc --no-hostname --output=short-iso-precise",
+		" ");
+	for (size_t i = 0; i < units.n; i++)
+		if (*units.v[i])
+			strlist_take(&argv, xasprintf("--unit=%s", units.v[i]));
+	r = program_do((const char *const *)argv.v, &output, err);
 	if (r < 0)
 		return r;
 	strlist_split(&lines, output, "\n");

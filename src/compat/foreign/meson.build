@@ -17,7 +17,7 @@ foreach name : ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_master', 'crm
                 'crm_failcount', 'crm_resource', 'crm_standby', 'crm_ticket', 'crmadmin', 'stonith_admin']
   install_symlink(name, install_dir: dir / 'pacemaker', pointing_to: '../crm')
 endforeach
-executable('unit', 'packages.c', 'unit.c', 'unit_guard.c', 'unit_health.c', 'unit_main.c', 'unit_monitor.c', 'unit_parking.c',
+executable('unit', 'packages.c', 'unit.c', 'unit_daemon.c', 'unit_guard.c', 'unit_health.c', 'unit_main.c', 'unit_monitor.c', 'unit_parking.c',
   include_directories: inc, link_with: foreign_methods,
   dependencies: [monitor_dep, gate_cover_dep, dependency('libsystemd')], install: true, install_dir: dir)
 foreach program, own : {'ocf': ['boot', 'launch', 'listen', 'fini', 'promote', 'demote', 'position', 'check_role'],

@@ -76,6 +76,15 @@ bool unit_kind_flag(struct unit *unit, const char *name)
 	return sd_bus_get_property_trivial(unit->bus, SYSTEMD, unit->path, interface, name, NULL, 'b', &flag) >= 0 && flag;
 }
 
+bool unit_lacks_main_process(struct unit *unit)
+{
+	_cleanup_free_ char *type = unit_kind_property(unit, "Type");
+	uint32_t pid;
+
+	return streq(type, "forking") && !unit_kind_flag(unit, "RemainAfterExit") &&
+	       sd_bus_get_property_trivial(unit->bus, SYSTEMD, unit->path, SYSTEMD ".Service", "MainPID", NULL, 'u', &pid) >= 0 && !pid;
+}
+
 /* One call, so that the state and the job are of the same moment. */
 static int read_state(struct unit *unit, bool *ret_stopping, struct err *err)
 {

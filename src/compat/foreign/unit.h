@@ -42,6 +42,8 @@ char *unit_property(struct unit *unit, const char *name);
 char *unit_kind_property(struct unit *unit, const char *name);
 bool  unit_kind_flag(struct unit *unit, const char *name);
 void  unit_kind_list(struct unit *unit, const char *name, struct strlist *ret);         /* ret must be empty */
+/* Is it a forking service whose main process systemd does not know, and that ends with its processes? */
+bool unit_lacks_main_process(struct unit *unit);
 /* "unit nginx.service is failed (exit-code); it logged: ...".  Caller frees. */
 char *unit_describe(struct unit *unit);
 /* -EBUSY: systemd starts the unit at boot. */

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "compat/foreign/methods.h"
 #include "compat/foreign/packages.h"
+#include "compat/foreign/unit_daemon.h"
 #include "compat/foreign/unit_health.h"
 #include "compat/foreign/unit_parking.h"
 
@@ -18,6 +19,7 @@ struct watch {
 	struct unit *unit;
 	struct verdict verdict;
 	struct inspection found;
+	struct unit_daemon daemon;
 };
 
 static void report_online(struct watch *w)
@@ -160,9 +162,25 @@ static int await_active(struct watch *w, struct err *err)
 	if (unit_cover(w->unit, err) < 0)
 		log_warn("%s", err->text);
 	unit_set_owner(w->unit, w->s->m.rs);
-	if (last != UNIT_UP)
+	if (last != UNIT_UP) {
+		w->daemon = (struct unit_daemon){ 0 };
 		report_online(w);
+	}
 	return last != UNIT_UP;
+}
+
+/* Only with an Outage_limit: the loop then wakes every few seconds. */
+static enum wake look_at_daemon(struct watch *w)
+{
+	_cleanup_free_ char *text = NULL;
+
+	if (!outage_is_limited(&w->s->m) || !unit_daemon_has_died(w->unit, &w->daemon))
+		return WAKE_DUE;
+	text = xasprintf("unit %s is active, but its daemon has ended", w->unit->name);
+	w->s->has_ended = true;
+	verdict_report(&w->verdict, w->s, SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE, text);
+	w->s->has_ended = false;
+	return w->verdict.retry_ms ? WAKE_REFUSED : WAKE_ENDED;
 }
 
 static int await_unit(void *ctx, int fd, int64_t end_ms, struct err *err)
@@ -173,7 +191,7 @@ static int await_unit(void *ctx, int fd, int64_t end_ms, struct err *err)
 	do
 		r = unit_wait(w->unit, fd, end_ms, err) ?: await_active(w, err);
 	while (r == 0);
-	return r == -ETIMEDOUT ? WAKE_DUE : r < 0 ? r : WAKE_ENDED;
+	return r == -ETIMEDOUT ? (int)look_at_daemon(w) : r < 0 ? r : WAKE_ENDED;
 }
 
 static char *cgroup(void *ctx)
