@@ -351,7 +351,8 @@ Disables its resource, without draining. Resources that depend on it must be sto
 @more service start@
 Enables its resource, and brings its group online if that is offline. Other services of the group that were stopped stay so.
 @more service sync@
-Copies the compared files of its group with content, mode, owner and links, and removes those that this node lacks. Each node keeps what was replaced below
+Copies the compared files of its group with content, mode, owner, links, ACLs and extended attributes, and removes those that this node lacks.
+Without *--force* it undoes no change that another node has made since the last common version. Each node keeps what was replaced below
 /var/cluster/files, also after *service remove*. _SERVICE_ may be any resource. The limits are 4 MiB and 2000 files. Needs level 4.
 With *--reload* it watches the service as *service set* does.
 @more show@

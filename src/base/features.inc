@@ -101,4 +101,5 @@ FEATURE(WHOLE_OPERATIONS, 5, "an operation that configures a database or removes
 	"the records `node:NAME` of the table `operations`; a record of a database that does not exist yet; the kind `elect`")
 FEATURE(AVAILABILITY, 5, "the record of availability", "the messages `availability.lines` and `availability.summary`")
 FEATURE(SERVICE_PARTS, 5, "the stored parts of a service", "the keys `service` and `service_part` of a resource")
+FEATURE(FILE_DETAILS, 5, "the wider comparison of files", "extended attributes, the files of units and containers, images; no files of editors")
 FEATURE(HOT_STANDBY, 5, "a hot standby", "the group property `Hot_standby`")

@@ -152,6 +152,8 @@ static int run_steps(const struct cmdline *line, bool adding)
 		r = service_add_run(line, &objects, &s);
 	else if (r == EXIT_OK)
 		r = service_remove_run(line, &objects, &s);
+	if (r == EXIT_OK && adding)
+		service_review_files(line);
 	service_data_done(&s.data);
 	objects_done(&objects);
 	return r;

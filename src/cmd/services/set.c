@@ -212,5 +212,8 @@ int cluster_service_set(const struct cmdline *line)
 		(void)puts("It has these settings already.");
 		return EXIT_OK;
 	}
-	return service_set_run(line, what, &c);
+	r = service_set_run(line, what, &c);
+	if (r == EXIT_OK)
+		service_review_files(line);
+	return r;
 }

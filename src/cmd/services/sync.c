@@ -39,10 +39,12 @@ struct sync {
 	const struct cmdline *line;
 	const char *what;
 	const struct resource_config *service;
-	struct strlist self, others, absent; /* its nodes */
+	struct strlist self, others, members, absent; /* its nodes */
 	char *id;
 	struct strlist differing; /* the others whose files would change */
-	size_t changes, edits;
+	struct strlist editors;	  /* those with edits that would be replaced */
+	struct strlist ahead;	  /* those with edits that stay */
+	size_t changes;
 };
 
 static void sync_done(struct sync *s)
@@ -50,7 +52,10 @@ static void sync_done(struct sync *s)
 	strlist_done(&s->self);
 	strlist_done(&s->others);
 	strlist_done(&s->absent);
+	strlist_done(&s->members);
 	strlist_done(&s->differing);
+	strlist_done(&s->editors);
+	strlist_done(&s->ahead);
 	free(s->id);
 }
 
@@ -86,6 +91,13 @@ static void take_id(struct sync *s, const char *node, const char *output)
 	s->id = xstrndup(output, strcspn(output, "\n"));
 }
 
+static void add_once(struct strlist *nodes, const char *node)
+{
+	if (!strlist_has(nodes, node))
+		strlist_add(nodes, node);
+}
+
+/* This node has changes, too, if it has missed a sync. */
 static void take_plan(struct sync *s, const char *node, const char *output)
 {
 	_cleanup_json_ json_t *json = json_loads(output, 0, NULL);
@@ -96,13 +108,14 @@ static void take_plan(struct sync *s, const char *node, const char *output)
 
 		(void)printf("%s: %s %s%s\n", node, path, change->change,
 			     change->is_edit ? " (it was edited there)" : "");
-		s->edits += change->is_edit;
+		s->changes += !change->stays;
+		if (change->stays || change->is_edit)
+			add_once(change->stays ? &s->ahead : &s->editors, node);
+		if (!change->stays && !strlist_has(&s->self, node))
+			add_once(&s->differing, node);
 	}
 	if (plan->unlisted)
 		(void)printf("%s: and %lld more\n", node, (long long)plan->unlisted);
-	s->changes += plan->changes.n;
-	if (plan->changes.n)
-		strlist_add(&s->differing, node);
 }
 
 static void take_result(struct sync *s, const char *node, const char *output)
@@ -113,7 +126,7 @@ static void take_result(struct sync *s, const char *node, const char *output)
 		(void)printf("%s: %s\n", node, said);
 }
 
-static int find_nodes(struct sync *s, const struct objects *objects)
+static void sort_nodes(struct sync *s, const struct objects *objects)
 {
 	FOR_ALL(on, group_status(objects, s->service->group)->nodes) {
 		const struct node_status *node = FIND(objects->status->nodes, name, on->node);
@@ -124,24 +137,75 @@ static int find_nodes(struct sync *s, const struct objects *objects)
 									   : &s->absent,
 				    on->node);
 	}
+	FOR_ALL(node, s->self)
+		strlist_add(&s->members, node);
+	FOR_ALL(node, s->others)
+		strlist_add(&s->members, node);
+}
+
+static int find_nodes(struct sync *s, const struct objects *objects)
+{
+	sort_nodes(s, objects);
 	return s->self.n ? EXIT_OK
 			 : command_failed(s->line, EXIT_STATE, s->what,
 					  "the service cannot run on this node; run the command on the node "
 					  "that has the right files");
 }
 
+/* Prints what these nodes do not compare or copy, and adds the exclusions that match there.  False: a node
+ * has not told, for example because it runs release 0.4.0. */
+static bool show_notes(const struct sync *s, const struct strlist *nodes, struct strlist *ret_matched)
+{
+	_cleanup_shape_ const struct request_reply *reply = NULL;
+	_cleanup_(strlist_done) struct strlist shown = { 0 };
+	bool is_complete = true;
+
+	if (resource_tool_run(s->line,
+			      &(struct tool_call){ s->service->name, "files", "notes", nodes, s->what },
+			      &reply) != EXIT_OK)
+		return false;
+	FOR_ALL(result, reply->tool_output) {
+		_cleanup_json_ json_t *json = json_loads(result->output, 0, NULL);
+		_cleanup_shape_ const struct file_notes *told = file_notes_read(json);
+
+		is_complete &= result->ok;
+		FOR_ALL(pattern, told->matched)
+			strlist_add(ret_matched, pattern);
+		FOR_ALL(note, told->notes) {
+			_cleanup_free_ char *text = plain_text(note);
+
+			if (!strlist_has(&shown, note))
+				command_note(s->line, "On %s, %s", result->node, text);
+			strlist_add(&shown, note);
+		}
+	}
+	return is_complete;
+}
+
 static int show_difference(struct sync *s)
 {
-	int r = order(s, &s->others, "plan", s->id, take_plan);
+	_cleanup_(strlist_done) struct strlist matched = { 0 };
+	_cleanup_free_ char *nodes = NULL, *why = NULL;
+	int r = order(s, &s->members, "plan", s->id, take_plan);
 
-	if (r == EXIT_OK && !s->changes)
+	if (r != EXIT_OK)
+		return r;
+	if (!s->changes && !s->ahead.n)
 		(void)puts("The other members have the same files.");
 	(void)fflush(stdout);
-	if (r == EXIT_OK && s->edits && !cmdline_has(s->line, OPT_FORCE))
-		return command_failed(s->line, EXIT_STATE, s->what,
-				      "that would replace files that were edited on another node; run the "
-				      "command there, or add --force");
-	return r;
+	(void)show_notes(s, &s->self, &matched); /* the sync does not depend on them */
+	nodes = strlist_join(s->editors.n ? &s->editors : &s->ahead, " and ");
+	if (s->editors.n && !cmdline_has(s->line, OPT_FORCE))
+		why = xasprintf("that would replace files that were edited on %s; run the command there, or "
+				"add --force on the node with the right ones",
+				nodes);
+	else if (s->ahead.n && !s->changes)
+		why = xasprintf("this node has nothing new; run the command on %s, or add --force to undo "
+				"the changes there",
+				nodes);
+	else if (s->ahead.n)
+		command_note(s->line, "To spread the changes of %s, run the command there, too", nodes);
+	return why ? command_failed(s->line, EXIT_STATE, s->what, why) : EXIT_OK;
 }
 
 static int install(struct sync *s, const char *last)
@@ -152,7 +216,7 @@ static int install(struct sync *s, const char *last)
 		ju_pack("{ss,ss,ss,ss}", "op", "files_synced", "rg", group, "name", s->id, "other", last),
 		"%s", s->what);
 
-	return r ?: order(s, &s->self, "install", s->id, NULL) ?: order(s, &s->others, "install", s->id, take_result);
+	return r ?: order(s, &s->self, "install", s->id, take_result) ?: order(s, &s->others, "install", s->id, take_result);
 }
 
 /* The files before the sync are those of a node that has others, best of one that serves.  NULL: there are
@@ -179,12 +243,7 @@ static char *pack_old_files(const struct sync *s, const struct resource_status *
 static int install_and_reload(const struct sync *s, struct service_order *order, const char *last)
 {
 	_cleanup_free_ char *before = NULL;
-	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 
-	FOR_ALL(node, s->self)
-		strlist_add(&nodes, node);
-	FOR_ALL(node, s->others)
-		strlist_add(&nodes, node);
 	if (resource_prop(s->service, "Reload_command")->json &&
 	    !*resource_prop(s->service, "Reload_command")->value)
 		order->facts.why_kept = "only the reload is missing; see cluster service restart";
@@ -195,7 +254,7 @@ static int install_and_reload(const struct sync *s, struct service_order *order,
 		order->facts.why_kept = "no other node had the earlier files";
 	order->facts.goes_back = before;
 	order->facts.sync =
-		(struct service_sync){ .bundle = s->id, .last = last, .before = before, .nodes = nodes };
+		(struct service_sync){ .bundle = s->id, .last = last, .before = before, .nodes = s->members };
 	order->facts.has.sync = true;
 	return order_run(s->line, order);
 }
@@ -259,6 +318,32 @@ static int need_files(const struct sync *s, const struct group_config *group)
 	    *group_prop(group, "Compared_files"))
 		return EXIT_OK;
 	return command_failed(s->line, EXIT_STATE, s->what, why);
+}
+
+void service_review_files(const struct cmdline *line)
+{
+	_cleanup_free_ char *what = xasprintf("read the files of service %s", line->operands.v[0]),
+			    *given = strlist_join(&line->values[OPT_EXCLUDE], ",");
+	_cleanup_(strlist_done) struct strlist patterns = { 0 }, matched = { 0 };
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_(sync_done) struct sync s = { .line = line, .what = what };
+
+	if ((!cmdline_has(line, OPT_FILES) && !cmdline_has(line, OPT_EXCLUDE) &&
+	     !cmdline_has(line, OPT_CONTAINER)) ||
+	    cmdline_has(line, OPT_SHOW_ONLY) || objects_read(line, &objects) != EXIT_OK)
+		return;
+	s.service = resource_config(&objects, line->operands.v[0]);
+	sort_nodes(&s, &objects);
+	if (!s.members.n || !show_notes(&s, &s.members, &matched))
+		return;
+	strlist_split_list(&patterns, given);
+	FOR_ALL(pattern, patterns)
+		if (!strlist_has(&matched, pattern))
+			command_note(
+				line,
+				"--exclude %s matches none of the compared files now. It takes a full path, "
+				"or a name without \"/\"",
+				pattern);
 }
 
 int cluster_service_sync(const struct cmdline *line)

@@ -10,6 +10,11 @@
 #include "core/rgm/data.h"
 #include "core/rgm/things.h"
 
+/* The swap, lock and backup files of vim, nano, Emacs and Kate. */
+#define EDITOR_FILES ".*.sw[a-p],*~,#*#,.#*,.*.kate-swp"
+/* "cluster service add --container" begins the Validate_command with this, and the image. */
+#define IMAGE_CHECK "/usr/bin/env podman image exists "
+
 static const char *const commands[] = { "Start_command", "Stop_command", "Probe_command", "Reload_command",
 					"Job_command" };
 
@@ -18,22 +23,29 @@ static const char *prop(const struct rgm_rs *rs, const char *name)
 	return rt_param_find(rs->rt, name) ? rs_prop(rs, name) : "";
 }
 
+/* With its suffix; NULL: the resource is no unit.  Caller frees. */
+static char *unit_name(const struct rgm_rs *rs)
+{
+	const char *unit = type_name_after(rs->rt->name, VENDOR_SYSTEMD);
+
+	if (!unit)
+		return NULL;
+	return text_has_word(".service .socket .target .mount .timer .path", " ", strrchr(unit, '.') ?: "?")
+		       ? xstrdup(unit)
+		       : xasprintf("%s.service", unit);
+}
+
 /* The Confdir_list of other types may have data. */
 static void add_known(const struct rgm_rs *rs, struct strlist *ret)
 {
-	const char *unit = type_name_after(rs->rt->name, VENDOR_SYSTEMD);
+	_cleanup_free_ char *unit = unit_name(rs);
 
 	if (*prop(rs, "Environment_file"))
 		strlist_add(ret, prop(rs, "Environment_file"));
 	if (rt_name_matches(rs->rt->name, "PARHELION.nginx") || rt_name_matches(rs->rt->name, "SUNW.apache"))
 		strlist_split(ret, prop(rs, "Confdir_list"), ",");
 	for (int drop_ins = 0; unit && drop_ins <= 1; drop_ins++)
-		strlist_take(ret, xasprintf("/etc/systemd/system/%s%s%s", unit,
-					    text_has_word(".service .socket .target .mount .timer .path", " ",
-							  strrchr(unit, '.') ?: "?")
-						    ? ""
-						    : ".service",
-					    drop_ins ? ".d" : ""));
+		strlist_take(ret, xasprintf("/etc/systemd/system/%s%s", unit, drop_ins ? ".d" : ""));
 }
 
 static void add_commands(const struct rgm_rs *rs, json_t *list)
@@ -54,6 +66,20 @@ static void add_implied(const struct rgm_rg *rg, struct strlist *known, json_t *
 		add_known(rg->rs[i], known);
 		add_commands(rg->rs[i], list);
 	}
+}
+
+static void add_unit_or_container(const struct rgm_rs *rs, struct strlist *units, json_t *containers)
+{
+	const char *rest = text_after(prop(rs, "Validate_command"), IMAGE_CHECK);
+	_cleanup_free_ char *unit = unit_name(rs), *image = rest ? xstrndup(rest, strcspn(rest, " ")) : NULL;
+
+	if (unit)
+		strlist_add(units, unit);
+	if (image)
+		ju_push(containers, group_container_json(&(struct group_container){
+					    .command = prop(rs, "Start_command"),
+					    .directory = prop(rs, "Working_directory"),
+					    .image = image }));
 }
 
 /* Only one node has the files of storage that moves. */
@@ -114,8 +140,7 @@ static bool is_below(const char *path, const char *directory)
 
 int compared_files_check(const char *paths, struct err *err)
 {
-	static const char *const own[] = { "/boot", "/dev", "/etc/cluster", "/etc/corosync", "/etc/hostname",
-					   "/proc", "/run", "/sys",	    "/var/cluster" };
+	static const char *const own[] = { FILES_OF_NODE };
 	_cleanup_(strlist_done) struct strlist list = { 0 };
 
 	strlist_split(&list, paths, ",");
@@ -138,7 +163,7 @@ json_t *rgm_group_files(const struct rgm *rgm, const char *group)
 {
 	const struct rgm_rg *rg = rg_find(rgm, group);
 	struct group_files files = { 0 };
-	json_t *json, *list;
+	json_t *json, *list, *containers;
 
 	if (!rg || !level_has(rgm->level, FEATURE_COMPARED_FILES))
 		return NULL;
@@ -146,10 +171,18 @@ json_t *rgm_group_files(const struct rgm *rgm, const char *group)
 	strlist_split(&files.chosen, rg_prop(rg, "Compared_files"), ",");
 	add_implied(rg, &files.known, list);
 	add_excluded(rg, &files.excluded);
+	containers = json_array();
+	files.details = level_has(rgm->level, FEATURE_FILE_DETAILS);
+	if (files.details)
+		strlist_split(&files.excluded, EDITOR_FILES, ",");
+	for (size_t i = 0; files.details && !rg_is_as_0_3(rg) && i < rg->rs_count; i++)
+		add_unit_or_container(rg->rs[i], &files.units, containers);
 	FOR_EACH_READ(group_finding, finding, rg->all.findings)
 		files.differ |= streq(finding->check, FILES_CHECK);
 	json = group_files_json(&files);
 	ju_set_new(json, "commands", list);
+	ju_set_new(json, "containers", containers);
+	strlist_done(&files.units);
 	strlist_done(&files.chosen);
 	strlist_done(&files.known);
 	strlist_done(&files.excluded);

@@ -5,6 +5,16 @@
 #define FILES_CHECK	    "files" /* the name of the check, and of the tool that serves it */
 #define FILES_EXIT_FOR_GOOD 2	    /* of service_files: a repetition would change nothing */
 
+/* Each node needs its own. */
+#define FILES_OF_NODE                                                                               \
+	"/boot", "/dev", "/etc/cluster", "/etc/corosync", "/etc/hostname", "/proc", "/run", "/sys", \
+		"/var/cluster"
+
+/* How the subjects of that check begin that are no paths.  The status chooses its advice by them. */
+#define FILES_IMAGE  "the image "
+#define FILES_EDITED "changed "
+#define FILES_MISSED "missed the last sync"
+
 bool rg_has_files(const struct rgm_rg *rg);
 /* The resource that stands for the group in findings: the service of that name, or else the last one. */
 const struct rgm_rs *rg_service(const struct rgm_rg *rg);

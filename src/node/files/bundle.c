@@ -15,10 +15,11 @@
 #include "base/scan.h"
 #include "core/ops/service_state.h"
 
-#define VERSION	  1
-#define ID_DIGITS 16 /* behind a "b" */
-#define SILENCE_S 2
-#define UNUSED_S  3600
+#define VERSION		1
+#define ID_DIGITS	16	     /* behind a "b" */
+#define WITH_ATTRIBUTES "attributes" /* the second line of the file `installed` */
+#define SILENCE_S	2
+#define UNUSED_S	3600
 
 char *store_path(const char *group, const char *name)
 {
@@ -49,11 +50,20 @@ char *store_installed(const char *group)
 	return xstrdup(bundle_id_is_valid(id) ? id : "");
 }
 
+bool store_has_attributes(const char *group)
+{
+	FOR_LINES(line, PATH_FILES "/%s/installed", group)
+		if (streq(line, WITH_ATTRIBUTES))
+			return true;
+	return false;
+}
+
 int store_set_installed(const char *group, const char *id, struct err *err)
 {
 	_cleanup_free_ char *path = store_path(group, "installed"), *before = store_installed(group),
-			    *old = store_path(group, before);
-	int r = file_write(path, id, strlen(id), 0600, true, err);
+			    *old = store_path(group, before),
+			    *text = xasprintf("%s\n" WITH_ATTRIBUTES "\n", id);
+	int r = file_write(path, text, strlen(text), 0600, true, err);
 
 	if (r == 0 && *before && !streq(before, id))
 		(void)unlink(old); /* else store_tidy() removes it */
@@ -88,23 +98,28 @@ int bundle_keep(const char *group, const char *id, const json_t *bundle, struct 
 	return file_write(path, text, strlen(text), 0600, true, err);
 }
 
-int bundle_pack(const struct group_tree *t, bool force, char **ret_id, struct err *err)
+struct file_bundle bundle_of_tree(const struct group_tree *t, bool force)
 {
-	_cleanup_json_ json_t *bundle = file_bundle_json(&(struct file_bundle){
+	return (struct file_bundle){
 		.version = VERSION,
 		.node = t->group->self,
 		.at = realtime_ms(),
 		.force = force,
 		.roots = t->roots,
-		.excluded = t->group->files.excluded,
+		.excluded = t->excluded,
 		.entries = t->tree,
-	});
+	};
+}
+
+int bundle_pack(const char *group, const struct file_bundle *files, char **ret_id, struct err *err)
+{
+	_cleanup_json_ json_t *bundle = file_bundle_json(files);
 	uint64_t random;
 
 	if (getrandom(&random, sizeof random, 0) != sizeof random)
 		return err_set(err, -EIO, "cannot get random numbers from the kernel");
 	*ret_id = xasprintf("b%016" PRIx64, random);
-	return bundle_keep(t->group->name, *ret_id, bundle, err);
+	return bundle_keep(group, *ret_id, bundle, err);
 }
 
 static const struct file_bundle *bundle_of(const json_t *json)

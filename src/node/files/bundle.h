@@ -8,13 +8,17 @@ char *store_path(const char *group, const char *name); /* caller frees */
 int store_lock(const char *group, struct err *err);
 /* "": none.  Caller frees. */
 char *store_installed(const char *group);
+/* False: release 0.4.0 has installed it, and so has dropped its attributes. */
+bool store_has_attributes(const char *group);
 /* Notes the bundle as installed, and removes the one before. */
 int store_set_installed(const char *group, const char *id, struct err *err);
 /* Removes bundles that are an hour old, and neither installed nor in the table.  That is SERVICE_TABLE. */
 void store_tidy(const json_t *table);
 
-/* Writes the files as a new bundle, and returns its id; caller frees. */
-int bundle_pack(const struct group_tree *t, bool force, char **ret_id, struct err *err);
+/* The files of this node as a bundle.  It borrows from t. */
+struct file_bundle bundle_of_tree(const struct group_tree *t, bool force);
+/* Writes it to the store, and returns its id; caller frees. */
+int bundle_pack(const char *group, const struct file_bundle *files, char **ret_id, struct err *err);
 /* The caller calls shape_free().  NULL: this node does not have it, or it is damaged. */
 const struct file_bundle *bundle_read(const char *group, const char *id);
 /* The same, but asks the other members for it if need be. */

@@ -1,4 +1,5 @@
-/* What a bundle changes on this node. */
+/* What a bundle changes on this node.  Each path has three versions: that of the node, that of the bundle,
+ * and the last common one, which is in the bundle that the node has installed before. */
 #pragma once
 #include "node/files/tree.h"
 
@@ -10,11 +11,20 @@ struct comparison {
 
 /* Reads `present`; the caller decrefs it. */
 int comparison_read(struct comparison *c, struct err *err);
-/* The paths that differ, parents first.  Caller frees the list. */
-void changed_paths(const struct comparison *c, struct strlist *ret);
+/* The paths that differ, parents first.  ret_staying gets those that only this node has changed, unless the
+ * bundle is forced; ret gets the others.  Caller frees the lists. */
+void changed_paths(const struct comparison *c, struct strlist *ret, struct strlist *ret_staying);
+/* Those that only lack the attributes of the bundle, parents first. */
+void stripped_paths(const struct comparison *c, struct strlist *ret);
 /* "is added", "gets another content" ... */
 const char *change_text(const struct comparison *c, const char *path);
 /* Before a sync: must its user decide about this path? */
 bool needs_force(const struct comparison *c, const char *path);
 /* Afterwards: must the path stay as it is? */
 bool is_later_edit(const struct comparison *c, const char *path);
+
+/* For a node that has missed c->wanted: merges the changes of that bundle into the entries of `own`, which
+ * are c->present.  -ECANCELED: both have changed a path, and `own` is not forced. */
+int merge_missed(const struct comparison *c, const struct file_bundle *own, struct err *err);
+/* The roots of `own` in which a path is not as in `last`. */
+void edited_roots(const struct file_bundle *own, const struct file_bundle *last, struct strlist *ret);

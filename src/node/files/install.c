@@ -15,6 +15,7 @@
 #include "base/file.h"
 #include "base/paths.h"
 #include "base/scan.h"
+#include "node/files/attributes.h"
 #include "node/files/bundle.h"
 #include "storage/mount/table.h"
 
@@ -116,12 +117,17 @@ static int keep_version(struct work *w, const struct step *s, const char *direct
 {
 	_cleanup_free_ char *path = xasprintf("%s%s", directory, s->path), *parent = parent_of(path);
 	_cleanup_(buf_done) struct buf data = { 0 };
-	int r = entry_data(s->is, &data, w->err);
+	_cleanup_close_ int fd = -1;
+	int r = base64_bytes(s->is->data, &data, w->err);
 
 	(void)path_mkdirs(parent, 0700); /* else the next call says why */
 	if (r == 0 && streq(s->is->kind, KIND_LINK))
 		return symlink(data.s, path) < 0 ? failed(w, "write", path) : 0;
-	return r ?: file_write(path, data.s, data.len, (mode_t)s->is->mode & ACCESSPERMS, true, w->err);
+	r = r ?: file_write(path, data.s, data.len, (mode_t)s->is->mode & ACCESSPERMS, true, w->err);
+	fd = r == 0 ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+	if (fd >= 0) /* the file system of the store may have no attributes */
+		(void)attributes_write(fd, s->is->attributes, path, NULL);
+	return r;
 }
 
 static int keep_versions(struct work *w, const char *group, char **ret_kept)
@@ -145,42 +151,61 @@ static int keep_versions(struct work *w, const char *group, char **ret_kept)
 
 /* ---- the new versions ---- */
 
-static bool set_attributes(int fd, const struct step *s)
+/* In this order: a new owner removes capabilities, and the mode without its ACL would open the file to its
+ * group.  With a bundle of release 0.4.0 the file keeps its attributes. */
+static int set_attributes(struct work *w, int fd, const struct step *s)
 {
 	const struct timespec mtime = { s->wanted->mtime / 1000,
 					MAX(s->wanted->mtime % 1000, INT64_C(0)) * NS_PER_MS };
+	const json_t *attributes = s->wanted->attributes
+					   ?: streq(s->is->kind, s->wanted->kind) ? s->is->attributes
+										  : NULL;
 
-	return fchown(fd, s->uid, s->gid) == 0 && fchmod(fd, (mode_t)s->wanted->mode & ALLPERMS) == 0 &&
-	       futimens(fd, (struct timespec[]){ mtime, mtime }) == 0 && fsync(fd) == 0;
+	if (fchown(fd, s->uid, s->gid) < 0)
+		return failed(w, "write", s->path);
+	if (attributes && attributes_write(fd, attributes, s->path, w->err) < 0)
+		return -EIO;
+	if (fchmod(fd, (mode_t)s->wanted->mode & ALLPERMS) < 0 ||
+	    futimens(fd, (struct timespec[]){ mtime, mtime }) < 0 || fsync(fd) < 0)
+		return failed(w, "write", s->path);
+	return 0;
 }
 
-static bool make_directory(int dir_fd, const struct step *s)
+static int make_directory(struct work *w, int dir_fd, const struct step *s)
 {
 	const char *name = name_of(s->path);
 	_cleanup_close_ int fd = -1;
 
 	if (!is_directory(s->is) &&
 	    ((s->is->json && unlinkat(dir_fd, name, 0) < 0) || mkdirat(dir_fd, name, 0700) < 0))
-		return false;
+		return failed(w, "make", s->path);
 	fd = openat(dir_fd, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-	return fd >= 0 && set_attributes(fd, s) && fsync(dir_fd) == 0;
+	if (fd < 0 || fsync(dir_fd) < 0)
+		return failed(w, "make", s->path);
+	return set_attributes(w, fd, s);
 }
 
-static bool write_temporary(int dir_fd, const struct step *s, const struct buf *data)
+static int write_temporary(struct work *w, int dir_fd, const struct step *s, const struct buf *data)
 {
-	_cleanup_close_ int fd = -1;
-	int r;
+	_cleanup_close_ int fd = -1, old_fd = -1;
 
 	(void)unlinkat(dir_fd, s->temporary, 0); /* a crash may have left one */
 	if (streq(s->wanted->kind, KIND_LINK))
-		return symlinkat(data->s, dir_fd, s->temporary) == 0 &&
-		       fchownat(dir_fd, s->temporary, s->uid, s->gid, AT_SYMLINK_NOFOLLOW) == 0;
+		return symlinkat(data->s, dir_fd, s->temporary) < 0 ||
+				       fchownat(dir_fd, s->temporary, s->uid, s->gid, AT_SYMLINK_NOFOLLOW) < 0
+			       ? failed(w, "write", s->path)
+			       : 0;
 	fd = openat(dir_fd, s->temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd < 0)
-		return false;
-	r = file_write_fd(fd, data->s, data->len);
-	errno = -r;
-	return r == 0 && set_attributes(fd, s);
+		return failed(w, "write", s->path);
+	errno = -file_write_fd(fd, data->s, data->len);
+	if (errno)
+		return failed(w, "write", s->path);
+	if (streq(s->is->kind, KIND_FILE))
+		old_fd = openat(dir_fd, name_of(s->path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	if (old_fd >= 0)
+		attributes_keep_label(old_fd, fd);
+	return set_attributes(w, fd, s);
 }
 
 static int prepare(struct work *w, struct step *s)
@@ -191,11 +216,11 @@ static int prepare(struct work *w, struct step *s)
 	if (dir_fd < 0)
 		return failed(w, "open the directory of", s->path);
 	if (is_directory(s->wanted))
-		return make_directory(dir_fd, s) ? 0 : failed(w, "make", s->path);
-	if (entry_data(s->wanted, &data, w->err) < 0)
+		return make_directory(w, dir_fd, s);
+	if (base64_bytes(s->wanted->data, &data, w->err) < 0)
 		return -EBADMSG;
 	text_printf(s->temporary, sizeof s->temporary, TEMPORARY_NAME "%td", s - w->v);
-	return write_temporary(dir_fd, s, &data) ? 0 : failed(w, "write", s->path);
+	return write_temporary(w, dir_fd, s, &data);
 }
 
 static void drop_temporary(const struct work *w, const struct step *s)
@@ -253,8 +278,8 @@ int install_paths(const char *group, const struct comparison *c, const struct st
 	int r;
 
 	for (size_t i = 0; i < w.n; i++)
-		w.v[i] = (struct step){ paths->v[i], file_entry_read(ju_obj(c->present, paths->v[i])),
-					file_entry_read(ju_obj(c->wanted->entries, paths->v[i])) };
+		w.v[i] = (struct step){ paths->v[i], tree_entry(c->present, paths->v[i]),
+					tree_entry(c->wanted->entries, paths->v[i]) };
 	r = take_steps(&w, group, ret_kept);
 	for (const struct step *s = w.v; s < w.v + w.n; s++) {
 		if (r < 0)

@@ -1,5 +1,5 @@
 /* The file SEEN has {NAME: {digest, changed}}.  changed: the time of the first change that no check has
- * followed; 0: there is none.  The name of the alert programs is "". */
+ * followed; 0: there is none.  The name of the alert programs is "".  ANSWERS is that of implied.h. */
 #include "node/files/look.h"
 
 #include <errno.h>
@@ -14,6 +14,7 @@
 #include "node/files/bundle.h"
 
 #define SEEN	 "/run/cluster/files-seen.json"
+#define ANSWERS	 "/run/cluster/files-answers.json"
 #define LASTS_MS 60000
 
 /* Notes the digest in `now`.  Returns since when it is new; 0: it is not. */
@@ -35,12 +36,19 @@ static bool has_lasted(int64_t changed)
 }
 
 /* A difference that is known may have ended, so that needs no wait.  An error is for the check to report. */
-static bool is_due(const json_t *before, json_t *now, const char *group, const struct pmf_key *key)
+static bool is_due(const json_t *before, json_t *now, json_t *answers, const char *group,
+		   const struct pmf_key *key)
 {
 	_cleanup_(group_tree_done) struct group_tree t = { 0 };
-	_cleanup_free_ char *digest = group_tree_read(group, key, &t, NULL) < 0 ? NULL : ju_dump(t.digests);
-	int64_t changed = note(before, now, group, digest ?: "", "{}");
+	_cleanup_free_ char *installed = store_installed(group), *digest = NULL;
+	int64_t changed;
 
+	if (group_tree_read(group, key, answers, &t, NULL) == 0) {
+		if (*installed) /* the check also compares with this bundle */
+			ju_set_str(t.digests, "installed", installed);
+		digest = ju_dump(t.digests);
+	}
+	changed = note(before, now, group, digest ?: "", "{}");
 	return has_lasted(changed) || (changed && t.group && t.group->files.differ);
 }
 
@@ -50,9 +58,9 @@ static void tell_alerts(const json_t *before, json_t *now, const struct pmf_key 
 	_cleanup_free_ char *digest = NULL;
 	int64_t changed;
 
-	(void)tree_add(tree, PATH_ALERTS, &(struct strlist){ 0 }, NULL); /* then they count as none */
+	(void)tree_add(tree, PATH_ALERTS, &(struct strlist){ 0 }, NULL, NULL); /* then they count as none */
 	json_object_del(tree, PATH_ALERTS);
-	digest = tree_digest(tree, key);
+	digest = tree_digest(tree, key, false);
 	changed = note(before, now, "", digest, json_object_size(tree) ? "" : digest);
 	if (changed && !has_lasted(changed))
 		return;
@@ -72,15 +80,16 @@ static void tidy(void)
 int look_for_changes(char *const *groups, struct err *err)
 {
 	_cleanup_json_ json_t *before = json_load_file(SEEN, 0, NULL), *now = json_object(),
-			      *due = json_array();
-	_cleanup_free_ char *text = NULL;
+			      *due = json_array(),
+			      *answers = json_load_file(ANSWERS, 0, NULL) ?: json_object();
+	_cleanup_free_ char *text = NULL, *asked = NULL;
 	struct pmf_key key;
 
 	if (pmf_key_read(&key, err) < 0)
 		return -EIO;
 	tell_alerts(before, now, &key);
 	for (; *groups; groups++)
-		if (is_due(before, now, *groups, &key))
+		if (is_due(before, now, answers, *groups, &key))
 			ju_push(due, ju_string(*groups));
 	if (json_array_size(due) &&
 	    ask_cluster(ASK_CLUSTER("Request"),
@@ -90,5 +99,6 @@ int look_for_changes(char *const *groups, struct err *err)
 			ju_set_int(ju_obj(now, json_string_value(json_array_get(due, i))), "changed", 0);
 	tidy();
 	text = ju_dump(now);
-	return file_replace(SEEN, text, err);
+	asked = ju_dump(answers);
+	return file_replace(SEEN, text, err) ?: file_replace(ANSWERS, asked, err);
 }

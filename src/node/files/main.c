@@ -20,19 +20,95 @@ static void print(json_t *json /* taken */)
 	(void)puts(line);
 }
 
-/* Prints an Observation for each root. */
+/* The id of the last sync; "": there was none.  Caller frees. */
+static int newest_bundle(const char *group, char **ret, struct err *err)
+{
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
+	scha_err_t e =
+		ASK_READ("GetTable", ju_pack("{ss}", "table", SERVICE_TABLE), get_table_reply, &table, err);
+
+	if (e != SCHA_ERR_NOERR && e != SCHA_ERR_INVAL /* the table does not exist yet */)
+		return -EIO;
+	*ret = xstrdup(synced_bundle(table ? table->data : NULL, group));
+	return 0;
+}
+
+static void observe(const char *subject, const char *value)
+{
+	print(observation_json(
+		&(struct observation){ .check = FILES_CHECK, .subject = subject, .value = value }));
+}
+
+/* The president words these as "NODE has SUBJECT, and NODE has not", which tells where to run the sync. */
+static int observe_history(const struct group_tree *t, struct err *err)
+{
+	const struct file_bundle own = bundle_of_tree(t, false);
+	_cleanup_free_ char *installed = store_installed(t->group->name), *newest = NULL;
+	_cleanup_shape_ const struct file_bundle *last = bundle_read(t->group->name, installed);
+	_cleanup_(strlist_done) struct strlist roots = { 0 };
+	int r = newest_bundle(t->group->name, &newest, err);
+
+	if (r < 0 || !*newest)
+		return r;
+	if (!streq(installed, newest))
+		observe(FILES_MISSED, "yes");
+	else if (last)
+		edited_roots(&own, last, &roots);
+	FOR_ALL(root, roots) {
+		_cleanup_free_ char *subject = xasprintf(FILES_EDITED "%s since the last sync", root);
+
+		observe(subject, "yes");
+	}
+	return 0;
+}
+
+/* Prints an Observation for each root and image. */
 static int digest(const char *group, const char *unused, struct err *err)
 {
 	_cleanup_(group_tree_done) struct group_tree t = { 0 };
 	struct pmf_key key;
-	const char *root;
+	const char *subject;
 	json_t *value;
-	int r = pmf_key_read(&key, err) ?: group_tree_read(group, &key, &t, err);
+	int r = pmf_key_read(&key, err) ?: group_tree_read(group, &key, NULL, &t, err);
 
-	json_object_foreach(r == 0 ? t.digests : NULL, root, value)
-		print(observation_json(&(struct observation){
-			.check = "files", .subject = root, .value = json_string_value(value) }));
-	return r;
+	if (r < 0)
+		return r;
+	json_object_foreach(t.digests, subject, value)
+		observe(subject, json_string_value(value));
+	return t.group->files.details ? observe_history(&t, err) : 0;
+}
+
+/* Prints FileNotes. */
+static int notes(const char *group, const char *unused, struct err *err)
+{
+	_cleanup_(group_tree_done) struct group_tree t = { 0 };
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+	int r = group_tree_read(group, NULL, NULL, &t, err);
+
+	if (r < 0)
+		return r;
+	group_tree_notes(&t, &list);
+	print(file_notes_json(&(struct file_notes){ .notes = list, .matched = t.omissions.patterns }));
+	return 0;
+}
+
+/* The files of a node that has missed the last sync would undo it. */
+static int catch_up(const char *group, const struct file_bundle *own, struct err *err)
+{
+	_cleanup_free_ char *installed = store_installed(group), *newest = NULL;
+	_cleanup_shape_ const struct file_bundle *missed = NULL, *last = NULL;
+	int r = newest_bundle(group, &newest, err);
+
+	if (r < 0 || !*newest || streq(newest, installed))
+		return r;
+	if (bundle_fetch(group, newest, &missed, NULL) < 0)
+		return own->force ? 0
+				  : err_set(err, -ENOENT,
+					    "this node has missed the last sync, and no member has its "
+					    "files; start "
+					    "a node that has them, or add --force to undo that sync");
+	last = bundle_read(group, installed);
+	return merge_missed(&(struct comparison){ missed, last, own->entries }, own, err);
 }
 
 /* A path that this node lacks would be removed on all others.  Prints the id. */
@@ -41,7 +117,8 @@ static int pack(const char *group, const char *how, struct err *err)
 	_cleanup_(group_tree_done) struct group_tree t = { 0 };
 	_cleanup_close_ int lock = store_lock(group, err);
 	_cleanup_free_ char *id = NULL;
-	int r = lock < 0 ? lock : group_tree_read(group, NULL, &t, err);
+	struct file_bundle own;
+	int r = lock < 0 ? lock : group_tree_read(group, NULL, NULL, &t, err);
 
 	if (r < 0)
 		return r;
@@ -53,7 +130,8 @@ static int pack(const char *group, const char *how, struct err *err)
 		return err_set(err, -ENOENT,
 			       "the cluster knows no files of it on this node; name them with cluster "
 			       "service set --files PATH");
-	r = bundle_pack(&t, streq(how, "force"), &id, err);
+	own = bundle_of_tree(&t, streq(how, "force"));
+	r = catch_up(group, &own, err) ?: bundle_pack(group, &own, &id, err);
 	if (r == 0)
 		(void)printf("%s", id);
 	return r;
@@ -74,14 +152,14 @@ static void comparison_done(struct comparison *c)
 }
 
 static int compare(const char *group, const char *id, struct comparison *c, struct strlist *ret_paths,
-		   struct err *err)
+		   struct strlist *ret_staying, struct err *err)
 {
 	_cleanup_free_ char *installed = store_installed(group);
 	int r = bundle_fetch(group, id, &c->wanted, err) ?: comparison_read(c, err);
 
 	c->last = bundle_read(group, installed);
 	if (r == 0)
-		changed_paths(c, ret_paths);
+		changed_paths(c, ret_paths, ret_staying);
 	return r;
 }
 
@@ -89,10 +167,10 @@ static int compare(const char *group, const char *id, struct comparison *c, stru
 static int plan(const char *group, const char *id, struct err *err)
 {
 	_cleanup_(comparison_done) struct comparison c = { 0 };
-	_cleanup_(strlist_done) struct strlist paths = { 0 };
+	_cleanup_(strlist_done) struct strlist paths = { 0 }, staying = { 0 };
 	_cleanup_json_ json_t *list = json_array();
 	size_t bytes = 0;
-	int r = compare(group, id, &c, &paths, err);
+	int r = compare(group, id, &c, &paths, &staying, err);
 
 	if (r < 0)
 		return r;
@@ -103,20 +181,44 @@ static int plan(const char *group, const char *id, struct err *err)
 						      &(struct file_change){ .path = path,
 									     .change = change_text(&c, path),
 									     .is_edit = edits }));
-	print(ju_pack("{sO,sI}", "changes", list, "unlisted", (json_int_t)(paths.n - json_array_size(list))));
+	FOR_ALL(path, staying)
+		if ((bytes += strlen(path) + 100) < LISTED_BYTES)
+			ju_push(list,
+				file_change_json(&(struct file_change){
+					.path = path,
+					.change =
+						json_object_get(c.present, path)
+							? "stays as it is, because only that node has "
+							  "changed it"
+							: "stays away, because only that node has removed it",
+					.stays = true }));
+	print(ju_pack("{sO,sI}", "changes", list, "unlisted",
+		      (json_int_t)(paths.n + staying.n - json_array_size(list))));
 	return 0;
 }
 
 /* A slow order must not undo a later sync. */
 static int check_is_newest(const char *group, const char *id, struct err *err)
 {
-	_cleanup_shape_ const struct get_table_reply *table = NULL;
+	_cleanup_free_ char *newest = NULL;
 
-	if (ASK_READ("GetTable", ju_pack("{ss}", "table", SERVICE_TABLE), get_table_reply, &table, err))
+	if (newest_bundle(group, &newest, err) < 0)
 		return -EIO;
-	return streq(synced_bundle(table->data, group), id)
-		       ? 0
-		       : err_set(err, -ECANCELED, "a later sync has replaced this one");
+	return streq(newest, id) ? 0 : err_set(err, -ECANCELED, "a later sync has replaced this one");
+}
+
+/* Else the attributes that release 0.4.0 has dropped would pass for an edit, which the next sync spreads. */
+static int restore_attributes(const char *group, const char *installed, struct err *err)
+{
+	_cleanup_(comparison_done) struct comparison c = { .wanted = bundle_read(group, installed) };
+	_cleanup_(strlist_done) struct strlist paths = { 0 };
+	_cleanup_free_ char *kept = NULL;
+	int r = c.wanted ? comparison_read(&c, err) : -ENOENT;
+
+	if (r < 0)
+		return r;
+	stripped_paths(&c, &paths);
+	return install_paths(group, &c, &paths, &kept, err) ?: store_set_installed(group, installed, err);
 }
 
 /* -ECANCELED: a repetition would change nothing. */
@@ -125,12 +227,14 @@ static int install(const char *group, const char *id, struct err *err)
 	_cleanup_close_ int lock = store_lock(group, err);
 	_cleanup_free_ char *installed = store_installed(group), *kept = NULL;
 	_cleanup_(comparison_done) struct comparison c = { 0 };
-	_cleanup_(strlist_done) struct strlist paths = { 0 };
+	_cleanup_(strlist_done) struct strlist paths = { 0 }, staying = { 0 };
 	int r;
 
+	if (lock >= 0 && *installed && !store_has_attributes(group))
+		(void)restore_attributes(group, installed, NULL); /* else the check shows the difference */
 	if (lock < 0 || streq(installed, id))
 		return MIN(lock, 0);
-	r = check_is_newest(group, id, err) ?: compare(group, id, &c, &paths, err);
+	r = check_is_newest(group, id, err) ?: compare(group, id, &c, &paths, &staying, err);
 	r = r ?: bundle_keep(group, id, c.wanted->json, err);
 	FOR_ALL(path, paths)
 		if (r == 0 && is_later_edit(&c, path))
@@ -152,11 +256,8 @@ static int obey(const char *group, const char *text, struct err *err)
 		const char *word;
 		int (*run)(const char *group, const char *argument, struct err *err);
 		bool takes_id;
-	} orders[] = { { "digest", digest },
-		       { "pack", pack },
-		       { "drop", drop, true },
-		       { "plan", plan, true },
-		       { "install", install, true } };
+	} orders[] = { { "digest", digest },   { "notes", notes },     { "pack", pack },
+		       { "drop", drop, true }, { "plan", plan, true }, { "install", install, true } };
 
 	for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
 		const char *rest = text_after(text, orders[i].word);

@@ -5,20 +5,10 @@
 
 #include "api/dsdl/inspect.h"
 #include "api/lib/ask.h"
-#include "base/paths.h"
 #include "base/scan.h"
+#include "core/rgm/files.h"
+#include "node/files/implied.h"
 #include "storage/mount/table.h"
-
-/* Packages own these, and "cluster check" compares their versions. */
-static bool is_installed(const char *path)
-{
-	static const char *const trees[] = { "/bin", "/lib", "/sbin", "/usr", PARHELION_PREFIX };
-
-	for (size_t i = 0; i < ARRAY_SIZE(trees); i++)
-		if (path_is_in(path, trees[i]))
-			return !path_is_in(path, "/usr/local");
-	return false;
-}
 
 /* in_path: a name without "/" is a program, not a file of the directory.  Caller frees. */
 static char *path_of(const char *word, const char *directory, bool in_path)
@@ -58,7 +48,7 @@ static void add_script(const struct group_command *command, struct strlist *ret)
 		path = path_of(word, command->directory, !is_interpreted);
 		break;
 	}
-	if (path && !is_installed(path) && !strpbrk(path, "$%*;") && !strstr(path, "/../") &&
+	if (path && !path_is_installed(path) && !strpbrk(path, "$%*;") && !strstr(path, "/../") &&
 	    (is_interpreted ? stat(path, &st) == 0 && S_ISREG(st.st_mode) : is_script(path)))
 		strlist_add(ret, path);
 }
@@ -66,52 +56,105 @@ static void add_script(const struct group_command *command, struct strlist *ret)
 /* If the root is a link, what it leads to counts, too. */
 static int add_root(struct group_tree *t, const char *given, const struct pmf_key *key, struct err *err)
 {
-	const struct strlist *excluded = &t->group->files.excluded;
+	const struct strlist *excluded = &t->excluded;
 	_cleanup_free_ char *root = xstrndup(given, strlen(given) - text_ends_with(given, "/")), *real = NULL;
 	_cleanup_json_ json_t *own = json_object();
-	int r = *root == '/' && !strlist_has(&t->roots, root) ? tree_add(own, root, excluded, err) : 0;
+	int r = *root == '/' && !strlist_has(&t->roots, root)
+			? tree_add(own, root, excluded, &t->omissions, err)
+			: 0;
 
 	if (r == 0 && streq(ju_str(ju_obj(own, root), "kind", ""), KIND_LINK))
 		real = realpath(root, NULL);
-	if (real && (is_installed(real) || path_is_in(real, "/dev")))
+	if (real && (path_is_installed(real) || path_is_in(real, "/dev")))
 		free(TAKE_PTR(real));
 	if (real)
-		r = tree_add(own, real, excluded, err);
+		r = tree_add(own, real, excluded, &t->omissions, err);
 	if (r < 0 || !json_object_size(own))
 		return r;
-	r = tree_add(t->tree, root, excluded, err) ?: real ? tree_add(t->tree, real, excluded, err) : 0;
+	r = tree_add(t->tree, root, excluded, NULL, err)
+		    ?: real ? tree_add(t->tree, real, excluded, NULL, err)
+			    : 0;
 	if (r < 0)
 		return r;
 	strlist_add(&t->roots, root);
 	if (real)
 		strlist_add(&t->roots, real);
 	if (key) {
-		_cleanup_free_ char *digest = tree_digest(own, key);
+		_cleanup_free_ char *digest = tree_digest(own, key, t->group->files.details);
 
 		ju_set_str(t->digests, root, digest);
 	}
 	return 0;
 }
 
-int group_tree_read(const char *group, const struct pmf_key *key, struct group_tree *ret, struct err *err)
+static bool is_chosen(const struct group_tree *t, const char *path)
+{
+	FOR_ALL(root, t->group->files.chosen)
+		if (path_is_in(path, root) || path_is_in(root, path))
+			return true;
+	return false;
+}
+
+/* Validate reports a missing image.  Values that differ before the ":" are not compared. */
+static int add_container(struct group_tree *t, const struct group_container *container, bool with_image,
+			 json_t *answers, struct strlist *known, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist written = { 0 };
+	_cleanup_free_ char *id = NULL, *value = NULL;
+	int r = with_image ? image_id(container->image, answers, &id, err) : 0;
+
+	container_files(container, known, &written);
+	FOR_ALL(path, written)
+		if (!is_chosen(t, path))
+			strlist_add(&t->excluded, path);
+	if (!id)
+		return r;
+	value = xasprintf("%s:%s", *id ? "id" : "none", id);
+	ju_set_strf(t->digests, value, FILES_IMAGE "%s", container->image);
+	return 0;
+}
+
+static int find_known(struct group_tree *t, bool with_images, json_t *answers, struct strlist *ret,
+		      struct err *err)
+{
+	int r = 0;
+
+	FOR_ALL(root, t->group->files.known)
+		strlist_add(ret, root);
+	FOR_ALL(command, t->group->files.commands)
+		add_script(command, ret);
+	FOR_ALL(unit, t->group->files.units)
+		r = r ?: unit_files(unit, answers, ret, err);
+	FOR_ALL(container, t->group->files.containers)
+		r = r ?: add_container(t, container, with_images, answers, ret, err);
+	return r;
+}
+
+int group_tree_read(const char *group, const struct pmf_key *key, json_t *answers, struct group_tree *ret,
+		    struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist known = { 0 };
 
-	*ret = (struct group_tree){ .tree = json_object(), .digests = json_object() };
+	*ret = (struct group_tree){ .tree = json_object(),
+				    .omissions.paths = json_object(),
+				    .digests = json_object() };
 	if (ASK_READ("GetGroup", ju_pack("{ss,sb}", "group", group, "files", true), get_group_reply,
 		     &ret->group, err) != SCHA_ERR_NOERR)
+		return -EIO;
+	FOR_ALL(pattern, ret->group->files.excluded)
+		strlist_add(&ret->excluded, pattern);
+	if (find_known(ret, key, answers, &known, err) < 0)
 		return -EIO;
 	FOR_ALL(root, ret->group->files.chosen)
 		if (add_root(ret, root, key, err) < 0)
 			return -EIO;
-	FOR_ALL(root, ret->group->files.known)
-		strlist_add(&known, root);
-	FOR_ALL(command, ret->group->files.commands)
-		add_script(command, &known);
 	FOR_ALL(root, known) {
 		int r = add_root(ret, root, key, err);
 
-		if (r < 0 && r != -EFBIG)
+		if (r == -EFBIG)
+			omissions_add(&ret->omissions, root,
+				      "is too large, so it is neither compared nor copied");
+		else if (r < 0)
 			return r;
 	}
 	return 0;
@@ -122,5 +165,38 @@ void group_tree_done(struct group_tree *t)
 	shape_free(t->group);
 	json_decref(t->tree);
 	json_decref(t->digests);
+	json_decref(t->omissions.paths);
+	strlist_done(&t->omissions.patterns);
+	strlist_done(&t->excluded);
 	strlist_done(&t->roots);
+}
+
+static void note_entry(struct group_tree *t, const char *path)
+{
+	_cleanup_shape_ const struct file_entry *entry = tree_entry(t->tree, path);
+	_cleanup_free_ char *real = streq(entry->kind, KIND_LINK) ? realpath(path, NULL) : NULL;
+
+	if (real && !json_object_get(t->tree, real) && !path_is_installed(real) &&
+	    !path_is_in(real, "/dev") && !tree_excludes(&t->excluded, real))
+		omissions_add(&t->omissions, path, "is a link whose target is neither compared nor copied");
+	if (!t->group->files.details && json_object_size(entry->attributes))
+		omissions_add(
+			&t->omissions, path,
+			"has an ACL or another extended attribute, which a node with release 0.4.0 drops");
+}
+
+void group_tree_notes(struct group_tree *t, struct strlist *ret)
+{
+	const char *path, *reason;
+	json_t *value;
+
+	json_object_foreach(t->tree, path, value)
+		note_entry(t, path);
+	json_object_foreach(t->omissions.paths, reason, value) {
+		_cleanup_free_ const char **paths = ju_keys(value);
+		size_t more = json_object_size(value) - 1;
+
+		strlist_take(ret, more ? xasprintf("%s (and %zu more) %s", paths[0], more, reason)
+				       : xasprintf("%s %s", paths[0], reason));
+	}
 }

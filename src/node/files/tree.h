@@ -12,14 +12,31 @@
 #define KIND_DIRECTORY "directory"
 #define KIND_LINK      "link"
 
-/* Adds the root, and all below it that is on its file system.  Sockets, devices and pipes are left out.  A
- * root that does not exist adds nothing.  -EFBIG: the tree would exceed a limit; it is then unchanged. */
-int tree_add(json_t *tree, const char *root, const struct strlist *excluded, struct err *err);
-bool tree_excludes(const struct strlist *excluded, const char *path);
+/* What a walk has left out. */
+struct omissions {
+	json_t *paths;		 /* {REASON: {PATH: true}}; a reason goes on from "PATH " */
+	struct strlist patterns; /* the exclusions that have matched */
+};
+void omissions_add(struct omissions *omissions /* may be NULL */, const char *path, const char *reason);
 
-/* These ignore the time.  Either entry may be NULL. */
-bool entries_are_equal(const json_t *a, const json_t *b);
-/* "KEY_ID:HASH"; caller frees. */
-char *tree_digest(const json_t *tree, const struct pmf_key *key);
-/* The bytes of a file, or the target of a link. */
-int entry_data(const struct file_entry *entry, struct buf *ret, struct err *err);
+/* Adds the root, and all below it that is on its file system.  Sockets, devices and pipes are left out.  A
+ * root that does not exist adds nothing.  -EFBIG: the tree would exceed a limit; it is then unchanged.
+ * omissions may be NULL. */
+int tree_add(json_t *tree, const char *root, const struct strlist *excluded, struct omissions *omissions,
+	     struct err *err);
+bool tree_excludes(const struct strlist *excluded, const char *path);
+/* An empty record if the tree lacks the path.  The caller calls shape_free(). */
+const struct file_entry *tree_entry(const json_t *tree, const char *path);
+
+enum aspect {
+	ASPECT_CONTENT = 1,
+	ASPECT_MODE = 2,
+	ASPECT_OWNER = 4,
+	ASPECT_ATTRIBUTES = 8,
+	ASPECTS_ALL = 15
+};
+
+/* The aspects in which the path differs; all, if only one tree has it.  The time does not count. */
+unsigned tree_difference(const json_t *a, const json_t *b, const char *path);
+/* "KEY_ID:HASH"; caller frees.  Without the attributes it is the digest of release 0.4.0. */
+char *tree_digest(const json_t *tree, const struct pmf_key *key, bool with_attributes);

@@ -2,6 +2,7 @@
 #include "base/feature.h"
 #include "base/type_name.h"
 #include "core/health/health.h"
+#include "core/rgm/files.h"
 #include "observe/events/checks.h"
 #include "observe/events/problem_search.h"
 #include "observe/events/routine.h"
@@ -454,20 +455,63 @@ static void check_fitness(struct search *s, const struct group_status *group)
 	}
 }
 
+/* The nodes tell their part in findings of the form "NODE has SUBJECT, and OTHER has not".  Adds each NODE,
+ * and each OTHER. */
+static void find_nodes_with(const struct group_status *group, const char *subject, struct strlist *ret,
+			    struct strlist *ret_others)
+{
+	FOR_ALL(finding, group->findings)
+		FOR_ALL(on, group->nodes) {
+			_cleanup_free_ char *head = xasprintf("%s has %s", on->node, subject);
+
+			if (!streq(finding->check, FILES_CHECK) || !text_after(finding->text, head))
+				continue;
+			if (!strlist_has(ret, on->node))
+				strlist_add(ret, on->node);
+			FOR_ALL(other, group->nodes) {
+				_cleanup_free_ char *tail = xasprintf(", and %s has not", other->node);
+
+				if (ret_others && text_ends_with(finding->text, tail))
+					strlist_add(ret_others, other->node);
+			}
+		}
+}
+
+static const char *files_cure(struct search *s, const struct group_status *group,
+			      const struct group_finding *finding)
+{
+	_cleanup_(strlist_done) struct strlist stale = { 0 }, current = { 0 }, editors = { 0 };
+	const char *exclude = "If they should differ, exclude them with cluster service set.";
+	_cleanup_free_ char *names = NULL;
+
+	if (text_after(finding->text, FILES_IMAGE))
+		return "Pull the same image on each node; podman images shows the ids. Then run cluster "
+		       "check.";
+	find_nodes_with(group, FILES_MISSED, &stale, &current);
+	find_nodes_with(group, FILES_EDITED, &editors, NULL);
+	names = strlist_join(current.n ? &stale : &editors, " and ");
+	if (current.n)
+		return text(s, "The last sync has not reached %s. Run cluster service sync %s on %s.", names,
+			    finding->resource, current.v[0]);
+	if (editors.n)
+		return text(s,
+			    "Run cluster service sync %s on %s, where the files were changed. To undo the "
+			    "changes, run it with --force on another node. %s",
+			    finding->resource, names, exclude);
+	return text(s, "On the node with the right ones, run cluster service sync %s. %s", finding->resource,
+		    exclude);
+}
+
 static void check_files(struct search *s, const struct group_status *group)
 {
 	FOR_ALL(finding, group->findings)
 		if (streq(finding->check, "files") && status_machine(s->status, finding->node)->member) {
 			add(s, RISK,
-			    (struct draft){
-				    text(s, "The nodes of %s have different files", group->name),
-				    "After a move, the service may not be the same.",
-				    text(s,
-					 "On the node with the right ones, run cluster service sync %s. "
-					 "If they should differ, exclude them with cluster service set.",
-					 finding->resource),
-				    finding->text, .group = group->name,
-				    .of_many = "have different files on their nodes" });
+			    (struct draft){ text(s, "The nodes of %s have different files", group->name),
+					    "After a move, the service may not be the same.",
+					    files_cure(s, group, finding), finding->text,
+					    .group = group->name,
+					    .of_many = "have different files on their nodes" });
 			return;
 		}
 }
