@@ -1,9 +1,10 @@
 /* The guard answers before each start that does not come from the method Start:
  *
- *   the resource runs on another node    REFUSED fails the start job; SKIPPED lets it succeed without a
- * start, because the script of a package would fail otherwise it runs on this node                 no file,
- * and the guard ends anything else, or no answer          no file, and the guard stays as long as the unit
- * runs.  It stops the unit when the resource starts on another node
+ * - The resource runs on another node: the file REFUSED fails the start job.  For the script of a package,
+ *   which would fail with it, SKIPPED lets the job succeed without a start.
+ * - It runs on this node: no file, and the guard ends.
+ * - Anything else, or no answer: no file, and the guard stays as long as the unit runs.  It stops the unit
+ *   when the resource starts on another node.
  *
  * A guard that fails or hangs leaves no file, so it never keeps a service down. */
 #include "compat/foreign/unit_guard.h"
