@@ -71,7 +71,7 @@ static int digest(const char *group, const char *unused, struct err *err)
 	json_t *value;
 	int r = pmf_key_read(&key, err) ?: group_tree_read(group, &key, NULL, &t, err);
 
-	if (r < 0)
+	if (r != 0)
 		return r;
 	json_object_foreach(t.digests, subject, value)
 		observe(subject, json_string_value(value));

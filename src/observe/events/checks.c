@@ -21,7 +21,9 @@ const struct check_row check_rows[] = {
 	{ "versions", "are the agents and the programs of the applications the same?",
 	  "Install the same version on all nodes of the group.", true },
 	{ "files", "are the scripts, variables and other files of each service the same?",
-	  "Run cluster service sync on the node with the right ones, or exclude them.", true },
+	  "Run cluster service sync on the node with the right files, or exclude them. An image needs podman "
+	  "pull.",
+	  true },
 	{ "alerts", "are the alert programs the same?", "Copy " PATH_ALERTS " to all nodes." },
 	{ "ports", "is each port of Port_list free where the resource does not run?",
 	  "Stop and disable that server, or let it listen on an address of its own.", true },
