@@ -88,9 +88,10 @@ def test_a_busy_directory_does_not_hide_another_one(cluster):
         flood.kill()
 
 
-def test_the_volume_of_a_container_is_named_as_the_node_has_it(cluster):
-    each(cluster, PODMAN.replace("containers/lab", "containers/storage"))
-    run = "trap exit TERM; echo >/own; echo row >/data/db; sleep 999 & wait"
+@pytest.mark.parametrize("write", ["echo row >/data/db", "exec 3>>/data/db"], ids=["closed", "open"])
+def test_the_volume_of_a_container_is_named_as_the_node_has_it(cluster, write):
+    each(cluster, PODMAN.replace("containers/lab", "containers/storage") + "podman volume rm -af")
+    run = f"trap exit TERM; echo >/own; {write}; sleep 999 & wait"
     sh(cluster, f"cluster service add app {FAST} --container \"podman run --ulimit=host -v /usr:/usr:ro "
                 f"-v orders:/data localhost/site /bin/sh -c '{run}'\"")
     until(cluster, "clrs status app", "online. /var/lib/containers/storage/volumes/orders/_data does not")

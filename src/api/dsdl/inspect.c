@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "api/dsdl/local_files.h"
+#include "api/dsdl/mount_alias.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/paths.h"
@@ -188,6 +189,23 @@ void inspect_writes(struct inspection *found, const struct method *m)
 				add_file(found, file);
 }
 
+/* The path of an open file on the node.  NULL: it has none.  Caller frees. */
+static char *path_on_node(pid_t pid, const char *fd, const char *inside)
+{
+	_cleanup_(alias_done) struct alias alias = { 0 };
+	char its[PATH_MAX], own[PATH_MAX];
+
+	read_link(its, pid, "ns/mnt");
+	read_link(own, getpid(), "ns/mnt");
+	if (streq(its, own))
+		return xstrdup(inside);
+	FOR_LINES(line, "/proc/%d/fdinfo/%s", (int)pid, fd)
+		if (text_after(line, "mnt_id:") &&
+		    alias_find(pid, strtoull(text_after(line, "mnt_id:"), NULL, 10), &alias))
+			return alias_outside(&alias, inside);
+	return NULL;
+}
+
 /* The link of a descriptor has its mode.  Only a local file is examined: another one may hang. */
 static void inspect_open_files(struct inspection *found, const struct method *m, pid_t pid)
 {
@@ -196,15 +214,18 @@ static void inspect_open_files(struct inspection *found, const struct method *m,
 	FOR_NAMES(fd, "/proc/%d/fd", pid) {
 		_cleanup_free_ char *name = xasprintf("fd/%s", fd),
 				    *link = xasprintf("/proc/%d/%s", pid, name);
-		char path[PATH_MAX];
+		_cleanup_free_ char *path = NULL;
+		char inside[PATH_MAX];
 		struct stat st;
 
 		if (++count > FILES_MAX)
 			return;
 		if (streq(fd, "1") || streq(fd, "2") || lstat(link, &st) < 0 || !(st.st_mode & S_IWUSR))
 			continue;
-		read_link(path, pid, name);
-		if (!may_stay(m, path) && path_is_local(path) && stat(path, &st) == 0 && S_ISREG(st.st_mode))
+		read_link(inside, pid, name);
+		path = path_is_scratch(inside) ? NULL : path_on_node(pid, fd, inside);
+		if (path && !may_stay(m, path) && path_is_local(path) && stat(path, &st) == 0 &&
+		    S_ISREG(st.st_mode))
 			add_file(found, path);
 	}
 }

@@ -4,7 +4,8 @@ dsdl_deps = [method_dep, health_dep, url_probe_dep, net_ip_dep]
 
 # libdsdev: the library for agents in C.  It contains the parts of libscha that it needs, so agents can link with -ldsdev alone.
 dsdl_static = static_library('dsdl_static', 'command.c', 'election.c', 'fault_monitor.c', 'fm.c', 'handle.c', 'hasp.c', 'inspect.c',
-  'hung_node.c', 'local_files.c', 'message.c', 'net.c', 'outage.c', 'pmf.c', 'pmf_client.c', 'program.c', 'props.c', 'standby.c', 'svc_check.c', 'tcp.c', 'trees.c', 'work.c',
+  'hung_node.c', 'local_files.c', 'mount_alias.c',
+  'message.c', 'net.c', 'outage.c', 'pmf.c', 'pmf_client.c', 'program.c', 'props.c', 'standby.c', 'svc_check.c', 'tcp.c', 'trees.c', 'work.c',
   include_directories: inc, dependencies: dsdl_deps, pic: true)
 dsdl_static_dep = declare_dependency(link_with: dsdl_static, dependencies: dsdl_deps)
 

@@ -9,22 +9,22 @@
 #include <unistd.h>
 
 #include "api/dsdl/local_files.h"
+#include "api/dsdl/mount_alias.h"
 #include "base/clock.h"
 #include "base/lines.h"
 #include "base/log.h"
 #include "base/scan.h"
 #include "base/shapes/daemons.h"
 #include "network/gate/cgroup_owner.h"
-#include "node/writes/mounts.h"
 #include "node/writes/record.h"
 
-#define EVENTS_PER_S 50
-#define BURST	     500
-#define PAUSE_MS     1000  /* when the budget is spent */
-#define FORGET_MS    60000 /* the busy directories */
-#define SETTLE_MS    2000  /* a temporary file is then renamed or removed */
-#define PENDING_MAX  256
-#define ALIASES_MAX  32
+#define NS_FOR_EACH_MS 2000 /* the budget of processor time */
+#define BURST_NS       (50 * INT64_C(1000000))
+#define PAUSE_MS       1000  /* when the budget is spent, beyond the time that pays its debt */
+#define FORGET_MS      60000 /* the busy directories */
+#define SETTLE_MS      2000  /* a temporary file is then renamed or removed */
+#define PENDING_MAX    256
+#define ALIASES_MAX    32
 
 struct pending {
 	int fd; /* O_PATH */
@@ -36,7 +36,7 @@ struct pending {
 struct watcher {
 	int fd;
 	struct strlist resources;
-	int64_t budget, budget_ms;    /* in thousandths of an event */
+	int64_t budget_ns, budget_ms, spent_ns;
 	int64_t resume_ms, forget_ms; /* 0: not due */
 	struct pending pending[PENDING_MAX];
 	size_t first, count;
@@ -178,13 +178,22 @@ static void ignore_directory(struct watcher *w, int fd, int64_t now_ms)
 	w->forget_ms = w->forget_ms ?: now_ms + FORGET_MS;
 }
 
+static bool has_budget(struct watcher *w, int64_t now_ms)
+{
+	int64_t spent_ns = (int64_t)clock_ns(CLOCK_PROCESS_CPUTIME_ID);
+
+	w->budget_ns = MIN(w->budget_ns + (now_ms - w->budget_ms) * NS_FOR_EACH_MS, BURST_NS) -
+		       (spent_ns - w->spent_ns);
+	w->budget_ms = now_ms;
+	w->spent_ns = spent_ns;
+	return w->budget_ns >= 0;
+}
+
 static void read_events(struct watcher *w, int64_t now_ms)
 {
 	struct fanotify_event_metadata events[32];
 	ssize_t n = read(w->fd, events, sizeof events);
 
-	w->budget = MIN(w->budget + (now_ms - w->budget_ms) * EVENTS_PER_S, BURST * INT64_C(1000));
-	w->budget_ms = now_ms;
 	for (struct fanotify_event_metadata *event = events; FAN_EVENT_OK(event, n);
 	     event = FAN_EVENT_NEXT(event, n)) {
 		_cleanup_close_ int fd = event->fd;
@@ -192,11 +201,10 @@ static void read_events(struct watcher *w, int64_t now_ms)
 		if (fd < 0 || w->resume_ms)
 			continue;
 		take_event(w, event, now_ms);
-		w->budget -= 1000;
-		if (w->budget < 0) {
+		if (!has_budget(w, now_ms)) {
 			ignore_directory(w, fd, now_ms);
 			unsubscribe(w);
-			w->resume_ms = now_ms + PAUSE_MS;
+			w->resume_ms = now_ms + PAUSE_MS - w->budget_ns / NS_FOR_EACH_MS;
 		}
 	}
 }

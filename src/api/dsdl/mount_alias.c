@@ -1,9 +1,8 @@
-#include "node/writes/mounts.h"
+#include "api/dsdl/mount_alias.h"
 
 #include <unistd.h>
 
 #include "base/scan.h"
-#include "storage/mount/table.h"
 
 /* The first columns of mountinfo. */
 enum { ID, PARENT, DEVICE, ROOT, POINT, COLUMNS };
@@ -14,10 +13,20 @@ static bool read_columns(const char *line, struct strlist *ret)
 	return ret->n >= COLUMNS;
 }
 
-/* "/" is "", so that a path can follow.  Caller frees. */
+/* "/" is "", so that a path can follow.  libdsdev does without libmount, so this reads \040 itself.  Caller
+ * frees. */
 static char *directory_in(const char *column)
 {
-	return mount_unescape(streq(column, "/") ? "" : column);
+	char *path = xstrdup(streq(column, "/") ? "" : column), *to = path;
+
+	for (const char *at = path; *at; to++) {
+		bool is_octal = *at == '\\' && strspn(at + 1, "01234567") >= 3;
+
+		*to = (char)(is_octal ? (at[1] & 7) << 6 | (at[2] & 7) << 3 | (at[3] & 7) : *at);
+		at += is_octal ? 4 : 1;
+	}
+	*to = '\0';
+	return path;
 }
 
 static const char *rest_of(const char *path, const char *directory)
