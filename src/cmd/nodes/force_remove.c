@@ -43,7 +43,7 @@ static int carry_out(const struct cmdline *line, const char *what, const struct 
 		     const struct node_removal_facts *facts)
 {
 	const struct cmdline patient = cmdline_without_deadline(line);
-	_cleanup_free_ char *subject = xasprintf(NODE_SUBJECT "%s", facts->nodes.v[0]);
+	_cleanup_free_ char *subject = xasprintf(NODE_SUBJECT "%s", facts->nodes.n ? facts->nodes.v[0] : "");
 	_cleanup_free_ char *names = strlist_join(&facts->nodes, ", ");
 	_cleanup_free_ char *why = node_removal_obstacle(view->config, view->status, facts);
 	const struct operation_target target = { view->status, subject, names };

@@ -67,7 +67,7 @@ int service_container_check(const struct cmdline *line);
 
 /* A new group must not get the files of an earlier one with its name. */
 int service_forget_sync(const struct cmdline *line, const struct objects *objects, const char *group);
-/* After --files, --exclude or --container: names what is not compared, and an exclusion that matches nothing. */
+/* After --files, --exclude or --container: names what is not compared, and exclusions without a match. */
 void service_review_files(const struct cmdline *line);
 
 /* ---- copy.c: would the copy of --data miss anything? ---- */
