@@ -54,6 +54,9 @@ After each property, the parentheses show its default and when you can change it
 	A global device such as _/dev/global/rdsk/d4s1_ also works on nodes without a path after *cldevice share*; the start waits for it. A path does not move the
 	disk with the group: for that, give the name of the device group. In _/etc/fstab_, a name in _/dev/global_ means the direct path of the node.
 
+*Directories_on* (empty; any time)
+	One of the mount points. Those without a line in _/etc/fstab_ are bind mounts from its folder _.cluster_, where *cluster service* has copied them.
+
 *FilesystemCheckCommand* (empty; when disabled)
 	Command that runs instead of fsck before a file system is mounted. Its argument is the mount point. An exit status other than 0 means errors, and the start
 	fails. _/bin/true_ skips the check.

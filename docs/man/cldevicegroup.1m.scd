@@ -101,6 +101,10 @@ of each node; *delete* removes the lines. If this node does not get the group, t
 The copy must end within Prenet\_start\_timeout, 300 s. It is refused while a process has a file there open for writing, and if the files need more than 80 % of the disk.
 The user of *--owner* must have the same id on all nodes.
 
+*--size* with *-t drbd* and *-n*, in place of *-d*, lets each node make its disk. That is the logical volume cluster-_name_ in the first volume group with room that is
+neither shared nor a device group; else the file /var/lib/cluster-data/_name_.img. The metadata of DRBD have a second one, of 16 MiB and 32 MiB for each TiB.
+*delete* keeps the first, which holds an ordinary ext4. If a node has lost its copy, *disable* and *enable* make a new one.
+
 # PAIRS
 
 *create -t drbd -d* _node_:_disk_,_node_:_disk_ _name_ sets up DRBD on two disks. Both nodes must be members, and have the package drbd-utils and

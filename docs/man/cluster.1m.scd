@@ -313,9 +313,10 @@ cgroup of its resource, so *-p*, *--network*, *--memory* and *--cpus* of podman 
 *--files* and *--exclude* set the group properties Compared\_files and Excluded\_files. *--with* creates no group: the resource joins that of the other service,
 and depends on its address.
 
-*--data* adds _SERVICE_-fs of the type *SUNW.HAStoragePlus*(5). Without *--disk*, the directory must be on a cluster file system, have a line in /etc/fstab, or have a device group
-already. With *--disk*, the command first checks all that does not need the data, and then makes the device group _SERVICE_-data (*cldevicegroup*(1m)). That stays
+*--data* adds _SERVICE_-fs of the type *SUNW.HAStoragePlus*(5). Without *--disk* or *--size*, the directory must be on a cluster file system, have a line in /etc/fstab, or have a device group
+already. With one of them, the command first checks all that does not need the data, and then makes the device group _SERVICE_-data (*cldevicegroup*(1m)). That stays
 if a later step is refused. The command refuses a program that still runs in the directory, and a copy that is older than the files on this node. A dry run does not check the disk.
+*--size* makes a DRBD pair from free space of two nodes. Several directories share one file system. Both need level 5, at which the owners of the files must have the same ids on all nodes.
 
 Without *--address*, clients use the addresses of the nodes. With *--port* or *--health-port* the group then gets a *PARHELION.public\_network*(5), which moves
 it away from a node without network. *--health-port* creates _SERVICE_-health-rg with a *PARHELION.health\_check*(5) for load balancers. *--routed* and
@@ -340,7 +341,8 @@ Restarts its group, with draining. If the group has other services, only its res
 new clients of the whole group wait meanwhile. Until an upgrade from 0.4.0 is committed, that resource is disabled and enabled, without draining.
 With a hot standby it restarts a standby first, watches it for 10 s, and stops there if that fails.
 @more service set@
-Each option replaces the whole setting, so *--port* and *--files* list the old values, too. A new command, container, user, directory or environment file restarts the service.
+Each option replaces the whole setting, so *--port* and *--files* list the old values, too. Only *--data* adds to the directories that the service has.
+*--size* grows a volume that it has made, while the service runs. A new command, container, user, directory or environment file restarts the service.
 For another address, for *--data*, or for a property that is tunable only when disabled, the service is disabled meanwhile. Everything else leaves it running.
 To take an address or the data away, or to change the type, remove the service and add it again. Needs level 4.
 *--hot-standby* and *--no-hot-standby* take no other option, and need level 5; see /usr/share/doc/parhelion/hot-standby.md.

@@ -103,3 +103,5 @@ FEATURE(AVAILABILITY, 5, "the record of availability", "the messages `availabili
 FEATURE(SERVICE_PARTS, 5, "the stored parts of a service", "the keys `service` and `service_part` of a resource")
 FEATURE(FILE_DETAILS, 5, "the wider comparison of files", "extended attributes, the files of units and containers, images; no files of editors")
 FEATURE(HOT_STANDBY, 5, "a hot standby", "the group property `Hot_standby`")
+FEATURE(DATA_VOLUMES, 5, "a further data directory, or a volume from free space",
+	"`--size`; the properties `Directories_on` and `Size`, the tool `data` of a device group")

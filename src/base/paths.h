@@ -60,6 +60,7 @@ void daemon_ready(void);
 #define PATH_STARTS         "/var/cluster/cmm/starts"
 #define PATH_FILES          "/var/cluster/files"        /* GROUP in it: what cluster service sync has copied and replaced */
 #define PATH_COPIED         "/var/cluster/copied"       /* DIRECTORY/time in it is as old as the copy that --data has made */
+#define PATH_SPACE          "/var/lib/cluster-data"     /* the files that --size makes; outside /var/cluster, so they outlive a new installation */
 #define PATH_ROLL           "/var/cluster/roll"
 #define PATH_ROLL_OUTPUT    PATH_ROLL "/output"         /* of the command of the last roll */
 #define PATH_REJOIN_LOG     PATH_LOGS "/rejoin.log"

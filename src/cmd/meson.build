@@ -37,7 +37,7 @@ foreach room, names : {
   'nodes': ['fence_test', 'force_quorum', 'force_remove', 'node_address', 'node_rename', 'quorum_disk', 'quorum_type', 'roll'],
   'services': ['add', 'add_run', 'choice', 'container', 'copy', 'data', 'find', 'health', 'list', 'move', 'order', 'plan', 'plan_program',
     'program', 'recipe', 'set', 'set_run', 'standby', 'sync',
-    'tools', 'trial'],
+    'tools', 'trial', 'volume'],
   'operations': ['begin', 'commands', 'watch'],
   'setup': ['setup_menus', 'setup_values'],
   'status': ['cl_blocks', 'cluster_check', 'cluster_show', 'cluster_watch', 'overview', 'scconf_print'],

@@ -171,6 +171,8 @@ KILLED = [
            "echo 2 >/srv/files/a"),
     Killed("cluster service set --data /srv/new --disk d2 svc"),
     Killed("cluster service add --run 'sleep 9998' --data /srv/new --disk d2 new"),
+    Killed("cluster service add --run 'sleep 9998' --data /srv/new,/srv/more --disk d2 new"),
+    Killed("cluster service set --data /srv/more svc", "cluster service set --data /srv/new --disk d2 svc"),
     Killed("cluster service remove svc"),
     Killed("cluster service add -c 'podman run --ulimit=host -v /usr:/usr:ro localhost/idle sleep 9996' "
            "-n node1 new", "podman image exists localhost/idle || sh -e /shared/image.sh"),

@@ -39,7 +39,7 @@ def test_an_upload_is_named_by_the_status_and_a_move(cluster):
                 f"-p Confdir_list=/etc/site {FAST}")
     sh(cluster, "curl -4sf -X PUT -d picture http://app1/2027/01/a.jpg")
     until(cluster, "cluster status --short", PROBLEM)
-    cure = "cluster service set app --data /srv/photos --disk"
+    cure = "cluster service set app --data /srv/photos --size"
     assert cure in " ".join(attempt(cluster, "cluster status --short")[1].split())
     code, said = attempt(cluster, "cluster service move app")
     assert code == 0 and "in /srv/photos stays on node1" in said and cure in said
@@ -72,6 +72,10 @@ def test_each_directory_is_named_also_after_a_restart(cluster):
         until(cluster, "clrs status app", " do not move")
         assert all(path in sh(cluster, "clrs status app") for path in ("/var/lib/app", "/srv/other"))
         sh(cluster, "cluster service restart app")
+    until(cluster, "cluster status --short", PROBLEM)
+    said = " ".join(attempt(cluster, "cluster status --short")[1].split())
+    assert any(f"--data {both} --size" in said
+               for both in ("/var/lib/app,/srv/other", "/srv/other,/var/lib/app")), said
 
 
 def test_a_busy_directory_does_not_hide_another_one(cluster):

@@ -367,6 +367,9 @@ def test_create_a_pair(root, run):
     ("cldg create -t drbd -d alpha:/a,none:/a x", 36, "there is no node none"), (f"{PAIR} -n alpha x", 3, "-n must name the two nodes"),
     (f"{PAIR} --mount data x", 3, "the full path"), (f"{PAIR} --mount /data db", 39, "a resource group db-rg already"),
     ("cldg create -t lvm -n alpha --mount /data x", 3, "--mount needs two empty disks"),
+    *((f"cldg create -t drbd -n alpha,beta --data /a --size {size} x", 3, "such as 20G") for size in ("20", "1.5G", "8M", "9999T")),
+    ("cldg create -t drbd -n alpha --data /a --size 1G x", 3, "name them with -n"), (f"{PAIR} --data /a --size 1G x", 3, "either -d or --size"),
+    ("cldg create -t lvm -n alpha,beta --data /a --size 1G x", 3, "--size needs -t drbd"),
 ])
 def test_wrong_pair(line, code, text, root, run):
     with ClusterdDouble(root, pair_answers()) as clusterd:

@@ -10,6 +10,7 @@
 #include "base/paths.h"
 #include "api/hads/hads.h"
 #include "api/lib/ask.h"
+#include "storage/mount/directories.h"
 #include "storage/mount/disk.h"
 
 const char *const claims_orders[CLAIMS_ORDERS] = {
@@ -57,6 +58,7 @@ static void add_storage(struct claims *claims, const char *group, const struct r
 {
 	_cleanup_(strlist_done) struct strlist points = { 0 };
 	_cleanup_free_ char *owner = xasprintf("resource %s of group %s", rs->name, group);
+	const char *top = hads_property(rs, "Directories_on");
 
 	strlist_split(&points, hads_property(rs, "FilesystemMountPoints"), ",");
 	for (size_t i = 0; i < points.n; i++) {
@@ -64,9 +66,11 @@ static void add_storage(struct claims *claims, const char *group, const struct r
 		struct claim *claim;
 		const char *file;
 
-		if (mount_point_check(points.v[i], NULL) < 0 || storage_line(points.v[i], &line, &file, NULL) < 0)
+		if (mount_point_check(points.v[i], NULL) < 0)
 			continue;
-		if (mount_line_is_global(&line))
+		if (storage_line(points.v[i], &line, &file, NULL) < 0 && *top)
+			line = directory_line(top, points.v[i]);
+		if (!line.point || mount_line_is_global(&line))
 			continue;
 		claim = add_line(claims, owner, &line);
 		claim->rs = xstrdup(rs->name);

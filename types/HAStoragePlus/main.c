@@ -7,17 +7,21 @@
 #include "HAStoragePlus/storage.h"
 #include "HAStoragePlus/tags.h"
 #include "base/paths.h"
+#include "storage/mount/directories.h"
 #include "storage/mount/filesystem.h"
 #include "storage/mount/unmount.h"
 
 static int mount_all(const struct method *m, const struct storage *storage, struct err *err)
 {
 	_cleanup_json_ json_t *identities = json_object();
+	const char *top = method_str(m, "Directories_on", "");
 	int r = 0;
 
 	for (size_t i = 0; i < storage->files.n && r == 0; i++) {
 		r = devices_check_file_system(&storage->files.v[i], err);       /* a disk image may be on the file system before */
-		if (r == 0)
+		if (r == 0 && directory_is_line(top, &storage->files.v[i]))
+			r = directory_mount(top, &storage->files.v[i], err);
+		else if (r == 0)
 			r = tags_mount(m, &storage->files.v[i], storage->check, identities, err);
 	}
 	if (r == 0)

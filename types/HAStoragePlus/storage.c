@@ -7,6 +7,7 @@
 #include "base/file.h"
 #include "base/paths.h"
 #include "api/lib/ask.h"
+#include "storage/mount/directories.h"
 
 #define TABLE_BYTES_MAX (16u << 20)
 
@@ -94,7 +95,7 @@ bool storage_is_shared(const char *point)
 	return ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, NULL) == SCHA_ERR_NOERR && is_shared(cluster, point);
 }
 
-static int add_point(struct storage *storage, const struct get_cluster_reply *cluster, char *point, struct err *err)
+static int add_point(struct storage *storage, const struct get_cluster_reply *cluster, const char *top, char *point, struct err *err)
 {
 	struct mount_line *line = &storage->files.v[storage->files.n];
 	const char *file;
@@ -114,6 +115,10 @@ static int add_point(struct storage *storage, const struct get_cluster_reply *cl
 		r = err_set(err, -EINVAL, "more than %d file systems", MOUNTS_MAX);
 	if (r == 0)
 		r = storage_line(point, line, &file, err);
+	if (r == -ENOENT && *top && !streq(top, point)) {
+		storage->files.v[storage->files.n++] = directory_line(top, point);
+		return 0;
+	}
 	if (r < 0)
 		return r;
 	storage->files.n++;
@@ -132,19 +137,21 @@ static void add_global_device(struct storage *storage, const struct get_cluster_
 int storage_read(const struct method *m, struct storage *ret, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist points = { 0 };
-	const char *check = method_str(m, "FilesystemCheckCommand", "");
+	const char *check = method_str(m, "FilesystemCheckCommand", ""), *top = method_str(m, "Directories_on", "");
 	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
 	int r = 0;
 
 	*ret = (struct storage) { .check = *check ? xstrdup(check) : NULL };
 	method_list(m, "GlobalDevicePaths", &ret->devices);
 	method_list(m, "FilesystemMountPoints", &points);
+	if (*top && !strlist_has(&points, top))
+		return err_set(err, -EINVAL, "Directories_on must be one of FilesystemMountPoints");
 	if ((points.n || ret->devices.n) && ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, err) != SCHA_ERR_NOERR)
 		r = -EIO;
 	for (size_t i = 0; i < ret->devices.n; i++)
 		add_global_device(ret, cluster, ret->devices.v[i]);
 	for (size_t i = 0; i < points.n && r == 0; i++)
-		r = add_point(ret, cluster, points.v[i], err);
+		r = add_point(ret, cluster, top, points.v[i], err);
 	if (r == 0)
 		r = mount_table_sort(&ret->files, err);
 	return r < 0 ? err_prefix(err, r, "FilesystemMountPoints") : 0;

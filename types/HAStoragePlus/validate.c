@@ -125,7 +125,7 @@ static int check_disks(const struct method *m, const struct storage *storage, st
 /* A change of another property must be possible while a disk does not answer. */
 static bool concerns_disks(const struct method *m)
 {
-	static const char *const names[] = { "GlobalDevicePaths", "FilesystemMountPoints", "AffinityOn" };
+	static const char *const names[] = { "GlobalDevicePaths", "FilesystemMountPoints", "Directories_on", "AffinityOn" };
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		if (method_given(m, names[i]))

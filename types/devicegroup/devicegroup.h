@@ -14,6 +14,7 @@ struct devices {
 	bool           is_check;        /* cluster check asks; a change of a property must be possible while a disk has failed */
 	/* DCS.devicegroup.in explains these.  A text that is not set is "". */
 	int            minor;
+	int64_t        size_mib;
 	const char    *mount_point, *copy_from, *owner;
 	bool           format;
 	const char    *self;            /* the name of this node; only with copy_from */
@@ -43,6 +44,11 @@ int devices_are_deleted(const struct devices *d, struct err *err);
 
 /* -ENOENT: this node has no path to the disk; -EIO: the path has failed. */
 int rawdisk_check_path(const struct status_reply *status, const char *disk, struct err *err);
+
+/* ---- pair.c ---- */
+
+/* After the disks of both nodes have grown: on the primary, lets DRBD and the file system use them. */
+int pair_resize(const struct devices *d, struct err *err);
 
 /* ---- drbd.c, for pair.c ---- */
 

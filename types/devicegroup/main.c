@@ -6,6 +6,8 @@
 #include "HAStoragePlus/claims.h"
 #include "HAStoragePlus/devices.h"
 #include "devicegroup/devicegroup.h"
+#include "devicegroup/further.h"
+#include "devicegroup/space.h"
 #include "api/lib/ask.h"
 #include "api/lib/method.h"
 #include "base/clock.h"
@@ -29,6 +31,7 @@ static int read_pair(const struct method *m, struct devices *ret, struct err *er
 {
 	ret->name = m->rg;
 	ret->minor = (int)method_int(m, "Minor", 0);
+	ret->size_mib = method_int(m, "Size", 0);
 	if (m->update && !streq(method_old(m, "Devices"), method_str(m, "Devices", "")))
 		return err_set(err, -EINVAL, "the disks of device group %s cannot be changed; cldevicegroup(1m) explains how to replace one", m->rg);
 	return 0;
@@ -160,6 +163,45 @@ static int validate(struct method *m, struct err *err)
 	return r == 0 && (m->create || !streq(method_old(m, "Devices"), method_str(m, "Devices", ""))) ? check_claims(m, err) : r;
 }
 
+/* ---- the tool of "cluster service" ---- */
+
+static int grow(const struct devices *d, const char *verb, const char *size, struct err *err)
+{
+	int mib;
+
+	if (!d->size_mib || number_parse(size, 1, INT32_MAX, &mib) < 0)
+		return err_set(err, -EINVAL, "device group %s was not made with --size, or the size is wrong", d->name);
+	return streq(verb, "room") ? space_check_growth(d, mib, err) : streq(verb, "extend") ? space_grow(d, mib, err) : pair_resize(d, err);
+}
+
+/* A second node must never mount the file system. */
+static int check_primary(const struct method *m, struct err *err)
+{
+	return method_is_online(m) ? 0 : err_set(err, -EBUSY, "device group %s is not online on this node", m->rg);
+}
+
+/* Input: a verb and its words, with commas. */
+static int data_tool(struct method *m, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+	const struct device_kind *kind = NULL;
+	struct devices d = { 0 };
+	int r = read_devices(m, &d, &kind, err);
+	const char *input = method_str(m, "Input", ""), *rest = strchr(input, ',');
+	_cleanup_free_ char *verb = xstrndup(input, strcspn(input, ","));
+
+	if (r == 0 && (!rest || !*d.mount_point || !text_has_word("check copy mounted room extend resize", " ", verb)))
+		r = err_set(err, -EINVAL, "device group %s cannot do \"%s\"", m->rg, input);
+	if (r == 0) {
+		strlist_split(&words, rest + 1, ",");
+		r = streq(verb, "check") ? further_check(&words, err) :
+		    streq(verb, "mounted") ? further_are_mounted(&words, err) :
+		    streq(verb, "copy")  ? check_primary(m, err) ?: further_copy(&d, &words, err) : grow(&d, verb, rest + 1, err);
+	}
+	strlist_done(&d.disks);
+	return r;
+}
+
 /* ---- the monitor: it only sets the status, because the loss of a copy is no reason to move ---- */
 
 struct monitor { const struct method *m; char *told; };
@@ -211,7 +253,7 @@ static scha_err_t start_probe(scds_handle_t h)
 static const struct method_row methods[] = {
 	{ "devicegroup_prenet_start", prenet_start }, { "devicegroup_postnet_stop",  postnet_stop }, { "devicegroup_init", init },
 	{ "devicegroup_validate",     validate },     { "devicegroup_monitor_check", check },        { "devicegroup_fini", fini },
-	{ "devicegroup_boot",         boot },         { "devicegroup_probe",         probe },
+	{ "devicegroup_boot",         boot },         { "devicegroup_probe",         probe },        { "devicegroup_data", data_tool },
 };
 
 int main(int argc, char **argv)

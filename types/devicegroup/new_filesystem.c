@@ -38,8 +38,7 @@ static bool has_files(const char *directory)
 	return entries > 2; /* "." and ".." */
 }
 
-/* The copy would lack what such a process writes later. */
-static int check_no_writer(const char *directory, struct err *err)
+int filesystem_check_no_writer(const char *directory, struct err *err)
 {
 	FOR_NAMES(pid, "/proc")
 		FOR_NAMES(fd, "/proc/%s/fd", isdigit((unsigned char)*pid) ? pid : "none") {
@@ -64,10 +63,11 @@ static int count_file(const char *path, const struct stat *st, int kind, struct 
 	return 0;
 }
 
-static int check_room(const char *directory, const char *device, struct err *err)
+static int check_room(const struct devices *d, const char *device, struct err *err)
 {
+	const char *directory = d->mount_point;
 	_cleanup_close_ int fd = open(device, O_RDONLY | O_CLOEXEC);
-	off_t size = lseek(fd, 0, SEEK_END);
+	off_t size = d->size_mib ? d->size_mib << 20 : lseek(fd, 0, SEEK_END);
 
 	counted_bytes = 0;
 	if (size < 0 || nftw(directory, count_file, 16, FTW_PHYS) < 0)
@@ -75,14 +75,14 @@ static int check_room(const char *directory, const char *device, struct err *err
 			       strerror(errno));
 	if (counted_bytes <= (uint64_t)size / 100 * FILLED_PCT)
 		return 0;
-	return err_set(err, -ENOSPC, "the %llu MiB of %s do not fit on %s; choose a larger disk",
-		       (unsigned long long)counted_bytes >> 20, directory, device);
+	return err_set(err, -ENOSPC, "the %llu MiB of %s do not fit on %s; choose a larger %s",
+		       (unsigned long long)counted_bytes >> 20, directory,
+		       d->size_mib ? "the volume" : device, d->size_mib ? "size" : "disk");
 }
 
-static int check_directory(const struct devices *d, const char *device, struct err *err)
+static int check_point(const char *point, struct err *err)
 {
-	_cleanup_free_ char *real = realpath(d->mount_point, NULL);
-	const char *point = d->mount_point;
+	_cleanup_free_ char *real = realpath(point, NULL);
 	struct stat st;
 
 	if (real && !streq(real, point))
@@ -93,6 +93,13 @@ static int check_directory(const struct devices *d, const char *device, struct e
 		return err_set(err, -EBUSY,
 			       "a file system is mounted at %s; unmount it, or choose another directory",
 			       point);
+	return 0;
+}
+
+static int check_files(const struct devices *d, const char *device, struct err *err)
+{
+	const char *point = d->mount_point;
+
 	if (!has_files(point))
 		return 0;
 	if (!*d->copy_from)
@@ -102,7 +109,7 @@ static int check_directory(const struct devices *d, const char *device, struct e
 		(void)printf("caution: the files that %s has in %s are not copied, and the new file system "
 			     "hides them\n",
 			     d->self, point);
-	return check_no_writer(point, err) ?: is_source(d) ? check_room(point, device, err) : 0;
+	return filesystem_check_no_writer(point, err) ?: is_source(d) ? check_room(d, device, err) : 0;
 }
 
 /* The file system stores the number, not the name. */
@@ -121,8 +128,8 @@ static int check_owner(const char *name, struct err *err)
 /* A mount there would take the system from the node. */
 static bool is_of_the_system(const char *point)
 {
-	static const char *const trees[] = { "/boot", "/dev", "/etc/cluster",	"/proc",
-					     "/run",  "/sys", PARHELION_PREFIX, "/var/cluster" };
+	static const char *const trees[] = { "/boot", "/dev",		"/etc/cluster", "/proc",   "/run",
+					     "/sys",  PARHELION_PREFIX, "/var/cluster", PATH_SPACE };
 	static const char *const directories[] = { "/bin",     "/home",	     "/lib",	  "/opt",
 						   "/root",    "/sbin",	     "/tmp",	  "/usr/bin",
 						   "/usr/lib", "/usr/local", "/usr/sbin", "/var/lib",
@@ -134,18 +141,28 @@ static bool is_of_the_system(const char *point)
 	return found;
 }
 
-int filesystem_check_new(const struct devices *d, const char *device, struct err *err)
+static int check_name(const char *point, bool is_copied, struct err *err)
 {
-	for (const char *c = d->mount_point; *c; c++)
+	for (const char *c = point; *c; c++)
 		if (!isalnum((unsigned char)*c) && !strchr("/._-", *c))
 			return err_set(err, -EINVAL,
 				       "the mount point may contain only letters, digits and the characters "
 				       "/ . _ -");
-	if (*d->copy_from && is_of_the_system(d->mount_point))
+	if (is_copied && is_of_the_system(point))
 		return err_set(err, -EINVAL,
-			       "the system needs %s; give a directory that only the service uses",
-			       d->mount_point);
-	return fstab_check_free(d->mount_point, err) ?: check_owner(d->owner, err) ?: check_directory(d, device, err);
+			       "the system needs %s; give a directory that only the service uses", point);
+	return fstab_check_free(point, err);
+}
+
+int filesystem_check_new(const struct devices *d, const char *device, struct err *err)
+{
+	return check_name(d->mount_point, *d->copy_from, err) ?: check_owner(d->owner, err) ?: check_point(d->mount_point, err) ?:
+	       check_files(d, device, err);
+}
+
+int filesystem_check_further(const char *directory, struct err *err)
+{
+	return check_name(directory, true, err) ?: check_point(directory, err);
 }
 
 /* mkfs.ext4 of Debian 12 cannot set the mode of the top directory.  Some servers refuse a data directory with
@@ -207,7 +224,7 @@ static int make_copy(const struct devices *d, const char *device, struct err *er
 
 	if (!is_source(d))
 		return err_set(err, -EPERM, "only %s has the files for the new file system", d->copy_from);
-	if (check_no_writer(d->mount_point, err) < 0)
+	if (filesystem_check_no_writer(d->mount_point, err) < 0)
 		return -EBUSY;
 	note_copy(d->mount_point);
 	/* Without the directory, the list of arguments ends before -d. */

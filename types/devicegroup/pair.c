@@ -13,7 +13,7 @@
 #include "devicegroup/blank.h"
 #include "devicegroup/fstab.h"
 #include "devicegroup/new_filesystem.h"
-#include "devicegroup/pair_config.h"
+#include "devicegroup/space.h"
 
 /* clusterd sets the private addresses while the node joins, and has no event for that. */
 #define ADDRESS_LOOK_MS 50
@@ -77,9 +77,7 @@ static int check(const struct devices *d, struct err *err)
 
 	if (r < 0 || !d->is_new)
 		return r;
-	r = blank_check_unshared(pair.disk, err);
-	if (r == 0)
-		r = blank_check(pair.disk, err);
+	r = d->size_mib ? space_check_new(d, err) : blank_check_unshared(pair.disk, err) ?: blank_check(pair.disk, err);
 	if (r == 0 && *d->mount_point)
 		r = filesystem_check_new(d, pair.disk, err);
 	return r == 0 ? check_resource_free(d, &pair, err) : r;
@@ -121,12 +119,14 @@ static int set_up(const struct devices *d, bool accept_blank, struct err *err)
 		r = fstab_add(pair.device_link, d->mount_point, err);
 	if (r == 0 && !exists("/proc/drbd"))
 		r = RUN(err, "modprobe", "drbd");
+	if (r == 0 && d->size_mib)
+		r = space_attach(d, &pair, accept_blank, err);
 	if (r == 0 && accept_blank && !exists(pair.disk_link) && (r = blank_check_unshared(pair.disk, err)) == 0 &&
 	    (r = blank_check(pair.disk, err)) == 0)
 		r = pair_link_disk(&pair, err);
 	if (r == 0)
 		r = pair_write(d, &pair, err);
-	if (r == 0 && accept_blank && blank_check(pair.disk_link, NULL) == 0)
+	if (r == 0 && accept_blank && blank_check(d->size_mib ? pair.meta_link : pair.disk_link, NULL) == 0)
 		r = RUN(err, "drbdadm", "create-md", "--force", d->name);
 	if (r == 0)
 		r = start(d, &pair, err);
@@ -164,6 +164,20 @@ static int take(const struct devices *d, struct err *err)
 
 static int give_up(const struct devices *d, struct err *err) { return is_started(d) ? drbd_kind.give_up(d, err) : 0; }
 
+/* Nobody reads a block that was never written, so the new part needs no copy. */
+int pair_resize(const struct devices *d, struct err *err)
+{
+	_cleanup_free_ char *roles = NULL, *device = xasprintf("/dev/drbd%d", d->minor);
+
+	if (program_do((const char *[]) { "drbdadm", "role", d->name, NULL }, &roles, err) < 0)
+		return -EIO;
+	if (streq(roles, "Secondary/Primary"))
+		return 0;
+	if (!streq(roles, "Primary/Secondary") || !drbd_disks_are(d, "UpToDate/UpToDate"))
+		return err_set(err, -EBUSY, "device group %s must be online, with both copies up to date; see cldevicegroup status", d->name);
+	return RUN(err, "drbdadm", "--", "--assume-clean", "resize", d->name) ?: RUN(err, "resize2fs", device);
+}
+
 /* ---- removal ---- */
 
 /* The metadata are at the end of the disk.  Without them it is an ordinary disk with the file system. */
@@ -178,9 +192,13 @@ static int uninstall(const struct devices *d, struct err *err)
 		return r;
 	if (pair_read(d, &pair, err) < 0)
 		return -EIO;
-	r = exists(pair.disk_link) ? RUN(err, "wipefs", "--quiet", "--all", "--types", "drbd", pair.disk_link) : 0;
+	if (d->size_mib)                        /* with Format the creation has failed, and the files are still where they were */
+		r = space_release(d, d->format, err);
+	else
+		r = exists(pair.disk_link) ? RUN(err, "wipefs", "--quiet", "--all", "--types", "drbd", pair.disk_link) : 0;
 	(void)unlink(pair.file);                /* each may be missing after a failed creation */
 	(void)unlink(pair.disk_link);
+	(void)unlink(pair.meta_link);
 	(void)unlink(pair.device_link);
 	(void)rmdir(pair.directory);
 	return fstab_remove(pair.device_link, err) < 0 ? -EIO : r;

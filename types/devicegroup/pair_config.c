@@ -16,7 +16,8 @@
 
 void pair_done(struct pair *pair)
 {
-	char *const texts[] = { pair->disk, pair->peer, pair->file, pair->disk_link, pair->device, pair->directory, pair->device_link };
+	char *const texts[] = { pair->disk, pair->peer, pair->file, pair->disk_link, pair->meta_link, pair->device, pair->directory,
+				pair->device_link };
 
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
 		free(texts[i]);
@@ -71,7 +72,7 @@ int pair_read(const struct devices *d, struct pair *pair, struct err *err)
 	*pair = (struct pair) {
 		.file = xasprintf("/etc/drbd.d/%s.res", d->name), .disk_link = xasprintf("/etc/drbd.d/%s.disk", d->name),
 		.device = xasprintf("/dev/drbd%d", d->minor), .directory = xasprintf("/dev/drbd/by-res/%s", d->name),
-		.device_link = xasprintf("/dev/drbd/by-res/%s/0", d->name),
+		.device_link = xasprintf("/dev/drbd/by-res/%s/0", d->name), .meta_link = xasprintf("/etc/drbd.d/%s.meta", d->name),
 	};
 	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR ||
 	    ASK_READ("GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply, &reply, err) != SCHA_ERR_NOERR)
@@ -124,7 +125,8 @@ int pair_write(const struct devices *d, const struct pair *pair, struct err *err
 	_cleanup_(buf_done) struct buf b = { 0 };
 
 	buf_printf(&b, "# The cluster writes this file at each boot; see cldevicegroup(1m).\nresource \"%s\" {\n", d->name);
-	buf_printf(&b, "\tvolume 0 { device minor %d; disk \"%s\"; meta-disk internal; }\n", d->minor, pair->disk_link);
+	buf_printf(&b, "\tvolume 0 { device minor %d; disk \"%s\"; meta-disk %s; }\n", d->minor, pair->disk_link,
+		   d->size_mib ? pair->meta_link : "internal");
 	buf_puts(&b, "\tdisk { fencing resource-and-stonith; }\n\thandlers { fence-peer \"" DRBD_HANDLER "\"; }\n");
 	buf_printf(&b, "\tnet {\n\t\tprotocol C; connect-int %d; ping-int %d; ping-timeout %d;\n", DRBD_CONNECT_S, DRBD_PING_S, DRBD_PING_TIMEOUT_DS);
 	buf_printf(&b, "\t\tcram-hmac-alg " DRBD_HMAC "; shared-secret \"%s\";\n\t}\n", pair->link.secret);

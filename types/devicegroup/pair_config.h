@@ -8,6 +8,7 @@ struct pair {
 	char *disk, *peer;              /* the disk of this node, as the administrator has named it; the other node */
 	char *file;                     /* /etc/drbd.d/NAME.res */
 	char *disk_link;                /* /etc/drbd.d/NAME.disk: leads to the disk, also when the kernel renames that */
+	char *meta_link;                /* /etc/drbd.d/NAME.meta: the same for the metadata, if the pair has a Size */
 	char *device;                   /* /dev/drbd100 */
 	char *directory, *device_link;  /* /dev/drbd/by-res/NAME, and 0 in it */
 	struct drbd_link link;

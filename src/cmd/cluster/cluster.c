@@ -139,8 +139,9 @@ static const struct option_info service_options[] = {
 	{ 'e', "env-file", "FILE", "with --run: a file on each node, with its variables as NAME=VALUE" },
 	{ 'r', "reload", "SIGNAL|COMMAND", "with --run: what makes it read its configuration again, such as HUP" },
 	{ 'P', "probe", "URL|COMMAND", "with --run or a unit: checks that it works" },
-	{ 'D', "data", "DIRECTORY", "its files, which must move with it" },
+	{ 'D', "data", "DIRECTORY[,..]", "its files, which must move with it", true },
 	{ 'k', "disk", "DISK", "with --data: an empty shared disk such as d1, or NODE:DISK,NODE:DISK for DRBD; it gets a copy of the files" },
+	{ OPT_SIZE, "size", "SIZE", "with --data: mirror the files with DRBD in free space of two nodes, such as 20G; later: grow to it" },
 	{ OPT_FILES, "files", "PATH[,..]", "further files and directories that must be the same on all its nodes", true },
 	{ OPT_EXCLUDE, "exclude", "PATH[,..]", "those that are meant to differ; * is allowed", true },
 	{ OPT_WITH, "with", "SERVICE", "join the group and the address of this service" },
@@ -155,15 +156,15 @@ static const struct option_info service_options[] = {
 	CLIENT_OPTIONS, ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
-	{ "6", "34uderPDkfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add,
+	{ "6", "34uderPDksfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add,
 	  NULL, { "SERVICE", 1, 1 }, .plans = true },
-	{ "t", "34PDkfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
+	{ "t", "34PDksfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
-	{ "c", "34PDkfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 },
+	{ "c", "34PDksfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 },
 	  .plans = true },
 };
 static const struct form service_set_forms[] = {
-	{ "", SERVICE_SET_OPTIONS, "346cuderPDfxNHbonp", PRIVILEGE_CHANGE,
+	{ "", SERVICE_SET_OPTIONS, "346cuderPDsfxNHbonp", PRIVILEGE_CHANGE,
 	  "change a service; an empty argument removes a setting.  Restarts it only if it must, and goes back if it then fails",
 	  cluster_service_set, NULL, { "SERVICE", 1, 1 } },
 };

@@ -6,6 +6,7 @@
 #include "cmd/config/xml.h"
 #include "cmd/disks/automatic_groups.h"
 #include "cmd/disks/device_groups.h"
+#include "cmd/disks/disk_pair.h"
 #include "cmd/cmd.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
@@ -14,6 +15,7 @@
 
 #define OPT_MOUNT '3'
 #define OPT_DATA  '4'
+#define OPT_SIZE  'S'
 #define OPT_OWNER '6'
 
 /* ---- listings ---- */
@@ -139,6 +141,23 @@ static json_t *read_change(const struct cmdline *line, const char *verb, int *re
 	return change;
 }
 
+static int read_size(const struct cmdline *line, json_t *change)
+{
+	_cleanup_free_ char *mib = NULL, *devices = NULL;
+
+	if (cmdline_has(line, 'd') == cmdline_has(line, OPT_SIZE))
+		return command_usage(line, "--data needs either -d or --size");
+	if (!cmdline_has(line, OPT_SIZE))
+		return EXIT_OK;
+	if (!streq(cmdline_get(line, 't'), "drbd"))
+		return command_usage(line, "--size needs -t drbd");
+	if (disk_size_read(line, cmdline_get(line, OPT_SIZE), &mib) || disk_pair_of_size(line, line->operands.v[0], cmdline_get(line, 'n'), &devices))
+		return EXIT_USAGE;
+	ju_set_str(change, "Size", mib);
+	ju_set_str(change, "Devices", devices);
+	return EXIT_OK;
+}
+
 static int create_group(const struct cmdline *line)
 {
 	int r;
@@ -151,6 +170,7 @@ static int create_group(const struct cmdline *line)
 		ju_set_str(change, "MountPoint", cmdline_get(line, OPT_DATA));
 		ju_set_str(change, "Copy_from", "");    /* the plan chooses the node */
 		ju_set_str(change, "Owner", cmdline_get(line, OPT_OWNER) ?: "");
+		r = r ?: read_size(line, change);
 	}
 	if (r == EXIT_OK)
 		r = device_group_change(line, change);
@@ -246,10 +266,11 @@ static const struct option_info create_options[] = {
 	{ OPT_MOUNT, "mount", "DIRECTORY", "with -t drbd -d NODE:DISK,NODE:DISK: make a file system, and a resource group that mounts it there" },
 	{ OPT_DATA, "data", "DIRECTORY", "on an empty disk, or two of DRBD: make a file system with a copy of it, and a line in fstab" },
 	{ OPT_OWNER, "owner", "USER", "with --data: the user who owns that directory" },
+	{ OPT_SIZE, "size", "SIZE", "with -t drbd and --data, in place of -d: make the disks from free space, such as 20G" },
 };
 static const struct form create_forms[] = {
 	{ "t", "ndpv3", NULL, PRIVILEGE_CHANGE, "create a device group, and bring it online", create_group, .operands = GROUP },
-	{ "td4", "npv6", NULL, PRIVILEGE_CHANGE, "the same, with a copy of a directory", create_group, .operands = GROUP },
+	{ "t4", "dnpv6S", NULL, PRIVILEGE_CHANGE, "the same, with a copy of a directory", create_group, .operands = GROUP },
 	{ "i", "tndpv", NULL, PRIVILEGE_CHANGE, "create device groups from a file", xml_input, .operands = ANY },
 };
 static const struct option_info set_options[] = { NODES, DEVICES, PROPS, VERBOSE };

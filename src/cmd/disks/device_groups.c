@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/old_texts.h"
+#include "base/paths.h"
 #include "cmd/disks/automatic_groups.h"
 #include "cmd/disks/disk_pair.h"
 #include "cmd/disks/disks.h"
@@ -167,7 +168,7 @@ static json_t *properties(const json_t *change, const char *const *names)
 
 static const char *const of_group[] = { "Nodelist", "Failback", "Takeover_after", NULL };
 static const char *const of_resource[] = { "Kind", "Devices", "Preferenced", "Numsecondaries", "Minor", "MountPoint", "Format", "Copy_from", "Owner",
-					   NULL };
+					   "Size", NULL };
 
 /* An administrator who names a disk for a device group gives it to the cluster. */
 static int claim_disks(const struct cmdline *line, const struct view *view, const char *kind, const char *devices)
@@ -213,6 +214,8 @@ static int plan_creation(const struct cmdline *line, struct view *view, const st
 		return command_usage(line, "--mount needs two empty disks: -t drbd -d NODE:DISK,NODE:DISK");
 	if (!pair && !change->has.Nodelist)
 		return command_usage(line, "give the nodes of the device group with -n");
+	if (change->has.Size && client_require(line, what, view->status, FEATURE_DATA_VOLUMES) != EXIT_OK)
+		return EXIT_STATE;
 	r = pair ? disk_pair_plan(line, view, change, plan, what) : EXIT_OK;
 	if (r == EXIT_OK && change->has.Copy_from)
 		r = disk_copy_plan(line, view, change, plan, what);
@@ -330,6 +333,9 @@ static int delete(const struct cmdline *line, struct view *view, const struct gr
 		return r;
 	if (is_formatted)
 		tell_leftovers(line, view, group);
+	if (disk_pair_has_size(group->name, device_group_property(group, "Devices")))
+		command_note(line, "Its data stay on each node, in the logical volume cluster-%s or in " PATH_SPACE "/%s.img", group->name,
+			     group->name);
 	(void)batch_set_open(line, true);
 	line->batch->may_stop = true;
 	return change_end(line, ask(line, "resource_remove", "rs", resource_of(group)->name, NULL, what) ?:

@@ -14,6 +14,42 @@
 
 bool disk_pair_is(const char *kind, const char *devices) { return streq(kind, "drbd") && strchr(devices, ':'); }
 
+/* ---- disks from free space ---- */
+
+#define OWN_DISK     "/etc/drbd.d/%s.disk"      /* each node makes this link to its volume */
+#define SIZE_MIN_MIB 32
+
+bool disk_pair_has_size(const char *name, const char *devices)
+{
+	_cleanup_free_ char *end = xasprintf(":" OWN_DISK, name);
+
+	return text_ends_with(devices, end);
+}
+
+int disk_pair_of_size(const struct cmdline *line, const char *name, const char *nodes, char **ret_devices)
+{
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+
+	strlist_split_list(&list, nodes ?: "");
+	if (list.n != 2)
+		return command_usage(line, "--size mirrors the data on two nodes; name them with -n");
+	*ret_devices = xasprintf("%s:" OWN_DISK ",%s:" OWN_DISK, list.v[0], name, list.v[1], name);
+	return EXIT_OK;
+}
+
+int disk_size_read(const struct cmdline *line, const char *text, char **ret_mib)
+{
+	size_t digits = strspn(text, "0123456789");
+	const char *unit = text + digits;
+	int shift = strieq(unit, "M") ? 0 : strieq(unit, "G") ? 10 : strieq(unit, "T") ? 20 : -1;
+	long long mib = digits <= 9 && shift >= 0 ? strtoll(text, NULL, 10) << shift : 0;
+
+	if (mib < SIZE_MIN_MIB || mib > INT32_MAX)
+		return command_usage(line, "--size takes a whole number with M, G or T, such as 20G; the least is %dM", SIZE_MIN_MIB);
+	*ret_mib = xasprintf("%lld", mib);
+	return EXIT_OK;
+}
+
 /* ---- the plan ---- */
 
 static int plan_nodes(const struct cmdline *line, const struct view *view, const struct device_group_change *change, json_t *plan, const char *what)

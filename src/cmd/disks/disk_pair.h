@@ -14,3 +14,9 @@ int disk_copy_plan(const struct cmdline *line, const struct view *view, const st
 int disk_pair_start(const struct cmdline *line, const struct device_group_change *change, const char *what);
 /* What that would send, as the sequels of the creation (cmd/common/client.h).  NULL: it has more steps. */
 json_t *disk_pair_sequels(const json_t *plan);
+
+/* Was it made with --size? */
+bool disk_pair_has_size(const char *name, const char *devices);
+/* The properties Devices and Size for --size; caller frees.  Both return EXIT_OK, or the exit code after an error message. */
+int disk_pair_of_size(const struct cmdline *line, const char *name, const char *nodes, char **ret_devices);
+int disk_size_read(const struct cmdline *line, const char *text, char **ret_mib);

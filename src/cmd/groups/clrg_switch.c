@@ -103,7 +103,7 @@ static void warn_of_local_files(const struct plan *plan, const struct group_stat
 	FOR_ALL(resource, group->resources)
 		FOR_ALL(on, resource->nodes) {
 			const char *files = resource_finding(resource, on, "local_files");
-			_cleanup_free_ char *cure = files ? local_files_cure(resource->name, files) : NULL;
+			_cleanup_free_ char *cure = files ? local_files_cure(group, resource->name, files) : NULL;
 
 			if (files && !strlist_has(&plan->nodes, on->node))
 				command_note(plan->line, "What %s has written in %s stays on %s. To keep it, move the service back and run: %s",

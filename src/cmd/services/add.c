@@ -85,7 +85,7 @@ int service_add_steps(const struct cmdline *line, const struct objects *objects,
 	_cleanup_(service_facts_done) struct service_facts facts = service_facts_read(objects, &choice, s->host, &s->data);
 	struct service_plan plan = { 0 };
 
-	choice.data = s->data.directory; /* in its canonical form */
+	choice.data = s->data.all; /* in its canonical form */
 	facts.lacks_data = s->is_trial;
 	facts.only_logs = s->only_logs;
 	facts.can_limit_outage = service_can_limit_outage(line, objects, s->type);
@@ -97,7 +97,7 @@ int service_add_steps(const struct cmdline *line, const struct objects *objects,
 /* Sets host and group, for a service that joins another or has joined one. */
 static int find_host(const struct cmdline *line, const struct objects *objects, bool adding, struct service *s)
 {
-	static const char own[] = { OPT_ADDRESS, OPT_HEALTH_PORT, OPT_DATA, 'S', 'n' };
+	static const char own[] = { OPT_ADDRESS, OPT_HEALTH_PORT, OPT_DATA, OPT_SIZE, 'S', 'n' };
 	_cleanup_free_ char *what = xasprintf("add service %s", s->name);
 	int r = EXIT_OK;
 

@@ -130,7 +130,7 @@ int service_add_run(const struct cmdline *line, const struct objects *objects, s
 		return code;
 	if (s->only_logs)
 		return add_on_trial(line, s, &order);
-	if (s->data.disks) {
+	if (s->data.disks || (s->data.device_group && s->data.further.n)) {
 		code = add_with_disks(line, s, &order);
 	} else {
 		code = steps_end(line, service_add_steps(line, objects, s));

@@ -85,6 +85,8 @@ struct service_facts service_facts_read(const struct objects *objects, const str
 {
 	struct service_facts facts = { .mount_point = data->point,
 				       .device_group = data->device_group,
+				       .directories_on =
+					       data->device_group && data->further.n ? data->directory : NULL,
 				       .data_nodes = data->nodes,
 				       .can_drain = level_has(objects->status->level, FEATURE_DRAIN),
 				       .has_judge = level_has(objects->status->level, FEATURE_HEALTH) };

@@ -4,7 +4,9 @@
 #include "base/file.h"
 #include "base/program.h"
 #include "base/type_name.h"
+#include "cmd/common/client.h"
 #include "cmd/disks/device_groups.h"
+#include "cmd/disks/disk_pair.h"
 #include "cmd/groups/filesystem.h"
 #include "cmd/groups/steps.h"
 #include "cmd/services/service.h"
@@ -15,6 +17,9 @@
 void service_data_done(struct service_data *data)
 {
 	free(data->directory);
+	free(data->all);
+	strlist_done(&data->further);
+	free(data->size_mib);
 	free(data->point);
 	free(data->device_group);
 	free(data->nodes);
@@ -52,22 +57,79 @@ static bool is_in_fstab(const char *point)
 	       mount_table_find(text, "/etc/fstab", point, &line, NULL) != -ENOENT;
 }
 
-bool service_data_find(const struct objects *objects, const char *directory, struct service_data *ret)
+/* Sets directory, further and all.  The top of a file system that exists comes first.  Takes the list. */
+static void take_directories(const struct objects *objects, struct strlist *list, struct service_data *ret)
 {
-	const struct group_status *group = device_group_at(objects, directory);
+	size_t first = 0;
 
-	ret->directory = xstrdup(directory);
-	if (mount_point_check(ret->directory, NULL) < 0)
+	for (size_t i = list->n; i-- > 0;)
+		first = device_group_at(objects, list->v[i]) ? i : first;
+	ret->directory = xstrdup(list->v[first]);
+	for (size_t i = 0; i < list->n; i++)
+		if (i != first)
+			strlist_add(&ret->further, list->v[i]);
+	ret->all = strlist_join(list, ",");
+	strlist_done(list);
+}
+
+bool service_data_find(const struct objects *objects, const char *directories, struct service_data *ret)
+{
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+	const struct group_status *group;
+
+	strlist_split(&list, directories, ",");
+	FOR_ALL(directory, list)
+		if (mount_point_check(directory, NULL) < 0)
+			return false;
+	if (!list.n)
 		return false;
-	ret->point = cluster_filesystem_of(objects, directory);
+	take_directories(objects, &list, ret);
+	group = device_group_at(objects, ret->directory);
+	ret->point = ret->further.n ? NULL : cluster_filesystem_of(objects, ret->directory);
 	if (ret->point)
 		return true;
-	ret->point = xstrdup(directory);
+	ret->point = xstrdup(ret->all);
 	if (!group)
-		return is_in_fstab(directory);
+		return !ret->further.n && is_in_fstab(ret->directory);
 	ret->nodes = xstrdup(device_group_property(group, "Nodelist"));
 	ret->device_group = xstrdup(group->name);
 	return true;
+}
+
+/* Appends those of --data that the list does not have. */
+static int read_directories(const struct cmdline *line, struct strlist *list)
+{
+	_cleanup_(strlist_done) struct strlist given = { 0 };
+
+	FOR_ALL(value, line->values[OPT_DATA])
+		strlist_split(&given, *value ? value : "-", ",");
+	FOR_ALL(directory, given) {
+		if (mount_point_check(directory, NULL) < 0)
+			return command_usage(
+				line, "--data takes the full path of a directory, such as /var/lib/app");
+		if (strlist_has(list, directory))
+			continue;
+		FOR_ALL(other, *list)
+			if (path_is_in(directory, other) || path_is_in(other, directory))
+				return command_usage(line,
+						     "%s and %s cannot both be data directories, because one "
+						     "is inside the other",
+						     other, directory);
+		strlist_add(list, directory);
+	}
+	return list->n ? EXIT_OK : command_usage(line, "--data needs a directory");
+}
+
+static int check_further(const struct cmdline *line, const struct objects *objects, const char *what,
+			 const struct service_data *data)
+{
+	int r = data->further.n || data->size_mib
+			? client_require(line, what, objects->status, FEATURE_DATA_VOLUMES)
+			: EXIT_OK;
+
+	FOR_ALL(directory, data->further)
+		r = r ?: service_check_before_copy(line, what, directory);
+	return r;
 }
 
 static int ask_for_disk(const struct cmdline *line, const struct objects *objects, const char *directory)
@@ -80,7 +142,8 @@ static int ask_for_disk(const struct cmdline *line, const struct objects *object
 			strlist_add(&shared, disk->name);
 	names = strlist_join(&shared, ", ");
 	return command_usage(line,
-			     "%s needs a disk; add --disk with an empty shared disk (%s%s), or with an empty "
+			     "%s needs a disk; add --size, such as --size 20G, to mirror it in free space of "
+			     "two nodes.  Or add --disk with an empty shared disk (%s%s), or with an empty "
 			     "disk in each of two nodes, such as node1:/dev/sdb,node2:/dev/sdb",
 			     directory, shared.n ? "the cluster has " : "the cluster has none", names);
 }
@@ -125,6 +188,22 @@ static int plan_disks(const struct cmdline *line, const struct objects *objects,
 	return EXIT_OK;
 }
 
+/* Sets disks, nodes and the size.  Without -n, the nodes are those of the service, or else all. */
+static int plan_size(const struct cmdline *line, const struct objects *objects, struct service_data *ret)
+{
+	const struct resource_config *service = resource_config(objects, line->operands.v[0]);
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+
+	strlist_split_list(&nodes, cmdline_get(line, 'n')
+					   ?: group_prop(group_config(objects, service->group), "Nodelist"));
+	if (!nodes.n)
+		FOR_ALL(node, objects->status->nodes)
+			strlist_add(&nodes, node->name);
+	ret->nodes = strlist_join(&nodes, ",");
+	return disk_size_read(line, cmdline_get(line, OPT_SIZE), &ret->size_mib)
+		       ?: disk_pair_of_size(line, ret->device_group, ret->nodes, &ret->disks);
+}
+
 /* A running unit may write during the copy, even if it has no file open now. */
 static int check_unit_stopped(const struct cmdline *line, const char *what)
 {
@@ -155,6 +234,8 @@ static int use_device_group(const struct cmdline *line, const struct group_statu
 		return command_failed(line, EXIT_EXISTS, what, why);
 	if (service_check_copy(line, what, ret->directory, group->name) != EXIT_OK)
 		return EXIT_STATE;
+	if (cmdline_has(line, OPT_SIZE))
+		command_note(line, "It keeps its size; cluster service set --size changes that");
 	command_note(line, "The service gets the files that the device group %s has", group->name);
 	free(TAKE_PTR(ret->disks));
 	free(ret->nodes);
@@ -168,21 +249,30 @@ int service_data_plan(const struct cmdline *line, const struct objects *objects,
 	const char *verb = line->form->run == cluster_service_set ? "change" : "add";
 	_cleanup_free_ char *what = xasprintf("%s service %s", verb, line->operands.v[0]), *shared = NULL;
 	const struct group_status *group;
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+	const char *maker = cmdline_has(line, OPT_DISK)	  ? "--disk"
+			    : cmdline_has(line, OPT_SIZE) ? "--size"
+							  : NULL;
 
 	*ret = (struct service_data){ 0 };
 	if (!cmdline_has(line, OPT_DATA))
-		return cmdline_has(line, OPT_DISK) ? command_usage(line, "--disk needs --data") : EXIT_OK;
-	ret->directory = xstrdup(cmdline_get(line, OPT_DATA));
-	if (mount_point_check(ret->directory, NULL) < 0)
-		return command_usage(line, "--data takes the full path of a directory, such as /var/lib/app");
+		return maker ? command_usage(line, "%s needs --data", maker) : EXIT_OK;
+	if (cmdline_has(line, OPT_DISK) && cmdline_has(line, OPT_SIZE))
+		return command_usage(line, "give --disk or --size, not both");
+	if (read_directories(line, &list) != EXIT_OK)
+		return EXIT_USAGE;
+	take_directories(objects, &list, ret);
 	shared = cluster_filesystem_of(objects, ret->directory);
-	ret->point = xstrdup(shared ?: ret->directory);
+	ret->point = xstrdup(shared ?: ret->all);
+	FOR_ALL(directory, ret->further)
+		if (shared && !path_is_in(directory, shared))
+			return command_usage(line,
+					     "%s is on the cluster file system %s, so %s must be there, too",
+					     ret->directory, shared, directory);
 	if (shared)
-		return cmdline_has(line, OPT_DISK)
-			       ? command_usage(line,
-					       "%s is on a cluster file system already; leave out --disk",
-					       ret->directory)
-			       : EXIT_OK;
+		return maker ? command_usage(line, "%s is on a cluster file system already; leave out %s",
+					     ret->directory, maker)
+			     : EXIT_OK;
 	if (cmdline_has(line, 'S'))
 		return command_usage(line, "the data of a scalable service must be on a cluster file system; "
 					   "make one with cluster mount");
@@ -190,11 +280,48 @@ int service_data_plan(const struct cmdline *line, const struct objects *objects,
 		return EXIT_USAGE;
 	group = device_group_at(objects, ret->directory);
 	if (group)
-		return use_device_group(line, group, what, ret);
-	if (!ret->disks)
+		return use_device_group(line, group, what, ret) ?: check_further(line, objects, what, ret);
+	FOR_ALL(directory, ret->further)
+		if (!maker && !is_in_fstab(directory))
+			return ask_for_disk(line, objects, directory);
+	if (!maker)
 		return is_in_fstab(ret->directory) ? EXIT_OK : ask_for_disk(line, objects, ret->directory);
 	ret->device_group = xasprintf("%s-data", line->operands.v[0]);
-	return check_unit_stopped(line, what) ?: service_check_before_copy(line, what, ret->directory);
+	if (cmdline_has(line, OPT_SIZE) && plan_size(line, objects, ret) != EXIT_OK)
+		return EXIT_USAGE;
+	return check_unit_stopped(line, what) ?: service_check_before_copy(line, what, ret->directory) ?: check_further(line, objects, what, ret);
+}
+
+int service_data_plan_more(const struct cmdline *line, const struct objects *objects,
+			   const struct resource_config *storage, struct service_data *ret)
+{
+	_cleanup_free_ char *what = xasprintf("change service %s", line->operands.v[0]);
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+	const struct group_status *group = NULL;
+	size_t known;
+
+	strlist_split(&list, resource_prop(storage, "FilesystemMountPoints")->value, ",");
+	FOR_ALL(point, list)
+		group = group ?: device_group_at(objects, point);
+	if (!group)
+		return command_failed(line, EXIT_STATE, what,
+				      "its file system was not made by --disk or --size; add a mount point "
+				      "to FilesystemMountPoints with clresource set");
+	if (cmdline_has(line, OPT_SIZE) &&
+	    !disk_pair_has_size(group->name, device_group_property(group, "Devices")))
+		return command_failed(line, EXIT_STATE, what, "its data have a whole disk; leave out --size");
+	known = list.n;
+	if ((cmdline_has(line, OPT_SIZE) &&
+	     disk_size_read(line, cmdline_get(line, OPT_SIZE), &ret->size_mib)) ||
+	    read_directories(line, &list))
+		return EXIT_USAGE;
+	for (size_t i = known; i < list.n; i++)
+		strlist_add(&ret->further, list.v[i]);
+	ret->directory = xstrdup(device_group_property(group, "MountPoint"));
+	ret->point = strlist_join(&list, ",");
+	ret->nodes = xstrdup(device_group_property(group, "Nodelist"));
+	ret->device_group = xstrdup(group->name);
+	return check_further(line, objects, what, ret);
 }
 
 int step_device_group(const struct cmdline *line, const struct service_data *data)
@@ -204,8 +331,8 @@ int step_device_group(const struct cmdline *line, const struct service_data *dat
 	step_words(&words, strchr(data->disks, ':') ? "cldevicegroup create -t drbd -n"
 						    : "cldevicegroup create -t rawdisk -n");
 	strlist_add(&words, cmdline_get(line, 'n') ?: data->nodes);
-	strlist_add(&words, "-d");
-	strlist_add(&words, data->disks);
+	strlist_add(&words, data->size_mib ? "--size" : "-d");
+	strlist_add(&words, data->size_mib ? cmdline_get(line, OPT_SIZE) : data->disks);
 	strlist_add(&words, "--data");
 	strlist_add(&words, data->directory);
 	if (cmdline_has(line, OPT_USER)) {
@@ -219,7 +346,11 @@ int step_device_group(const struct cmdline *line, const struct service_data *dat
 int step_storage(const struct cmdline *line, const struct objects *objects, const struct service_data *data,
 		 const char *group, const char *resource)
 {
-	struct service_facts facts = { .mount_point = data->point, .device_group = data->device_group };
+	struct service_facts facts = { .mount_point = data->point,
+				       .device_group = data->device_group,
+				       .directories_on = data->device_group && data->further.n
+								 ? data->directory
+								 : NULL };
 	struct service_plan plan = { 0 };
 
 	service_plan_storage(resource, &facts, group, &plan);
@@ -230,8 +361,10 @@ void service_data_tell_kept(const struct cmdline *line, const struct objects *ob
 {
 	FOR_ALL(resource, group_config(objects, group)->resources) {
 		const struct property *points = resource_prop(resource, "FilesystemMountPoints");
-		const struct group_status *disks =
-			*points->value ? device_group_at(objects, points->value) : NULL;
+		const char *top = *resource_prop(resource, "Directories_on")->value
+					  ? resource_prop(resource, "Directories_on")->value
+					  : points->value;
+		const struct group_status *disks = *top ? device_group_at(objects, top) : NULL;
 
 		if (disks)
 			command_note(line,

@@ -138,15 +138,16 @@ void order_watch(const struct cmdline *line, struct service_order *order, bool i
 	f->goes_back = f->watch_ms && !f->why_kept;
 }
 
-int order_device_group(const struct cmdline *line, struct service_order *order,
-		       const struct service_data *data)
+static int order_new_device_group(const struct cmdline *line, struct service_order *order,
+				  const struct service_data *data)
 {
 	const struct device_group_change wish = { .name = data->device_group,
 						  .Kind = strchr(data->disks, ':') ? "drbd" : "rawdisk",
 						  .Devices = data->disks,
 						  .Nodelist = cmdline_get(line, 'n') ?: data->nodes,
 						  .MountPoint = data->directory,
-						  .Owner = cmdline_get(line, OPT_USER) };
+						  .Owner = cmdline_get(line, OPT_USER),
+						  .Size = data->size_mib };
 	_cleanup_json_ json_t *requests = NULL;
 	struct cmdline printing = *line;
 	int r;
@@ -154,11 +155,29 @@ int order_device_group(const struct cmdline *line, struct service_order *order,
 	printing.count[OPT_SHOW_ONLY] = 1;
 	(void)step_device_group(&printing, data);
 	r = cmdline_has(line, OPT_SHOW_ONLY) ? EXIT_OK : device_group_copy_requests(line, &wish, &requests);
+	if (requests) { /* creation, check, switch, copy, end of Format.  Inserting NULL does nothing */
+		(void)json_array_insert_new(requests, 2,
+					    volume_copy_request(order->objects, data, wish.Nodelist));
+		(void)json_array_insert_new(requests, 1,
+					    volume_check_request(order->objects, data, wish.Nodelist));
+	}
 	for (size_t i = 0; i < json_array_size(requests); i++)
 		add_edit(order, &(struct service_edit){ .request = json_array_get(requests, i),
 							.prepares = true,
 							.lasts = i + 1 == json_array_size(requests) });
 	return r;
+}
+
+int order_device_group(const struct cmdline *line, struct service_order *order,
+		       const struct service_data *data)
+{
+	if (data->disks)
+		return order_new_device_group(line, order, data);
+	if (data->device_group) {
+		order_volume_check(order, data);
+		order_volume_copy(line, order, data);
+	}
+	return EXIT_OK;
 }
 
 /* ---- carrying out ---- */

@@ -33,6 +33,20 @@ int order_device_group(const struct cmdline *line, struct service_order *order,
 /* The same as order_batch(), but the cluster checks the request first.  So a mistake begins no operation. */
 int order_checked_batch(const struct cmdline *line, struct service_order *order, bool starts);
 
+/* ---- volume.c.  nodes: those of the device group.  NULL: no request is needed ---- */
+
+json_t *volume_check_request(const struct objects *objects, const struct service_data *data,
+			     const char *nodes);
+json_t *volume_copy_request(const struct objects *objects, const struct service_data *data,
+			    const char *nodes);
+/* For a device group that exists. */
+void order_volume_check(struct service_order *order, const struct service_data *data);
+void order_volume_copy(const struct cmdline *line, struct service_order *order,
+		       const struct service_data *data);
+/* Fails unless this node has mounted the further directories.  A failure of Update is only a warning. */
+void order_volume_proof(struct service_order *order, const struct service_data *data);
+void order_volume_growth(struct service_order *order, const struct service_data *data);
+
 /* ---- carrying out ---- */
 
 int order_check_options(const struct cmdline *line);

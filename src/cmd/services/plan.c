@@ -159,6 +159,8 @@ void service_plan_storage(const char *resource, const struct service_facts *fact
 	add(plan, PLAN_TYPE, STORAGE_TYPE);
 	storage = add_resource(plan, resource, PART_STORAGE, group, STORAGE_TYPE);
 	plan_property(&storage->properties, "FilesystemMountPoints", facts->mount_point);
+	if (facts->directories_on)
+		plan_property(&storage->properties, "Directories_on", facts->directories_on);
 	if (facts->device_group)
 		plan_property(&storage->properties, "GlobalDevicePaths", facts->device_group);
 }

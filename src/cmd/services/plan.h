@@ -18,7 +18,7 @@ struct service_choice {
 	const char *name, *type, *with, *nodes;
 	const char *address, *ports, *route_command, *health_port;
 	const char *run, *container, *user, *dir, *env_file, *reload, *probe;
-	const char *data;
+	const char *data;		      /* with commas */
 	struct strlist files, exclude, needs; /* as given: each may be a list */
 	struct strlist properties;	      /* NAME=VALUE */
 	bool is_scalable, is_routed, has_standbys;
@@ -33,6 +33,7 @@ struct service_facts {
 	const struct group_config *health_group; /* NULL: it has none */
 	struct strlist needed;			 /* the resources that `needs` stands for */
 	const char *mount_point, *device_group;	 /* of the data; the second may be NULL */
+	const char *directories_on;		 /* the first of several directories; else NULL */
 	const char *data_nodes;			 /* that have its disks; NULL: all */
 	bool lacks_data;			 /* leave out all that needs the data directory */
 	bool only_logs;				 /* create the program with Failover_mode=LOG_ONLY */

@@ -89,7 +89,13 @@ static void add_container(const struct service_choice *choice, struct strlist *p
 
 static bool is_in(const char *path, const char *absent)
 {
-	return absent && path && path_is_in(path, absent);
+	_cleanup_(strlist_done) struct strlist directories = { 0 };
+
+	strlist_split(&directories, absent && path ? absent : "", ",");
+	FOR_ALL(directory, directories)
+		if (path_is_in(path, directory))
+			return true;
+	return false;
 }
 
 /* Is its program in the absent directory, or may it be? */
@@ -101,7 +107,7 @@ static bool needs(const struct service_choice *choice, const char *command, cons
 	       (is_in(choice->dir, absent) && *program != '/' && strchr(program, '/'));
 }
 
-/* absent: a directory that the nodes do not have yet, so what needs it is left out; NULL: none. */
+/* absent: directories that the nodes do not have yet, so what needs them is left out; NULL: none. */
 static void add_commands(const struct service_choice *choice, const char *absent, struct strlist *properties)
 {
 	const char *const plain[][2] = { { "User", choice->user },

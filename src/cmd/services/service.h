@@ -12,6 +12,7 @@
 #define OPT_RELOAD     'r'
 #define OPT_DATA       'D'
 #define OPT_DISK       'k'
+#define OPT_SIZE       's'
 #define OPT_LOCAL      'L'
 #define OPT_CONTAINER  'c'
 #define OPT_FILES      'f'
@@ -22,7 +23,7 @@
 #define OPT_STANDBY    'b'
 #define OPT_NO_STANDBY 'o'
 
-#define SERVICE_SET_OPTIONS "346cuderPDkfxNRCHbonpaKB5"
+#define SERVICE_SET_OPTIONS "346cuderPDksfxNRCHbonpaKB5"
 
 int cluster_service_list(const struct cmdline *line);
 int cluster_service_move(const struct cmdline *line);
@@ -104,16 +105,22 @@ void service_warn_of_users(const struct cmdline *line, const struct objects *obj
 /* ---- data.c: the option --data ---- */
 
 struct service_data {
-	char *directory;    /* NULL: the service has no data */
-	char *point;	    /* of the file system that has the directory */
-	char *device_group; /* NULL: the file system needs none */
-	char *nodes;	    /* that have the disks; NULL: all */
-	char *disks;	    /* for a device group that is to be made; else NULL */
+	char *directory;	/* the first; NULL: the service has no data */
+	char *all;		/* with the others, and commas */
+	struct strlist further; /* those that the command copies to the file system of the first */
+	char *point;		/* of the file systems that have the directories, with commas */
+	char *device_group;	/* NULL: the file system needs none */
+	char *nodes;		/* that have the disks; NULL: all */
+	char *disks;		/* for a device group that is to be made; else NULL */
+	char *size_mib;		/* of --size */
 };
 /* EXIT_OK, or the exit code after an error message.  Call service_data_done() in both cases. */
 int service_data_plan(const struct cmdline *line, const struct objects *objects, struct service_data *ret);
+/* The same for a service that has storage. */
+int service_data_plan_more(const struct cmdline *line, const struct objects *objects,
+			   const struct resource_config *storage, struct service_data *ret);
 /* What --data without --disk would use.  False: no file system has the directory. */
-bool service_data_find(const struct objects *objects, const char *directory, struct service_data *ret);
+bool service_data_find(const struct objects *objects, const char *directories, struct service_data *ret);
 void service_data_done(struct service_data *data);
 /* These are steps, and return the exit code of their commands.  The first is no part of a batch. */
 int step_device_group(const struct cmdline *line, const struct service_data *data);

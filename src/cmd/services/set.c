@@ -26,6 +26,10 @@ static void make_plan(const struct cmdline *line, const struct service_change *c
 	const struct group_config *health = group_config(
 		c->objects, check->has.service && !streq(check->group, facts.group) ? check->group : usual);
 
+	if (c->storage->json) { /* it depends on its storage already, and keeps its nodes */
+		choice.data = NULL;
+		facts.data_nodes = NULL;
+	}
 	facts.program = c->service;
 	facts.health_group = health->json ? health : NULL;
 	facts.can_limit_outage = choice.probe && service_can_limit_outage(line, c->objects, c->service->type);
@@ -73,7 +77,7 @@ static void weigh(const struct cmdline *line, struct service_change *c)
 {
 	_cleanup_(service_plan_done) struct service_plan plan = { 0 };
 
-	c->needs_disabling = cmdline_has(line, OPT_DATA);
+	c->needs_disabling = c->storage->json ? c->data.further.n > 0 : cmdline_has(line, OPT_DATA);
 	c->needs_restart = cmdline_has(line, OPT_RESTART);
 	make_plan(line, c, &plan);
 	FOR_ALL(item, plan)
@@ -124,7 +128,8 @@ int service_set_steps(const struct cmdline *line, const struct service_change *c
 		bool keeps_address = item->action == PLAN_RESOURCE && item->part == PART_ADDRESS &&
 				     item->exists && !c->moves_address;
 
-		if (!code && !keeps_address && !(is_own_group(item) && c->data.directory))
+		if (!code && !keeps_address &&
+		    !(is_own_group(item) && c->data.directory && !c->storage->json))
 			code = is_program(item) ? set_resource(line, c)
 						: step_planned(line, c->objects, item);
 	}
@@ -136,6 +141,8 @@ static const char *obstacle(const struct cmdline *line, const struct service_cha
 {
 	const struct group_config *group = group_config(c->objects, c->service->group);
 	bool is_plain = !service_has_joined(c->objects, c->service);
+	bool copies = cmdline_has(line, OPT_DATA) &&
+		      (cmdline_has(line, OPT_DISK) || cmdline_has(line, OPT_SIZE) || c->storage->json);
 	_cleanup_(strlist_done) struct strlist masters = { 0 };
 
 	group_masters(c->objects, group->name, &masters);
@@ -147,7 +154,7 @@ static const char *obstacle(const struct cmdline *line, const struct service_cha
 		return "its standbys would pass the health checks, too; first set --no-hot-standby";
 	if (group_has_standbys(group) && cmdline_has(line, 'n') && !strpbrk(cmdline_get(line, 'n'), ", "))
 		return "a hot standby needs at least two nodes; name more, or first set --no-hot-standby";
-	if ((c->adds_address || cmdline_has(line, OPT_DATA)) && !is_plain)
+	if ((c->adds_address || cmdline_has(line, OPT_DATA) || cmdline_has(line, OPT_SIZE)) && !is_plain)
 		return "a joined service gets no new address or data; remove it and add it again";
 	if (c->adds_address && !cmdline_has(line, OPT_PORT))
 		return "a new address needs --port";
@@ -157,11 +164,13 @@ static const char *obstacle(const struct cmdline *line, const struct service_cha
 	    service_part(c->objects, c->service->name, PART_HEALTH)->json)
 		return "the service has a health port; first delete its group NAME-health-rg with clrg "
 		       "delete -F";
-	if (cmdline_has(line, OPT_DATA) && service_part(c->objects, c->service->name, PART_STORAGE)->json)
-		return "the service has a data directory, and can have only one";
+	if (cmdline_has(line, OPT_DISK) && c->storage->json)
+		return "the service has a disk, and a further directory goes there; leave out --disk";
+	if (cmdline_has(line, OPT_SIZE) && !cmdline_has(line, OPT_DATA) && !c->storage->json)
+		return "--size needs --data";
 	if (cmdline_has(line, OPT_DISK) && !cmdline_has(line, OPT_DATA))
 		return "--disk needs --data";
-	if (cmdline_has(line, OPT_DISK) && masters.n && !strlist_has(&masters, c->objects->status->self))
+	if (copies && masters.n && !strlist_has(&masters, c->objects->status->self))
 		return "the files are on the node that runs the service; run the command there";
 	return NULL;
 }
@@ -196,10 +205,13 @@ int cluster_service_set(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	c.address = service_address(&objects, c.service);
+	c.storage = service_part(&objects, c.service->name, PART_STORAGE);
 	if (cmdline_has(line, OPT_STANDBY) || cmdline_has(line, OPT_NO_STANDBY))
 		return service_set_standby(line, what, &c);
 	c.adds_address = cmdline_has(line, OPT_ADDRESS) && !c.address->json;
 	r = check(line, what, &c);
+	if (r == EXIT_OK && c.storage->json && (cmdline_has(line, OPT_DATA) || cmdline_has(line, OPT_SIZE)))
+		r = service_data_plan_more(line, &objects, c.storage, &c.data);
 	if (r != EXIT_OK)
 		return r;
 	if (cmdline_has(line, OPT_PROBE) && service_front(&objects, c.service))
@@ -207,7 +219,7 @@ int cluster_service_set(const struct cmdline *line)
 				      resource_prop(c.address, "HostnameList")->value);
 	weigh(line, &c);
 	if (!c.properties.n && !c.moves_address && !c.needs_disabling && !c.needs_restart &&
-	    !cmdline_has(line, OPT_HEALTH_PORT) && !cmdline_has(line, OPT_FILES) &&
+	    !c.data.size_mib && !cmdline_has(line, OPT_HEALTH_PORT) && !cmdline_has(line, OPT_FILES) &&
 	    !cmdline_has(line, OPT_EXCLUDE) && !cmdline_has(line, 'n')) {
 		(void)puts("It has these settings already.");
 		return EXIT_OK;

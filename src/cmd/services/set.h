@@ -4,7 +4,7 @@
 
 struct service_change {
 	const struct objects *objects;
-	const struct resource_config *service, *address;
+	const struct resource_config *service, *address, *storage;
 	struct strlist properties; /* "-p", "NAME=VALUE", ...: those that differ */
 	struct service_data data;
 	bool adds_address, moves_address, needs_running, needs_restart, needs_disabling, mends_start;

@@ -5,6 +5,14 @@
 #include "cmd/services/set.h"
 #include "observe/events/status.h"
 
+static bool runs(const struct service_change *c)
+{
+	_cleanup_(strlist_done) struct strlist masters = { 0 };
+
+	group_masters(c->objects, c->service->group, &masters);
+	return masters.n;
+}
+
 /* ---- while it is disabled ---- */
 
 /* A dry run, so that a mistake stops nothing. */
@@ -43,7 +51,7 @@ static int add_data(const struct cmdline *line, const struct service_change *c, 
 	_cleanup_free_ char *storage = service_part_name(c->service->name, PART_STORAGE);
 	_cleanup_free_ char *depend =
 		xasprintf("clresource set -p Resource_dependencies_offline_restart+=%s", storage);
-	int r = c->data.disks ? order_device_group(line, order, &c->data) : EXIT_OK;
+	int r = order_device_group(line, order, &c->data);
 
 	order->facts.is_one_way = true;
 	order->facts.why_kept = "it may have written to its new data directory";
@@ -55,6 +63,28 @@ static int add_data(const struct cmdline *line, const struct service_change *c, 
 				  step_storage(line, c->objects, &c->data, c->service->group, storage));
 	steps_begin(line);
 	return r ?: take_batch(line, order, step_on(line, depend, c->service->name));
+}
+
+/* The storage stays online, because other services of the group may use it. */
+static int add_directories(const struct cmdline *line, const struct service_change *c,
+			   struct service_order *order)
+{
+	struct strlist words = { 0 };
+	int r;
+
+	order->facts.is_one_way = true;
+	order->facts.why_kept = "it may have written to its new data directory";
+	order_volume_copy(line, order, &c->data);
+	step_words(&words, "clresource set -p");
+	strlist_take(&words, xasprintf("FilesystemMountPoints=%s", c->data.point));
+	strlist_add(&words, "-p");
+	strlist_take(&words, xasprintf("Directories_on=%s", c->data.directory));
+	strlist_add(&words, c->storage->name);
+	steps_begin(line);
+	r = take_batch(line, order, step_run(line, &words));
+	if (runs(c) && c->storage->enabled)
+		order_volume_proof(order, &c->data);
+	return r;
 }
 
 static int order_while_disabled(const struct cmdline *line, struct service_change *c,
@@ -69,11 +99,18 @@ static int order_while_disabled(const struct cmdline *line, struct service_chang
 	FOR_ALL(name, related)
 		if (resource_config(c->objects, name)->enabled)
 			strlist_add(&enabled, name);
-	r = try_disabled(line, c, &enabled) ?: service_data_plan(line, c->objects, &c->data);
+	r = try_disabled(line, c, &enabled)
+		    ?: c->storage->json ? EXIT_OK
+					: service_data_plan(line, c->objects, &c->data);
 	if (r != EXIT_OK)
 		return r;
+	if (c->storage->json && c->data.further.n)
+		order_volume_check(order, &c->data);
 	order_switch_resources(line, order, &enabled, false);
-	r = c->data.directory ? add_data(line, c, order) : EXIT_OK;
+	if (c->storage->json)
+		r = c->data.further.n ? add_directories(line, c, order) : EXIT_OK;
+	else
+		r = c->data.directory ? add_data(line, c, order) : EXIT_OK;
 	steps_begin(line);
 	code = r ? 0 : service_set_steps(line, c);
 	order_batch(line, order, (struct service_edit){ .was_checked = true });
@@ -84,14 +121,6 @@ static int order_while_disabled(const struct cmdline *line, struct service_chang
 }
 
 /* ---- while it runs, or fails to start ---- */
-
-static bool runs(const struct service_change *c)
-{
-	_cleanup_(strlist_done) struct strlist masters = { 0 };
-
-	group_masters(c->objects, c->service->group, &masters);
-	return masters.n;
-}
 
 static bool fails_to_start(const struct service_change *c)
 {
@@ -169,18 +198,21 @@ int service_set_run(const struct cmdline *line, const char *what, struct service
 		return r;
 	c->needs_restart |= c->mends_start &&
 			    FIND(resource_status(c->objects, c->service->name)->nodes, state, "STARTING");
+	if (c->data.size_mib) /* first, because a further directory may need the room */
+		order_volume_growth(&order, &c->data);
 	if (c->needs_disabling || c->moves_address) {
 		r = order_while_disabled(line, c, &order);
 	} else if (c->mends_start && fails_to_start(c)) {
 		r = order_with_start(line, c, &order);
 	} else {
 		r = c->needs_restart ? EXIT_OK : try_checks(line, what, c);
-		if (r == EXIT_OK && !can_fail(line, c)) {
+		if (r == EXIT_OK && !can_fail(line, c) && !c->data.size_mib) {
 			steps_begin(line);
 			return steps_end(line, service_set_steps(line, c));
 		}
 		r = r ?: order_while_running(line, c, &order);
 	}
-	order_watch(line, &order, c->needs_restart || cmdline_has(line, 'p'));
+	if (!c->data.size_mib || c->needs_disabling || c->moves_address || can_fail(line, c))
+		order_watch(line, &order, c->needs_restart || cmdline_has(line, 'p'));
 	return r ?: order_run(line, &order);
 }

@@ -559,7 +559,7 @@ static void check_inspection(struct search *s, const struct group_status *group,
 				    .node = on->node, .group = g,
 				    .command = text(s, "clresourcegroup restart -n %s %s", on->node, g),
 				    .of_many = "run programs that were replaced" });
-		_cleanup_free_ char *cure = files ? local_files_cure(r, files) : NULL;
+		_cleanup_free_ char *cure = files ? local_files_cure(group, r, files) : NULL;
 
 		if (files && group->nodes.n > 1)
 			add(s, RISK,

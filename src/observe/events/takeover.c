@@ -111,12 +111,20 @@ char *takeover_why_unparkable(const struct status_reply *status)
 			 status->self, (double)status->takeover_time_ms / 1000, status->cannot_park);
 }
 
-char *local_files_cure(const char *resource, const char *places)
+char *local_files_cure(const struct group_status *group, const char *resource, const char *places)
 {
-	_cleanup_free_ char *first = xstrndup(places, strcspn(places, ","));
+	_cleanup_free_ char *storage = xasprintf("%s-fs", resource), *list = NULL;
+	_cleanup_(strlist_done) struct strlist given = { 0 }, plain = { 0 };
 
-	return xasprintf("cluster service set %s --data %s --disk DISK", resource,
-			 first[strspn(first, PLAIN_IN_SHELL)] ? "DIRECTORY" : first);
+	strlist_split(&given, places, ",");
+	FOR_ALL(item, given) {
+		const char *place = item + strspn(item, " ");
+
+		strlist_add(&plain, place[strspn(place, PLAIN_IN_SHELL)] ? "DIRECTORY" : place);
+	}
+	list = strlist_join(&plain, ",");
+	return xasprintf("cluster service set %s --data %s%s", resource, list,
+			 FIND(group->resources, name, storage) ? "" : " --size SIZE");
 }
 
 static bool has_local_files(const struct group_status *group)

@@ -162,6 +162,26 @@ static void tell_warnings(struct runner *r, const json_t *request)
 			runner_note(r, "%s", part->message);
 }
 
+/* The request of a tool succeeds, even if the tool fails. */
+static enum step_result judge_tools(struct runner *r, const json_t *request)
+{
+	_cleanup_shape_ const struct request_reply *reply = request_reply_read(runner_reply(r, request));
+	_cleanup_shape_ const struct change_step *step = change_step_read(request);
+
+	if (!streq(step->op, "resource_tool"))
+		return STEP_DONE;
+	FOR_ALL(node, step->nodes) {
+		const struct tool_result *ran = FIND(reply->tool_output, node, node);
+
+		if (!ran || !ran->ok)
+			return runner_fail(r, SCHA_ERR_STATE, "on %s: %s", node,
+					   ran ? ran->output : "the node is not a member of the cluster now");
+		if (*ran->output)
+			runner_note(r, "%s: %s", node, ran->output);
+	}
+	return STEP_DONE;
+}
+
 static json_t *own_copy(struct runner *r, const json_t *array)
 {
 	json_t *holder = runner_object(r);
@@ -194,6 +214,7 @@ static enum step_result make(struct runner *r, const struct service_edit *edit)
 		ju_push(f->back, way_back(r, request));
 	}
 	result = send(r, edit->request, edit->starts ? f->limit_ms : 0, &part);
+	result = result ?: judge_tools(r, edit->request);
 	if (result == STEP_DONE && !edit->was_checked)
 		tell_warnings(r, edit->request);
 	if (result == STEP_FAILED &&
