@@ -4,7 +4,8 @@
 #include "core/rgm/model.h"
 #include "sim.h"
 
-#define SLACK_MS 500 /* for slow disks and deliveries */
+#define PATIENCE_MS 3000
+#define SLACK_MS    500 /* for slow disks and deliveries */
 
 void put_patience(json_t *infra)
 {
@@ -64,10 +65,12 @@ static bool runs_a_method(void)
 	return false;
 }
 
+/* The witness may know other start times than the node, and so have all of its patience already. */
 static void report_freeze(uint32_t id)
 {
 	uint64_t before_ms = known_of(id).patience_ms;
-	bool matters = engine_freeze_matters(w.node[id].engine) && !runs_a_method();
+	bool matters =
+		engine_freeze_matters(w.node[id].engine) && !runs_a_method() && before_ms < PATIENCE_MS;
 	struct engine_update u;
 
 	engine_frozen(w.node[id].engine, clock_of(&w.node[id]), &u);

@@ -193,20 +193,21 @@ json_t *roll_answer(const struct operation_effect *effect, void (*meanwhile)(voi
 	uint32_t id = (uint32_t)node->id;
 	uint64_t life = w.node[id].life;
 	const char *state = "done";
+	bool is_reached = db_can_ask_cluster(id);
 
 	if (effect->kind == OPERATION_CHECK_STOP) {
 		t.checked_in = node->needed_for_quorum ? 0 : seen.scene.status->epoch;
 		meanwhile();
 		return ju_pack("{sb}", "keeps_quorum", !node->needed_for_quorum);
 	}
-	if (db_can_ask_cluster(id) && streq(task->task, "reboot"))
+	if (is_reached && streq(task->task, "reboot"))
 		order_reboot(id, task->boot);
-	if (db_can_ask_cluster(id) && streq(task->task, "run"))
+	if (is_reached && streq(task->task, "run"))
 		state = run_command(id, task->id, meanwhile);
 	else
 		meanwhile();
 	run_until(w.now + rnd_range(5, 100));
-	if (life != w.node[id].life || !db_can_ask_cluster(id))
+	if (!is_reached || life != w.node[id].life || !db_can_ask_cluster(id))
 		return NULL;
 	output = xasprintf("{\"state\":\"%s\",\"text\":\"%" PRIu64 "\"}", state, life);
 	return ju_pack("{s[{ss,sb,ss}]}", "tool_output", "node", node->name, "ok", true, "output", output);
