@@ -182,10 +182,12 @@ def run_disk_forms(build, items, rtr, agents):
     disk = {"name": "d4", "identity": "naa.1", "nodes": ["alpha"], "paths": [{"node": "alpha", "path": "/dev/sdb", "status": "Ok"}]}
 
     def request(parameters):
-        if parameters["request"]["op"] == "group_add":
-            groups.append(group(parameters["request"]["rg"]))
+        for step in parameters["request"].get("steps", [parameters["request"]]):
+            if step["op"] == "group_add":
+                groups.append(group(step["rg"]))
         return {}
-    run_forms(build, items, {**ANSWERS, "CheckDisks": {"notes": []}, "Request": request, "GetType": {"name": "DCS.devicegroup"},
+    table = {**ANSWERS["GetTable"], "data": {**TABLE, "cluster.properties.level": "3"}}     # it has config_change
+    run_forms(build, items, {**ANSWERS, "CheckDisks": {"notes": []}, "Request": request, "GetType": {"name": "DCS.devicegroup"}, "GetTable": table,
                              "Status": lambda _: {**WELL, "disks": [disk], "device_groups": groups}}, rtr, agents)
 
 
