@@ -54,13 +54,21 @@ static void on_gone(struct vl_call *call, void *ctx)
 	node_take(node, &u);
 }
 
+static bool has_succeeded(const struct client_answer *answer)
+{
+	FOR_EACH_READ(part_result, part, answer->results)
+		if (part->code)
+			return false;
+	return answer->code == SCHA_ERR_NOERR;
+}
+
 void api_answer(struct node *node, const struct client_answer *answer)
 {
 	_cleanup_free_ struct client *c = client_take(node, answer->client, NULL);
 
 	if (!c)
 		return;
-	sequels_settle(c->sequels, answer->code == SCHA_ERR_NOERR);
+	sequels_settle(c->sequels, has_succeeded(answer));
 	if (!c->call)
 		return;
 	if (answer->code == SCHA_ERR_NOERR && (answer->tool_output || answer->results))
@@ -271,7 +279,8 @@ static struct client client_of(struct node *node, const struct rgm *rgm, struct 
 
 		FOR_EACH_READ(client_request, next, sequel->requests)
 			ju_push(requests, for_engine(node, rgm, params, next));
-		sequel_add(&client.sequels, node, vl_call_peer(call)->pid, sequel->key, requests, by);
+		sequel_add(&client.sequels, node, vl_call_peer(call)->pid, sequel->key, requests, by,
+			   params->wait_ms);
 	}
 	return client;
 }

@@ -7,6 +7,8 @@
 #include "base/portable.h"
 #include "node/clusterd/api/api.h"
 
+#define EARLY_MS 1000 /* the deadline of the sender has begun before its request arrived */
+
 struct sequel {
 	struct sequel *next; /* in the list of a request, or of the node */
 	struct node *node;
@@ -16,6 +18,7 @@ struct sequel {
 	uv_timer_t now; /* in the place of `ended`, without a pidfd */
 	char *key, *by;
 	json_t *requests;
+	uint64_t expires_ms; /* 0: never */
 };
 
 static void sequel_free(uv_handle_t *handle)
@@ -49,6 +52,11 @@ static void send_next(struct sequel *s)
 	struct node *node = s->node;
 
 	unlist(s);
+	if (s->expires_ms && uv_now(node->loop) >= s->expires_ms) {
+		sequel_close(s);
+		return;
+	}
+	s->expires_ms = 0;
 	json_array_remove(s->requests, 0);
 	log_notice("a command of %s has ended before its last request, so this node goes on with %s", s->by,
 		   s->key);
@@ -67,7 +75,7 @@ static void on_now(uv_timer_t *timer)
 }
 
 void sequel_add(struct sequel **list, struct node *node, pid_t sender, const char *key, json_t *requests,
-		const char *by)
+		const char *by, int64_t wait_ms)
 {
 	int pidfd = json_array_size(requests) ? pidfd_open(sender, 0) : -1;
 	struct sequel *s;
@@ -84,6 +92,9 @@ void sequel_add(struct sequel **list, struct node *node, pid_t sender, const cha
 		(void)uv_timer_init(node->loop, &s->now);
 	else
 		(void)uv_poll_init(node->loop, &s->ended, pidfd);
+	s->expires_ms =
+		wait_ms > 0 ? uv_now(node->loop) + (uint64_t)(wait_ms - MIN(wait_ms / 4, (int64_t)EARLY_MS))
+			    : 0;
 	s->ended.data = s->now.data = s;
 	*list = s;
 }
