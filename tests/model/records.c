@@ -353,8 +353,8 @@ static void try_to_crash(struct search *search, struct state s, unsigned i)
 	if (s.crashes == search->limits.crashes)
 		return;
 	s.crashes += search->limits.crashes != ANY_NUMBER;
-	for (uint8_t kept = 0; kept <= ALL_LINES; kept++) {
-		s.node[i] = (struct node){ kept };
+	for (unsigned kept = 0; kept <= ALL_LINES; kept++) {
+		s.node[i] = (struct node){ (uint8_t)kept };
 		if (!(kept & ~lines))
 			try_epoch(search, s, s.members & ~(1u << i));
 	}

@@ -87,9 +87,11 @@ static int space_find(const struct devices *d, struct space *s, struct err *err)
 		select = xasprintf("lv_name=%s", s->name[i]);
 		if (ask_lvm("lvs", "vg_name,lv_size", select, &found, err) < 0)
 			return -EIO;
-		if (found.n > 2)
-			return err_set(err, -EEXIST, "%s and %s both have a volume %s; rename the wrong one",
-				       found.v[0], found.v[2], s->name[i]);
+		if (found.n > 2) {
+			(void)err_set(err, -EEXIST, "%s and %s both have a volume %s; rename the wrong one",
+				      found.v[0], found.v[2], s->name[i]);
+			return -EEXIST;
+		}
 		if (found.n == 2) {
 			s->group = s->group ?: xstrdup(found.v[0]);
 			s->has_mib[i] = strtoll(found.v[1], NULL, 10);
