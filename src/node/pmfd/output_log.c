@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <pthread.h>
+#include <sched.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <sys/file.h>
@@ -24,6 +25,7 @@ static struct {
 	pthread_t thread;
 	bool runs, in_line;
 	atomic_size_t dropped;
+	atomic_bool is_adding; /* `dropped` does not have the last write yet */
 } kept;
 
 /* ---- the thread.  It allocates no memory, because the supervisor forks meanwhile. ---- */
@@ -103,6 +105,8 @@ static void *write_all(void *unused)
 
 	while ((n = read(kept.pipe[0], piece, sizeof piece)) > 0) {
 		write_lines(piece, (size_t)n);
+		while (kept.is_adding)
+			(void)sched_yield();
 		if (kept.dropped && ioctl(kept.pipe[0], FIONREAD, &backlog) == 0 && backlog == 0)
 			write_gap(); /* the dropped bytes came after the backlog */
 	}
@@ -142,8 +146,11 @@ static bool start_thread(void)
 void output_log_add(const char *data, size_t len)
 {
 	kept.runs = kept.runs || start_thread();
-	if (kept.runs)
-		kept.dropped += len - (size_t)MAX(write(kept.pipe[1], data, len), (ssize_t)0);
+	if (!kept.runs)
+		return;
+	kept.is_adding = true;
+	kept.dropped += len - (size_t)MAX(write(kept.pipe[1], data, len), (ssize_t)0);
+	kept.is_adding = false;
 }
 
 void output_log_finish(void)
