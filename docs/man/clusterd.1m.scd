@@ -88,7 +88,7 @@ _/var/cluster/cmm/epoch_
 _/var/cluster/cmm/starts_
 	The starts since the last orderly stop. A node that crashes again and again is quarantined, see *clnode*(1m).
 
-_/var/cluster/.self_test_
+_/var/cluster/.self_test_, _/var/cluster/.freeze_test_
 	Written every 5 seconds, to test the disk. _/etc/cluster_ has such a file if it is on another file system.
 
 _/var/cluster/availability_, _/var/cluster/availability.until_

@@ -11,9 +11,10 @@
 #include "base/scan.h"
 #include "core/patience/pauses.h"
 #include "node/clusterd/node.h"
-#include "node/clusterd/self_test/rules.h"
 
 #define TICK_MS 250
+/* Not the file of the self-test: behind a write of that, this one would wait for the lock of the file. */
+#define TEST_FILE "/var/cluster/.freeze_test"
 
 struct freeze_watch {
 	struct node *node;
@@ -31,7 +32,7 @@ static void write_byte(uv_work_t *work)
 	_cleanup_close_ int fd = -1;
 
 	w->writer = (pid_t)syscall(SYS_gettid);
-	fd = open(w->file, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+	fd = open(w->file, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
 	if (fd >= 0 && pwrite(fd, "", 1, 0) < 0)
 		return; /* the self-test reports that */
 }
@@ -73,7 +74,7 @@ struct freeze_watch *freeze_watch_new(struct node *node)
 	struct freeze_watch *w = xcalloc(1, sizeof *w);
 
 	w->node = node;
-	w->file = xstrdup(path_state("/var/cluster/" DISK_TEST_FILE));
+	w->file = xstrdup(path_state(TEST_FILE));
 	w->timer.data = w->work.data = w;
 	uv_timer_init(node->loop, &w->timer);
 	return w;
