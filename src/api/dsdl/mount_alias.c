@@ -4,7 +4,7 @@
 
 #include "base/scan.h"
 
-/* The first columns of mountinfo. */
+/* The columns of /proc/PID/mountinfo, up to the mount point. */
 enum { ID, PARENT, DEVICE, ROOT, POINT, COLUMNS };
 
 static bool read_columns(const char *line, struct strlist *ret)

@@ -96,7 +96,7 @@ bool service_data_find(const struct objects *objects, const char *directories, s
 	return true;
 }
 
-/* Appends those of --data that the list does not have. */
+/* Appends each directory of --data that the list does not have yet. */
 static int read_directories(const struct cmdline *line, struct strlist *list)
 {
 	_cleanup_(strlist_done) struct strlist given = { 0 };

@@ -179,7 +179,7 @@ static bool device_is_due(context *c, const json_t *step)
 	return true;
 }
 
-/* A member that is behind gets no key, and other changes would wait with this one. */
+/* A member whose system disk is behind cannot get its key on the new quorum device.  Waiting would hold up all other changes. */
 static bool key_is_hopeless(context *c, const json_t *step)
 {
 	for (uint32_t id = 1; id <= CMM_DEVICE_ID_MAX; id++)

@@ -11,8 +11,8 @@ struct comparison {
 
 /* Reads `present`; the caller decrefs it. */
 int comparison_read(struct comparison *c, struct err *err);
-/* The paths that differ, parents first.  ret_staying gets those that only this node has changed, unless the
- * bundle is forced; ret gets the others.  Caller frees the lists. */
+/* Lists the paths that differ, parents first.  Unless the bundle is forced, paths that only this node has
+ * changed go to ret_staying.  All other paths go to ret.  Caller frees the lists. */
 void changed_paths(const struct comparison *c, struct strlist *ret, struct strlist *ret_staying);
 /* Those that only lack the attributes of the bundle, parents first. */
 void stripped_paths(const struct comparison *c, struct strlist *ret);

@@ -1,6 +1,5 @@
-/* A command of several requests names, with each one, those that it will send next: its sequel.  If the
- * request succeeds and the process ends before it goes on, clusterd sends them.  Private to
- * src/node/clusterd. */
+/* A sequel is the list of requests that a command will send after the present request.  If that request
+ * succeeds and the command is killed, clusterd sends the sequel.  Private to src/node/clusterd. */
 #pragma once
 #include <jansson.h>
 #include <stdbool.h>

@@ -23,6 +23,7 @@
 #define DOUBT_MS     1500 /* between the beginnings of two tests of a disk that may be slow */
 #define WORKERS_MAX  4	  /* with so many directories that hang, only the system disk is looked at */
 #define REPORTED_MAX 16	  /* file systems */
+#define TEST_FILE    ".self_test"
 #define TEST_BYTES   4096
 
 /* The directories of the cluster.  The first two are on the system disk. */
@@ -230,7 +231,7 @@ static void want(struct space_watch *w, const struct needed_path *needed)
 				     .work.data = p,
 				     .job.path = xstrdup(path_state(needed->path)) };
 	if (!*at && (streq(needed->path, own_paths[OWN_ETC]) || streq(needed->path, own_paths[OWN_VAR])))
-		p->test_file = xasprintf("%s/" DISK_TEST_FILE, p->job.path);
+		p->test_file = xasprintf("%s/" TEST_FILE, p->job.path);
 	*at = p;
 	shape_free(p->needed);
 	p->needed = needed;

@@ -12,8 +12,7 @@ struct verdict {
 	unsigned slowness; /* of a disk: rises with each slow write, and falls with each quick one */
 };
 
-#define DISK_HUNG_MS   4000
-#define DISK_TEST_FILE ".self_test"
+#define DISK_HUNG_MS 4000
 
 struct disk_sample {
 	int error;	  /* of the write; 0: none */
