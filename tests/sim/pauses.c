@@ -102,10 +102,14 @@ bool awaits_heal(void)
 	return false;
 }
 
-/* With a quorum device, a node that is only cut off may win the race, and then the others are silent. */
-static void silence(uint32_t id, uint64_t ms)
+/* Freezes the node, or cuts it off.  With a quorum device it is always frozen: a node that is cut off could
+ * win the race for the device, and the other nodes would fall silent instead.
+ * True: the node has ended while it was cut off, so the other nodes may never hear the end of the pause. */
+static bool silence(uint32_t id, uint64_t ms)
 {
-	if (chance(50) || cmm_has_race(cmm_config_votes(cmm_of(id))) || awaits_heal()) {
+	bool freezes = chance(50) || cmm_has_race(cmm_config_votes(cmm_of(id))) || awaits_heal();
+
+	if (freezes) {
 		freeze_for(id, ms);
 	} else {
 		for (uint32_t k = 1; k <= w.nodes; k++)
@@ -114,6 +118,7 @@ static void silence(uint32_t id, uint64_t ms)
 		schedule(w.now + ms, EV_HEAL, 0, 0, NULL);
 	}
 	run_until(w.now + ms);
+	return !freezes && !w.node[id].engine;
 }
 
 /* A group may start when the hold after an evacuation ends, with or without a pause. */
@@ -129,15 +134,17 @@ static void pause_one(uint32_t id)
 	struct known before = known_of(id);
 	bool is_covered =
 		ms + takeover_ms / 2 < before.patience_ms && !runs_a_method() && !awaits_end_of_hold(id);
+	bool may_be_unheard;
 
 	trace("node%u pauses for %" PRIu64 " ms; its patience is %" PRIu64, id, ms, before.patience_ms);
-	silence(id, ms);
+	may_be_unheard = silence(id, ms);
 	if (!await_recovery())
 		return;
 	w.pauses += is_covered;
 	if (is_covered && (deaths != w.deaths || rejoins != w.rejoins || runs != w.runs))
 		fail("a pause of node%u within its patience has ended a node or run a method", id);
-	else if (deaths == w.deaths && known_of(id).pauses != before.pauses + 1)
+	else if (deaths == w.deaths && known_of(id).pauses != before.pauses + 1 &&
+		 !(may_be_unheard && known_of(id).pauses == before.pauses))
 		fail("the pause of node%u was not counted once", id);
 }
 

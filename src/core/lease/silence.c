@@ -22,10 +22,16 @@ void silences_hear(struct silences *s, const struct lease *l, uint64_t now_ns, c
 		s->lapsed_ns = now_ns;
 	if (is_same_life && beat->number <= peer->last.number)
 		return;
+	if (!is_farewell && beat->incarnation == peer->life && beat->number <= peer->number)
+		return; /* a late beat must not undo a farewell */
 	if (has_gone_on && has_our_timers && was_listening(s, l, peer->heard_ns, now_ns) &&
 	    now_ns - peer->heard_ns > (uint64_t)PAUSE_BEATS * l->setting.beat_ms * NS_PER_MS) {
 		peer->pause_ns = now_ns - peer->heard_ns;
 		peer->back_ns = now_ns;
+	}
+	if (!is_farewell) {
+		peer->life = beat->incarnation;
+		peer->number = beat->number;
 	}
 	peer->last = *beat;
 	peer->heard_ns = now_ns;

@@ -8,6 +8,7 @@
 
 struct silence {
 	struct lease_beat last;
+	uint64_t life, number; /* the incarnation and the number of its last beat that was no farewell */
 	uint64_t heard_ns;
 	uint64_t pause_ns, back_ns; /* the length and the end of its last pause; 0: none */
 };

@@ -41,9 +41,28 @@ static void test_a_farewell_ends_a_pause(void **state)
 	assert_int_equal(pause_ms_after_farewell(50), 0);
 }
 
+static void test_a_late_beat_does_not_undo_a_farewell(void **state)
+{
+	struct lease_beat beat = { .from = 2, .to = 1, .incarnation = 102, .number = 2 };
+	const struct lease_beat farewell = { .from = 2, .to = 1, .number = 2 };
+	struct silences silences = { 0 };
+	struct lease lease;
+
+	lease_init(&lease, 0);
+	silences_hear(&silences, &lease, 1, &beat);
+	silences_hear(&silences, &lease, 2, &farewell);
+	beat.number = 1;
+	silences_hear(&silences, &lease, 3, &beat);
+	assert_int_equal(silences.of[2].last.incarnation, 0);
+	beat.incarnation = 103;
+	silences_hear(&silences, &lease, 4, &beat);
+	assert_int_equal(silences.of[2].last.incarnation, 103);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_a_farewell_ends_a_pause) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_a_farewell_ends_a_pause),
+					    cmocka_unit_test(test_a_late_beat_does_not_undo_a_farewell) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
