@@ -116,6 +116,7 @@ def test_the_role_stays_when_all_disks_are_full(db):
     await_forecast(db, "is full")
     assert stays_primary(db)
     db.disks.mend()
+    assert stays_primary(db), "a replica has noticed the free space first"
     db.writer = Writer(db.lab, db.address, retry_ms=500, pause_ms=20)
 
 

@@ -47,6 +47,7 @@ struct watchdog {
 	pid_t worker, asker;
 	int64_t paused_ms; /* before this look */
 	int64_t ask_after_ms;
+	int64_t slow_write_ms; /* when a write of the worker was last seen to take long */
 };
 
 /* key: the same while it lasts; 0: it is over.  began_ms may lie in the last pause. */
@@ -73,6 +74,15 @@ static void publish_obstacle(const struct watchdog *w, struct instance_report *r
 	(void)act_setstatus(w->in->m->rs, w->in->m->rg, NULL, level, text, values, NULL);
 }
 
+/* The keeper syncs several files in a row.  On a slow disk it is late, although each write of the probe ends.
+ */
+static const char *why_keeper_is_late(const struct watchdog *w)
+{
+	bool is_slow = w->slow_write_ms && monotonic_ms() - w->slow_write_ms < HEALTH_FRESH_MS;
+
+	return is_slow ? "its disk is slow" : "its keeper does not answer";
+}
+
 /* The keeper publishes again when it sees values that are not its own. */
 static void speak_for_keeper(const struct watchdog *w)
 {
@@ -80,7 +90,7 @@ static void speak_for_keeper(const struct watchdog *w)
 	const struct resource_instance *own = FIND(m->resource->nodes, node, w->in->names[w->in->self]);
 	const struct ailment *ailment = probe_ailment(&w->probe, &w->keeper, monotonic_ms());
 	bool busy = !ailment && !w->overdue.key;
-	const char *why = ailment ? ailment->text : busy ? w->keeper.doing : "its keeper does not answer";
+	const char *why = ailment ? ailment->text : busy ? w->keeper.doing : why_keeper_is_late(w);
 	struct instance_report report = report_read(own ? own->values : NULL);
 	_cleanup_free_ char *text = xasprintf("%s: %s", busy ? "Not ready" : "Sick", why);
 
@@ -242,6 +252,8 @@ static void act(struct watchdog *w)
 	int disk_code = w->probe.disk.code;
 	bool full = disk_code == -ENOSPC, disk_is_well = w->disk.ms < LEAST_TIMEOUT_MS;
 
+	if (full && !w->keeper.members_are_fit)
+		restart_waits(w);
 	if (needs_cure(w, &w->disk_case, &w->disk, disk_code, disk_code ? WORK_NONE : WORK_FULL) &&
 	    w->keeper.primary && (full ? w->keeper.members_are_fit : w->keeper.has_members))
 		replace(w, w->probe.disk.text, NULL, !full || w->silence.ms >= HEALTH_FRESH_MS, false);
@@ -276,6 +288,8 @@ static int64_t look(struct watchdog *w)
 	     w->keeper.server && w->probe.about_ms == w->keeper.since_ms ? w->probe.server.since_ms : 0,
 	     w->probe.server.since_ms);
 	tick(w, &w->stopped, is_stopped_meanwhile(&w->keeper) ? w->keeper.process : 0, now_ms);
+	if (w->disk.ms >= DISK_STALL_MS)
+		w->slow_write_ms = now_ms;
 	if (w->asker && waitpid(w->asker, NULL, WNOHANG) != 0)
 		w->asker = 0;
 	longest_ms = MAX(w->disk.ms, w->server.ms);

@@ -34,9 +34,9 @@ void wal_hold_begin(struct instance *in, uint32_t primary)
 {
 	static const char sql[] =
 		"set tcp_keepalives_idle = 10; set tcp_keepalives_interval = 5; set tcp_keepalives_count = 6;"
-		"select pg_create_physical_replication_slot('" HOLD_SLOT "' || pg_backend_pid(), true, true)"
-		" from pg_replication_slots"
-		" having count(*) + " SPARE_SLOTS " < current_setting('max_replication_slots')::int";
+		"select pg_create_physical_replication_slot('" HOLD_SLOT
+		"' || pg_backend_pid(), true, true) from pg_replication_slots having count(*) + " SPARE_SLOTS
+		" < current_setting('max_replication_slots')::int";
 	_cleanup_rows_ PGresult *made = NULL;
 	struct err err = { .text = "raise max_replication_slots" };
 
@@ -58,7 +58,7 @@ void wal_hold_note_loss(struct instance *in, uint32_t primary)
 {
 	if (hold.node == primary)
 		text_printf(in->copy_problem, sizeof in->copy_problem,
-			    "the WAL has outrun its last copy; give %s more disk space, "
+			    "the primary has removed WAL that the last copy needed; give %s more disk space, "
 			    "max_slot_wal_keep_size or max_replication_slots, or wait for less load",
 			    in->names[primary]);
 }
@@ -116,7 +116,8 @@ int wal_hold_limit(struct instance *in, const struct slots *own, struct findings
 	for (const struct slot *slot = own->v; slot < own->v + own->n; slot++)
 		if (slot->temporary && text_after(slot->name, HOLD_SLOT) &&
 		    slot_outgrows_disk(in, own, slot)) {
-			log_warn("a copy holds more WAL than the disk has room left, so it loses its slot");
+			log_warn("a running copy retains more WAL than the disk has room for, so its "
+				 "replication slot is dropped");
 			return slots_change(in, ret, "select pg_terminate_backend(%d)", slot->user);
 		}
 	return 0;
