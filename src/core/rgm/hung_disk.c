@@ -1,8 +1,11 @@
 /* On a node whose system disk hangs, no method can be relied on to end.  So a group can leave it only
  * together with the incarnation of the node.  That is right only if no service there still answers. */
+#include "base/type_name.h"
 #include "core/health/health.h"
 #include "core/rgm/containers.h"
+#include "core/rgm/links.h"
 #include "core/rgm/model.h"
+#include "core/rgm/standbys.h"
 
 static bool may_fail_over(const struct rgm_rs *rs)
 {
@@ -26,6 +29,26 @@ static bool waits_for_disk(const struct rgm_rg *rg, uint32_t id)
 	return false;
 }
 
+/* The address of a hot standby is as blocked as the instance behind it. */
+static bool is_blocked(const struct rgm_rg *rg, uint32_t id)
+{
+	const struct rgm_rg *target = front_target(rg);
+
+	return waits_for_disk(rg, id) || (target && waits_for_disk(target, link_node(target, id)));
+}
+
+/* A standby, a job and a health check have none. */
+static bool has_clients(const struct rgm_rg *rg, uint32_t id)
+{
+	if (stands_by(rg, id))
+		return false;
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if (!rt_name_matches(rg->rs[i]->rt->name, JOB_TYPE) &&
+		    !rt_name_matches(rg->rs[i]->rt->name, HEALTH_CHECK_TYPE))
+			return true;
+	return false;
+}
+
 bool rgm_hung_disk_blocks_all(const struct rgm *rgm)
 {
 	nodeset here = rgm_with_containers(rgm, node_bit(rgm->self));
@@ -38,9 +61,11 @@ bool rgm_hung_disk_blocks_all(const struct rgm *rgm)
 		const struct rgm_rg *rg = rgm->rgs[g];
 
 		FOR_EACH_NODE(id, here & rg_nodes_in(rg, ~IN(RG_OFFLINE))) {
-			if (!waits_for_disk(rg, id) || rg_prop_bool(rg, "Suspend_automatic_recovery"))
+			if (rg_prop_bool(rg, "Suspend_automatic_recovery") ||
+			    (!is_blocked(rg, id) && has_clients(rg, id)))
 				return false;
-			one_can_move |= (sound & rg_nodelist(rg) & rg_nodes_in(rg, IN(RG_OFFLINE))) != 0;
+			one_can_move |= is_blocked(rg, id) &&
+					(sound & rg_nodelist(rg) & rg_nodes_in(rg, IN(RG_OFFLINE))) != 0;
 		}
 	}
 	return one_can_move;
