@@ -64,12 +64,14 @@ def test_a_name_outlasts_its_disk_and_a_boot(cluster):
     cluster.wait_for(lambda s: all(d["name"] != first for d in s["disks"]), why="the disk to go")
     second = plug(cluster, "second")
     assert second != first
+    cluster.lab.sh("node2", "touch /global/.devices/node@2/dev/did/dsk/stale")
     cluster.lab.crash("node2")
     cluster.wait_members({"node1", "node3"})
     cluster.lab.boot("node2")
     cluster.wait_members()
     wait(cluster, "node2", f"test -b /global/.devices/node@2/dev/did/dsk/{second}")
     assert not claimed(cluster, second)
+    cluster.lab.sh("node2", "! test -e /global/.devices/node@2/dev/did/dsk/stale")
 
 
 def test_the_device_group_of_a_disk(cluster):

@@ -19,6 +19,10 @@
 #define BLOCK_BYTES 4096
 #define FILLED_PCT  80 /* of the disk; ext4 needs the rest */
 
+/* By default ext4 goes on after it has found damage, and looks full.  Read-only, it fails its probe, and fsck
+ * runs before the next mount. */
+#define MKFS "mkfs.ext4", "-q", "-b", "4096", "-e", "remount-ro"
+
 #define RUN(err, ...) program_do((const char *[]){ __VA_ARGS__, NULL }, NULL, err)
 
 static bool is_source(const struct devices *d)
@@ -109,6 +113,8 @@ static int check_files(const struct devices *d, const char *device, struct err *
 		(void)printf("caution: the files that %s has in %s are not copied, and the new file system "
 			     "hides them\n",
 			     d->self, point);
+	if (d->size_mib && !d->format) /* the trial of a creation, while the service still runs */
+		return is_source(d) ? check_room(d, device, err) : 0;
 	return filesystem_check_no_writer(point, err) ?: is_source(d) ? check_room(d, device, err) : 0;
 }
 
@@ -228,8 +234,7 @@ static int make_copy(const struct devices *d, const char *device, struct err *er
 		return -EBUSY;
 	note_copy(d->mount_point);
 	/* Without the directory, the list of arguments ends before -d. */
-	if (RUN(err, "mkfs.ext4", "-q", "-b", "4096", "-I", "256", "-E", options, device,
-		exists ? "-d" : NULL, d->mount_point) == 0 &&
+	if (RUN(err, MKFS, "-I", "256", "-E", options, device, exists ? "-d" : NULL, d->mount_point) == 0 &&
 	    shape_top(device, st.st_mode, err) == 0 &&
 	    (!exists || mend_dates(d->mount_point, device, err) == 0))
 		return 0;
@@ -244,6 +249,5 @@ int filesystem_make(const struct devices *d, const char *device, struct err *err
 
 	if (r < 0 || *signatures)
 		return r;
-	return *d->copy_from ? make_copy(d, device, err)
-			     : RUN(err, "mkfs.ext4", "-q", "-b", "4096", "-E", "nodiscard", device);
+	return *d->copy_from ? make_copy(d, device, err) : RUN(err, MKFS, "-E", "nodiscard", device);
 }

@@ -14,6 +14,7 @@
 #include "devicegroup/blank.h"
 #include "devicegroup/fstab.h"
 #include "devicegroup/new_filesystem.h"
+#include "storage/mount/filesystem.h"
 #include "api/lib/ask.h"
 
 #define READ_MS    3000                 /* as long as devd waits for a disk */
@@ -116,6 +117,11 @@ static int take(const struct devices *d, struct err *err)
 	_cleanup_free_ char *disk = first_disk(d);
 	int r = check_disks(d, err) ?: check_paths(d, err);
 
+	for (size_t i = 0; i < d->disks.n && r == 0; i++) {
+		_cleanup_free_ char *path = xasprintf(PATH_DID "/dsk/%s", d->disks.v[i]);
+
+		fs_drop_cache(path);
+	}
 	return r == 0 && d->format && *d->mount_point ? filesystem_make(d, disk, err) : r;
 }
 

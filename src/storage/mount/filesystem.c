@@ -2,7 +2,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fs.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/statfs.h>
 #include <sys/wait.h>
 
@@ -20,6 +22,14 @@ const char *fs_check_option(const char *type)
 	static const char *const types[] = { "ext2", "ext3", "ext4", "f2fs", "jfs", "vfat", "exfat" };
 
 	return IS_ONE_OF(type, types) ? "-p" : NULL;
+}
+
+void fs_drop_cache(const char *device)
+{
+	_cleanup_close_ int fd = open(device, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+
+	if (fd >= 0)
+		(void)ioctl(fd, BLKFLSBUF, 0);          /* fails if it is no block device */
 }
 
 static int run_fsck(const struct mount_line *line, struct err *err)
@@ -67,6 +77,8 @@ int fs_mount(const struct mount_line *line, const char *check, struct err *err)
 	if (r < 0)
 		return err_set(err, r, "cannot create the directory %s: %s", line->point, strerror(-r));
 	r = check_nothing_below(&info, line->point, err);
+	if (r == 0 && mount_line_has_disk(line))
+		fs_drop_cache(line->device);            /* fsck would write old blocks back */
 	if (r == 0)
 		r = !check ? run_fsck(line, err) : *check ? run_check(line, check, err) : 0;
 	if (r == 0)
