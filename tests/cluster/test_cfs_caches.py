@@ -7,6 +7,10 @@ import re
 import signal
 import subprocess
 import sys
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import pytest
 
@@ -147,6 +151,47 @@ def test_a_name_that_this_node_has_moved_is_taken_back(fs):
         assert (target / "new").exists() and not (source / "old").exists()
         os.rename(b / target.name / "new", b / target.name / "other")
         assert not (target / "new").exists()
+
+
+def begin_change(change):
+    """Returns its future when its thread waits for cfsd, and cfsd has had time to answer from its cache."""
+    pool = ThreadPoolExecutor(1)
+    place = Path(f"/proc/{pool.submit(threading.get_native_id).result()}/wchan")
+    future, seen = pool.submit(change), 0
+    while seen < 10 and not future.done():
+        seen = seen + 1 if place.read_text() == "request_wait_answer" else 0
+        time.sleep(0.001)
+    pool.shutdown(wait=False)
+    return future
+
+
+@pytest.mark.parametrize("change, name", [(lambda d: os.mkdir(d / "from/new"), "from/old"),
+                                          (lambda d: os.chmod(d / "from", 0o700), "from/old"),
+                                          (lambda d: os.rename(d / "from/old", d / "to/new"), "to/new")],
+                         ids=["mkdir", "chmod", "rename"])
+def test_a_node_whose_change_locks_a_directory_finds_no_old_name_there(fs, change, name):
+    """Node 2 replaces a file, and node 1 cannot take its name back.  Afterwards it takes the other names back
+    first, so the old one stays in the kernel for a while."""
+    for n in range(3):
+        a, b = fs.path(1) / str(n), fs.path(2) / str(n)
+        names = [*(f"from/{i}" for i in range(1000)), "other", "from/old"]
+        for folder in ("from", "to"):
+            (a / folder).mkdir(parents=True)
+        for file in names:
+            (a / file).touch()
+        for path in [a / x for x in names] + [d / x for d in (b, a) * 3
+                                              for x in ("other", "from/old", "from/new", "to/new")]:
+            path.exists()
+
+        def change_and_look():
+            change(a)
+            return os.stat(a / name).st_ino
+        fs.server.process.send_signal(signal.SIGSTOP)
+        first = begin_change(lambda: os.rename(b / "other", b / "from/old"))
+        second = begin_change(change_and_look)
+        fs.server.process.send_signal(signal.SIGCONT)
+        first.result(60)
+        assert second.result(60) == os.stat(b / name).st_ino
 
 
 def test_a_working_directory_stays_when_its_name_is_taken_back(fs):

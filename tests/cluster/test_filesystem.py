@@ -105,8 +105,10 @@ def test_services_wait_for_it(cluster):
     do(cluster, "clrt register SUNW.HAStoragePlus")
     do(cluster, "clrg create web-rg")
     do(cluster, "clrs create -g web-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/global/web web-files")
-    do(cluster, "clrg online -eM -n node3 web-rg")
-    assert cluster.wait_online("web-rg") == "node3"
+    primary = server(cluster)
+    other = "node3" if primary != "node3" else "node2"
+    do(cluster, f"clrg online -eM -n {other} web-rg")
+    assert (cluster.wait_online("web-rg"), server(cluster)) == (other, primary)
     do(cluster, "clrg offline web-rg")
     do(cluster, "clrg delete -F web-rg")
 

@@ -22,6 +22,7 @@ struct drop {
 	pthread_t thread;
 	bool has_thread;
 	bool pages_gone;                /* atomic: set by the thread */
+	bool is_block;                  /* nobody waits for it; it blocks the directory copy[0] until its names are back */
 };
 
 struct expiry {                         /* a thread that takes the names of a directory back; it may outlive its drop */
@@ -137,6 +138,28 @@ static void finish_expiries(struct copies *c)
 	}
 }
 
+bool copies_is_blocked(const struct copies *c, uint64_t directory)
+{
+	for (const struct drop *d = c->drops; d; d = d->next)
+		if (d->is_block && d->copy[0].file == directory)
+			return true;
+	return false;
+}
+
+/* The block goes to the end of the list, because finish_drops() may be walking it. */
+void copies_block(struct copies *c, struct fuse_session *session, uint64_t directory)
+{
+	struct drop **at = &c->drops;
+
+	if (copies_is_blocked(c, directory))
+		return;
+	while (*at)
+		at = &(*at)->next;
+	*at = xcalloc(1, sizeof **at);
+	**at = (struct drop){ .copies = c, .session = session, .copy = { { .file = directory } }, .is_block = true };
+	copies_tick_soon(c);
+}
+
 static bool is_finished(struct copies *c, const struct drop *d)
 {
 	bool finished = !d->has_thread || __atomic_load_n(&d->pages_gone, __ATOMIC_ACQUIRE);
@@ -144,7 +167,9 @@ static bool is_finished(struct copies *c, const struct drop *d)
 	for (const struct copy *copy = d->copy; copy < d->copy + CFS_FILES_MAX; copy++) {
 		if (!copy->keeps_names && !loans_recall(c->loans, copy->file, coarse_ms())) {
 			start_expiry(c, d->session, copy->file);
-			finished = false;
+			if (!d->is_block && c->can_expire && c->events->is_locked(c->owner, copy->file))
+				copies_block(c, d->session, copy->file);
+			finished &= !d->is_block && copies_is_blocked(c, copy->file);
 		}
 		finished &= !loans_is_pending(c->loans, copy->file);
 	}
@@ -167,7 +192,10 @@ static void finish_drops(struct copies *c)
 		for (size_t i = 0; i < CFS_FILES_MAX; i++)
 			if (d->copy[i].attributes)      /* -1: no pages, so it does not block */
 				(void)fuse_lowlevel_notify_inval_inode(d->session, d->copy[i].file, -1, 0);
-		c->events->dropped(c->owner, d->tag);
+		if (d->is_block)
+			copies_tick_soon(c);
+		else
+			c->events->dropped(c->owner, d->tag);
 		free(d);
 	}
 }
@@ -239,6 +267,11 @@ void copies_note_change(struct copies *c, uint64_t directory, pid_t thread)
 }
 
 bool copies_is_changing(const struct copies *c, uint64_t directory) { return loans_is_changing(c->loans, directory); }
+
+void copies_note_contention(struct copies *c, uint64_t directory)
+{
+	(void)loans_recall(c->loans, directory, coarse_ms());   /* the present loans may go on */
+}
 
 void copies_note_request(struct copies *c, pid_t thread) { loans_confirm(c->loans, (uint32_t)thread, coarse_ms()); }
 void copies_forget(struct copies *c, uint64_t file) { loans_forget(c->loans, file); }

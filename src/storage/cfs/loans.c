@@ -12,6 +12,7 @@ struct directory {
 	struct map_entry map;
 	unsigned lookups;               /* since the last recall */
 	uint64_t calm_ms;               /* no long loans before this time */
+	uint64_t end_ms;                /* of the confirmed loan that ends last */
 	unsigned borrowers;
 	struct lent *first, **last;     /* the confirmed loans */
 };
@@ -82,11 +83,12 @@ static void prune(struct directory *d, uint64_t now_ms, uint64_t number)
 		d->last = &d->first;
 }
 
-static void add_loan(struct loans *l, struct directory *d, struct lent *lent, unsigned length_ms, uint64_t now_ms)
+static void add_loan(struct loans *l, struct directory *d, struct lent *lent, uint64_t end_ms, uint64_t now_ms)
 {
 	prune(d, now_ms, 0);
 	lent->number = ++l->number;
-	lent->end_ms = now_ms + length_ms + LOAN_ROUNDING_MS;
+	lent->end_ms = end_ms;
+	d->end_ms = MAX(d->end_ms, end_ms);
 	*d->last = lent;
 	d->last = &lent->next;
 }
@@ -95,7 +97,7 @@ static void add_loan(struct loans *l, struct directory *d, struct lent *lent, un
 static void start_loan(struct loans *l, struct borrower *b, uint64_t now_ms)
 {
 	if (b->lent)
-		add_loan(l, b->directory, b->lent, b->length_ms, now_ms);
+		add_loan(l, b->directory, b->lent, now_ms + b->length_ms + LOAN_ROUNDING_MS, now_ms);
 	b->directory->borrowers--;
 	*b = l->borrower[--l->borrowers];
 }
@@ -206,12 +208,17 @@ static bool has_loans(const struct directory *d) { return d && (d->first || d->b
 void loans_move(struct loans *l, uint64_t from, uint64_t to, const char *name, uint64_t now_ms)
 {
 	const struct directory *d = directory_find(l, from);
+	uint64_t end_ms;
 
 	if (!has_loans(d))
 		return;
-	for (size_t i = 0; i < l->borrowers; i++)
-		l->borrower[i].has_moved |= l->borrower[i].directory == d;
-	add_loan(l, directory_get(l, to), lent_new(name), LOAN_LONG_MS, now_ms);
+	end_ms = d->end_ms;
+	for (struct borrower *b = l->borrower; b < l->borrower + l->borrowers; b++) {
+		b->has_moved |= b->directory == d;
+		if (b->has_moved && b->lent)
+			end_ms = MAX(end_ms, now_ms + LOAN_LONG_MS + LOAN_ROUNDING_MS);
+	}
+	add_loan(l, directory_get(l, to), lent_new(name), end_ms, now_ms);
 }
 
 void loans_change(struct loans *l, uint64_t directory, uint32_t thread)

@@ -1,9 +1,10 @@
 /* How long the kernel may use a name without asking cfsd.  Pure.
  *
  * cfsd cannot always take a name back from the kernel.  That needs the lock of the directory, and a program may hold this lock while it waits for
- * another node.  So cfsd lends names for a short time, and a change of the directory waits until all loans have ended or are taken back.
+ * another node.  So cfsd lends names for a short time, and a change of the directory waits until all loans have ended or are taken back, or until
+ * the directory is blocked (copies.h).
  *
- * 1. If the kernel can give names back, a directory that no other node has changed for a while has long loans.
+ * 1. If the kernel can give names back, a directory that was not recalled for a while has long loans.
  * 2. Otherwise a loan is about as long as the time that programs have spent on lookups since the last recall.  So a directory that changes often
  *    has no loans, and its changes do not wait.
  * 3. The kernel starts the time of a loan when the thread that has asked runs again.  On a busy machine that can be much later than the answer.  So

@@ -53,7 +53,9 @@ static void on_tick(void *owner)
 	check_ended(owner);
 }
 
-static const struct copies_events copies_events = { .dropped = on_dropped, .tick = on_tick };
+static bool is_locked(void *owner, uint64_t directory) { return operations_has_change(owner, directory); }
+
+static const struct copies_events copies_events = { .dropped = on_dropped, .tick = on_tick, .is_locked = is_locked };
 
 static void on_poll_closed(uv_handle_t *handle) { free(handle); }
 

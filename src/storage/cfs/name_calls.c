@@ -218,8 +218,15 @@ void do_link(fuse_req_t req, fuse_ino_t node, fuse_ino_t parent, const char *nam
 static void removed(struct call *call, const struct cfs_message *m)
 {
 	struct mount *mount = call->mount;
+	fuse_ino_t from = node_of(mount, call->asked_file);
 
-	copies_note_change(mount->copies, node_of(mount, call->asked_file), fuse_req_ctx(call->req)->pid);
+	/* A rename can take an old name from a blocked directory to the other one. */
+	if (call->node &&
+	    (copies_is_blocked(mount->copies, from) || copies_is_blocked(mount->copies, call->node))) {
+		copies_block(mount->copies, mount->session, from);
+		copies_block(mount->copies, mount->session, call->node);
+	}
+	copies_note_change(mount->copies, from, fuse_req_ctx(call->req)->pid);
 	copies_note_change(mount->copies, call->node, fuse_req_ctx(call->req)->pid);
 	reply_error(call, m);
 }

@@ -54,6 +54,14 @@ struct inode *inode_find(const struct mount *m, fuse_ino_t node) { return MAP_OW
 
 fuse_ino_t node_of(const struct mount *m, uint64_t file) { return file == m->root ? FUSE_ROOT_ID : file; }
 
+bool operations_has_change(const struct mount *m, uint64_t directory)
+{
+	for (const struct call *call = m->calls; call; call = call->next)
+		if (call->asked == CFS_CHANGE && (node_of(m, call->asked_file) == directory || call->node == directory))
+			return true;
+	return false;
+}
+
 /* What is kept here is gone at once; the kernel may need longer. */
 static void start_drop(struct mount *m, const struct cfs_item *item)
 {
@@ -515,7 +523,8 @@ static void do_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 			struct file_attributes attributes = child->attributes;
 
 			call->loan_s = lend(call, directory->handle.file, name, call->handle.file);
-			call->lends_attributes = call->loan_s > 0 && !copies_is_changing(mount->copies, child->map.key);
+			call->lends_attributes = call->loan_s > 0 && !copies_is_changing(mount->copies, child->map.key) &&
+						 !copies_is_blocked(mount->copies, child->map.key);
 			child->has_attributes |= call->lends_attributes;
 			reply_entry(call, &call->handle, &attributes);
 			return;
@@ -547,10 +556,14 @@ static void do_forget_multi(fuse_req_t req, size_t count, struct fuse_forget_dat
 static void reply_attributes(struct call *call, const struct stat *st, unsigned valid_s)
 {
 	const struct inode *i = inode_find(call->mount, call->node);
+	bool is_blocked = copies_is_blocked(call->mount->copies, call->node);
 
-	call->is_waiting = copies_is_changing(call->mount->copies, call->node);
+	/* A setattr holds the lock of the directory, and its answer serves no permission check. */
+	call->is_waiting = copies_is_changing(call->mount->copies, call->node) || (is_blocked && !call->set);
 	if (call->is_waiting)
 		return;
+	if (is_blocked)
+		valid_s = 0;
 	if (call->statx) {
 		extensions_reply_statx(call->mount->session, call->statx, st, i->birth.seconds ? &i->birth : NULL, valid_s);
 		fuse_reply_none(call->req);
@@ -591,6 +604,8 @@ static void get_attributes(struct call *call)
 		reply_attributes(call, &st, ATTRIBUTES_S);
 		return;
 	}
+	if (operations_has_change(call->mount, call->node))
+		copies_note_contention(call->mount->copies, call->node);
 	m = get_message(&i->handle);
 	call->done = got_attributes;
 	ask(call, &m);

@@ -63,6 +63,8 @@ void operations_drop_all(struct mount *mount);
 void operations_drop_next(struct mount *mount);
 /* Goes on with the requests that wait for the kernel.  Call it at each tick of `copies`. */
 void operations_go_on(struct mount *mount);
+/* Does a change of this directory wait for its answer?  Its program holds the lock of the directory. */
+bool operations_has_change(const struct mount *mount, uint64_t directory);
 /* Ends the waiting requests of programs that were killed, unless they change something: such a request must not take effect after the end of its
  * program, when another one may have taken over.  Call it once a second. */
 void operations_release_killed(struct mount *mount);

@@ -80,6 +80,21 @@ static void test_a_rename_moves_the_loan(void **state)
 	loans_free(loans);
 }
 
+/* Otherwise a program that renames each second would keep a loan alive for ever. */
+static void test_a_rename_does_not_prolong_the_loan(void **state)
+{
+	struct loans *loans = loans_new();
+	const uint64_t end_ms = 1000 + LOAN_LONG_MS + LOAN_ROUNDING_MS;
+
+	assert_int_equal(lend_long(loans, 1, "a", 7, 1000), LOAN_LONG_MS);
+	loans_confirm(loans, 7, 1000);
+	loans_move(loans, 1, 2, "b", 1500);
+	loans_move(loans, 2, 3, "c", 1900);
+	assert_false(loans_recall(loans, 3, end_ms - 1));
+	assert_true(loans_recall(loans, 3, end_ms));
+	loans_free(loans);
+}
+
 static struct kernel {
 	unsigned seed;
 	uint64_t now_ms;
@@ -149,7 +164,8 @@ static void test_late_threads(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(test_lengths), cmocka_unit_test(test_long_loans),
-					    cmocka_unit_test(test_a_rename_moves_the_loan), cmocka_unit_test(test_late_threads) };
+					    cmocka_unit_test(test_a_rename_moves_the_loan),
+		cmocka_unit_test(test_a_rename_does_not_prolong_the_loan), cmocka_unit_test(test_late_threads) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
