@@ -20,8 +20,11 @@ No\_cost. Groups with Preemption\_mode Never or with RG\_system are not displace
 A group with a Site leaves a node of another site, and stays offline if its site has no node left. A group that elects its node cannot have one.
 
 Programs wait while a cluster file system or a global device moves to another server. Groups with Global\_resources\_used \* are _frozen_ meanwhile: the time
-limits of their methods stand still, for at most 10 minutes a method, and RG\_is\_frozen is TRUE. Their fault monitors and failovers go on. A group is not
-frozen if no node can run the server, or if dependencies or affinities connect it with the group of the server.
+limits of their methods stand still, for at most 10 minutes a method, and RG\_is\_frozen is TRUE. A group is not frozen if no node can run the server, or if
+dependencies or affinities connect it with the group of the server.
+
+In all groups with \*, failed probes do not count during the move, nor for as long again afterwards, up to 30 s. This ends after 10 minutes; moves less than
+a minute apart count as one. A crashed service is still restarted. A restart that an agent does without the cluster is not held back.
 
 # EXAMPLES
 

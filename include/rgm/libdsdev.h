@@ -305,7 +305,7 @@ scha_err_t scds_timerun_delay_threshold(scds_handle_t handle, const char *comman
  * INTERNAL: the restart failed. */
 scha_err_t scds_fm_sleep(scds_handle_t handle, time_t timeout);
 /* probe_status: from 0 (good) to 100 (dead), or SCDS_PROBE_IMMEDIATE_FAILOVER; other values count as 100.  elapsed_milliseconds is
- * ignored.
+ * ignored.  A failure up to 100 does not count while global storage fails over; see rg_properties(5).
  *
  * Adds up the probe statuses of the last Retry_interval seconds.  Below 100 it only sets the status of the
  * resource to OK.  At 100 it restarts the resource if there were fewer than Retry_count restarts in that time; else it fails over.

@@ -134,6 +134,8 @@ static int look(struct monitor *monitor, bool probe, struct err *err)
 		probes_new(&storage, strieq(method_str(monitor->m, "IOOption", ""), "ReadWrite") ? monitor->m->rs : NULL, &monitor->probes);
 	if (result == 0)
 		result = find_faulty(monitor, &why);
+	if (result == ETIMEDOUT && method_awaits_storage(monitor->m))
+		return 0;
 	if (result)
 		act(monitor, result, why.text);
 	else

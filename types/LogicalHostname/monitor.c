@@ -18,6 +18,7 @@
 #include "base/service_clock.h"
 #include "base/varlink.h"
 #include "api/lib/ask.h"
+#include "api/lib/scha_act.h"
 #include "network/net/guard.h"
 #include "network/net/subnet_route.h"
 #include "network/wake/notify.h"
@@ -236,7 +237,7 @@ static void give_over(struct guard *g, int64_t now, const struct err *why)
 	text = xasprintf(why->code == -ENETDOWN || why->code == -EHOSTUNREACH ? "%s." : "An address is gone and cannot be restored: %s.", why->text);
 	tell(g, SCHA_RSSTATUS_FAULTED, text);
 	g->asked_ms = now;
-	e = scha_control(SCHA_GIVEOVER, g->m->rg, g->m->rs);
+	e = act_control(SCHA_GIVEOVER, g->m->rg, g->m->rs, NULL, NULL);
 	if (e != SCHA_ERR_NOERR)
 		log_err("No other node can run the group: %s", scha_strerror(e));
 }
@@ -266,7 +267,7 @@ static void try_other_node(struct guard *g)
 		return;
 	g->unrouted_ms = now;
 	if (route_may_move())
-		(void)scha_control(SCHA_GIVEOVER, g->m->rg, g->m->rs);          /* the status has the fault */
+		(void)act_control(SCHA_GIVEOVER, g->m->rg, g->m->rs, NULL, NULL);       /* the status has the fault */
 }
 
 static void look_at_routes(struct guard *g)

@@ -6,6 +6,7 @@
 #include <signal.h>
 
 #include "api/dsdl/pmf_client.h"
+#include "api/lib/scha_act.h"
 #include "base/log.h"
 
 #define INTERVAL_MS  4000
@@ -57,7 +58,8 @@ static void give_over(const struct method *m)
 		return;
 	FOR_ALL(on, service.resource->nodes)
 		has_better |= streq(on->state, "OFFLINE") && serves_on(m, on->node);
-	if (has_better && scha_control(SCHA_GIVEOVER, service.resource->group, service.rs) == SCHA_ERR_NOERR)
+	if (has_better &&
+	    act_control(SCHA_GIVEOVER, service.resource->group, service.rs, NULL, NULL) == SCHA_ERR_NOERR)
 		log_notice("%s has left this node, because load balancers get no answer here.", service.rs);
 }
 

@@ -9,6 +9,7 @@
 #include "api/dsdl/pmf_client.h"
 #include "api/lib/ask.h"
 #include "api/lib/method.h"
+#include "api/lib/scha_act.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/service_clock.h"
@@ -85,7 +86,8 @@ static int validate_hosts(const struct method *m, struct err *err)
 				"Hosts: \"%s\" is no host name and no address; separate the hosts by commas",
 				host);
 	if (method_int(m, "Hosts_needed", 1) > (int64_t)MAX(hosts.n, (size_t)1))
-		return err_set(err, -EINVAL, "Hosts_needed is more than the %zu of Hosts; lower it", hosts.n);
+		return err_set(err, -EINVAL, "Hosts_needed is %d, but Hosts lists only %zu; lower it",
+			       (int)method_int(m, "Hosts_needed", 1), hosts.n);
 	if (hosts.n && run("ping -V >/dev/null 2>&1") == NO_SUCH_COMMAND)
 		return err_set(err, -ENOENT, "Hosts needs the program ping; install iputils-ping or iputils");
 	return 0;
@@ -128,7 +130,7 @@ static void give_over(const struct method *m, const struct err *why)
 
 	log_warn("%s", text);
 	method_status(m, SCHA_RSSTATUS_FAULTED, text);
-	e = scha_control(SCHA_GIVEOVER, m->rg, m->rs);
+	e = act_control(SCHA_GIVEOVER, m->rg, m->rs, NULL, NULL);
 	if (e != SCHA_ERR_NOERR)
 		log_err("No other node can run the group: %s", scha_strerror(e));
 }

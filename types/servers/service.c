@@ -108,7 +108,7 @@ static int wait_serving(struct agent *a, int64_t began_ms, struct err *err)
 			return a->server->finish_start ? a->server->finish_start(a, err) : 0;
 		}
 		pause_ms = MIN(pause_ms, (int64_t)PAUSE_MAX_MS);
-		if (agent_now_ms() + 2 * pause_ms >= end_ms)
+		if (outage_is_late(&s->m, agent_now_ms() + 2 * pause_ms, &end_ms))
 			return err_prefix(err, -ETIMEDOUT, "the server runs, but %s within Start_timeout",
 					  extended && health == HEALTH_RECOVERING ? "its recovery has made no progress" : "did not serve");
 		(void)poll(NULL, 0, (int)pause_ms);

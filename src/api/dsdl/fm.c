@@ -23,7 +23,7 @@ static scha_err_t control(scds_handle_t handle, const char *tag)
 {
 	const struct scds *s = scds_of(handle);
 
-	return s ? scha_control(tag, s->m.rg, s->m.rs) : SCHA_ERR_INVAL;
+	return s ? (s->has_loop ? act_control : act_control_of_agent)(tag, s->m.rg, s->m.rs, NULL, NULL) : SCHA_ERR_INVAL;
 }
 
 scha_err_t scds_restart_resource(scds_handle_t handle) { return control(handle, SCHA_RESOURCE_RESTART); }
@@ -195,7 +195,7 @@ static scha_err_t act_on_probe(struct scds *s, int status)
 }
 
 /* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure does not count.  Nor does
- * that of a probe that may wait for the system disk: a restart would wait, too. */
+ * that of a probe that may wait for the system disk or for global storage: a restart would wait, too. */
 scha_err_t scds_act_on_result(struct scds *s, int probe_status)
 {
 	uint64_t parked_ns = service_clock_parked_ns();
@@ -208,6 +208,8 @@ scha_err_t scds_act_on_result(struct scds *s, int probe_status)
 		log_notice("Probe status %d is ignored: this node was parked during the probe.", probe_status);
 	else if (probe_status != SCDS_PROBE_IMMEDIATE_FAILOVER && disk_trial_finds_stall())
 		log_notice("Probe status %d is ignored: the system disk of this node does not answer.", probe_status);
+	else if (probe_status != SCDS_PROBE_IMMEDIATE_FAILOVER && !s->has_loop && method_awaits_storage(&s->m))
+		log_notice("Probe status %d is ignored: a cluster file system or global device fails over.", probe_status);
 	else
 		return act_on_probe(s, probe_status);
 	return SCHA_ERR_NOERR;

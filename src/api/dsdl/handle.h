@@ -24,6 +24,7 @@ struct scds {
 	struct status_sender status;
 	bool           restart_refused; /* the last one, as in a suspended group */
 	bool           has_ended;       /* the monitor of a unit reports a crash, not the result of a probe */
+	bool           has_loop;        /* api/monitor runs the probes, and knows which of them may wait for global storage */
 	struct tree   *trees;           /* trees.h */
 	size_t         tree_count;
 };

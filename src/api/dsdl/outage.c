@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/service_clock.h"
+#include "core/health/storage_wait.h"
 
 #define FAILED_DIR    "/run/cluster/failed-services"
 #define HUNG_DIR      "/run/cluster/hung-services"
@@ -199,8 +200,15 @@ bool outage_start_stalls(const struct method *m, const char *cgroup, struct star
 		return false;
 	look_at_work(m, cgroup, progress, now_ms);
 	return now_ms >= progress->began_ms + usual_ms + MAX(spare_ms, (int64_t)IDLE_MS) &&
-	       now_ms >= progress->worked_ms + IDLE_MS &&
+	       now_ms >= progress->worked_ms + IDLE_MS && !method_awaits_storage(m) &&
 	       has_other_node(m, now_ms >= progress->began_ms + usual_ms + limit_ms(m));
+}
+
+bool outage_is_late(const struct method *m, int64_t at_ms, int64_t *end_ms)
+{
+	if (at_ms >= *end_ms && method_awaits_storage(m))
+		*end_ms = at_ms + STORAGE_CATCH_UP_MAX_MS;
+	return at_ms >= *end_ms;
 }
 
 bool outage_cure_is_vain(const struct method *m, const struct start_progress *progress)

@@ -46,6 +46,9 @@ bool outage_start_stalls(const struct method *m, const char *cgroup, struct star
 bool outage_cure_is_vain(const struct method *m, const struct start_progress *progress);
 void outage_accept_start(const struct method *m);
 const char *outage_vain_text(const struct method *m); /* says that a cure has not helped */
+/* For a time limit at which a method fails: is it over at that time?  While global storage fails over, it is
+ * extended instead.  The cluster still enforces the timeout of the method, without the time of a freeze. */
+bool outage_is_late(const struct method *m, int64_t at_ms, int64_t *end_ms);
 
 /* Sets the status.  report NULL: the service is well. */
 void outage_publish(const struct method *m, scha_rsstatus_t status, const char *text,

@@ -151,7 +151,12 @@ static int stop_tag(const struct scds *s, const char *tag, int signal, time_t ti
 	if (timeout < 0)
 		return stop_by_signal(s, tag, signal, -1, err);
 	r = stop_by_signal(s, tag, signal, outage_grace_ms(&s->m, part_ms(timeout, 80)), err);
-	return r == -ETIMEDOUT ? stop_by_signal(s, tag, SIGKILL, part_ms(timeout, 15), err) : r;
+	if (r != -ETIMEDOUT)
+		return r;
+	do      /* a process that changes a cluster file system cannot end without its server */
+		r = stop_by_signal(s, tag, SIGKILL, part_ms(timeout, 15), err);
+	while (r == -ETIMEDOUT && method_awaits_storage(&s->m));
+	return r;
 }
 
 scha_err_t scds_pmf_stop(scds_handle_t handle, scds_pmf_type_t program_type, int instance, int signal, time_t timeout)

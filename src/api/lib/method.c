@@ -134,6 +134,13 @@ int method_load(struct method *m, struct err *err)
 	return 0;
 }
 
+bool method_awaits_storage(const struct method *m)
+{
+	_cleanup_shape_ const struct get_resource_reply *now = NULL;
+
+	return get_resource(m->rs, m->rg, &now, NULL) == SCHA_ERR_NOERR && now->awaits_storage;
+}
+
 static const char *property_value(const struct get_resource_reply *resource, const char *name)
 {
 	const struct property *prop = optag_property(resource, name);

@@ -23,6 +23,8 @@ int method_init(struct method *m, int argc, char **argv, struct err *err);
 void method_done(struct method *m);
 /* Reads the resource from the cluster; may be called again.  Does nothing with -c, because the resource does not exist yet. */
 int method_load(struct method *m, struct err *err);
+/* Asks the cluster whether the resource may be waiting for global storage that fails over (core/health/storage_wait.h). */
+bool method_awaits_storage(const struct method *m);
 
 /* The value of a property; in Validate the new value.  NULL: there is no such property. */
 const char *method_prop(const struct method *m, const char *name);

@@ -1,4 +1,5 @@
 /* The API functions that change something, and some small ones. */
+#include <errno.h>
 #include <libintl.h>
 #include <syslog.h>
 
@@ -15,13 +16,18 @@ static const char *const control_tags[] = {
 	SCHA_CHANGE_STATE_OFFLINE, NULL
 };
 
+static json_t *with_zone(json_t *params, const char *zone)
+{
+	if (zone && *zone && !streq(zone, "global"))
+		ju_set_new(params, "zone", ju_string(zone));
+	return params;
+}
+
 static scha_err_t request(const char *zone, json_t *object, int timeout_ms, struct err *err)
 {
 	json_t *params = ju_pack("{s:o, s:i, s:s*}", "request", object, "wait_ms", timeout_ms, "method", getenv(ENV_METHOD));
 
-	if (zone && *zone && !streq(zone, "global"))
-		ju_set_new(params, "zone", ju_string(zone));
-	return ask_cluster(ASK_CLUSTER("Request"), params, timeout_ms, NULL, err);
+	return ask_cluster(ASK_CLUSTER("Request"), with_zone(params, zone), timeout_ms, NULL, err);
 }
 
 scha_err_t act_control(const char *tag, const char *rgname, const char *rname, const char *zone, struct err *err)
@@ -35,6 +41,29 @@ scha_err_t act_control(const char *tag, const char *rgname, const char *rname, c
 		return SCHA_ERR_TAG;
 	return request(zone, ju_pack("{s:s, s:s, s:o, s:o}", "op", "control", "tag", control_tags[i], "rg", ju_string(rgname),
 			       "rs", ju_string(rname)), ASK_CONTROL_MS, err);
+}
+
+/* Only a fault monitor asks again, so the request of a resource without one is never put off. */
+static bool is_put_off(const char *tag, const char *rgname, const char *rname, const char *zone)
+{
+	static const char *const cures[] = { SCHA_GIVEOVER, SCHA_RESTART, SCHA_RESOURCE_RESTART, SCHA_CHECK_GIVEOVER, SCHA_CHECK_RESTART, NULL };
+	_cleanup_shape_ const struct get_resource_reply *rs = NULL;
+	json_t *params;
+
+	if (!tag || !rgname || !rname || keyword_find(cures, tag) < 0)
+		return false;
+	params = with_zone(ju_pack("{so,so}", "resource", ju_string(rname), "group", ju_string(rgname)), zone);
+	return ASK_READ("GetResource", params, get_resource_reply, &rs, NULL) == SCHA_ERR_NOERR &&
+	       rs->awaits_storage && rs->monitored && !rs->no_monitor && !rs->as_0_3;
+}
+
+scha_err_t act_control_of_agent(const char *tag, const char *rgname, const char *rname, const char *zone, struct err *err)
+{
+	if (!is_put_off(tag, rgname, rname, zone))
+		return act_control(tag, rgname, rname, zone, err);
+	(void)err_set(err, -EAGAIN, "resource %s may be waiting for a cluster file system or global device that fails over; probe it again later",
+		      rname);
+	return SCHA_ERR_RECONF;
 }
 
 scha_err_t act_restart_or_fail_over(const char *rgname, const char *rname, struct err *err)
@@ -60,12 +89,12 @@ scha_err_t act_setstatus(const char *rname, const char *rgname, const char *zone
 
 scha_err_t scha_control(const char *tag, const char *rgname, const char *rname)
 {
-	return act_control(tag, rgname, rname, NULL, NULL);
+	return act_control_of_agent(tag, rgname, rname, NULL, NULL);
 }
 
 scha_err_t scha_control_zone(const char *tag, const char *rgname, const char *rname, const char *zonename)
 {
-	return act_control(tag, rgname, rname, zonename, NULL);
+	return act_control_of_agent(tag, rgname, rname, zonename, NULL);
 }
 
 scha_err_t scha_resource_setstatus(const char *rname, const char *rgname, scha_rsstatus_t status, const char *status_msg)

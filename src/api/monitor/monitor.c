@@ -88,6 +88,11 @@ static void probe_and_count(struct monitor *m)
 	m->s->parked_ns = service_clock_parked_ns();
 	m->service->probe(m->service->ctx, scds_get_ext_probe_timeout(m->s) * INT64_C(1000), &result);
 	doubt_on_failed_disk(m, &result);
+	if (result.outcome > PROBE_GONE && result.weight != FM_IMMEDIATE && method_awaits_storage(&m->s->m)) {
+		log_notice("The probe is ignored: a cluster file system or global device fails over.");
+		rest(m, false);
+		return;
+	}
 	m->s->status.is_silent = result.outcome > PROBE_GONE;
 	if (result.outcome < PROBE_GONE)
 		m->s->status.served_ms = clock_ms();
@@ -181,6 +186,7 @@ int monitor_loop(const struct monitored *service, struct err *err)
 			     .prober = { .service = service, .fd = -1 } };
 	int wake;
 
+	m.s->has_loop = true;
 	m.s->status.served_ms = clock_ms();
 	choose_policy(&m);
 	standby_plumb(&m.s->m); /* the service may have got its standby while it ran */

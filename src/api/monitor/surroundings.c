@@ -1,22 +1,12 @@
 #include "api/monitor/surroundings.h"
 
 #include "api/dsdl/outage.h"
-#include "api/lib/ask.h"
 #include "base/clock.h"
 #include "base/json.h"
 
 /* A weak dependency only orders the starts. */
 static const char *const needs[] = { "Resource_dependencies", "Resource_dependencies_restart",
 				     "Resource_dependencies_offline_restart" };
-
-static bool storage_fails_over(const struct method *m)
-{
-	_cleanup_shape_ const struct get_group_reply *group = NULL;
-
-	return ASK_READ("GetGroup", ju_pack("{ss}", "group", m->rg), get_group_reply, &group, NULL) ==
-		       SCHA_ERR_NOERR &&
-	       streq(ju_str(group->properties, "RG_is_frozen", ""), "TRUE");
-}
 
 static void look_at_needed(const char *name, bool *ret_serves, bool *ret_is_well)
 {
@@ -63,7 +53,7 @@ void surroundings_look(const struct method *m, struct health_evidence *e, char *
 		e->needed_is_away = !serves;
 		e->needed_ails |= !is_well;
 	}
-	if (!e->needed_is_away && storage_fails_over(m)) {
+	if (!e->needed_is_away && m->resource->awaits_storage) {
 		text_printf(ret_needed, size, "its storage");
 		e->needed_is_away = true;
 	}

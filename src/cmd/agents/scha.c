@@ -252,8 +252,8 @@ static int run_setstatus(const struct cmdline *line)
 static int run_control(const struct cmdline *line)
 {
 	struct err err = { 0 };
-	scha_err_t e = act_control(cmdline_get(line, 'O'), cmdline_get(line, 'G'), cmdline_get(line, 'R'), cmdline_get(line, 'Z'),
-				   &err);
+	scha_err_t e = act_control_of_agent(cmdline_get(line, 'O'), cmdline_get(line, 'G'), cmdline_get(line, 'R'), cmdline_get(line, 'Z'),
+					    &err);
 
 	return e == SCHA_ERR_NOERR ? EXIT_OK : failed(line, e, err.text);
 }

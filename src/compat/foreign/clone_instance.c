@@ -125,6 +125,10 @@ struct ocf_result clone_probe(struct ocf_resource *rs, struct ocf_call *call, st
 	result = ocf_agent_run(&rs->agent, call);
 	judge_by_role(rs, &result, promoted);
 	failed = result.state != OCF_IS_RUNNING && result.state != OCF_IS_DEGRADED;
+	if (result.state == OCF_IS_FAILED && method_awaits_storage(rs->m)) { /* the monitor ignores it */
+		closep(&lock);
+		return result;
+	}
 	show_result(rs, &result, failed, verdict);
 	closep(&lock);
 	if (failed && promoted && parked_ns == service_clock_parked_ns())

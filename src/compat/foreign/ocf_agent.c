@@ -15,6 +15,7 @@
 #include "base/secret.h"
 #include "base/type_name.h"
 #include "api/dsdl/command.h"
+#include "api/dsdl/outage.h"
 #include "compat/foreign/foreign.h"
 
 #define REASON_PREFIX "ocf-exit-reason:"
@@ -211,6 +212,8 @@ static int wait_for_agent(const struct reaper *reaper, const struct ocf_call *ca
 		stream_read(&streams[ERR]);
 		if (waitpid(pid, &status, WNOHANG) == pid)
 			return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+		if (call->waits && outage_is_late(call->waits, clock_ms(), &end))
+			break;
 	}
 	reaper_signal(reaper, SIGKILL);
 	(void)poll(&(struct pollfd) { pidfd, POLLIN }, 1, 1000);        /* a process that waits for a dead disk does not end */

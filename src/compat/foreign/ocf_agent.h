@@ -33,6 +33,7 @@ struct ocf_agent {
 	struct strlist secrets;         /* values that are hidden in the output */
 };
 
+struct method;
 struct ocf_call {
 	const char *action;
 	int64_t     timeout_ms;         /* then the process group of the agent is killed */
@@ -41,6 +42,7 @@ struct ocf_call {
 	int         cancel_fd;          /* write end of a pipe; the call ends as after its timeout when the reader has gone.  0: none */
 	bool        log;                /* log the output of the agent */
 	char      **ret_stdout;         /* caller frees; NULL: stdout is treated like stderr */
+	const struct method *waits;     /* this method fails at the timeout, so outage_is_late() may extend that; NULL: it is fixed */
 };
 
 struct ocf_result {

@@ -117,12 +117,14 @@ static int ocf_validate(struct scds *s, struct err *err)
 /* ---- Stop ---- */
 
 /* gently: some agents only send a signal, and do not wait for the end of their daemon. */
-static int kill_processes(const struct ocf_resource *rs, bool gently, int64_t end, struct err *err)
+static int kill_processes(const struct ocf_resource *rs, bool gently, int64_t *end, struct err *err)
 {
-	int r = gently ? pmf_stop(rs->tag, SIGTERM, MIN(ocf_left_ms(end) / 2, GRACE_MS), NULL) : -ETIMEDOUT;
+	int r = gently ? pmf_stop(rs->tag, SIGTERM, MIN(ocf_left_ms(*end) / 2, GRACE_MS), NULL) : -ETIMEDOUT;
 
 	if (r < 0)
-		r = pmf_stop(rs->tag, SIGKILL, ocf_left_ms(end), NULL);
+		r = pmf_stop(rs->tag, SIGKILL, ocf_left_ms(*end), NULL);
+	while (r == -ETIMEDOUT && !outage_is_late(rs->m, MAX(clock_ms(), *end), end))
+		r = pmf_stop(rs->tag, SIGKILL, ocf_left_ms(*end), NULL);
 	return r < 0 ? err_set(err, r, "cannot end the processes of the resource; \"pmfadm -l %s\" lists them", rs->tag) : 0;
 }
 
@@ -133,19 +135,24 @@ static bool has_stopped(const struct ocf_resource *rs, const struct ocf_result *
 	       (result->state == OCF_IS_UNUSABLE && access(rs->started_path, F_OK) < 0);
 }
 
+static struct ocf_result run_last_stop(const struct ocf_resource *rs, int64_t end)
+{
+	return ocf_agent_run(&rs->agent, &(struct ocf_call) { .action = "stop", .timeout_ms = ocf_left_ms(end), .log = true, .waits = rs->m });
+}
+
 /* Only the agent can say that the resource is stopped, because it may consist of more than processes. */
 int ocf_stop_service(const struct ocf_resource *rs, int64_t end, struct err *err)
 {
 	bool can_kill = has_processes(rs);
 	int orderly_ms = outage_grace_ms(rs->m, (int)((int64_t)ocf_left_ms(end) * ORDERLY_PCT / OCF_ACTION_PCT));
-	struct ocf_result result = run_until(rs, "stop", can_kill ? clock_ms() + orderly_ms : end);
-	int r = kill_processes(rs, has_stopped(rs, &result), end, err);
+	struct ocf_result result = can_kill ? run_until(rs, "stop", clock_ms() + orderly_ms) : run_last_stop(rs, end);
+	int r = kill_processes(rs, has_stopped(rs, &result), &end, err);
 
 	if (r < 0)
 		return r;
 	if (can_kill && !has_stopped(rs, &result)) {
 		log_warn("%s; its processes were killed, and the action runs again", result.text);
-		result = run_until(rs, "stop", end);
+		result = run_last_stop(rs, end);
 	}
 	if (!has_stopped(rs, &result))
 		return err_set(err, -EIO, "%s", result.text);
@@ -205,12 +212,12 @@ static int ocf_launch(struct scds *s, struct err *err)
 		return r;
 	if (fd < 0)
 		return err_set(err, -errno, "Start does not wait any more");
-	result = ocf_agent_run(&rs.agent, &(struct ocf_call) { .action = "start", .cancel_fd = fd, .log = true,
+	result = ocf_agent_run(&rs.agent, &(struct ocf_call) { .action = "start", .cancel_fd = fd, .log = true, .waits = &s->m,
 							       .timeout_ms = ocf_left_ms(foreign_deadline(s, "Start_timeout", OCF_ACTION_PCT)) });
 	return write(fd, &result, sizeof result) < 0 ? err_set(err, -errno, "Start does not wait any more") : 0;
 }
 
-static int launch_and_wait(const struct ocf_resource *rs, const struct method *m, int64_t end, struct err *err)
+static int launch_and_wait(const struct ocf_resource *rs, const struct method *m, int64_t *end, struct err *err)
 {
 	_cleanup_free_ char *program = xasprintf("%s/ocf_launch", m->bin_dir);
 	_cleanup_json_ json_t *tag = ju_pack("{ss, s[sssssss]}", "tag", rs->tag, "argv", program, "-R", m->rs, "-T", m->rt, "-G", m->rg);
@@ -224,8 +231,9 @@ static int launch_and_wait(const struct ocf_resource *rs, const struct method *m
 	r = pmf_start_tag(tag, err);
 	if (r < 0)
 		return r;
-	if (service_clock_poll(&(struct pollfd) { fd, POLLIN }, 1, end) == 0)
-		return err_set(err, -ETIMEDOUT, "%s start did not end within Start_timeout", rs->agent.name);
+	while (service_clock_poll(&(struct pollfd) { fd, POLLIN }, 1, *end) == 0)
+		if (outage_is_late(m, clock_ms(), end))
+			return err_set(err, -ETIMEDOUT, "%s start did not end within Start_timeout", rs->agent.name);
 	if (read(fd, &result, sizeof result) != sizeof result)
 		return err_set(err, -EIO, "%s start was interrupted", rs->agent.name);
 	if (result.state == OCF_IS_UNUSABLE)
@@ -236,7 +244,8 @@ static int launch_and_wait(const struct ocf_resource *rs, const struct method *m
 /* Some agents return from start before their daemon serves. */
 static int wait_until_up(const struct ocf_resource *rs, const struct scds *s, int64_t end, struct err *err)
 {
-	for (struct ocf_call call = ocf_monitor_call(s);; (void)poll(NULL, 0, LOOK_AGAIN_MS)) {
+	for (;; (void)poll(NULL, 0, LOOK_AGAIN_MS)) {
+		struct ocf_call call = ocf_monitor_call(s);
 		struct ocf_result result;
 
 		call.timeout_ms = MIN(call.timeout_ms, (int64_t)ocf_left_ms(end));
@@ -245,7 +254,7 @@ static int wait_until_up(const struct ocf_resource *rs, const struct scds *s, in
 			return 0;
 		if (result.code != OCF_TIMED_OUT || !err->code)         /* the last probe is cut short, and has no reason */
 			err_set(err, -EIO, "the action start succeeded, but the service does not work: %s", result.text);
-		if (result.state == OCF_IS_UNUSABLE || ocf_left_ms(end) <= LOOK_AGAIN_MS || !has_processes(rs))
+		if (result.state == OCF_IS_UNUSABLE || outage_is_late(&s->m, clock_ms() + LOOK_AGAIN_MS, &end) || !has_processes(rs))
 			return -EIO;
 	}
 }
@@ -259,7 +268,8 @@ static int mark_started(const struct ocf_resource *rs, struct err *err)
 
 static int start_service(const struct ocf_resource *rs, const struct scds *s, int64_t end, struct err *err)
 {
-	struct ocf_result probe = run_until(rs, "monitor", MIN(end, foreign_deadline(s, "Probe_timeout", 100)));
+	int probe_ms = ocf_left_ms(MIN(end, foreign_deadline(s, "Probe_timeout", 100)));
+	struct ocf_result probe = ocf_agent_run(&rs->agent, &(struct ocf_call) { .action = "monitor", .timeout_ms = probe_ms, .waits = &s->m });
 	int r = 0;
 
 	if (rs->promoted_by && ocf_code_is_promoted(probe.code)) {
@@ -279,7 +289,7 @@ static int start_service(const struct ocf_resource *rs, const struct scds *s, in
 	if (r == 0)
 		r = mark_started(rs, err);
 	if (r == 0)
-		r = launch_and_wait(rs, &s->m, end, err);
+		r = launch_and_wait(rs, &s->m, &end, err);
 	return r < 0 ? r : wait_until_up(rs, s, end, err);
 }
 

@@ -121,7 +121,7 @@ static int wait_serving(struct unit *unit, const struct task *task, struct err *
 {
 	bool told = false;
 
-	for (int64_t began_ms = clock_ms();;) {
+	for (int64_t began_ms = clock_ms(), end_ms = task->end_ms;;) {
 		struct err why = { 0 };
 		int64_t pause_ms;
 		int state;
@@ -143,7 +143,7 @@ static int wait_serving(struct unit *unit, const struct task *task, struct err *
 			return state < 0 ? state : fail_with_state(unit, "the unit does not stay active", err);
 		pause_ms = MAX((clock_ms() - began_ms) / 10, (int64_t)PAUSE_MIN_MS);
 		pause_ms = MIN(pause_ms, (int64_t)PAUSE_MAX_MS);
-		if (clock_ms() + pause_ms >= task->end_ms)
+		if (outage_is_late(&task->s->m, clock_ms() + pause_ms, &end_ms))
 			return fail_with_state(unit, why.text, err);
 		(void)poll(NULL, 0, (int)pause_ms);
 	}
@@ -152,11 +152,12 @@ static int wait_serving(struct unit *unit, const struct task *task, struct err *
 static int run_start_job(struct unit *unit, const struct task *task, struct err *err)
 {
 	int r = unit_run_job(unit, "StartUnit", job_mode(), MIN(clock_ms() + OUTAGE_LOOK_MS, task->end_ms), err);
+	int64_t end_ms = task->end_ms;
 
-	while (r == -ETIMEDOUT && unit->job && clock_ms() < task->end_ms) {
+	while (r == -ETIMEDOUT && unit->job && !outage_is_late(&task->s->m, clock_ms(), &end_ms)) {
 		if (unit_start_stalls(unit, task->s))
 			return fail_with_state(unit, "the " OUTAGE_STALL_TEXT, err);
-		r = unit_await_job(unit, MIN(clock_ms() + OUTAGE_LOOK_MS, task->end_ms), err);
+		r = unit_await_job(unit, MIN(clock_ms() + OUTAGE_LOOK_MS, end_ms), err);
 	}
 	return r;
 }
@@ -212,6 +213,8 @@ static int stop_unit(struct unit *unit, const struct task *task, struct err *err
 		(void)unit_call(unit, "KillUnit", NULL, NULL, "ssi", unit->name, "all", SIGKILL);       /* the state below decides */
 		r = unit_run_job(unit, "StopUnit", "ignore-dependencies", task->end_ms, err);
 	}
+	for (int64_t end_ms = task->end_ms; r == -ETIMEDOUT && unit->job && !outage_is_late(&task->s->m, MAX(clock_ms(), end_ms), &end_ms);)
+		r = unit_await_job(unit, end_ms, err);
 	if (r >= 0 || r == -ETIMEDOUT)
 		r = unit_state(unit, err);
 	return r < 0 || r == UNIT_DOWN ? MIN(r, 0) : fail_with_state(unit, "the stop has failed", err);

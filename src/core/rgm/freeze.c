@@ -31,7 +31,7 @@ static struct rgm_rg *root_of(struct rgm_rg *rg)
 	return rg;
 }
 
-/* Links connect groups.  So do load factors, because such groups compete. */
+/* Links connect groups.  So do load factors and NFS servers, because such groups compete. */
 static void find_components(struct rgm *rgm)
 {
 	struct rgm_rg *loaded = NULL;
@@ -43,7 +43,7 @@ static void find_components(struct rgm *rgm)
 
 		for (size_t i = 0; i < rg->linked_by_count; i++)
 			root_of(rg->linked_by[i])->component = root_of(rg);
-		if (rg->factor_count) {
+		if (rg->competes) {
 			loaded = loaded ?: rg;
 			root_of(rg)->component = root_of(loaded);
 		}
@@ -62,12 +62,28 @@ static bool may_hold_up(struct rgm_rg *rg, const struct rgm_rs *server)
 	return root_of(rg) == root_of(server->rg);
 }
 
+nodeset rgm_file_server_nodes(const struct rgm *rgm)
+{
+	nodeset nodes = 0;
+
+	data_index(rgm);
+	for (const struct rgm_rg *of = rgm->data.servers; of; of = of->next_server)
+		nodes |= rg_nodes_in(of, RG_MASK_ONLINE);
+	return nodes & rgm_up_nodes(rgm);
+}
+
+bool rgm_may_use_global_storage(const struct rgm *rgm, const char *group)
+{
+	const struct rgm_rg *rg = rg_find(rgm, group);
+
+	return rg && *rg_prop(rg, "Global_resources_used") && !rg_is_device_group(rg) && !rg_file_server(rg);
+}
+
 bool rgm_is_frozen(const struct rgm *rgm, const char *group)
 {
 	struct rgm_rg *rg = group ? rg_find(rgm, group) : NULL;
 
-	if (group &&
-	    (!rg || !*rg_prop(rg, "Global_resources_used") || rg_is_device_group(rg) || rg_file_server(rg)))
+	if (group && !rgm_may_use_global_storage(rgm, group))
 		return false;
 	data_index(rgm);
 	if (rgm->data.servers)

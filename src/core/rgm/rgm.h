@@ -104,6 +104,9 @@ json_t *rgm_mastered(const struct rgm *rgm);
 /* Are the time limits of the methods of this group to stand still, because a cluster file system or global device is between two servers?
  * group NULL: may that be true for any group? */
 bool rgm_is_frozen(const struct rgm *rgm, const char *group);
+nodeset rgm_file_server_nodes(const struct rgm *rgm);  /* members that serve a cluster file system or global device */
+/* By Global_resources_used.  Also true for a group that is never frozen, because a server may wait for its methods. */
+bool rgm_may_use_global_storage(const struct rgm *rgm, const char *group);
 
 /* An array of ScalableService; caller decrefs.  Except for "here" and "probe", the same on all members. */
 json_t *rgm_scalable(const struct rgm *rgm);

@@ -305,6 +305,8 @@ void node_take(struct node *node, struct engine_update *u)
 	FOR_EACH_READ(method_kill, order, update.kill)
 		methods_kill(node, order);
 	methods_follow_freeze(node);
+	storage_wait_note(&node->storage_wait, rgm_is_frozen(engine_rgm(node->engine), NULL),
+			  node_now().mono_ms);
 	runners_look(node->runners);
 	files_follow(node->files);
 	set_timer(node, update.timer_ms);

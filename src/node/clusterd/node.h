@@ -3,6 +3,7 @@
 #include <uv.h>
 
 #include "base/varlink.h"
+#include "core/health/storage_wait.h"
 #include "node/bus/bus.h"
 #include "node/clusterd/jobs/check_schedule.h"
 #include "node/clusterd/ring/delay_watch.h"
@@ -43,6 +44,7 @@ struct node {
 	bool     links_stale;           /* no message has arrived in that view, so its links have not been read */
 	struct shipped_types *shipped;
 	struct arrivals arrivals;
+	struct storage_wait storage_wait;
 	struct check_schedule checks;
 	struct leaselink *lease;
 	struct meshlink *mesh;

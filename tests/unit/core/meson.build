@@ -16,6 +16,7 @@ foreach name, parts : {
   'schema':     [[], [ccr_dep]],
   'corosync_conf': [[], [cmm_dep]],
   'health':     [['../../sim/patient.c'], [health_dep, url_probe_dep]],
+  'storage_wait': [[], [health_dep]],
   'hint':       [[], [cmm_dep]],
   'frame':      [[], [bus_frame_dep]],
   'rgm':        [['rgm_world.c'], [ops_dep]],

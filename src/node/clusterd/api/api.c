@@ -240,6 +240,18 @@ int64_t api_lease_left_ms(struct node *node)
 	return (int64_t)(MAX(now.lease->until_ms, now.mono_ms) - now.mono_ms);
 }
 
+/* Programs already wait before the node of a server is declared lost. */
+static bool is_storage_awaited(struct node *node)
+{
+	nodeset servers = engine_is_ready(node->engine) ? rgm_file_server_nodes(engine_rgm(node->engine)) & ~node_bit(node->self) : 0;
+	struct engine_time now = servers ? node_time(node) : node_now();
+
+	FOR_EACH_NODE(id, servers)
+		if (storage_server_is_silent(now.lease->heard_ms[id], cmm_timers(engine_cmm(node->engine))->beat_ms, now.mono_ms))
+			return true;
+	return storage_wait_goes_on(&node->storage_wait, now.mono_ms);
+}
+
 static void method_get_resource(struct vl_call *call, json_t *json, void *ctx)
 {
 	_cleanup_shape_ const struct get_resource_params *params = get_resource_params_read(json);
@@ -251,6 +263,8 @@ static void method_get_resource(struct vl_call *call, json_t *json, void *ctx)
 
 	if (resource && params->lease)
 		ju_set_int(resource, "lease_left_ms", api_lease_left_ms(node));
+	if (resource && is_storage_awaited(node) && rgm_may_use_global_storage(rgm, ju_str(resource, "group", "")))
+		ju_set_bool(resource, "awaits_storage", true);
 	if (rgm)
 		found(call, for_caller(node, call, json, mark_stale(node, resource)), SCHA_ERR_RSRC, "resource", name);
 }
