@@ -40,8 +40,9 @@ SUNW.gds makes any program highly available that can be started by a command.  F
 Summary:        Paths of Solaris for agents of Sun Cluster
 BuildArch:      noarch
 Requires:       %{name}-agents = %{version}-%{release}, gawk, /usr/bin/ksh
+Recommends:     bind-utils
 %description solaris
-What agents for Sun Cluster expect of Solaris: ksh, /usr/xpg4/bin, /usr/sbin/clinfo, /opt/SUNWscgds and zonename.
+What agents for Sun Cluster expect of Solaris: ksh, /usr/xpg4/bin, /usr/sbin/clinfo, /usr/sbin/nslookup, /opt/SUNWscgds and zonename.
 
 %package devel
 Summary:        Development of agents for Parhelion

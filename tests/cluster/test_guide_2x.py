@@ -171,6 +171,36 @@ def test_a_method_ends_at_its_time_limit(cluster):
     assert "Start timed out after 1 s" in cluster.cmd("node1", "hareg", "-y", "slow").stderr
 
 
+def test_nslookup_has_its_path_of_solaris(cluster):
+    assert "nslookup" in cluster.lab.sh("node1", "/usr/sbin/nslookup -version 2>&1")
+
+
+MONITOR = """#!/bin/sh
+case $0 in
+*start_net) ;;
+*fm_stop) pmfadm -s watch -w 5 TERM; exit 0 ;;
+*) [ -z "$1" ] || pmfadm -q watch || pmfadm -c watch /bin/sh -c 'sleep 999; :' "watches $1." ;;
+esac
+"""
+
+
+def test_one_fault_monitor_watches_all_logical_hosts_of_its_node(cluster):
+    """As in the sample of the guide, fm_stop always ends it."""
+    def watches(hosts):
+        text = f"watches {hosts}."
+        cluster.wait_for(lambda _: text in cluster.cmd("node1", "pmfadm", "-l", "watch").stdout, why=text)
+    do(cluster, f"scconf {cluster.name} -L app2 -n node1,node2 -i eth0,eth0,app2")
+    service(cluster, "svc", ["start_net", "fm_start", "fm_stop"], text=MONITOR)
+    do(cluster, "hareg -y svc")
+    watches("app1,app2")
+    do(cluster, "haswitch node2 app2")
+    watches("app1")
+    do(cluster, "haswitch node1 app2")
+    watches("app1,app2")
+    for line in "hareg -n svc", "hareg -u svc", f"scconf {cluster.name} -L app2 -r":
+        do(cluster, line)
+
+
 def test_a_takeover_gives_fm_check_its_time_limit(cluster):
     """node2 masters app2, and asks for app1."""
     do(cluster, f"scconf {cluster.name} -L app2 -n node2,node1 -i eth0,eth0,app2")
@@ -282,7 +312,8 @@ def test_hactl_moves_all_logical_hosts_of_a_node_and_hastat_shows_them(cluster):
 
 
 def test_scconf_raises_the_limit_of_the_methods(cluster):
-    register = "hareg -r long -m start=/bin/true -t start=100"
+    do(cluster, "hareg -r longest -m start=/bin/true -t start=90")
+    register = "hareg -r long -m start=/bin/true -t start=91"
     assert "more than half of the logical host timeout" in do(cluster, register, 2)
     do(cluster, f"scconf {cluster.name} -l 200")
     for line in register, "hareg -u long", f"scconf {cluster.name} -l 180":

@@ -10,7 +10,10 @@
  *
  *     fm_stop, stop_net, stop, start, start_net, fm_start
  *
- * A round is no part of the replicated state, and nobody waits for it.  It ends early when this node has to start the service. */
+ * A round is no part of the replicated state, and nobody waits for it.  It ends early when this node has to start the service.
+ *
+ * One fault monitor may serve all logical hosts of a node, so fm_stop may end it for all, and a second fm_start may do nothing.  While a logical host
+ * stays, another one that comes or goes therefore causes both methods. */
 #include "core/rgm/index.h"
 #include "core/rgm/method_exec.h"
 #include "core/rgm/method_order.h"
@@ -34,10 +37,22 @@ static struct rgm_rs *in_group(const struct rgm_rg *rg, const struct rt *rt)
 	return NULL;
 }
 
+/* Does the service have a logical host that stays on this node, and that is monitored? */
+static bool has_monitored_host(const struct rgm *rgm, const struct rt *rt)
+{
+	for (size_t g = 0; g < rgm->rg_count; g++) {
+		const struct rgm_rs *rs = in_group(rgm->rgs[g], rt);
+
+		if (rs && rs->here.phase == PHASE_MONITORED && rs_goal_here(rs) == PHASE_MONITORED)
+			return true;
+	}
+	return false;
+}
+
 /* ---- arguments ---- */
 
 /* For fm_init, a node masters the logical hosts that are online on it.  For the other methods, a logical host counts as mastered when its own
- * start has reached the present step, and it is not about to leave. */
+ * start has reached the present step, and it is not about to leave.  For fm_start, its monitoring must be on, too. */
 static bool is_mastered(const struct rgm_rs *rs, enum rt_method method, const struct rgm_rs *called)
 {
 	enum phase least = method == METHOD_PRENET_START ? PHASE_PRENET : PHASE_UP;
@@ -49,6 +64,8 @@ static bool is_mastered(const struct rgm_rs *rs, enum rt_method method, const st
 	if (rs == called && starts(method))
 		return true;
 	if (rs == called && (method == METHOD_STOP || method == METHOD_POSTNET_STOP))
+		return false;
+	if (method == METHOD_MONITOR_START && !rs_monitored(rs, rs->rg->rgm->self))
 		return false;
 	return rs->here.phase >= least && rs_goal_here(rs) >= least;
 }
@@ -124,6 +141,12 @@ bool service_waits(const struct rgm_rs *rs)
 	       is_busy(rs->rg->rgm, rs->rt, rs);
 }
 
+static void note_call(struct service_round *round, enum rt_method method)
+{
+	if (method == METHOD_MONITOR_START || method == METHOD_MONITOR_STOP)
+		round->monitor = method == METHOD_MONITOR_START ? FM_CALL_START : FM_CALL_STOP;
+}
+
 static void run_in_round(struct rgm *rgm, const struct rt *rt, enum rt_method method, struct core_update *u)
 {
 	struct service_round *round = round_of(rgm, rt);
@@ -133,10 +156,18 @@ static void run_in_round(struct rgm *rgm, const struct rt *rt, enum rt_method me
 		rs = in_group(rgm->rgs[g], rt);
 	assert(rs);
 	round->run = ++rgm->run_counter;
-	round->watches = method == METHOD_MONITOR_START || (round->watches && method != METHOD_MONITOR_STOP);
+	note_call(round, method);
 	core_push(&u->run, ju_pack("{sI,ss,ss,ss,so,sI,sb}", "run", (json_int_t)round->run, "rg", rs->rg->name, "rs", rs->name, "method",
 				   rt_method_names[method], "argv", service_argv(rgm, rt, method, NULL), "timeout",
 				   (json_int_t)rs_method_timeout(rs, method), "round", true));
+}
+
+/* A monitor that only watches other nodes ends before the start; one that has logical hosts here goes on until the next fm_start. */
+static bool needs_fm_stop(const struct rgm *rgm, const struct rt *rt, const struct service_round *round, enum rt_method next)
+{
+	if (round->monitor != FM_CALL_START || !starts(next) || !rt->methods[METHOD_MONITOR_STOP])
+		return false;
+	return next == METHOD_MONITOR_START || !has_monitored_host(rgm, rt);
 }
 
 bool service_may_run(struct rgm_rs *rs, enum rt_method method, struct core_update *u)
@@ -151,8 +182,10 @@ bool service_may_run(struct rgm_rs *rs, enum rt_method method, struct core_updat
 	round = round_of(rgm, rs->rt);
 	round->step = 0;
 	round->told = 0;                        /* a later round tells the service what this one could not */
-	if (!starts(method) || !round->watches || !rs->rt->methods[METHOD_MONITOR_STOP])
+	if (!needs_fm_stop(rgm, rs->rt, round, method)) {
+		note_call(round, method);
 		return true;
+	}
 	run_in_round(rgm, rs->rt, METHOD_MONITOR_STOP, u);
 	return false;
 }
@@ -243,11 +276,27 @@ static void advance_round(struct rgm *rgm, struct rgm_type *type, struct core_up
 	}
 }
 
+/* Calls fm_start for the logical hosts that stay, when the others have stopped. */
+static void resume_monitor(struct rgm *rgm, const struct rgm_type *type, struct core_update *u)
+{
+	if (type->round.monitor != FM_CALL_STOP || type->round.step || is_busy(rgm, type->rt, NULL) || !has_monitored_host(rgm, type->rt))
+		return;
+	for (size_t g = 0; g < rgm->rg_count; g++) {
+		const struct rgm_rs *rs = in_group(rgm->rgs[g], type->rt);
+
+		if (rs && rs_goal_here(rs) < rs->here.phase)
+			return;
+	}
+	run_in_round(rgm, type->rt, METHOD_MONITOR_START, u);
+}
+
 void services_tell(struct rgm *rgm, struct core_update *u)
 {
 	for (size_t i = 0; i < rgm->type_count; i++)
-		if (rt_is_service(rgm->types[i].rt) && rgm->node[rgm->self].state == NODE_UP && !rgm->forming && !rgm->end.why)
+		if (rt_is_service(rgm->types[i].rt) && rgm->node[rgm->self].state == NODE_UP && !rgm->forming && !rgm->end.why) {
 			advance_round(rgm, &rgm->types[i], u);
+			resume_monitor(rgm, &rgm->types[i], u);
+		}
 }
 
 bool services_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u)

@@ -6,7 +6,7 @@ static inline bool rt_is_service(const struct rt *rt) { return rt->convention ==
 
 /* The arguments of a method.  called: the resource for which it runs; NULL: none. */
 json_t *service_argv(const struct rgm *rgm, const struct rt *rt, enum rt_method method, const struct rgm_rs *called);
-/* May the resource run its next method now?  Another method of the service may be running, or the service must first stop to watch from this node. */
+/* May the resource run its next method now?  Another method of the service may be running, or its fault monitor must stop first. */
 bool service_may_run(struct rgm_rs *rs, enum rt_method method, struct core_update *u);
 bool service_waits(const struct rgm_rs *rs);    /* the resource waits only for another method of its service */
 void service_ended(struct rgm *rgm, const struct rt *rt, struct core_update *u);        /* a method has ended: others may run */

@@ -37,6 +37,29 @@ static void test_one_logical_host_at_a_time(void **state)
 	world_expect("stop", NULL, world_trace(), "a.Stop(lh2/lh1,lh3)");
 }
 
+/* The fault monitor may be one process for the node.  After each change it runs, and knows the logical hosts that it has to watch. */
+static void test_the_monitor_follows_the_logical_hosts(void **state)
+{
+	static const struct { const char *what, *request, *trace; } steps[] = {
+		{ "one leaves", OFF("lh2"), "b.Monitor_stop(lh1/lh2) | b.Stop(lh1/lh2) | b.Postnet_stop(lh1/lh2) | a.Monitor_start(lh1/lh2)" },
+		{ "it returns", SWITCH("lh2", "node1"),
+		  "b.Prenet_start(lh1,lh2/) | b.Start(lh1,lh2/) | a.Monitor_stop(lh1,lh2/) | b.Monitor_start(lh1,lh2/)" },
+		{ "one is not monitored", "{'op':'resource_disable','monitor':true,'names':['b']}",
+		  "b.Monitor_stop(lh1,lh2/) | a.Monitor_start(lh1/lh2)" },
+		{ "none is monitored", "{'op':'resource_disable','monitor':true,'names':['a']}", "a.Monitor_stop(lh1,lh2/)" },
+	};
+
+	(void)state;
+	world_new(1, "lh1: a ha\nlh2: b ha");
+	world_settle();
+	(void)world_trace();
+	for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
+		assert_int_equal(world_ask_text(1, steps[i].request).code, 0);
+		world_settle();
+		world_expect(steps[i].what, NULL, world_trace(), steps[i].trace);
+	}
+}
+
 /* What node 1 masters during each wave of methods. */
 static void expect_mastered(const char *what, const char *want)
 {
@@ -194,7 +217,7 @@ int main(void)
 {
 #define T(test) cmocka_unit_test_teardown(test, world_done)
 	static const struct CMUnitTest tests[] = {
-		T(test_order), T(test_one_logical_host_at_a_time), T(test_mastered), T(test_off),
+		T(test_order), T(test_one_logical_host_at_a_time), T(test_the_monitor_follows_the_logical_hosts), T(test_mastered), T(test_off),
 		T(test_a_failed_stop_does_not_block), T(test_rounds),
 		T(test_takeover_ends_a_round), T(test_last_wishes), T(test_last_wishes_are_bounded),
 		T(test_a_node_without_public_network_ends),
