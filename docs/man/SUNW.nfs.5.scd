@@ -16,7 +16,12 @@ belong to root. Do not share that directory. The file is read at each start; aft
 The options are rw (the default), ro, rw=CLIENTS, ro=CLIENTS, root=CLIENTS, anon=UID and sec=sys. CLIENTS are host names, IPv4 addresses and networks (@192.0.2.0/24), joined
 by colons; netgroups are not supported. Only the most specific entry applies to a client: host, then network, then everyone. Clients must use a port below 1024.
 
-A node runs one NFS server. Keep several NFS groups apart with RG_affinities=--GROUP; the creation of a resource and *cluster check* warn otherwise.
+Groups with NFS-Ganesha and without Version_3 can share a node. Each has its own server and grace period, so its clients do not notice when another group
+comes, leaves or fails. Each answers at the addresses of its resource, and the oldest also at those of the node; restart it after you add one.
+
+The kernel's server, and any with Version_3, listens on all addresses. So does NFS-Ganesha where it may not load an eBPF program. The cluster puts no other
+NFS group with the same port on that node: such a group takes another node, or stays offline. *cluster check* warns of that, unless RG_affinities=--GROUP says which one yields.
+
 /etc/exports is not used. Mask the services nfs-server, nfsdcld and nfs-ganesha.
 
 The probe is the null procedure of NFS. Probe_timeout replaces the properties of Sun Cluster for single daemons, such as Nfsd_nullrpc_timeout.

@@ -97,11 +97,12 @@ FEATURE(BEHIND, 5, "a member whose disk is behind", "the message `again`; `behin
 FEATURE(FREEZE, 5, "patience for a node whose file system is frozen", "the message `pause.expected`")
 FEATURE(JOB_CONTROL, 5, "a run of a job on request, or a time limit", "the request `job_run`; the property `Time_limit`")
 FEATURE(SERVICE_OPERATIONS, 5, "operations of a service", "the records `service:NAME` of the table `operations`; the request `resource_restart`")
-FEATURE(WHOLE_OPERATIONS, 5, "an operation that configures a database or removes a node",
-	"the records `node:NAME` of the table `operations`; a record of a database that does not exist yet; the kind `elect`")
+FEATURE(WHOLE_OPERATIONS, 5, "an operation that configures a database, removes a node or applies an export",
+	"the records `node:NAME` and `cluster.apply` of the table `operations`; a record of a database that does not exist yet; the kind `elect`")
 FEATURE(AVAILABILITY, 5, "the record of availability", "the messages `availability.lines` and `availability.summary`")
 FEATURE(SERVICE_PARTS, 5, "the stored parts of a service", "the keys `service` and `service_part` of a resource")
 FEATURE(FILE_DETAILS, 5, "the wider comparison of files", "extended attributes, the files of units and containers, images; no files of editors")
 FEATURE(HOT_STANDBY, 5, "a hot standby", "the group property `Hot_standby`")
 FEATURE(DATA_VOLUMES, 5, "a further data directory, or a volume from free space",
 	"`--size`; the properties `Directories_on` and `Size`, the tool `data` of a device group")
+FEATURE(NFS_RIVALS, 5, "the separation of NFS servers that cannot share a node", "")

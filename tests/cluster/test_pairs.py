@@ -168,7 +168,7 @@ def make_server(cluster, name, n, node="node1", without="^$"):
     return said
 
 
-@pytest.mark.parametrize("name", [name for name in SERVERS if name != "nfs"])
+@pytest.mark.parametrize("name", SERVERS)
 def test_two_servers(cluster, name):
     for n in (1, 2):
         assert "share" not in make_server(cluster, name, n)
@@ -193,10 +193,9 @@ def test_a_database_with_its_own_socket_leaves_the_usual_one(cluster, name, sett
 
 
 @pytest.mark.parametrize("name, without, cause", [
-    ("nfs", "^$", "a node runs only one NFS server"),
     ("samba", "bind interfaces only = yes", "bind interfaces only"),
     ("dns", "listen-on-v6 { none; };", "listen-on-v6"),
-], ids=["nfs", "samba", "dns"])
+], ids=["samba", "dns"])
 def test_servers_that_cannot_share_a_node_are_named(cluster, name, without, cause):
     assert "share" not in make_server(cluster, name, 1, without=without)
     sh(cluster, "clrg switch -n node2 app2-rg")

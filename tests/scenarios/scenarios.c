@@ -43,13 +43,16 @@ static const struct { const char *name, *rtr; } types[] = {
 		     "{ PROPERTY = AffinityOn; EXTENSION; BOOLEAN; DEFAULT = TRUE; TUNABLE = ANYTIME; }" },
 	{ "devicegroup", "PRENET_START = take; POSTNET_STOP = give_up; { PROPERTY = Preferenced; EXTENSION; BOOLEAN; DEFAULT = TRUE; }" },
 	{ "filesystem", "START = serve; STOP = drain; { PROPERTY = MountPoint; EXTENSION; STRING; DEFAULT = \"\"; }" },
+	{ "nfs",   "START = start; STOP = stop; { PROPERTY = Port_list; DEFAULT = \"2049/tcp\"; }"
+		   "{ PROPERTY = Server; EXTENSION; ENUM { AUTO, KERNEL, GANESHA }; DEFAULT = GANESHA; }"
+		   "{ PROPERTY = Version_3; EXTENSION; BOOLEAN; DEFAULT = FALSE; }" },
 	{ "LogicalHostname", "FAILOVER = TRUE; PRENET_START = plumb; START = up; STOP = down; POSTNET_STOP = unplumb;" },
 };
 
 /* The RGM knows these types by their names. */
 static const char *vendor_of(const char *type)
 {
-	return streq(type, "LogicalHostname") ? "SUNW" : streq(type, "devicegroup") || streq(type, "filesystem") ? "DCS" : "T";
+	return streq(type, "LogicalHostname") || streq(type, "nfs") ? "SUNW" : streq(type, "devicegroup") || streq(type, "filesystem") ? "DCS" : "T";
 }
 
 struct outcome { char *method, *node; int exit; bool timed_out; int times; int64_t ms; };       /* times -1: always */

@@ -235,6 +235,11 @@ void fence_ended(uint32_t id, json_t *request)
 static const char type_rtr[] =
 	"RESOURCE_TYPE = app; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim; FAILOVER = TRUE; API_VERSION = 2;\n"
 	"START = start; STOP = stop; MONITOR_START = mon_start; MONITOR_STOP = mon_stop; VALIDATE = validate;\n";
+static const char nfs_rtr[] =
+	"RESOURCE_TYPE = nfs; VENDOR_ID = SUNW; RT_BASEDIR = /opt/sim; FAILOVER = TRUE; API_VERSION = 2;\n"
+	"START = start; STOP = stop; MONITOR_START = mon_start; MONITOR_STOP = mon_stop; VALIDATE = validate;\n#$holds server\n";
+static const char version_3_rtr[] =
+	"{ PROPERTY = Server; EXTENSION; STRING; DEFAULT = GANESHA; } { PROPERTY = Version_3; EXTENSION; BOOLEAN; DEFAULT = TRUE; }\n";
 static const char many_rtr_head[] =
 	"RESOURCE_TYPE = many; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim; API_VERSION = 2;\n"
 	"START = start; STOP = stop; MONITOR_START = mon_start; MONITOR_STOP = mon_stop;\n";
@@ -344,6 +349,9 @@ void initial_disk(json_t *disk)
 	ju_set_int(disk, "keys", (int64_t)((1u << (w.devices + 1)) - 2));
 	_cleanup_free_ char *app_rtr = xasprintf("%s%s%s", type_rtr, w.boots ? boot_rtr : "", mode_rtr);
 	put_table(disk, "rgm_rt_SIM.app", ju_pack("{ss}", "rtr", app_rtr));
+	_cleanup_free_ char *nfs = xasprintf("%s%s%s%s", nfs_rtr, w.boots ? boot_rtr : "", mode_rtr, version_3_rtr);
+	if (w.load_limit)
+		put_table(disk, "rgm_rt_SUNW.nfs", ju_pack("{ss}", "rtr", nfs));
 	_cleanup_free_ char *many_rtr = xasprintf("%s%s%s", many_rtr_head, w.boots ? boot_rtr : "", mode_rtr);
 	put_table(disk, "rgm_rt_SIM.many", ju_pack("{ss}", "rtr", many_rtr));
 	_cleanup_free_ char *service = xasprintf("%s%s%s", service_rtr, w.boots ? "INIT = init; BOOT = boot;\n" : "", mode_rtr);
@@ -360,7 +368,7 @@ void initial_disk(json_t *disk)
 			_cleanup_free_ char *m = xasprintf("rs.g%d-%s.monitored", g, r ? "app" : "ip");
 
 			ju_set_str(rg, t, w.shape[g].primaries > 1 ? "SIM.many" : !r ? "SUNW.LogicalHostname" : w.services ? "HADS.service" :
-				   "SIM.app");
+				   shape_has_nfs(g) ? "SUNW.nfs" : "SIM.app");
 			ju_set_str(rg, e, "TRUE");
 			ju_set_str(rg, m, "TRUE");
 		}

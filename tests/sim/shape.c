@@ -40,6 +40,12 @@ void choose_shape(void)
 		}
 }
 
+/* In some runs with load limits, the groups with a load also have an NFS server that needs a node of its own. */
+bool shape_has_nfs(int g)
+{
+	return w.load_limit && w.seed % 2 && w.shape[g].load && w.shape[g].primaries == 1 && !w.services && !w.mixed_levels;
+}
+
 void put_shape(json_t *table, int g)
 {
 	const struct shape *s = &w.shape[g];
@@ -180,6 +186,12 @@ void check_apart(uint32_t id, const char *rs)
 		if (other >= 0 && w.shape[g].link_kind == AVOIDS && ju_bool(w.node[id].truth, app, false))
 			fail("node%u starts %s, but %s runs there and must be on another node", id, rs, app);
 	}
+	for (int g = 0; g < GROUPS && own >= 0 && shape_has_nfs(own); g++) {
+		_cleanup_free_ char *app = xasprintf("g%d-app", g);
+
+		if (g != own && shape_has_nfs(g) && ju_bool(w.node[id].truth, app, false))
+			fail("node%u starts the NFS server %s beside %s", id, rs, app);
+	}
 }
 
 /* May the group stay offline because of standby nodes?  Normally a standby node takes a group that no other node can run.  It does not if a node
@@ -212,7 +224,8 @@ bool rests(const json_t *rg)
 						  strstr(why, "Suspend_automatic_recovery is TRUE") ||
 						  (strstr(why, "node is on standby") && rests_for_standby(rg)) ||
 						  (w.stepped && strstr(why, "after an evacuation")) ||
-						  (w.load_limit && (strstr(why, "load limit") || strstr(why, "displacement"))));
+						  (w.load_limit && (strstr(why, "load limit") || strstr(why, "NFS servers") ||
+								    strstr(why, "displacement"))));
 }
 
 static bool is_there(const json_t *rg, uint32_t node)

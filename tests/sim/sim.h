@@ -446,6 +446,7 @@ void check_dep_start(uint32_t id, const char *rs);
 void check_dep_stop(uint32_t id, const char *rs);
 bool shape_lets_run(uint32_t id, int g);
 void check_load(uint32_t id);
+bool shape_has_nfs(int g);
 void check_apart(uint32_t id, const char *rs);
 unsigned shape_most(const char *rs);
 unsigned shape_primaries(const json_t *groups, int g);

@@ -75,6 +75,7 @@ def test_a_client_keeps_its_lock(three, server, daemon, version):
         wait(lambda: node.succeeds(locked), 40 if version == 3 else 0, f"the lock after the {word}")
 
     write_with_lock("start", one)
+    assert one.succeeds("pgrep -x nfs_steer") == (server == "GANESHA" and version == 4)
     old = one.sh(f"pgrep -x {daemon}; pkill -KILL -x {daemon}")
     wait(lambda: one.sh(f"pgrep -x {daemon} || true") not in ("", old) and "Service is online" in one.sh("clrs status nfs"), 90, "the restart")
     write_with_lock("kill", one)

@@ -2,17 +2,23 @@
  *   1. the file handles are the same there (dfstab.c);
  *   2. the list of clients that may reclaim their locks is on the shared disk;
  *   3. the server has the same identity.  Both servers take it from the host name, so they run with the logical one.
- * Version 3 has its locks outside of the protocol: see nfs_locks. */
+ * Version 3 has its locks outside of the protocol: see nfs_locks.
+ *
+ * Each resource has its own Ganesha, so one group's grace period or crash does not touch the clients of another.  It must not answer at the
+ * address of another group, not even for a moment: those clients would find their file handles stale.  See nfs_steer.c. */
 #include <errno.h>
+#include <netdb.h>
 #include <sys/stat.h>
 
 #include "api/dsdl/handle.h"
 #include "base/file.h"
 #include "base/paths.h"
+#include "compat/known/nfs.h"
 #include "servers/dfstab.h"
 #include "servers/server.h"
 
 #define GANESHA "/usr/bin/ganesha.nfsd"
+#define HELPERS PREFIX_LIB "/rgm/types/servers"
 #define RUN_DIR "/run/cluster/nfs"
 /* Of version 3.  They are fixed, for firewalls. */
 #define MOUNT_PORT  "20048"
@@ -32,14 +38,14 @@ static const char *run_path(struct agent *a, const char *kind)
 
 static const char *kernel_script(struct agent *a, const char *verb)
 {
-	return agent_text(a, "%s/nfs_kernel %s %s", agent_quote(a, scds_get_rt_rt_basedir(a->h)), verb, scds_get_resource_name(a->h));
+	return agent_text(a, HELPERS "/nfs_kernel %s %s", verb, scds_get_resource_name(a->h));
 }
 
 static bool serves_version_3(struct agent *a) { return method_bool(&scds_of(a->h)->m, "Version_3", false); }
 
 static const char *locks_script(struct agent *a, const char *verb)
 {
-	return agent_text(a, "%s/nfs_locks %s", agent_quote(a, scds_get_rt_rt_basedir(a->h)), verb);
+	return agent_text(a, HELPERS "/nfs_locks %s", verb);
 }
 
 static bool prefers_kernel(struct agent *a)
@@ -132,17 +138,57 @@ static const char *flusher_setting(struct agent *a)
 	return is_known ? " Allow_Set_Io_Flusher_Fail = true;" : "";
 }
 
-static const char *ganesha_config(struct agent *a, const char *state, const struct exports *exports)
+/* Where Ganesha listens.  Without `addresses` that is on all of them. */
+struct binding { const char *addresses, *setting; int port; };
+
+/* Ganesha looks up Bind_Addr in this way.  That fails on a node without any IPv6 address, and Ganesha then listens on all addresses. */
+static bool can_bind(const char *address)
+{
+	struct addrinfo *found;
+
+	if (getaddrinfo(address, NULL, &(struct addrinfo) { .ai_family = AF_INET6, .ai_flags = AI_ADDRCONFIG | AI_V4MAPPED }, &found) != 0)
+		return false;
+	freeaddrinfo(found);
+	return true;
+}
+
+static int find_free_port(int *ret, struct err *err)
+{
+	_cleanup_close_ int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	struct sockaddr_in own = { .sin_family = AF_INET };
+	socklen_t size = sizeof own;
+
+	if (bind(fd, (struct sockaddr *)&own, size) < 0 || getsockname(fd, (struct sockaddr *)&own, &size) < 0)
+		return err_set(err, -errno, "cannot find a free port: %s", strerror(errno));
+	*ret = ntohs(own.sin_port);
+	return 0;
+}
+
+static int bind_own_addresses(struct agent *a, struct binding *binding, struct err *err)
+{
+	const char *addresses = agent_listen_addresses(a), *first = agent_text(a, "%.*s", (int)strcspn(addresses, ","), addresses);
+	int r = agent_run(a, agent_text(a, HELPERS "/nfs_steer check %s", agent_quote(a, addresses)), NULL, err);
+
+	if (r == 0 && can_bind(first))
+		binding->setting = agent_text(a, " Bind_Addr = %s;", first);
+	else if (r == 0)
+		r = find_free_port(&binding->port, err);
+	if (r == 0)
+		binding->addresses = addresses;
+	return r;
+}
+
+static const char *ganesha_config(struct agent *a, const char *state, const struct binding *binding, const struct exports *exports)
 {
 	const char *grace = agent_property(a, "Grace_period"), *versions = serves_version_3(a) ? "3, 4" : "4";
 	const char *more = serves_version_3(a) ? "MNT_Port = " MOUNT_PORT "; NLM_Port = " LOCK_PORT ";" : "Enable_UDP = false; Enable_NLM = false;";
 
-	return agent_text(a, "NFS_CORE_PARAM { Protocols = %s; NFS_Port = %d; %s Enable_RQUOTA = false;%s }\n"
+	return agent_text(a, "NFS_CORE_PARAM { Protocols = %s; NFS_Port = %d;%s %s Enable_RQUOTA = false;%s }\n"
 			  "NFS_KRB5 { Active_krb5 = false; }\n"
 			  "NFSv4 { Grace_Period = %s; Lease_Lifetime = %s; RecoveryBackend = fs; RecoveryRoot = \"%s\"; "
 			  "Only_Numeric_Owners = true; }\n"
-			  "EXPORT_DEFAULTS { Protocols = %s; }\n%s", versions, agent_port(a), more, flusher_setting(a), grace, grace, state,
-			  versions, exports->ganesha.s);
+			  "EXPORT_DEFAULTS { Protocols = %s; }\n%s", versions, binding->port, binding->setting, more, flusher_setting(a), grace,
+			  grace, state, versions, exports->ganesha.s);
 }
 
 /* Ganesha records each client as a directory, and does not sync it.  A client whose record is lost in a crash loses its locks. */
@@ -156,13 +202,26 @@ static void make_synchronous(struct agent *a, const char *state)
 
 /* An NFS client reuses its source port on the next node.  If the group returns within a minute, the client's segments match the old
  * socket in TIME_WAIT here.  The kernel then sends no reset, and each segment restarts the timer of TIME_WAIT, so the client hangs. */
-static void destroy_old_sockets(struct agent *a)
+static void destroy_old_sockets(struct agent *a, const struct binding *binding)
 {
-	const char *command = agent_text(a, "ss -Ktn state connected exclude established '( sport = :%d or sport = :" LOCK_PORT " )'", agent_port(a));
+	const char *filter = agent_text(a, "sport = :%d or sport = :" LOCK_PORT, agent_port(a)), *command;
+	_cleanup_(strlist_done) struct strlist own = { 0 };
 	struct err why = { 0 };
 
+	strlist_split(&own, binding->addresses ?: "", ",");
+	for (size_t i = 0; i < own.n; i++)      /* the other sockets may belong to the server of another group */
+		filter = agent_text(a, "%s%ssrc [%s]:%d", i ? filter : "", i ? " or " : "", own.v[i], agent_port(a));
+	command = agent_text(a, "ss -Ktn state connected exclude established '( %s )'", filter);
 	if (agent_run(a, command, NULL, &why) < 0)
 		scds_syslog(LOG_NOTICE, "\"ss -K\" failed, so clients that used this node in the last minute may wait for minutes: %s.", why.text);
+}
+
+static void publish_server(struct agent *a, const char *server)
+{
+	_cleanup_json_ json_t *values = ju_pack("{ss}", NFS_VALUE, server);
+
+	a->status_set = true;
+	method_publish(&scds_of(a->h)->m, SCHA_RSSTATUS_UNKNOWN, "Starting", NULL, values);
 }
 
 static int prepare(struct agent *a, const char **ret_command, struct err *err)
@@ -170,13 +229,19 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 	_cleanup_(exports_done) struct exports exports = { 0 };
 	bool kernel = uses_kernel(a);
 	const char *state = admin_path(a, kernel ? "kernel" : "ganesha"), *config = run_path(a, "config"), *command;
+	bool can_share = !kernel && !serves_version_3(a);
+	struct binding binding = { .setting = "", .port = agent_port(a) };
 	int r = read_dfstab(a, &exports, err);
+	struct err why = { 0 };
 
 	if (r < 0)
 		return r;
 	if (mkdir(state, 0700) < 0 && errno != EEXIST)
 		return err_set(err, -errno, "cannot create %s: %s", state, strerror(errno));
-	destroy_old_sockets(a);
+	if (can_share && bind_own_addresses(a, &binding, &why) < 0)
+		scds_syslog(LOG_NOTICE, "The server listens on all addresses, so no other NFS group can use this node: %s.", why.text);
+	publish_server(a, kernel ? NFS_KERNEL : can_share && !binding.addresses ? NFS_GANESHA_UNBOUND : NFS_GANESHA);
+	destroy_old_sockets(a, &binding);
 	if (kernel) {
 		command = agent_text(a, "%s %s %s %d %s%s", kernel_script(a, "run"), agent_quote(a, config), agent_quote(a, state), agent_port(a),
 				     agent_property(a, "Grace_period"), serves_version_3(a) ? " " MOUNT_PORT " " LOCK_PORT : "");
@@ -184,12 +249,15 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 		make_synchronous(a, state);
 		command = agent_text(a, GANESHA " -F -L STDERR -f %s -p %s", agent_quote(a, config), agent_quote(a, run_path(a, "pid")));
 	}
+	if (binding.addresses)
+		command = agent_text(a, HELPERS "/nfs_steer run %s %d %d %s", agent_quote(a, binding.addresses), agent_port(a), binding.port,
+				     command);
 	if (serves_version_3(a))
 		command = agent_text(a, "%s %s %s " STATUS_PORT " %s", locks_script(a, "run"), agent_quote(a, admin_path(a, "statd")),
 				     agent_quote(a, agent_listen_addresses(a)), command);
 	*ret_command = agent_text(a, "unshare --uts sh -c 'hostname \"$0\" && exec \"$@\"' %s %s", agent_quote(a, a->addresses->netaddrs[0].hostname),
 				  command);
-	return write_config(config, kernel ? exports.kernel.s : ganesha_config(a, state, &exports), err);
+	return write_config(config, kernel ? exports.kernel.s : ganesha_config(a, state, &binding, &exports), err);
 }
 
 /* Ganesha runs without the shares that it cannot export. */

@@ -12,6 +12,7 @@
 #include "base/paths.h"
 #include "base/plain.h"
 #include "base/scan.h"
+#include "compat/known/nfs.h"
 
 #define DELETED	  " (deleted)"
 #define FILES_MAX 1000 /* of a process */
@@ -266,9 +267,10 @@ char *inspection_text(const struct inspection *found)
 
 json_t *inspection_values(const struct inspection *found, const struct method *m)
 {
-	if (!*found->replaced && !*found->local_files)
-		return json_object();
-	return ju_pack("{ss,ss*,ss*}", "seen_on", m->resource->self, "replaced",
+	const char *nfs_server = ju_str(m->resource->values, NFS_VALUE, NULL); /* Start has published it */
+
+	return ju_pack("{ss*,ss*,ss*,ss*}", "seen_on",
+		       *found->replaced || *found->local_files ? m->resource->self : NULL, "replaced",
 		       *found->replaced ? found->replaced : NULL, "local_files",
-		       *found->local_files ? found->local_files : NULL);
+		       *found->local_files ? found->local_files : NULL, NFS_VALUE, nfs_server);
 }

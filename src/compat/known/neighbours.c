@@ -3,6 +3,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/program.h"
+#include "compat/known/nfs.h"
 #include "compat/known/twins.h"
 
 #define NFS_TYPE     "SUNW.nfs"
@@ -80,6 +81,30 @@ static bool apache_binds_all(const struct neighbour *server)
 			       "cat \"${0:-/etc/apache2}/ports.conf\" \"${0:-/etc/httpd/conf}/httpd.conf\"");
 }
 
+static bool has_kernel_nfs(void)
+{
+	const char *const argv[] = { "sh", "-c", "grep -qw nfsd /proc/filesystems || /sbin/modprobe -nq nfsd",
+				     NULL };
+
+	return access("/usr/sbin/rpc.nfsd", X_OK) == 0 && program_do(argv, NULL, NULL) == 0;
+}
+
+static struct nfs_server nfs_server_of(const struct neighbour *server)
+{
+	const char *choice = neighbour_property(server, "Server");
+
+	return (struct nfs_server){
+		.is_kernel = strieq(choice, "AUTO") ? has_kernel_nfs() : strieq(choice, "KERNEL"),
+		.has_version_3 = strieq(neighbour_property(server, "Version_3"), "TRUE"),
+		.port = strtol(server->ports, NULL, 10),
+	};
+}
+
+static bool nfs_binds_all(const struct neighbour *server)
+{
+	return nfs_servers_conflict(nfs_server_of(server), nfs_server_of(server));
+}
+
 /* The resource gives the server its addresses. */
 static bool never(const struct neighbour *server)
 {
@@ -91,7 +116,7 @@ static const struct limit {
 	bool (*applies)(const struct neighbour *server); /* NULL: always */
 	bool fails_over; /* so an affinity can keep it away from another group */
 } limits[] = {
-	{ NFS_TYPE, "serve all shares by one resource", NULL, true },
+	{ NFS_TYPE, "set Server=GANESHA and Version_3=FALSE", nfs_binds_all, true },
 	{ "SUNW.dns", "name its own address, or none, in both listen-on and listen-on-v6", named_binds_all,
 	  true },
 	{ "PARHELION.samba", "set \"interfaces\" and \"bind interfaces only\" in its smb.conf",
@@ -189,7 +214,8 @@ static char *describe_limit(const struct neighbour *self, const struct neighbour
 	bool both_nfs = neighbour_has_type(self, NFS_TYPE) && neighbour_has_type(other, NFS_TYPE);
 	const struct limit *own, *limit;
 
-	if (!both_nfs && !lists_overlap(self->ports, other->ports, is_same_port_number))
+	if (both_nfs ? !nfs_servers_conflict(nfs_server_of(self), nfs_server_of(other))
+		     : !lists_overlap(self->ports, other->ports, is_same_port_number))
 		return NULL;
 	own = find_limit(self);
 	limit = own ?: find_limit(other);
@@ -197,7 +223,9 @@ static char *describe_limit(const struct neighbour *self, const struct neighbour
 		return NULL;
 	*ret_fails_over = limit->fails_over;
 	if (both_nfs)
-		return xasprintf("a node runs only one NFS server; %s", limit->cure);
+		return xasprintf("a node runs only one NFS server if that is the kernel's or serves version "
+				 "3; %s for both",
+				 limit->cure);
 	return xasprintf("they have the same port, and %s listens on all addresses; %s",
 			 own ? self->name : other->name, limit->cure);
 }

@@ -48,8 +48,8 @@ static bool is_worse_off(const struct rgm_rg *rg, uint32_t id)
 }
 
 /* A switch must respect the public networks, the group's own affinities and the load limits.  Affinities of other groups do not forbid it: those
- * groups move. */
-static int check_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset nodes)
+ * groups move.  brings_disks: its device groups have yet to come. */
+static int check_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset nodes, bool brings_disks)
 {
 	char why[WHY_NOT_SIZE];
 
@@ -60,17 +60,20 @@ static int check_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg
 		else if (rgm->node[id].cut_off && rg_needs_network(rg) && rg->all.on[id].state == RG_OFFLINE)
 			return op_fail(op, SCHA_ERR_STATE, "%s has no public network now, so clients could not reach resource group %s there",
 				       rgm_node_name(rgm, id), rg->name);
-		else if (rg_excluded(rgm, rg, id, why))
+		else if (front_target(rg) && rgm->node[id].state != NODE_UP)
+			continue;               /* check_destination() has the better reason */
+		else if (brings_disks ? rg_excluded_with_disks(rgm, rg, id, why) : rg_excluded(rgm, rg, id, why))
 			return op_fail(op, SCHA_ERR_STATE, "resource group %s may not be online on %s (RG_affinities %s)", rg->name,
 				       rgm_node_name(rgm, id), why);
 		else if (is_worse_off(rg, id) && !(op->args.force && front_grade(rg, id) == INSTANCE_DEGRADED))
-			return op_fail(op, SCHA_ERR_STATE, "the instance of %s on %s is not well; mend it first, or choose another node",
+			return op_fail(op, SCHA_ERR_STATE, "the instance of %s on %s is not well; repair it first, or choose another node",
 				       front_target(rg)->name, rgm_node_name(rgm, id));
 		else if (rg->all.on[id].state == RG_OFFLINE && load_exceeds(rgm, rg, id, true, why))
 			return op_fail(op, SCHA_ERR_STATE, "resource group %s may not be online on %s (%s)", rg->name,
 				       rgm_node_name(rgm, id), why);
 	for (size_t i = 0; i < rg->link_count; i++)
-		if (rg->links[i].kind == LINK_DEPENDENCY && rg->links[i].target && !rg_nodes_in(rg->links[i].target, ~IN(RG_OFFLINE)))
+		if (rg->links[i].kind == LINK_DEPENDENCY && rg->links[i].target && !rg_nodes_in(rg->links[i].target, ~IN(RG_OFFLINE)) &&
+		    !(brings_disks && rg_comes_with_disks(rg, rg->links[i].target)))
 			return op_fail(op, SCHA_ERR_DEPEND, "resource group %s depends on %s, which is offline: bring that group online first",
 				       rg->name, rg->links[i].name);
 	return 0;
@@ -168,11 +171,31 @@ int bring_device_groups(struct rgm *rgm, struct op *op, const struct rgm_rg *rg,
 	return result;
 }
 
+static int check_destination(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset nodes)
+{
+	bool preferred = op->args.preferred;
+	nodeset down = nodes & ~rgm_up_nodes(rgm), leaving = preferred ? 0 : nodes & rgm_draining_nodes(rgm);
+
+	if (down)
+		return op_fail(op, SCHA_ERR_NODE, "node %s is not a member of the cluster now",
+			       rgm_node_name(rgm, nodeset_next(down, 0)));
+	if (leaving)
+		return op_fail(op, SCHA_ERR_NODE, "node %s is leaving the cluster", rgm_node_name(rgm, nodeset_next(leaving, 0)));
+	for (uint32_t id = preferred ? 0 : nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
+		if (rgm->node[id].standby)
+			return op_fail(op, SCHA_ERR_NODE, "node %s is on standby: clnode unstandby %s first", rgm_node_name(rgm, id),
+				       rgm_node_name(rgm, id));
+	if (nodeset_count(nodes) > rg_prop_int(rg, "Maximum_primaries"))
+		return op_fail(op, SCHA_ERR_INVAL, "resource group %s may be online on %s at a time (Maximum_primaries is %lld)", rg->name,
+			       rg_is_scalable(rg) ? "no more nodes" : "one node", (long long)rg_prop_int(rg, "Maximum_primaries"));
+	return 0;
+}
+
 int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	bool preferred = op->args.preferred;
 	struct rgm_rg *rg = need_rg(rgm, op);
-	nodeset nodes, down, leaving;
+	nodeset nodes, down;
 	struct rgm_decision d;
 	int r;
 
@@ -188,24 +211,12 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (down && !preferred)
 		return op_fail(op, SCHA_ERR_NODE, "container %s does not run, or sc_ng_zones does not run in it",
 			       rgm_node_name(rgm, nodeset_next(down, 0)));
-	if (nodes && (r = need_fit_nodes(op, rg, nodes) ?: bring_device_groups(rgm, op, rg, nodes, u)))
+	/* A refusal must come before the disks are sent, because the group stops when they leave. */
+	if (nodes && (r = need_fit_nodes(op, rg, nodes) ?: check_nodes(rgm, op, rg, nodes, true) ?: check_destination(rgm, op, rg, nodes)
+			  ?: bring_device_groups(rgm, op, rg, nodes, u)))
 		return r;
-	if (nodes ? check_nodes(rgm, op, rg, nodes) < 0 : (!preferred && check_off(op, rg) < 0))
+	if (nodes ? check_nodes(rgm, op, rg, nodes, false) < 0 : (!preferred && check_off(op, rg) < 0))
 		return -EINVAL;
-	down = nodes & ~rgm_up_nodes(rgm);
-	if (down)
-		return op_fail(op, SCHA_ERR_NODE, "node %s is not a member of the cluster now",
-			       rgm_node_name(rgm, nodeset_next(down, 0)));
-	leaving = preferred ? 0 : nodes & rgm_draining_nodes(rgm);
-	if (leaving)
-		return op_fail(op, SCHA_ERR_NODE, "node %s is leaving the cluster", rgm_node_name(rgm, nodeset_next(leaving, 0)));
-	for (uint32_t id = preferred ? 0 : nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
-		if (rgm->node[id].standby)
-			return op_fail(op, SCHA_ERR_NODE, "node %s is on standby: clnode unstandby %s first", rgm_node_name(rgm, id),
-				       rgm_node_name(rgm, id));
-	if (nodeset_count(nodes) > rg_prop_int(rg, "Maximum_primaries"))
-		return op_fail(op, SCHA_ERR_INVAL, "resource group %s may be online on %s at a time (Maximum_primaries is %lld)", rg->name,
-			       rg_is_scalable(rg) ? "no more nodes" : "one node", (long long)rg_prop_int(rg, "Maximum_primaries"));
 	warn_if_system(op, rg);
 	if (nodes && preferred && !json_array_size(op->args.nodes)) {
 		decide_best_nodes(op, rg, nodes, "switched", u);

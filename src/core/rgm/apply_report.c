@@ -9,6 +9,7 @@
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
 #include "core/rgm/handover.h"
+#include "core/rgm/holdings.h"
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/method_exec.h"
 #include "core/rgm/reach.h"
@@ -306,8 +307,10 @@ void on_status(struct rgm *rgm, const struct message *m, struct core_update *u)
 		set_text(&rs->all.on[m->from].message, text);
 		standbys_follow_hold(rs, m->from, said->values, u);
 		keep_values(rs, m->from, said);
-		if (rg->has_standbys)
+		if (rg->has_standbys || rs->rt->is_nfs)
 			rg_reconsider(rg);
+		if (rs->rt->is_nfs) /* it may have said which server it runs */
+			holdings_touch(rgm, rg->name);
 	}
 	if (rgm_machine_of(rgm, m->from) == rgm->self)
 		core_push(&u->answer,

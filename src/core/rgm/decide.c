@@ -11,6 +11,7 @@
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
 #include "core/rgm/moves.h"
+#include "core/rgm/nfs_servers.h"
 #include "core/rgm/placement.h"
 #include "core/rgm/responders.h"
 #include "core/rgm/retry.h"
@@ -160,6 +161,8 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 
 	if (id && nodeset_count(online) >= rg_prop_int(rg, "Maximum_primaries"))       /* at level 1, after a restart during a switch */
 		return;
+	if (id && rg->has_standbys)     /* the first instance gets the clients */
+		id = rg_best_node_among(rg, want & ~online) ?: id;
 	if (id && elects(rg))
 		id = elected_node(rg, a);
 	if (!id)
@@ -279,7 +282,8 @@ static bool delegated_failover(const struct rgm *rgm, const struct rgm_rg *rg, n
 		id = node_for_both(rgm, rg, rg->linked_by[i], here);
 		act(a, ACTION_FAILBACK, 0);
 		a->nodes = node_bit(id ? id : here);
-		because(a, nodeset_has(rg_nodelist(rg->linked_by[i]), here) ? REASON_FOLLOWER_FAILED :
+		because(a, load_has_rival(rg->linked_by[i], here) ? REASON_FOLLOWER_UNABLE :
+			nodeset_has(rg_nodelist(rg->linked_by[i]), here) ? REASON_FOLLOWER_FAILED :
 			rg_nodelist(rg->linked_by[i]) & link_sources(rg, here) ? REASON_FOLLOWER_NO_CONTAINER : REASON_FOLLOWER_UNABLE,
 			FIELDS(.group = rg->linked_by[i]->name, .detail = rg->name, .node = rgm_node_name(rgm, here)));
 	}
@@ -428,7 +432,7 @@ static const struct rgm_rg *being_evicted(const struct rgm *rgm, const struct rg
 	if (!load_exceeds(rgm, rg, id, false, limit))
 		return NULL;
 	for (size_t g = 0; g < rgm->rg_count; g++)
-		if (rgm->rgs[g]->factor_count && leaves_unaided(rgm, rgm->rgs[g], id))
+		if (rgm->rgs[g]->competes && leaves_unaided(rgm, rgm->rgs[g], id))
 			return rgm->rgs[g];
 	return NULL;
 }
@@ -659,7 +663,7 @@ void rg_reconsider(struct rgm_rg *rg)
 		return;
 	rg_enqueue(rg, QUEUE_UNDECIDED);
 	reconsider_neighbours(rg);
-	rg->rgm->undecided.loads |= rg->factor_count > 0;
+	rg->rgm->undecided.loads |= rg->competes;
 }
 
 /* The targets of links are decided first: this group follows them.  A change travels further than one link only as a new goal. */
@@ -700,9 +704,12 @@ static void decide_all(struct rgm *rgm, struct core_update *u)
 	FOR_EACH_SPECIAL(rg, rgm)       /* a server waits for groups that have no link to it */
 		if (rg->president.waits && rg_file_server(rg))
 			rg_enqueue(rg, QUEUE_UNDECIDED);
-	for (size_t g = 0; (rgm->undecided.any || rgm->undecided.loads) && g < rgm->rg_count; g++)
-		if (rgm->undecided.any || rgm->rgs[g]->factor_count)
+	for (size_t g = 0; (rgm->undecided.any || rgm->undecided.loads) && g < rgm->rg_count; g++) {
+		if (rgm->undecided.any || rgm->rgs[g]->competes)
 			rg_enqueue(rgm->rgs[g], QUEUE_UNDECIDED);
+		if (!rgm->undecided.any && rgm->rgs[g]->competes && rg_has_nfs_server(rgm->rgs[g]))
+			reconsider_neighbours(rgm->rgs[g]);     /* its disks may move to a node that a rival has left */
+	}
 	rgm->undecided.any = rgm->undecided.loads = false;
 	while (rgm->queues[QUEUE_UNDECIDED].n) {
 		_cleanup_list_ struct rg_array undecided = rgm_take_queue(rgm, QUEUE_UNDECIDED);

@@ -119,6 +119,39 @@ bool rg_has_link(const struct rgm_rg *rg, const struct rgm_rg *target, unsigned 
 	return false;
 }
 
+#define CHAIN_MAX 16    /* graph.c refuses circles, but a table may have one anyway */
+
+static bool is_strong_positive(const struct rg_link *link) { return link->target && (link->kind == LINK_POSITIVE || link->kind == LINK_DELEGATED); }
+
+static bool follows(const struct rgm_rg *rg, const struct rgm_rg *leader, unsigned depth)
+{
+	for (size_t i = 0; i < rg->link_count && depth; i++)
+		if (is_strong_positive(&rg->links[i]) && follows(rg->links[i].target, leader, depth - 1))
+			return true;
+	return rg == leader;
+}
+
+static bool shares_leader(const struct rgm_rg *rg, const struct rgm_rg *other, unsigned depth)
+{
+	for (size_t i = 0; i < rg->link_count && depth; i++)
+		if (is_strong_positive(&rg->links[i]) && shares_leader(rg->links[i].target, other, depth - 1))
+			return true;
+	return follows(other, rg, CHAIN_MAX);
+}
+
+bool rg_moves_with(const struct rgm_rg *rg, const struct rgm_rg *other) { return shares_leader(rg, other, CHAIN_MAX); }
+
+bool rg_comes_with_disks(const struct rgm_rg *rg, const struct rgm_rg *other)
+{
+	for (size_t i = 0; i < rg->link_count && other; i++) {
+		const struct rgm_rg *disks = rg->links[i].target;
+
+		if (rg->links[i].kind == LINK_DELEGATED && disks && rg_is_device_group(disks) && follows(other, disks, CHAIN_MAX))
+			return true;
+	}
+	return false;
+}
+
 const struct rgm_rg *rg_stuck_user(const struct rgm_rg *disks)
 {
 	for (size_t i = 0; i < disks->linked_by_count && rg_is_device_group(disks); i++)

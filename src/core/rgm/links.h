@@ -10,6 +10,9 @@ void links_done(struct rgm_rg *rg);
 bool rg_has_link(const struct rgm_rg *rg, const struct rgm_rg *target, unsigned kinds); /* bit mask of 1 << enum link_kind */
 #define LINK_POSITIVES (IN(LINK_WEAK_POSITIVE) | IN(LINK_POSITIVE) | IN(LINK_DELEGATED))
 #define LINK_STRONG    (IN(LINK_POSITIVE) | IN(LINK_DELEGATED) | IN(LINK_NEGATIVE))
+bool rg_moves_with(const struct rgm_rg *rg, const struct rgm_rg *other);        /* ++ and +++ lead from both to one group */
+/* `other` is a device group of rg, or must run beside one.  It may be NULL. */
+bool rg_comes_with_disks(const struct rgm_rg *rg, const struct rgm_rg *other);
 bool rg_start_held(const struct rgm_rg *rg);            /* must its start on this node wait for other groups? */
 bool rg_stop_held(const struct rgm_rg *rg);
 /* A group on node `id` has an affinity for `target`.  Returns the node where `target` must be: normally `id`.  If `id` is a container that is not in

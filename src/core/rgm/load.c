@@ -3,8 +3,13 @@
  * No group comes to a node where it would exceed a hard limit, neither by itself nor by hand.  If another group takes the room first,
  * on_decision() drops the decision.  Groups that are on the node already stay when a limit is lowered.  A node above a soft limit is less
  * preferred.  A group that finds no room displaces groups of lower Priority, on the node where that costs least.  Groups with
- * Preemption_mode Never or RG_system are not displaced, nor are suspended and quiesced groups. */
+ * Preemption_mode Never or RG_system are not displaced, nor are suspended and quiesced groups.
+ *
+ * An NFS server that cannot share its node is a hard limit for the other NFS servers.  It is never displaced for them. */
+#include "compat/known/nfs.h"
+#include "core/rgm/links.h"
 #include "core/rgm/load.h"
+#include "core/rgm/nfs_servers.h"
 #include "core/rgm/placement.h"
 
 #include <stdio.h>
@@ -38,6 +43,7 @@ void loads_read(struct rgm_rg *rg)
 		rg->factors = xrealloc(rg->factors, (rg->factor_count + 1) * sizeof *rg->factors);
 		rg->factors[rg->factor_count++] = f;
 	}
+	rg->competes = rg->factor_count || rg_has_nfs_server(rg);
 }
 
 void limits_done(struct rgm *rgm)
@@ -113,6 +119,30 @@ static bool is_leaving(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t 
 	return rg->all.on[id].state == RG_PENDING_OFFLINE || rg->all.on[id].held_until > rgm->now_ms || rg->all.admin_offline;
 }
 
+static bool takes_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, bool settled)
+{
+	return rg->competes && rg->all.on[id].state != RG_OFFLINE && rg->all.on[id].state != RG_UNMANAGED && !(settled && is_leaving(rgm, rg, id));
+}
+
+static const struct rgm_rs *rival_on(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, bool settled)
+{
+	const struct rgm_rs *rival = NULL;
+
+	if (!rg->competes || !rg_has_nfs_server(rg))
+		return NULL;
+	for (size_t g = 0; g < rgm->rg_count && !rival; g++)
+		if (rgm->rgs[g] != rg && takes_room(rgm, rgm->rgs[g], id, settled))
+			rival = nfs_rival(rg, rgm->rgs[g]);
+	return rival;
+}
+
+bool load_has_rival(const struct rgm_rg *rg, uint32_t id)
+{
+	const struct rgm_rs *rival = rival_on(rg->rgm, rg, id, true);
+
+	return rival && !rg_moves_with(rg, rival->rg);
+}
+
 /* The load on the node, without the group `but`.  settled: also without the groups that are about to leave. */
 static int64_t load_on(const struct rgm *rgm, const struct rgm_rg *but, uint32_t id, const char *limit, bool settled)
 {
@@ -121,8 +151,7 @@ static int64_t load_on(const struct rgm *rgm, const struct rgm_rg *but, uint32_t
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		const struct rgm_rg *rg = rgm->rgs[g];
 
-		if (rg != but && rg->factor_count && rg->all.on[id].state != RG_OFFLINE && rg->all.on[id].state != RG_UNMANAGED &&
-		    !(settled && is_leaving(rgm, rg, id)))
+		if (rg != but && takes_room(rgm, rg, id, settled))
 			sum += factor_of(rg, limit);
 	}
 	return sum;
@@ -130,6 +159,12 @@ static int64_t load_on(const struct rgm *rgm, const struct rgm_rg *but, uint32_t
 
 bool load_exceeds(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, bool settled, char *why)
 {
+	const struct rgm_rs *rival = rival_on(rgm, rg, id, settled);
+
+	if (rival) {
+		text_printf(why, WHY_NOT_SIZE, "%s is there, and " NFS_SHARING_RULE, rival->name);
+		return true;
+	}
 	for (size_t i = 0; i < rg->factor_count; i++) {
 		const struct load_limit *limit = limit_find(rgm, id, rg->factors[i].name);
 		int64_t load;
@@ -219,6 +254,8 @@ bool load_make_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id,
 	struct rgm_rg *victim;
 
 	*ret = (struct room) { .node = id };
+	if (rival_on(rgm, rg, id, true))
+		return false;
 	while (!has_room(rgm, rg, ret, NULL)) {
 		victim = ret->count < ROOM_VICTIMS ? next_victim(rgm, rg, ret) : NULL;
 		if (!victim)

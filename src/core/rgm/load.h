@@ -15,6 +15,8 @@ void limits_read(struct rgm *rgm, const json_t *infrastructure);
 void limits_done(struct rgm *rgm);
 /* Would a hard limit of the node be exceeded if the group came?  settled: without the groups that are about to leave. */
 bool load_exceeds(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, bool settled, char *why);
+/* An NFS server there cannot share the node with that of the group, and would not come along to another node. */
+bool load_has_rival(const struct rgm_rg *rg, uint32_t id);
 unsigned load_soft_exceeded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id);       /* number of exceeded soft limits */
 bool load_make_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, struct room *ret);
 bool load_make_best_room(const struct rgm *rgm, const struct rgm_rg *rg, struct room *ret);

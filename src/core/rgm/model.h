@@ -160,6 +160,7 @@ struct rgm_rg {
 	int64_t        priority;
 	struct load_factor *factors;
 	size_t         factor_count;
+	bool           competes;                /* for room on nodes: it has load factors, or an NFS server */
 	struct rgm_rg **linked_by;              /* groups with a link to this one; by deps_index() */
 	size_t         linked_by_count;
 	struct rgm_rg *component;               /* groups that are connected have the same root; freeze.c */
@@ -229,7 +230,8 @@ struct service_round {
 	uint64_t reconfigured;          /* the same for rgm.reconfigured */
 	uint64_t run;                   /* 0: no method runs */
 	unsigned step;                  /* the next method of the round; 0: there is no round */
-	bool     called, watches;       /* since this node booted; the fault monitor runs here, started by a round */
+	bool     called;                /* since this node booted */
+	enum { FM_CALL_NONE, FM_CALL_START, FM_CALL_STOP } monitor;     /* the last of fm_start and fm_stop on this node, in a round or not */
 };
 
 struct rgm_type { struct rt *rt; char *path; struct service_round round; };

@@ -183,7 +183,7 @@ static enum reason_kind is_unfit(const struct rgm *rgm, const struct rgm_rg *rg,
 	return why_not(why, rgm->node[id].standby ? REASON_STANDBY : REASON_HELD, NULL);
 }
 
-static enum reason_kind is_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
+static enum reason_kind exclusion(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, bool brings_disks, char *why)
 {
 	if (rg_is_kept_off(rg, id))
 		return why_not(why, REASON_OTHER_SITE, FIELDS(.detail = rg_prop(rg, "Site")));
@@ -193,7 +193,8 @@ static enum reason_kind is_excluded(const struct rgm *rgm, const struct rgm_rg *
 		nodeset goal = leader && IN(link->kind) & LINK_STRONG ? goal_at(rgm, leader, depth - 1) : 0;
 		uint32_t there = link_node(link->target, id);
 
-		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !nodeset_has(goal, there))
+		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !nodeset_has(goal, there) &&
+		    !(brings_disks && rg_comes_with_disks(rg, link->target)))
 			return why_not(why, REASON_MUST_SHARE, FIELDS(.group = link->name, .detail = link_prefixes[link->kind]));
 		if (link->kind == LINK_NEGATIVE && link->target && (nodeset_has(goal, there) || link->target->all.on[there].state != RG_OFFLINE))
 			return why_not(why, REASON_MUST_NOT_SHARE, FIELDS(.group = link->name));
@@ -208,9 +209,19 @@ static enum reason_kind is_excluded(const struct rgm *rgm, const struct rgm_rg *
 	return REASON_NONE;
 }
 
+static enum reason_kind is_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
+{
+	return exclusion(rgm, rg, id, depth, false, why);
+}
+
 enum reason_kind rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
 	return is_excluded(rgm, rg, id, LINK_DEPTH, why);
+}
+
+enum reason_kind rg_excluded_with_disks(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+{
+	return exclusion(rgm, rg, id, LINK_DEPTH, true, why);
 }
 
 static enum reason_kind failed_too_often(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
@@ -293,7 +304,7 @@ bool rg_only_lacks_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t
 bool rg_has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes)
 {
 	FOR_EACH_NODE(id, nodes & rg_nodelist(rg) & rgm_running_nodes(rgm) & ~(rgm->containers & rgm_draining_nodes(rgm)))
-		if (rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE && !rg_is_kept_off(rg, id))
+		if (rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE && !rg_is_kept_off(rg, id) && !load_has_rival(rg, id))
 			return true;
 	return false;
 }

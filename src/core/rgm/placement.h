@@ -9,6 +9,8 @@ enum reason_kind why_not(char *why, enum reason_kind kind, const struct reason *
 enum reason_kind rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);
 enum reason_kind rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* it may not run there */
 enum reason_kind rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);   /* by Site or a strong affinity */
+/* The same, if its device groups were there already. */
+enum reason_kind rg_excluded_with_disks(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);
 bool rg_must_leave(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* the group is there, and may not stay */
 /* The node is evacuated or on standby, but the group runs there, because no other node can take it. */
 bool rg_stays_all_the_same(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id);

@@ -81,7 +81,7 @@ struct rt {
 	struct rt_param *params;        /* every property that can be set on resources of this type, system ones first in the
 					 * order of the table; Type_version and the query-only ones are not among them */
 	size_t param_count;
-	bool   is_logical_hostname, is_shared_address, is_device_group, is_filesystem, is_loghost;
+	bool   is_logical_hostname, is_shared_address, is_device_group, is_filesystem, is_loghost, is_nfs;
 	bool   has_wide_syntax;         /* its RTR text needs FEATURE_WIDE_RTR_SYNTAX */
 	struct strlist installed_nodes; /* empty: all */
 };

@@ -518,6 +518,7 @@ static void set_name(struct rt *rt)
 	rt->is_logical_hostname = sun && streq(rt->base, "LogicalHostname");
 	rt->is_shared_address = sun && streq(rt->base, "SharedAddress");
 	rt->is_loghost = streq(rt->vendor, "HADS") && streq(rt->base, "loghost");
+	rt->is_nfs = streq(rt->vendor, "SUNW") && streq(rt->base, "nfs");
 	rt->is_device_group = streq(rt->vendor, "DCS") && streq(rt->base, "devicegroup");
 	rt->is_filesystem = streq(rt->vendor, "DCS") && streq(rt->base, "filesystem");
 }

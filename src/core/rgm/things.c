@@ -8,6 +8,7 @@
 #include "core/dev/identity.h"
 #include "core/rgm/links.h"
 #include "core/rgm/method_exec.h"
+#include "core/rgm/nfs_servers.h"
 #include "core/rgm/ocf_holds.h"
 
 #define DISK_KEY "disk "
@@ -283,11 +284,12 @@ void things_add_declared(const struct rgm_rs *rs, struct taken *taken)
 {
 	const struct rt_holds *holds = rs_holds(rs);
 	bool by_hand = strieq(rg_prop(rs->rg, "Takeover_after"), "Heartbeat_timeout");
+	bool has_kernel_server = holds->server && !rs_runs_ganesha(rs);
 
-	taken->stays |= by_hand || holds->kernel || holds->server;
+	taken->stays |= by_hand || holds->kernel || has_kernel_server;
 	if (by_hand)
 		add(taken, DATA_DECLARED, "data of ", rs->rg->name);
-	if (holds->kernel || holds->server)
+	if (holds->kernel || has_kernel_server)
 		add(taken, holds->kernel ? DATA_KERNEL_STATE : DATA_NONE, "kernel state of ", rs->name);
 	if (rs->rt->is_filesystem && !cfs_needs_server(prop(rs, "FilesystemType")))
 		return;
