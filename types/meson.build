@@ -12,7 +12,7 @@ install_data('postgresql/postgresql-server', install_dir: sc_dir, install_mode: 
 executable('flush', 'flush.c', include_directories: inc, install: true, install_dir: sc_dir)
 install_symlink('flush', install_dir: replicas_dir, pointing_to: '../../../sc/flush')
 subdir('databases')
-subdir('hads')
 subdir('sample')
 subdir('servers')
+subdir('hads')
 subdir('service')

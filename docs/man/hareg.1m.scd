@@ -10,7 +10,7 @@ hareg - register data services, and switch them on and off
 # DESCRIPTION
 
 This command belongs to the 2.x API. A data service is a set of programs, its *methods*. The cluster calls them when a logical host comes to a node or leaves it. A
-new service is off. Without options the command lists all services with *on* or *off*.
+new service is off.
 
 Each method gets three arguments: the logical hosts that this node masters, the logical hosts that it does not master, and its time limit in seconds. The
 lists are separated by commas, and may be empty. A method may be called when there is nothing to do. Then it must succeed.
@@ -34,11 +34,25 @@ lists are separated by commas, and may be empty. A method may be called when the
 The order only: this service also starts if one of them does not run.
 @more -m@
 You can give the option several times.
-@more -s@
-Its directory in */usr/cluster/lib/hads.d* has the names.
 @more -y@
 Returns when the start methods have ended.
 @options hareg@
+# SUPPLIED SERVICES
+
+These are the agents of *data_services*(5). A logical host has the server if it has the file:
+
+[[ dns
+:[ /_host_/dns/named.conf
+|  nginx
+:  /_host_/nginx/nginx.conf
+|  postgresql
+:  /_host_/postgresql/PG\_VERSION
+|  nfs
+:  /_host_/nfs/ganesha.conf; else /_host_/SUNW.nfs/dfstab.nfs-_host_, as for *SUNW.nfs*(5) with NFS-Ganesha
+
+Every 10 s the probe asks a TCP port of the server, and waits for *min_probe_timeout*. If no port has ever answered, only the end of the server is noticed.
+The fifth failure within an hour moves the logical host. For oracle, see *SUNW.oracle*(5).
+
 # EXAMPLES
 
 Register a name server for one logical host, and start it:

@@ -1,5 +1,5 @@
-"""Real servers as data services of the 2.x API: the name server of the API guide, written anew for BIND 9, and the services that come with the product.
-A client asks them all the time.  The logical host is switched, its node crashes, and the name server is killed, hangs, and dies too often."""
+"""A real server as a data service of the 2.x API: the name server of the API guide, written anew for BIND 9.
+A client asks it all the time.  The logical host is switched, its node crashes, and the name server is killed, hangs, and dies too often."""
 import json
 import os
 import shutil
@@ -7,11 +7,11 @@ import threading
 import time
 
 import pytest
+from polling import poll
 
 from conftest import do
 
-NEEDED = {"named": "bind9", "dig": "bind9-dnsutils", "nslookup": "bind9-dnsutils", "nginx": "nginx-light", "ganesha.nfsd": "nfs-ganesha-vfs",
-          "nfs-cat": "libnfs-utils", "/usr/lib/postgresql/15/bin/postgres": "postgresql", "mkfs.ext4": "e2fsprogs"}
+NEEDED = {"named": "bind9", "dig": "bind9-dnsutils", "nslookup": "bind9-dnsutils", "mkfs.ext4": "e2fsprogs"}
 SAMPLE = "/usr/cluster/lib/rgm/types/sample/hainnamed"
 METHODS = "start_net=hainnamed_start_net,stop_net=hainnamed_stop_net,abort_net=hainnamed_stop_net,fm_start=hainnamed_fm_start,fm_stop=hainnamed_fm_stop"
 # Sends a query every 10 ms, and prints each interruption: {"from","to"} in seconds of CLOCK_MONOTONIC.
@@ -40,36 +40,14 @@ while True:
     time.sleep(0.01)
 """
 SETUP = r"""
-mkdir -p /app1/hainnamed /app1/A1/hainnamed /app1/nginx/logs /app1/nfs/export /app1/postgresql
+mkdir -p /app1/hainnamed /app1/A1/hainnamed
 echo /app1/A1/hainnamed >/app1/hainnamed/hainnamed.config
 cat >/app1/A1/hainnamed/named.conf <<X
 options { directory "/app1/A1/hainnamed"; listen-on { any; }; listen-on-v6 { none; }; recursion no; pid-file none; session-keyfile none; };
 zone "app1" { type primary; file "zone"; };
 X
 printf '$TTL 60\n@ SOA a b 1 60 60 60 60\n@ NS @\n@ A 10.88.0.201\n' >/app1/A1/hainnamed/zone
-cat >/app1/nginx/nginx.conf <<X
-worker_processes 1; pid /run/nginx-app1.pid; error_log logs/error.log;
-events { worker_connections 64; }
-http { access_log off; server { listen 80; location / { root /app1/nginx; } } }
-X
-echo from-nginx >/app1/nginx/x
-echo from-nfs >/app1/nfs/export/x
-cat >/app1/nfs/ganesha.conf <<X
-NFS_CORE_PARAM { Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; }
-NFSv4 { Grace_Period = 5; Lease_Lifetime = 5; RecoveryBackend = fs; RecoveryRoot = /app1/nfs; }
-EXPORT { Export_Id = 1; Path = /app1/nfs/export; Pseudo = /data; Access_Type = RW; Squash = none; Protocols = 4; SecType = sys; FSAL { Name = VFS; } }
-X
-chown postgres /app1/postgresql
-cd /app1
-setpriv --reuid=postgres --regid=postgres --init-groups /usr/lib/postgresql/15/bin/initdb -D /app1/postgresql -A trust --no-sync >/dev/null
-echo 'host all all 10.88.0.0/24 trust' >>/app1/postgresql/pg_hba.conf
-echo "listen_addresses = '*'" >>/app1/postgresql/postgresql.conf
 """
-ASK = {
-    "nginx": ("python3 -c \"import urllib.request as u; print(u.urlopen('http://10.88.0.201/x', timeout=2).read().decode())\"", "from-nginx"),
-    "nfs": ("nfs-cat 'nfs://10.88.0.201/data/x?version=4'", "from-nfs"),
-    "postgresql": ("psql -h 10.88.0.201 -U postgres -Atc \"select 'from-postgresql'\"", "from-postgresql"),
-}
 pytestmark = pytest.mark.long
 
 
@@ -200,20 +178,12 @@ def test_each_method_twice(cluster, dns):
     do(cluster, "hareg -y hainnamed")
 
 
-def test_supplied_services(cluster):
-    """nginx, NFS and PostgreSQL move with the logical host."""
-    for service in ASK:
-        do(cluster, f"hareg -s -r {service}", node="node2")
-    # An old lock of PostgreSQL names a process of its user.
-    do(cluster, "haswitch node2 app1", node="node2")
-    cluster.lab.exec("node2", "sh", "-ec", "cd /app1/postgresql; setpriv --reuid=postgres sleep 100 >/dev/null 2>&1 </dev/null & "
-                     "echo $! >postmaster.pid; chown postgres postmaster.pid")
-    do(cluster, "hareg -Y", node="node2")
-    for node in ("node2", "node3"):
-        do(cluster, f"haswitch {node} app1", node="node2")
-        for service, (command, answer) in ASK.items():
-            deadline = time.monotonic() + 40        # the NFS server gives old clients some seconds first
-            got = ""
-            while got != answer and time.monotonic() < deadline:
-                got = cluster.lab.exec("client1", "sh", "-c", command, check=False).stdout.strip()
-            assert got == answer, f"{service} on {node}"
+def test_only_start_net_and_stop_net(cluster, dns):
+    do(cluster, "hareg -n hainnamed")
+    do(cluster, "hareg -u hainnamed")
+    do(cluster, "hareg -r hainnamed -b /opt/hainnamed -m start_net=hainnamed_start_net,stop_net=hainnamed_stop_net")
+    do(cluster, "hareg -y hainnamed")
+    old = master(cluster)
+    do(cluster, f"haswitch {'node1' if old != 'node1' else 'node2'} app1")
+    assert poll(lambda: cluster.lab.sh("client1", "dig +short @10.88.0.201 app1; true") == "10.88.0.201\n", 30)
+    assert cluster.cmd(old, "pgrep", "-x", "named").returncode == 1

@@ -144,8 +144,14 @@ static bool names_addresses(const struct agent *a)
 
 int agent_load_addresses(struct agent *a, struct err *err)
 {
-	scha_err_t e = scds_get_netaddr_list(a->h, &a->addresses);
+	scha_err_t e;
 
+	if (a->follows_config) {
+		a->addresses = a->addresses ?: xcalloc(1, sizeof *a->addresses);
+		return 0;
+	}
+	scds_free_netaddr_list(TAKE_PTR(a->addresses));
+	e = scds_get_netaddr_list(a->h, &a->addresses);
 	if (e != SCHA_ERR_NOERR)
 		return err_set(err, -EINVAL, "cannot read the addresses and the Port_list of the resource: %s", scds_error_string(e));
 	if (!a->addresses || a->addresses->num_netaddrs == 0)

@@ -25,8 +25,10 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 {
 	const char *dir = agent_quote(a, agent_property(a, "Confdir_list"));
 
-	*ret_command = agent_text(a, "cd %s && %s -f -u %s -c %s/named.conf", dir, agent_program(a, "named"),
-				  agent_quote(a, agent_user(a)), dir);
+	*ret_command = agent_text(a, "cd %s && %s -f -c %s/named.conf", dir, agent_program(a, "named"), dir);
+	if (!*agent_user(a))                    /* the 2.x service runs as root */
+		return 0;
+	*ret_command = agent_text(a, "%s -u %s", *ret_command, agent_quote(a, agent_user(a)));
 	return agent_make_user_dir(a, "/run/named", err);
 }
 

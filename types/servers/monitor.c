@@ -19,6 +19,19 @@ struct watch {
 	int            shown;                   /* the enum health of the status */
 };
 
+/* A supplied 2.x service has no Monitor_stop, so its monitor goes on after "clresource unmonitor". */
+static bool is_switched_off(const struct agent *a)
+{
+	struct scds *s = scds_of(a->h);
+
+	if (!s->m.resource->no_monitor || scds_reload(s, NULL) != SCHA_ERR_NOERR)
+		return false;
+	FOR_ALL(on, s->m.resource->nodes)
+		if (streq(on->node, s->m.resource->self))
+			return !on->monitored;
+	return false;
+}
+
 static void run_probe(void *ctx, int64_t timeout_ms, struct probe_result *ret)
 {
 	struct watch *w = ctx;
@@ -28,6 +41,8 @@ static void run_probe(void *ctx, int64_t timeout_ms, struct probe_result *ret)
 
 	if (health == HEALTH_GOOD)
 		health = probe_pages(w->a, &w->uris, now_ms + timeout_ms, &why);
+	if (health != HEALTH_GOOD && is_switched_off(w->a))
+		health = HEALTH_GOOD;
 	*ret = (struct probe_result) { results[health].outcome, results[health].weight, health };
 	text_printf(ret->cause, sizeof ret->cause, "%s", health == HEALTH_GOOD ? "" : why.text);
 	if (health != HEALTH_RECOVERING)

@@ -8,8 +8,10 @@
 
 static const char *nginx(struct agent *a)
 {
-	return agent_text(a, "%s -e stderr -g 'daemon off;' -c %s", agent_program(a, "nginx"),
-			  agent_quote(a, agent_path(a, "Confdir_list", "nginx.conf")));
+	const char *prefix = a->follows_config ? agent_text(a, " -p %s", agent_quote(a, agent_property(a, "Confdir_list"))) : "";
+
+	return agent_text(a, "%s -e stderr -g 'daemon off;' -c %s%s", agent_program(a, "nginx"),
+			  agent_quote(a, agent_path(a, "Confdir_list", "nginx.conf")), prefix);
 }
 
 static int check_node(struct agent *a, struct err *err)

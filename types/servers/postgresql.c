@@ -62,7 +62,7 @@ static int check_data(struct agent *a, struct err *err)
 	const char *control;
 	int r = agent_need_file(a, "Data_dir", "PG_VERSION", err);
 
-	if (r == 0 && access(agent_path(a, "Data_dir", "standby.signal"), F_OK) == 0)
+	if (r == 0 && !a->follows_config && access(agent_path(a, "Data_dir", "standby.signal"), F_OK) == 0)
 		r = err_set(err, -EROFS, "%s is a standby (standby.signal) and would refuse all writes; promote it first", data_dir(a));
 	if (r == 0)
 		r = check_links(a, err);
@@ -81,14 +81,14 @@ static int check_files(struct agent *a, struct err *err)
 	static const char *const needed[] = { "fsync", "full_page_writes" };
 	int r = check_data(a, err);
 
-	for (size_t i = 0; i < ARRAY_SIZE(needed) && r >= 0; i++) {
+	for (size_t i = 0; i < ARRAY_SIZE(needed) && r >= 0 && !a->follows_config; i++) {
 		const char *value;
 
 		r = agent_run(a, agent_text(a, "%s -C %s -D %s %s", agent_as_user(a, "postgres"), needed[i], data_dir(a), places(a)), &value, err);
 		if (r == 0 && streq(value, "off"))
 			r = err_set(err, -EINVAL, "%s is off, so the crash of a node can destroy the database; turn it on", needed[i]);
 	}
-	return r;
+	return MIN(r, 0);
 }
 
 static int prepare(struct agent *a, const char **ret_command, struct err *err)
@@ -101,7 +101,9 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 		scds_syslog(LOG_NOTICE, "The database was not shut down. Waiting for its crash recovery.");
 		agent_set_status(a, SCHA_RSSTATUS_UNKNOWN, "Starting: crash recovery");
 	}
-	*ret_command = agent_text(a, "%s -h %s -p %d %s", server(a, "run"), agent_quote(a, agent_listen_addresses(a)), agent_port(a), places(a));
+	*ret_command = agent_text(a, "%s %s", server(a, "run"), places(a));
+	if (!a->follows_config)
+		*ret_command = agent_text(a, "%s -h %s -p %d", *ret_command, agent_quote(a, agent_listen_addresses(a)), agent_port(a));
 	return 0;
 }
 

@@ -171,9 +171,12 @@ static bool listens_somewhere(const scds_netaddr_list_t *list, const struct resu
 enum health probe_server(const struct agent *a, int64_t end_ms, struct err *why)
 {
 	const scds_netaddr_list_t *list = a->addresses;
-	_cleanup_free_ struct result *results = xcalloc((size_t)list->num_netaddrs, sizeof *results);
+	_cleanup_free_ struct result *results = NULL;
 	enum health worst = HEALTH_GOOD;
 
+	if (a->follows_config)
+		return listeners_probe(a, end_ms, why);
+	results = xcalloc((size_t)list->num_netaddrs, sizeof *results);
 	for (int i = 0; i < list->num_netaddrs; i++)
 		results[i].health = probe_address(a, &list->netaddrs[i], end_ms, &results[i].reason);
 	for (int i = 0; i < list->num_netaddrs; i++)

@@ -8,7 +8,9 @@
 struct agent {
 	scds_handle_t        h;
 	const struct server *server;
-	scds_netaddr_list_t *addresses;         /* after agent_load_addresses(); never empty */
+	scds_netaddr_list_t *addresses;         /* after agent_load_addresses(); empty only if follows_config */
+	bool                 follows_config;    /* a 2.x service: the configuration of the server chooses its addresses and ports */
+	int64_t              starts_until_ms;   /* with follows_config: so long Start waits for the first answer */
 	bool                 names_addresses;   /* it has several, and they are not just those of its group */
 	bool                 validating;        /* the cluster compares the lines "same: ..." of all nodes */
 	bool                 status_set;        /* the cluster then keeps that status, also after a failure */
@@ -85,6 +87,12 @@ enum health probe_address(const struct agent *a, const scds_netaddr_t *address, 
 enum health probe_server(const struct agent *a, int64_t end_ms, struct err *why);
 enum health probe_pages(const struct agent *a, const struct strlist *uris, int64_t end_ms, struct err *why);
 enum protocol_id probe_protocol(const struct server *server, const scds_port_t *port);
+
+/* ---- listeners.c: the probe of a server that has no Port_list ---- */
+
+enum health listeners_probe(const struct agent *a, int64_t end_ms, struct err *why);
+bool listeners_have_answered(const struct agent *a);
+void listeners_forget(const struct agent *a);
 
 /* ---- the methods: validate.c, service.c, monitor.c ---- */
 

@@ -4,11 +4,13 @@
  * LogicalHostname resources.  A data service is a resource type with Calling_convention LOGICAL_HOSTS.  It has a resource in each logical host that
  * it uses. */
 #pragma once
+#include "base/paths.h"
 #include "base/shapes/cluster.h"
 
 #define HADS_VENDOR     "HADS"
 #define HADS_LOGHOST    HADS_VENDOR ".loghost"
 #define HADS_VFSTAB_DIR "/etc/opt/SUNWcluster/conf/hanfs"
+#define HADS_SUPPLIED_DIR PREFIX_LIB "/hads"    /* the methods of the services that come with the product */
 #define LOGHOST_TIMEOUT_S    180        /* defaults of the properties of the cluster */
 #define TRANSITION_TIMEOUT_S 720
 #define MIN_PROBE_TIMEOUT_S  60

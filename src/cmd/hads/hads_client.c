@@ -68,8 +68,10 @@ const struct data_service *hads_need_service(const struct cmdline *line, const s
 static void tell_resource(const struct cmdline *line, const struct data_service *service, const struct logical_host *host,
 			  const struct resource_status *rs)
 {
+	bool is_supplied = streq(service->type->basedir, HADS_SUPPLIED_DIR);
+
 	FOR_ALL(node, rs->nodes)
-		if (*node->message)
+		if (*node->message && !(is_supplied && streq(node->status, "OK")))
 			command_note(line, "Service %s, logical host %s, on %s: %s.", service->name, host->name, node->node, node->message);
 }
 

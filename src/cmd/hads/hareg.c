@@ -27,6 +27,7 @@ struct registration {
 	const char *name, *basedir, *version, *api;
 	struct strlist methods;         /* "start_net=/opt/x/start" */
 	struct strlist timeouts;        /* "start_net=60" */
+	struct strlist defaults;        /* of standard properties: "Retry_count=4" */
 	struct strlist depends, packages, hosts;
 	struct strlist supplied;        /* owns basedir and version of a service that comes with the product */
 };
@@ -35,6 +36,7 @@ static void registration_done(struct registration *reg)
 {
 	strlist_done(&reg->methods);
 	strlist_done(&reg->timeouts);
+	strlist_done(&reg->defaults);
 	strlist_done(&reg->depends);
 	strlist_done(&reg->packages);
 	strlist_done(&reg->hosts);
@@ -197,6 +199,11 @@ static char *rtr_text(const struct registration *reg)
 			add_default(&b, property, given ? given : dflt);
 		if (value_for(&reg->methods, method->name) && streq(method->name, "fm_init"))
 			add_default(&b, "Boot_timeout", given ? given : dflt);
+	}
+	FOR_ALL(pair, reg->defaults) {
+		_cleanup_free_ char *name = xstrndup(pair, strcspn(pair, "="));
+
+		add_default(&b, name, pair + strlen(name) + 1);
 	}
 	buf_printf(&b, "{ PROPERTY = " DEPENDENCIES "; EXTENSION; STRINGARRAY; TUNABLE = NONE; DEFAULT = \"%s\"; "
 		       "DESCRIPTION = \"Services that start before this one\"; }\n", depends);
@@ -383,6 +390,8 @@ static bool take_supplied(struct registration *reg, const char *key, const char 
 		strlist_take(&reg->methods, xasprintf("%s=%s", key + 7, value));
 	else if (strncasecmp(key, "timeout.", 8) == 0)
 		strlist_take(&reg->timeouts, xasprintf("%s=%s", key + 8, value));
+	else if (strncasecmp(key, "property.", 9) == 0 && name_fits(key + 9) && is_plain(value))
+		strlist_take(&reg->defaults, xasprintf("%s=%s", key + 9, value));
 	else if (strieq(key, "basedir"))
 		reg->basedir = keep_supplied(reg, value);
 	else if (strieq(key, "version"))
