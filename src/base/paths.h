@@ -28,6 +28,9 @@ void daemon_ready(void);
 #define ENV_METHOD "PARHELION_METHOD"
 /* "cluster --manager-role COMMAND WORD [WORD]" runs nothing.  It prints the role that the manager demands: read, admin or nothing. */
 #define ARG_TELL_ROLE "--manager-role"
+/* "cluster --pass SERIAL" works for the record APPLY_RECORD with this serial, and prints a PassAnswer.  Only operationd runs it. */
+#define ARG_PASS "--pass"
+#define PASS_AGAIN 75   /* its exit code if it cannot work now */
 
 #define PATH_CLUSTERD_SOCK  "/run/cluster/clusterd.sock"
 #define PATH_PMFD_SOCK      "/run/cluster/pmfd.sock"

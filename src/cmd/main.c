@@ -7,6 +7,7 @@
 #include "cmd/cmd.h"
 #include "cmd/common/options.h"
 #include "cmd/common/output.h"
+#include "cmd/config/converge.h"
 
 static int usage(FILE *to)
 {
@@ -58,6 +59,8 @@ int main(int argc, char **argv)
 
 		return fputs(role == MANAGER_ANY ? "read" : role == MANAGER_ADMIN ? "admin" : "", stdout) < 0;
 	}
+	if (entry && entry->family == &cluster_family && argc == 3 && streq(argv[1], ARG_PASS))
+		return converge_pass(argv[2]);
 	if (entry)
 		return run_command(entry, argc, argv);
 	if (argc < 2)

@@ -1,6 +1,10 @@
 #include "operations/driver.h"
 
 #include <errno.h>
+#include <inttypes.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/paths.h"
@@ -115,6 +119,28 @@ static int check_stop(struct operation_driver *d, const struct operation_effect 
 	return 0;
 }
 
+/* Only the commands can compare an export with the cluster. */
+static int pass(struct operation_driver *d, const struct operation_effect *effect)
+{
+	static const char cluster[] = PREFIX_BIN "/cluster";
+	_cleanup_free_ char *serial = xasprintf("%" PRId64, d->operation->serial);
+	_cleanup_close_ int output = memfd_create("pass", MFD_CLOEXEC);
+	_cleanup_json_ json_t *answer = NULL;
+	struct err err = { .text = "cluster " ARG_PASS
+				   " has ended without an answer; see the log of the president" };
+	int status = 0;
+
+	if (output >= 0 &&
+	    program_run_on((const char *[]){ cluster, ARG_PASS, serial, NULL }, -1, output, STDERR_FILENO,
+			   &status, &err) == 0 &&
+	    lseek(output, 0, SEEK_SET) == 0)
+		answer = json_loadfd(output, 0, NULL);
+	if (WIFEXITED(status) && WEXITSTATUS(status) == PASS_AGAIN)
+		return AGAIN_MS;
+	operation_answered(&d->memory, effect, answer ? 0 : SCHA_ERR_INTERNAL, err.text, answer);
+	return 0;
+}
+
 int driver_act(struct operation_driver *d)
 {
 	_cleanup_(operation_effect_done) struct operation_effect effect;
@@ -124,6 +150,8 @@ int driver_act(struct operation_driver *d)
 		return effect.pause_ms;
 	if (effect.kind == OPERATION_CHECK_STOP)
 		return check_stop(d, &effect);
+	if (effect.kind == OPERATION_PASS)
+		return pass(d, &effect);
 	if (effect.kind != OPERATION_WRITE || !d->is_private)
 		return call(d, &effect);
 	operation_table_write(d->table, effect.request, d->operation->serial + 1, realtime_ms());

@@ -1,6 +1,6 @@
 operations_deps = [database_core_dep, events_dep, ops_dep]
 operations = static_library('operations', 'operation.c', 'runner.c',
-  'cluster/busy.c', 'cluster/node_removal.c', 'cluster/roll.c', 'cluster/roll_waits.c',
+  'cluster/apply.c', 'cluster/busy.c', 'cluster/node_removal.c', 'cluster/roll.c', 'cluster/roll_waits.c',
   'databases/backup_steps.c', 'databases/create.c', 'databases/encrypt.c', 'databases/from_backups.c',
   'databases/groups.c', 'databases/nodes.c', 'databases/peer.c',
   'databases/peer_checks.c', 'databases/restart.c', 'databases/restore.c', 'databases/subject.c', 'databases/upgrade.c', 'databases/verify.c',

@@ -202,7 +202,8 @@ static bool retry(struct runner *r)
 
 static void give_up(struct runner *r, bool can_undo)
 {
-	runner_add_line(r, TONE_ERROR, r->failure.text);
+	if (*r->failure.text) /* else the step has said it */
+		runner_add_line(r, TONE_ERROR, r->failure.text);
 	if (r->kind->tell_stop)
 		r->kind->tell_stop(r);
 	r->work.code = r->work.code ?: r->failure.code;

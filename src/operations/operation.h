@@ -56,7 +56,8 @@ const struct operation_step *operation_step_find(const struct operation_status *
 #define TONE_PLAIN_LINE "plain"
 #define TONE_NOTE	"note"
 #define TONE_ERROR	"error"
-#define CODE_PLAIN	(-1) /* in the place of a scha_err_t: the command exits with 1 */
+#define TONE_AS_IS	"as-is" /* whole lines for the standard error */
+#define CODE_PLAIN	(-1)	/* in the place of a scha_err_t: the command exits with 1 */
 
 /* The request operation_begin; caller decrefs.  last: the operation that the caller has seen. */
 json_t *operation_begin_request(const struct operation_kind *kind, const char *subject,
@@ -91,6 +92,7 @@ enum operation_effect_kind {
 	OPERATION_REQUEST,    /* send the request, and call operation_answered() */
 	OPERATION_EXPLAIN,    /* the same, but `request` has the parameters of Explain */
 	OPERATION_CHECK_STOP, /* the same for the StopVerdict about {"node": NAME} */
+	OPERATION_PASS,	      /* the same for the PassAnswer of "cluster --pass" */
 };
 
 struct operation_effect {

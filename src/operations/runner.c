@@ -226,6 +226,11 @@ void runner_forget_check(struct runner *r, const char *node)
 	(void)json_object_del(r->memory->answers, runner_text(r, "check-stop %s", node));
 }
 
+enum step_result runner_pass(struct runner *r, json_t **ret)
+{
+	return call(r, OPERATION_PASS, "pass", json_object(), ret);
+}
+
 /* ---- tools ---- */
 
 static json_t *tool_request(const struct runner *r, const struct tool_run *run)

@@ -85,6 +85,8 @@ enum step_result runner_explain(struct runner *r, const char *group, json_t **re
 /* *ret: a StopVerdict; borrowed. */
 enum step_result runner_check_stop(struct runner *r, const char *node, json_t **ret);
 void runner_forget_check(struct runner *r, const char *node);
+/* *ret: a PassAnswer; borrowed. */
+enum step_result runner_pass(struct runner *r, json_t **ret);
 
 struct tool_run {
 	const char *tool, *node;

@@ -103,7 +103,6 @@ ONE_OPERATION = [
 class Killed(NamedTuple):
     line: str
     before: str = ""    # commands that prepare the scene; for a database, the method of the scene that does
-    gap: str = ""       # not empty: a kill leaves a half state, and why that is not mended
     meanwhile: str = ""     # commands that leave something under way
     code: int = 0
 
@@ -115,7 +114,6 @@ NODE4 = "clnode add -e 10.88.1.4,10.88.2.4 node4"
 USED_NODE4 = (NODE4 + "; clnode add-container node4:box; clrg add-node -n node4 on-rg off-rg; "
               "clrt add-node -n node4 T.some; "
               "clquorum add -t shared_disk -p path=/shared/small -n node3,node4 q")
-TWO_TABLES = "nodes and disks change by their own requests, before the groups; repeat the command"
 
 KILLED = [
     Killed("clresourcegroup online -eM new-rg", DISABLED),
@@ -124,8 +122,16 @@ KILLED = [
     Killed("scswitch -m -D dg"),
     Killed("cldevicegroup online -e -n node2 dg", "cldg disable dg"),
     Killed("haswitch -m app7"),
-    Killed("cluster apply --exact /shared/exact.conf", "", TWO_TABLES),
-    Killed("cluster restore /shared/exact.conf", "", TWO_TABLES),
+    Killed("cluster apply --exact /shared/exact.conf"),
+    Killed("cluster restore /shared/exact.conf"),
+    Killed("cluster apply --exact /shared/scene.conf", "cluster restore /shared/wide.conf"),
+    Killed("cluster restore /shared/wide.conf"),
+    Killed("cluster apply --exact /shared/password.conf"),
+    Killed("cluster set -p installmode=disabled -p quarantine_deaths=3",
+           "cluster set -p installmode=enabled"),
+    Killed("cldevicegroup switch -n node2 dsk/d2"),
+    Killed("cldevicegroup disable dsk/d2"),
+    Killed("scconf {cluster} -L app6 -n node2,node1 -g dg -i eth0,eth0,app6"),
     Killed("cldevicegroup create -t rawdisk -n node1,node2 -d d2 --data /srv/new new"),
 
     Killed("cldevicegroup create -t rawdisk -n node1,node2 -d d2 new"),
@@ -193,8 +199,24 @@ KILLED = [
 # Their first request is a notice to the users.
 SHUTDOWNS = ["cluster shutdown -y -g 0 -m bye", "scshutdown -y -g 0 bye"]
 
-ADDED_MACHINE = Killed("clnode add node4", gap="only the command has the user's ssh connection to the "
-                       "machine; run clnode remove, and repeat it")
+ADDED_MACHINE = Killed("clnode add node4")
+
+PAIR = "cldevicegroup create -t drbd -d node1:/dev/own,node2:/dev/own"
+APP = "cluster service add -n node1,node2 --run 'sleep 9999'"
+SIZED_APP = f"{APP} --data /srv/a --size 64M app"
+OUTER = ("echo outer /data tmpfs noauto 0 0 >>/etc/fstab; clrg create -n node1 outer-rg; "
+         "clrs create -g outer-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/data outer")
+# With the stand-in for DRBD, drbd_lab.py.  Those with a code fail half way, and are undone.
+WITH_DRBD = [
+    Killed(f"{PAIR} --mount /data new"),
+    Killed(f"{PAIR} --mount /data/in new", OUTER, code=10),
+    Killed(f"{PAIR} --mount /data unconnected", "touch /shared/drbd/firewall", code=37),
+    Killed(f"{PAIR} --data /srv/a unconnected", "touch /shared/drbd/firewall", code=37),
+    Killed("cldevicegroup create -t drbd -n node1,node2 --size 64M --data /srv/a new"),
+    Killed(SIZED_APP),
+    Killed("cluster service set --data /srv/a --size 64M app", f"{APP} app"),
+    Killed("cluster service set --keep --size 96M --data /srv/b app", SIZED_APP),
+]
 
 
 def of_database(*cases):
@@ -228,11 +250,12 @@ WITH_PEER = of_database(
     Killed("follow -y --peer node3,node4", "both_write"))
 
 # Other arguments give some of these forms further requests, between which a kill leaves a half state:
-#   clinterconnect add with two adapters; cluster set with installmode and another property;
-#   scconf with several changes; scconf -L with a device group; cldevicegroup create with DRBD;
+#   clinterconnect add with two adapters;
+#   scconf with several changes;
 #   cluster mount of a file system without a server; a device group whose stop has failed;
 #   cluster mount -a with a line that is refused, or with one mount point below another: a request for each;
-#   a disk that is not claimed yet, such as at the first use of dsk/dN.
+#   a disk that is not claimed yet; the first use of dsk/dN by a resource or by cldevicegroup set, which may
+#   leave that group stored and offline.
 
 # The forms that this test does not run, by the reason.
 NOT_RUN = {

@@ -218,18 +218,19 @@ def test_one_network_is_enough(machines):
     assert machines.run("curl -s --retry 9 --retry-all-errors app1", node="client1").stdout == "node2\n"
 
 
-def start_and_hold(machines, line, held):
-    """Starts the command on node1, and returns when the request to install waits on the other node."""
+def start_and_hold(machines, line, held, op="install"):
+    """Starts the command on node1, and returns when that request waits on the other node.  A line in
+    /run/go lets it pass, unless the line is "lost"."""
     machines.run("mkdir /run/real; cp /usr/cluster/bin/parhelion /run/real/cluster; mkfifo /run/go",
                  node=held)
-    machines.replace(held, "/usr/cluster/bin/parhelion", """
+    machines.replace(held, "/usr/cluster/bin/parhelion", f"""
         while read -r line; do
-            case $line in *'"op":"install"'*) touch /run/held; cat /run/go >/dev/null ;; esac
+            case $line in *'"op":"{op}"'*) touch /run/held; if grep -q lost /run/go; then exit; fi ;; esac
             printf '%s\\n' "$line"
         done | /run/real/cluster "$@" """)
     command = machines.lab.popen("node1", "setsid", "-w", "sh", "-c", f"echo $$ >/run/pid; exec {line}",
                                  stderr=subprocess.PIPE, text=True)
-    wait_until(lambda: machines.exists(held, "/run/held"), "the request to install")
+    wait_until(lambda: machines.exists(held, "/run/held"), f"the request {op}")
     return command
 
 
@@ -274,6 +275,28 @@ def test_an_interrupted_addition_is_taken_back(machines):
     assert "removed from the configuration again" in command.communicate(timeout=60)[1]
     assert machines.run("clnode list").stdout.split() == ["node1", "node2", "node3"]
     assert machines.files()["node4"] == bare
+
+
+@long
+@pytest.mark.timeout(400)
+@pytest.mark.parametrize("machines", ["openssh"], indirect=True)
+@pytest.mark.parametrize("op, fate, joins", [("install", "late", False), ("keep", "late", True),
+                                             ("keep", "lost", False), ("start", "lost", True)])
+def test_a_killed_addition_is_whole_or_taken_back(machines, op, fate, joins):
+    machines.run(CREATE + "; cluster set -p takeover_time=2000")
+    bare = machines.files()["node4"]
+    command = start_and_hold(machines, "clnode add node4", "node4", op)
+    machines.run("kill -KILL -$(cat /run/pid)")
+    command.communicate(timeout=60)
+    machines.run(f"echo {fate} >/run/go", node="node4")
+    for node in ("node4", "node1"):
+        machines.lab.sh(node, "flock -w 150 /run/cluster-create.lock true", timeout=160)
+    if not joins:
+        assert machines.run("clnode list").stdout.split() == ["node1", "node2", "node3"]
+        assert machines.files()["node4"] == bare
+        machines.run("umount /usr/cluster/bin/parhelion", node="node4")
+        machines.run("clnode add node4")
+    machines.wait_members(["node1", "node2", "node3", "node4"])
 
 
 @long

@@ -15,11 +15,12 @@ import pytest
 from backup_lab import shared_directory
 from backup_suite import await_sound, backups, mark
 from changing_commands import (ADDED_MACHINE, KILLED, NOT_RUN, ONE_OPERATION, ONE_REQUEST, SHUTDOWNS,
-                               WITH_DATABASE, WITH_PEER)
+                               WITH_DATABASE, WITH_DRBD, WITH_PEER)
 from cluster_lab import Cluster
 from clusterlab_lib import Lab, LabError
 from database_lab import NO_DEBIAN_SERVER, SOCKETS, Database, until
 from database_upgrade_lab import NEW, OLD, UpgradeDatabase
+from drbd_lab import clean_up, set_up_drbd, traces
 from peer_lab import PeerDatabase, start_sides
 from polling import poll
 from ssh_lab import set_up_ssh
@@ -32,6 +33,9 @@ RTR = ("RESOURCE_TYPE = %s; VENDOR_ID = T; START = /bin/true; STOP = /bin/true;\
        "{ PROPERTY = Retry_count; DEFAULT = 2; }\n")
 FILES = {
     **{f"{name}.rtr": RTR % name for name in ("idle", "some", "new")},
+    "held.rtr": (RTR % "held").replace("START", "VALIDATE = /shared/validate; START"),
+    "validate": "#!/bin/sh\nwhile [ -e /shared/hold ]; do touch /shared/held; sleep 0.1; done\n"
+                "[ ! -e /shared/refuse ]\n",
     "vfstab": "/dev/did/dsk/d3 - /global/a ext4 - yes global\n"
               "/dev/did/dsk/d4 - /global/b ext4 - yes global\n",
     "cib.xml": """<cib><configuration><nodes><node uname="node1"/><node uname="node2"/></nodes><resources>
@@ -97,6 +101,17 @@ cldg export >/shared/dg.xml
 clrt export T.new >/shared/type.xml
 clnode set -p site=a node1
 cluster export --text >/shared/exact.conf
+printf '%s\\n' agent=fence_lab passwd=never-in-a-record | sed 's/^/cluster.nodes.1.fence.1./' >/shared/fence
+sed '/^cluster.name =/r /shared/fence' /shared/exact.conf >/shared/password.conf
+cluster set -p quarantine_deaths=3 -p takeover_time=2100
+clnode add-container node1:box
+cldevice unmonitor -n node1 d4
+clquorum add -t shared_disk -p path=/shared/small -n node1,node2 q
+cluster export --text >/shared/wide.conf
+chmod +x /shared/validate
+clrt register -f /shared/held.rtr T.held
+clrs create -g new-rg -t T.held held
+cluster export --text >/shared/held.conf
 printf '[rgm_rg_a] new\\nrg.managed = TRUE\\n[rgm_rg_b] new\\nrg.managed = TRUE\\n' >/shared/two.conf
 """
 
@@ -115,7 +130,7 @@ def form_of(line, forms):
 def test_each_form_has_a_line():
     listed = subprocess.run([HELPERS / "changing-forms"], capture_output=True, text=True, check=True).stdout
     forms = {row.split("\t")[0] for row in listed.splitlines()}
-    killed = [case.line for case in (*KILLED, ADDED_MACHINE, *WITH_DATABASE, *WITH_PEER)]
+    killed = [case.line for case in (*KILLED, ADDED_MACHINE, *WITH_DRBD, *WITH_DATABASE, *WITH_PEER)]
     run = {form_of(line, forms) for line in [*ONE_REQUEST, *ONE_OPERATION, *SHUTDOWNS, *killed]}
     left_out = {form for group in NOT_RUN.values() for form in group}
     assert not forms - run - left_out, f"changing_commands.py lacks {sorted(forms - run - left_out)}"
@@ -166,8 +181,8 @@ class Scene:
             if line.startswith("["):
                 table = line.split()[0]
                 keys.add(table)
-            elif line and not line.startswith("#") and ".added_by = " not in line:
-                keys.add(f"{table} {line}")
+            elif line and not line.startswith("#") and not re.search(r"\.added_by =|_highest =", line):
+                keys.add(re.sub(r"(passwd_file =).*", r"\1", f"{table} {line}"))
         return keys
 
     def rest(self):
@@ -186,7 +201,7 @@ class Scene:
 
     def prepare(self, case):
         self.shell(f"""clnode unstandby node1
-            rm -f /etc/vfstab
+            rm -f /etc/vfstab /shared/hold /shared/held /shared/refuse
             if clnode list node4; then clnode remove -F node4; fi
             cluster apply --exact /shared/scene.conf
             dd if=/dev/zero of=/dev/did/dsk/d2 bs=1M count=32 conv=fsync status=none
@@ -204,15 +219,13 @@ def check_kills(scene, case):
     old = scene.prepare(case)
     done, requests = run()
     assert done.returncode == case.code and requests, done.stderr
-    new, halves = scene.new_state(), []
+    new = scene.new_state()
     for number in range(1, len(requests) + 1):
         assert scene.prepare(case) == old
         done, sent = run(f"KILL_AFTER={number}")
         assert done.returncode == 128 + 9 and sent == requests[:number], (sent, requests, done.stderr)
-        if (state := scene.end_state((old, new))) not in (old, new):
-            halves.append(f"after {sent} of {requests}: {sorted(state ^ new)[:9]}")
-            break
-    assert bool(halves) == bool(case.gap), halves or "it is mended: remove its gap"
+        state = scene.end_state((old, new))
+        assert state in (old, new), f"after {sent} of {requests}: {sorted(state ^ new)[:9]}"
 
 
 @contextlib.contextmanager
@@ -259,6 +272,86 @@ class TestCluster:
     def test_old_state_or_new(self, scene, case):
         check_kills(scene, case)
 
+    @pytest.mark.parametrize("victim", ["the node of the command", "the president"])
+    @pytest.mark.parametrize("command", ["apply --exact", "restore"])
+    def test_a_crash_in_the_middle_of_a_file(self, scene, command, victim):
+        """Validate holds the change of the groups, which comes after the settings and the devices."""
+        cluster, lab = scene.cluster, scene.lab
+        case = KILLED[0]._replace(before="")
+        old = scene.prepare(case)
+        scene.shell(f"cluster {command} /shared/held.conf")
+        new = scene.state()
+        assert scene.prepare(case) == old
+        president = cluster.ask_status("node1")["president"]
+        other, watcher = (node for node in cluster.nodes() if node != president)
+        scene.shell("touch /shared/hold")
+        running = lab.popen(other, "cluster", *command.split(), "/shared/held.conf")
+        until(lambda: "held" in lab.sh(watcher, "ls /shared").split(), lambda: "Validate does not run")
+        assert "quarantine_deaths = 3" in lab.sh(watcher, "cluster export --text")
+        crashed = president if victim == "the president" else other
+        lab.crash(crashed)
+        cluster.wait_members([node for node in cluster.nodes() if node != crashed], watcher)
+        lab.sh(watcher, "rm /shared/hold")
+        assert "is done" in lab.sh(watcher, "cluster operation wait cluster.apply", timeout=120)
+        assert (running.wait(timeout=60) == 0) == (crashed != other)
+        lab.boot(crashed)
+        cluster.wait_members()
+        assert not {key for key in scene.state() ^ new if key.startswith("[")}
+
+    @pytest.mark.parametrize("slow, stage", [("node1", "disabled"), ("node2", "enabled")])
+    def test_a_crash_in_the_middle_of_a_request(self, scene, slow, stage):
+        """A new quorum device is stored disabled, prepared by node1, enabled, and gets its vote when both
+        nodes have keys.  The president dies with the sender of that request."""
+        cluster, lab = scene.cluster, scene.lab
+        new = scene.prepare(KILLED[0]._replace(before="cluster apply --exact /shared/wide.conf"))
+        scene.prepare(KILLED[0]._replace(before=""))
+        president = cluster.ask_status("node1")["president"]
+        watcher = "node3" if president != "node3" else "node1"
+        quorumd = lab.sh(slow, "pidof quorumd").strip()
+        lab.sh(slow, f"kill -STOP {quorumd}")
+        scene.run("cluster apply --exact /shared/wide.conf", "KILL_AFTER=1")
+        until(lambda: f"quorum_devices.1.state = {stage}" in lab.sh(watcher, "cluster export --text"),
+              lambda: f"the device is not {stage}")
+        lab.crash(president)
+        cluster.wait_members([node for node in cluster.nodes() if node != president], watcher)
+        if slow != president:
+            lab.sh(slow, f"kill -CONT {quorumd} || true")
+        lab.boot(president)
+        cluster.wait_members(node=watcher)
+        assert "is done" in lab.sh(watcher, "cluster operation wait cluster.apply", timeout=120)
+        assert not {key for key in scene.state() ^ new if key.startswith("[")}
+
+    def test_a_cancelled_file_is_taken_back(self, scene):
+        old = scene.prepare(KILLED[0]._replace(before="touch /shared/hold"))
+        assert scene.run("cluster apply --exact /shared/held.conf", "KILL_AFTER=1")[1] == ["operation_begin"]
+        until(lambda: "held" in scene.lab.sh("node1", "ls /shared").split(), lambda: "Validate does not run")
+        assert re.search(r"cluster.apply +apply +running", scene.lab.sh("node2", "cluster operation list"))
+        scene.run("cluster operation cancel cluster.apply", "KILL_AFTER=1")
+        scene.shell("rm /shared/hold")
+        assert scene.state() == old
+
+    def test_a_file_that_fails_late_is_taken_back(self, scene):
+        old = scene.prepare(KILLED[0]._replace(before="touch /shared/refuse"))
+        done, _ = scene.run("cluster apply --exact /shared/held.conf")
+        assert done.returncode == 10 and done.stderr.endswith("The earlier steps were undone.\n"), done.stderr
+        assert scene.state() == old
+        scene.run("cluster apply --exact /shared/held.conf", "KILL_AFTER=1")
+        told, _ = scene.run("cluster operation wait cluster.apply")
+        assert told.returncode == 1 and re.search(r"Validate refused.*\n.* undone", told.stderr), told
+        assert scene.state() == old
+
+    def test_the_first_use_of_a_disk_starts_nothing(self, scene):
+        new = scene.prepare(KILLED[0]._replace(before="cldg set -p numsecondaries=1 dsk/d2"))
+        assert "[rgm_rg_disk-d2]" in new and not any(key.startswith("disk-d2 is on") for key in new)
+
+    def test_no_record_has_the_password_of_a_file(self, scene):
+        scene.prepare(KILLED[0]._replace(before="cluster apply --exact /shared/password.conf"))
+        for node in scene.cluster.nodes():
+            assert not scene.lab.sh(node, "grep -rl never-in-a-record /etc/cluster/ccr /var/cluster/ccr "
+                                    "/var/cluster/journal || true")
+        path = re.search(r"passwd_file = (.*)", scene.lab.sh("node1", "cluster export --text"))[1]
+        assert "never-in-a-record" in scene.lab.sh("node1", f"cat {path}")
+
     @pytest.mark.parametrize("line", SHUTDOWNS)
     def test_all_nodes_stay_or_all_stop(self, scene, line):
         nodes, lab = scene.cluster.nodes(), scene.lab
@@ -300,6 +393,11 @@ class TestCluster:
 class MachineScene(Scene):
     """Three nodes, and a bare machine."""
 
+    def run(self, line, *variables):
+        """The removal is no request of the command, but of the server that outlives it."""
+        done, requests = super().run(line, *variables)
+        return done, [op for op in requests if op != "node_remove"]
+
     def state(self):
         nodes = self.cluster.ask_status("node1")["nodes"]
         return {f"{node['name']} is {'a' if node['member'] else 'no'} member" for node in nodes}
@@ -320,6 +418,30 @@ def test_the_addition_of_a_machine(lab_name):
         set_up_ssh(lab, "dropbear")
         lab.exec("node1", "cluster", "create", "--nodes", "node1,node2,node3", timeout=120)
         check_kills(MachineScene(cluster), ADDED_MACHINE)
+
+
+class PairScene(Scene):
+    def state(self):
+        return self.rest() | self.configuration() | traces(self.lab)
+
+    def prepare(self, case):
+        clean_up(self.lab)
+        self.shell("mkdir /srv/a /srv/b; echo a >/srv/a/file; echo b >/srv/b/file\n" + case.before)
+        return self.state()
+
+
+class TestPair:
+    @pytest.fixture(scope="class")
+    def scene(self, lab_name):
+        with own_lab(lab_name) as lab:
+            made = PairScene(start_cluster(lab))
+            set_up_drbd(lab)
+            made.shell("clrt register DCS.devicegroup SUNW.HAStoragePlus SUNW.gds")
+            yield made
+
+    @for_cases(WITH_DRBD)
+    def test_old_state_or_new(self, scene, case):
+        check_kills(scene, case)
 
 
 class DatabaseScene(Scene):

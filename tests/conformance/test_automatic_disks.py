@@ -60,7 +60,7 @@ CREATE = [
     CLAIM, {"op": "group_add", "rg": "disk-d7", "props": {"Nodelist": "alpha,beta"}},
     {"op": "resource_add", "rs": "disk-d7-devices", "rg": "disk-d7", "type": "DCS.devicegroup",
      "ext": {"Kind": "rawdisk", "Devices": "d7", "Preferenced": "FALSE"}, "enabled": True},
-    {"op": "group_manage", "rg": "disk-d7"}, {"op": "group_offline", "rg": "disk-d7"}]
+    {"op": "group_manage", "rg": "disk-d7"}]
 STORAGE = {"op": "resource_add", "rs": "r", "rg": "g", "type": "SUNW.HAStorage", "props": {},
            "ext": {"ServicePaths": "nfs-dg,disk-d7"}, "enabled": False}
 

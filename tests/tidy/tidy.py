@@ -174,11 +174,6 @@ SENDS_TWICE = {
     'cluster/scconf.c': 'run_step', 'groups/scrgadm.c': 'edit_resource', 'hads/hactl.c': 'give_up', 'nodes/clquorum.c': 'each',
     # its form has as_one
     'groups/clrg_config.c': 'delete_one',
-    # a kill can come between them
-    'cluster/cluster_change.c': 'cluster_set',
-    'disks/automatic_groups.c': 'store',
-    'disks/disk_pair.c': 'start_storage disk_pair_start',
-    'hads/disk_sets.c': 'adopt',
 }
 
 # A misspelt key reads as the default; a misspelt member of a shape does not compile.  This number only falls.

@@ -66,15 +66,18 @@ static void warn_of_overlap(const struct cmdline *line, const char *private_net)
 
 int cluster_set(const struct cmdline *line)
 {
+	_cleanup_(requests_done) struct requests requests = { 0 };
 	json_t *props = json_object(), *mode = NULL;
 	int r = props_read(line, 'p', properties, props);
 
 	if (r == EXIT_OK)
 		r = take_installmode(line, props, &mode);
-	if (r == EXIT_OK && mode)
-		r = request_run(line, json_incref(mode), "set installmode");
-	if (r == EXIT_OK && json_object_size(props))
-		r = request_run(line, ju_pack("{ss, sO}", "op", "cluster_set", "props", props), "set properties of the cluster");
+	if (mode)
+		requests_add(&requests, json_incref(mode), "set installmode");
+	if (json_object_size(props))
+		requests_add(&requests, ju_pack("{ss, sO}", "op", "cluster_set", "props", props), "set properties of the cluster");
+	if (r == EXIT_OK)
+		r = requests_run_in_turn(line, "cluster", &requests);
 	if (r == EXIT_OK)
 		warn_of_overlap(line, ju_str(props, "private_netaddr", NULL));
 	json_decref(mode);

@@ -227,10 +227,15 @@ static void requests_take(struct requests *requests, json_t *body, char *what)
 	json_object_del(body, SEQUELS);
 }
 
+json_t *with_sequels(json_t *request, json_t *sequels)
+{
+	ju_set_new(request, SEQUELS, sequels);
+	return request;
+}
+
 json_t *with_sequel(json_t *request, const char *key, json_t *rest)
 {
-	ju_set_new(request, SEQUELS, ju_pack("[{ss,so}]", "key", key, "requests", rest ?: json_array()));
-	return request;
+	return with_sequels(request, ju_pack("[{ss,so}]", "key", key, "requests", rest ?: json_array()));
 }
 
 json_t *with_force(const struct cmdline *line, json_t *request)
@@ -523,6 +528,7 @@ static void batch_add(struct batch *batch, const struct request *q)
 		if (streq(ju_str(batch->steps.v[i].body, "rtr", ""), ju_str(q->body, "rtr", "")))
 			return;
 	requests_take(&batch->steps, json_incref(q->body), xstrdup(q->what));
+	batch->steps.v[batch->steps.n - 1].sequels = json_incref(q->sequels);
 }
 
 bool batch_set_open(const struct cmdline *line, bool is_open)
@@ -586,18 +592,38 @@ int request_run(const struct cmdline *line, json_t *body, const char *what_fmt, 
 	return requests_run(line, &one);
 }
 
-int requests_in_turn(const struct cmdline *line, const char *key, json_t *bodies, const char *what)
+static json_t *bodies_from(const struct requests *requests, size_t first)
+{
+	json_t *bodies = json_array();
+
+	for (size_t i = first; i < requests->n; i++)
+		ju_push(bodies, json_deep_copy(requests->v[i].body));
+	return bodies;
+}
+
+void batch_set_sequel(struct batch *batch, const char *key, const struct requests *rest)
+{
+	if (batch->steps.n && rest->n)
+		batch->steps.v[batch->steps.n - 1].sequels = ju_pack("[{ss,so}]", "key", key, "requests", bodies_from(rest, 0));
+}
+
+int requests_run_in_turn(const struct cmdline *line, const char *key, const struct requests *requests)
 {
 	int r = EXIT_OK;
 
-	while (r == EXIT_OK && json_array_size(bodies)) {
-		json_t *body = json_incref(json_array_get(bodies, 0));
-
-		json_array_remove(bodies, 0);
-		r = request_run(line, with_sequel(body, key, json_deep_copy(bodies)), "%s", what);
-	}
-	json_decref(bodies);
+	for (size_t i = 0; r == EXIT_OK && i < requests->n; i++)
+		r = request_run(line, with_sequel(json_incref(requests->v[i].body), key, bodies_from(requests, i + 1)), "%s", requests->v[i].what);
 	return r;
+}
+
+int requests_in_turn(const struct cmdline *line, const char *key, json_t *bodies, const char *what)
+{
+	_cleanup_(requests_done) struct requests requests = { 0 };
+
+	for (size_t i = 0; i < json_array_size(bodies); i++)
+		requests_add(&requests, json_incref(json_array_get(bodies, i)), "%s", what);
+	json_decref(bodies);
+	return requests_run_in_turn(line, key, &requests);
 }
 
 int request_if_allowed(const struct cmdline *line, json_t *body, const char *what)

@@ -41,8 +41,11 @@ json_t *with_force(const struct cmdline *line, json_t *request);
 /* Adds the requests that the command will send next, if this one succeeds.  clusterd sends them if the command is killed.  The next request with
  * this key must have a sequel, too; that of the last one is NULL.  rest: an array; taken.  Returns the request. */
 json_t *with_sequel(json_t *request, const char *key, json_t *rest);
+json_t *with_sequels(json_t *request, json_t *sequels);      /* the same for an array of SequelOrder; taken */
 /* Runs the requests of an array one after the other until one fails, each with the rest as its sequel.  Takes the array. */
 int  requests_in_turn(const struct cmdline *line, const char *key, json_t *bodies, const char *what);
+/* The same for requests with descriptions of their own. */
+int  requests_run_in_turn(const struct cmdline *line, const char *key, const struct requests *requests);
 void requests_add(struct requests *requests, json_t *body /* taken */, const char *what_fmt, ...) _printf_(3, 4);
 /* Sends all requests, waits for every answer, and reports each failure.  Returns the exit code of the first failure.  With --dry-run nothing is sent:
  * the requests are simulated, and the command prints their effects at its end (simulate.h). */
@@ -78,5 +81,7 @@ struct batch {
 bool batch_set_open(const struct cmdline *line, bool is_open);  /* returns what it was */
 /* Closes the batch, and runs its steps: with one commit, unless one of them fails.  Returns the exit code of the first failure. */
 int  batch_run(const struct cmdline *line);
+/* After its last step: the command will run these requests in turn, if the change succeeds. */
+void batch_set_sequel(struct batch *batch, const char *key, const struct requests *rest);
 json_t *batch_request(const struct requests *steps);            /* caller decrefs */
 void batch_done(struct batch *batch);

@@ -81,6 +81,7 @@ bool converge_step(struct converge *c, json_t *request, const char *what_fmt, ..
 		return false;
 	if (c->planning) {
 		strlist_add(&c->steps, what);
+		c->changes_cluster = true;
 		return true;
 	}
 	r = request_run(c->line, TAKE_PTR(body), "%s", what);
@@ -90,7 +91,7 @@ bool converge_step(struct converge *c, json_t *request, const char *what_fmt, ..
 	return r == EXIT_OK;
 }
 
-static void run_stages(struct converge *c, bool planning)
+void converge_run(struct converge *c, bool planning)
 {
 	c->planning = planning;
 	for (size_t i = 0; i < ARRAY_SIZE(stages) && !converge_stopped(c); i++) {
@@ -222,12 +223,12 @@ static void report(const struct converge *c, bool changed)
 	print_list(stdout, "Enter these secrets again:", &secrets);
 	if (!c->exact)
 		print_list(stderr,
-			   "Not done; mend the causes above, and run the command again:", &c->failures);
+			   "Not done; remove the causes above, and run the command again:", &c->failures);
 }
 
 /* ---- the commands ---- */
 
-static void converge_done(struct converge *c)
+void converge_done(struct converge *c)
 {
 	json_decref(c->now);
 	json_decref(c->generations);
@@ -257,8 +258,13 @@ static void keep_foreign(const struct converge *c, json_t *tables)
 	}
 }
 
-/* Goes back the same way: to the tables before the first step.  False: that has failed, too. */
-static bool go_back(struct converge *failed, json_t *tables)
+void converge_tell_unchanged(const struct converge *c)
+{
+	(void)fprintf(stderr, "%s\n", c->outcome ?: "Nothing was changed.");
+}
+
+/* It goes back the same way. */
+int converge_go_back(struct converge *failed, json_t *tables)
 {
 	struct export_file before = { .tables = tables, .version = EXPORT_VERSION };
 	_cleanup_(converge_done) struct converge c = {
@@ -266,10 +272,15 @@ static bool go_back(struct converge *failed, json_t *tables)
 	};
 
 	failed->restart = (struct strlist){ 0 };
+	c.code = exit_is_hopeless(failed->code) ? failed->code : EXIT_OK;
 	keep_foreign(failed, tables);
 	converge_refresh(&c);
-	run_stages(&c, false);
-	return c.code == EXIT_OK;
+	converge_run(&c, false);
+	(void)fputs(c.code == EXIT_OK ? "The earlier steps were undone.\n"
+				      : "A part may be changed: see \"cluster history\". Run the command "
+					"again for the rest.\n",
+		    stderr);
+	return c.code;
 }
 
 /* An operator may stop services, but could not finish the work.  So this asks before the first step. */
@@ -296,6 +307,18 @@ static int await_databases(const struct converge *c, const json_t *before)
 	return databases_await_restored(c->line, &new_groups);
 }
 
+/* tables: those before the first step. */
+static int finish_by_operation(struct converge *c, const json_t *tables)
+{
+	bool changed = false, has_ended = converge_by_operation(c, &changed);
+
+	if (has_ended || cmdline_has(c->line, OPT_JSON))
+		report(c, changed);
+	if (has_ended && !c->exact && !exit_is_hopeless(c->code))
+		return await_databases(c, tables) ?: c->code;
+	return c->code;
+}
+
 static int converge(const struct cmdline *line, bool exact)
 {
 	_cleanup_(export_file_done) struct export_file file = { 0 };
@@ -303,9 +326,10 @@ static int converge(const struct cmdline *line, bool exact)
 		.line = line, .file = &file, .exact = exact, .keeps_maintenance = exact
 	};
 	_cleanup_json_ json_t *before = NULL, *tables = NULL;
-	int r = export_file_read(line, &file);
+	int r = cmdline_has(line, OPT_SHOW_ONLY) ? EXIT_OK : converge_await_earlier(line);
 	bool changed;
 
+	r = r ?: export_file_read(line, &file);
 	if (r != EXIT_OK)
 		return r;
 	if (file.is_cut)
@@ -324,7 +348,7 @@ static int converge(const struct cmdline *line, bool exact)
 	c.generations = json_incref(file.present_generations);
 	before = json_incref(c.generations);
 	tables = json_deep_copy(c.now);
-	run_stages(&c, true);
+	converge_run(&c, true);
 	secret_hide(ju_obj(c.changes, INFRASTRUCTURE));
 	if (!cmdline_has(line, OPT_JSON) && !converge_stopped(&c))
 		print_plan(&c);
@@ -334,8 +358,10 @@ static int converge(const struct cmdline *line, bool exact)
 	}
 	if (has_plan(&c) && !converge_stopped(&c))
 		check_right(&c);
+	if (!converge_stopped(&c) && converge_needs_operation(&c))
+		return finish_by_operation(&c, tables);
 	if (has_plan(&c) && !converge_stopped(&c))
-		run_stages(&c, false);
+		converge_run(&c, false);
 	changed = (c.took_steps || c.changed_groups) && !json_equal(before, c.generations);
 	report(&c, changed);
 	if (!exact && !exit_is_hopeless(c.code))
@@ -343,13 +369,9 @@ static int converge(const struct cmdline *line, bool exact)
 	if (!exact || c.code == EXIT_OK)
 		return c.code;
 	if (c.planning || (!changed && !exit_is_hopeless(c.code)))
-		(void)fprintf(stderr, "%s\n", c.outcome ?: "Nothing was changed.");
-	else if (!exit_is_hopeless(c.code) && go_back(&c, tables))
-		(void)fputs("The earlier steps were undone.\n", stderr);
+		converge_tell_unchanged(&c);
 	else
-		(void)fputs("A part may be changed: see \"cluster history\". Run the command again for the "
-			    "rest.\n",
-			    stderr);
+		(void)converge_go_back(&c, tables);
 	return c.code;
 }
 

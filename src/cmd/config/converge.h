@@ -2,7 +2,11 @@
  *
  * The work is a list of stages (converge.c).  Each compares the wanted tables with the present ones, and
  * takes the steps that an administrator would take.  The list runs twice: first it only plans and checks,
- * then it acts. A run that was interrupted can be repeated. */
+ * then it acts.  The second run is a *pass*, and can be repeated after an interruption.
+ *
+ * A pass that changes only types and groups is one request.  Any other one is the step of an operation, and
+ * runs on the president (converge_operation.c).  Before the commit of an upgrade the command runs it, and so
+ * it does with a file that is too large for a record. */
 #pragma once
 #include "cmd/common/objects.h"
 #include "cmd/config/export_file.h"
@@ -13,6 +17,7 @@
 
 int cluster_apply_exact(const struct cmdline *line);
 int cluster_restore(const struct cmdline *line);
+int converge_pass(const char *serial); /* see ARG_PASS; returns the exit code for the shell */
 
 /* ---- between the stages ---- */
 
@@ -30,6 +35,7 @@ struct converge {
 	struct strlist restart;		 /* the tables of groups that failed starts have left offline */
 	const char *outcome;		 /* see struct submission */
 	bool took_steps, changed_groups; /* this run has changed the cluster itself; its types or groups */
+	bool changes_cluster;		 /* the plan has more than types and groups */
 	bool devices_change;		 /* so no Validate method can run before the first steps */
 	int code;			 /* of the first failure */
 };
@@ -44,6 +50,14 @@ static inline const json_t *present_cluster(const struct converge *c)
 {
 	return ju_obj(c->now, INFRASTRUCTURE);
 }
+
+void converge_done(struct converge *c);
+/* Runs all stages. */
+void converge_run(struct converge *c, bool planning);
+/* After a failure.  Both print what is left.  tables: those before the first step; they are changed.  Returns
+ * the exit code of the way back. */
+void converge_tell_unchanged(const struct converge *c);
+int converge_go_back(struct converge *failed, json_t *tables);
 
 bool converge_stopped(const struct converge *c);
 /* Reads the present tables again. */
@@ -60,12 +74,22 @@ void converge_refuse(struct converge *c, int code, const char *what, const char 
  * state: "on standby"; cure: the command that ends it, without the name. */
 bool converge_keeps(const struct converge *c, const char *name, const char *state, const char *cure);
 
+/* converge_operation.c.  The first one returns the exit code. */
+int converge_await_earlier(const struct cmdline *line);
+bool converge_needs_operation(const struct converge *c);
+/* Takes the place of the pass, and of the way back.  False: it has not begun, or was not seen to end. */
+bool converge_by_operation(struct converge *c, bool *ret_changed);
 /* converge_cluster.c */
+/* The request that sets the properties, if they have a new fence password; else NULL.  Caller decrefs. */
+json_t *converge_new_passwords(const struct converge *c);
 void converge_nodes(struct converge *c);
 void converge_settings(struct converge *c);
 void converge_policy(struct converge *c);
 void converge_remove_containers(struct converge *c);
 /* converge_devices.c */
+/* A request of several commits stops if the president dies together with its sender.  This finishes or
+ * removes what it has left.  earlier: {TABLE: {key: anything}}, what earlier passes have changed. */
+void converge_leftovers(struct converge *c, const json_t *earlier);
 void converge_disks(struct converge *c);
 void converge_quorum(struct converge *c);
 void converge_remove_disks(struct converge *c);

@@ -22,11 +22,11 @@ static void compare_links(struct converge *c, unsigned was, unsigned is)
 
 		/* A file of an older cluster lacks the link that cluster create adds by itself. */
 		if (!streq(a, b) && (*a || !infra_link_is_public(present_cluster(c), link)))
-			converge_refuse(c, EXIT_STATE, what,
-					"its address on network %zu is %s, and the file says %s; use "
-					"clinterconnect, or "
-					"cluster restore, which leaves the interconnect as it is",
-					link + 1, *b ? b : "not set", *a ? a : "none");
+			converge_refuse(
+				c, EXIT_STATE, what,
+				"its address on network %zu is %s, and the file says %s; use clinterconnect, "
+				"or cluster restore, which leaves the interconnect as it is",
+				link + 1, *b ? b : "not set", *a ? a : "none");
 	}
 }
 
@@ -207,9 +207,26 @@ static json_t *settings_goal(const struct converge *c)
 	return goal;
 }
 
+static const char set_properties[] = "set the properties of the cluster and its nodes";
+
+json_t *converge_new_passwords(const struct converge *c)
+{
+	bool sets = file_cluster(c) && !strlist_has(&c->failures, set_properties);
+	_cleanup_json_ json_t *goal = sets ? settings_goal(c) : NULL;
+	const char *key;
+	json_t *v;
+
+	json_object_foreach(goal, key, v)
+		if (secret_is_of_fence(key) && !streq(json_string_value(v), SECRET_HIDDEN) &&
+		    !json_equal(v, json_object_get(present_cluster(c), key)))
+			return change_request(INFRASTRUCTURE, ju_int(c->generations, INFRASTRUCTURE, 0), goal,
+					      false);
+	return NULL;
+}
+
 static void change_table_of_cluster(struct converge *c)
 {
-	static const char what[] = "set the properties of the cluster and its nodes";
+	const char *what = set_properties;
 	_cleanup_json_ json_t *goal = settings_goal(c), *set = history_difference(present_cluster(c), goal);
 	int64_t base = ju_int(c->generations, INFRASTRUCTURE, 0);
 	int r;
@@ -219,6 +236,7 @@ static void change_table_of_cluster(struct converge *c)
 	if (c->planning)
 		json_object_set(c->changes, INFRASTRUCTURE, set);
 	r = request_run(c->line, change_request(INFRASTRUCTURE, base, goal, c->planning), "%s", what);
+	c->changes_cluster = true;
 	c->took_steps |= !c->planning;
 	if (r != EXIT_OK)
 		converge_failed(c, r, what);

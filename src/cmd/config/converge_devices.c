@@ -368,3 +368,38 @@ void converge_remove_disks(struct converge *c)
 		if (!strlist_has(&kept, disktable_get(now, id, DISK_NAME)))
 			named_step(c, "disk_remove", "remove disk", disktable_get(now, id, DISK_NAME));
 }
+
+/* ---- after an interrupted request ---- */
+
+static bool was_set(const json_t *keys, unsigned device, const char *field)
+{
+	_cleanup_free_ char *key = xasprintf("cluster.quorum_devices.%u.%s", device, field);
+
+	return json_object_get(keys, key);
+}
+
+/* Only the request that adds a device prepares it, so the stages have to add it anew. */
+void converge_leftovers(struct converge *c, const json_t *earlier)
+{
+	_cleanup_json_ json_t *now = json_incref((json_t *)present_cluster(c)),
+			      *disks = json_incref((json_t *)present_disks(c));
+	const json_t *keys = json_object_get(earlier, INFRASTRUCTURE);
+
+	for (unsigned id = infra_next_device(now, 0); id; id = infra_next_device(now, id)) {
+		const char *name = infra_device(now, id, DEVICE_NAME);
+		bool enabled = streq(infra_device(now, id, DEVICE_STATE), "enabled");
+
+		if (!enabled && was_set(keys, id, "name"))
+			named_step(c, "quorum_remove", "remove quorum device", name);
+		else if (enabled && (was_set(keys, id, "state") || was_set(keys, id, "properties.votecount")))
+			named_step(c, "quorum_enable", "enable quorum device", name);
+	}
+	if (json_object_get(keys, "cluster.properties.installmode") &&
+	    !streq(infra_cluster(now, CLUSTER_INSTALL_MODE), "enabled"))
+		step(c, ju_pack("{ss,sb}", "op", "installmode", "enabled", false), "disable",
+		     "the install mode");
+	for (unsigned id = disktable_next(disks, 0); id; id = disktable_next(disks, id))
+		if (json_object_get(earlier, DISKTABLE) &&
+		    streq(disktable_get(disks, id, DISK_STATE), "disabled"))
+			named_step(c, "disk_remove", "remove disk", disktable_get(disks, id, DISK_NAME));
+}

@@ -143,7 +143,8 @@ static int rewrite_resource_key(struct rewrite *w, const char *rs, const struct 
 	return 0;
 }
 
-/* Whether a default is written down is no reason to stop a resource. */
+/* A stored default and a missing property mean the same, so no resource is stopped to turn one into the
+ * other.  A stored default of Failover_mode is kept, too, because the trial of a change leaves it behind. */
 static int compare_properties(struct rewrite *w, const char *rs, const struct rt *rt)
 {
 	bool exists = streq(ju_strf(w->present, "", "rs.%s.type", rs), rt->name);
@@ -151,7 +152,8 @@ static int compare_properties(struct rewrite *w, const char *rs, const struct rt
 	for (const struct rt_param *p = rt->params; p < rt->params + rt->param_count; p++) {
 		_cleanup_free_ char *key = resource_key(rs, p);
 		bool lacked = w->c->file->is_old_text && export_lacked(key) && !json_object_get(w->to, key);
-		bool same = p->tunable != TUNE_ANYTIME &&
+		bool is_left_out = streq(p->name, "Failover_mode") && !json_object_get(w->to, key);
+		bool same = (p->tunable != TUNE_ANYTIME || is_left_out) &&
 			    streq(resource_setting(w->to, rs, p), resource_setting(w->present, rs, p));
 
 		if (exists && (lacked || same) && json_object_get(w->present, key))

@@ -1,6 +1,7 @@
 #include "cmd/disks/automatic_groups.h"
 
 #include "base/json.h"
+#include "cmd/config/submit.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/disks/disks.h"
 #include "core/dev/identity.h"
@@ -16,9 +17,9 @@ static char *automatic_name(const struct disk_status *disk)
 					 : xasprintf("dsk/%s", disk->name);
 }
 
-static char *stored_name(const struct disk_status *disk)
+char *automatic_group_stored_name(const char *name)
 {
-	return xasprintf("disk-%s", disk->name);
+	return xasprintf("disk-%s", strchr(name, '/') + 1);
 }
 
 /* ---- listings ---- */
@@ -43,7 +44,7 @@ void automatic_groups_add(struct view *view, const struct strlist *names, bool a
 	json_t *groups = LIST_JSON(view->status->device_groups);
 
 	FOR_ALL(disk, view->status->disks) {
-		_cleanup_free_ char *name = automatic_name(disk), *stored = stored_name(disk);
+		_cleanup_free_ char *name = automatic_name(disk), *stored = automatic_group_stored_name(name);
 		const struct group_status *owner =
 			device_group_with_disk(&view->status->device_groups, disk->name);
 		bool named = strlist_has(names, name);
@@ -75,9 +76,14 @@ static const struct disk_status *disk_of(const struct view *view, const char *na
 	return NULL;
 }
 
-static int store(const struct cmdline *line, const struct disk_status *disk, const char *stored,
-		 const char *what)
+/* It stays offline. */
+static int store(const struct cmdline *given, const struct disk_status *disk, const char *name,
+		 const struct requests *sequel)
 {
+	_cleanup_(batch_done) struct batch batch = { .is_open = true };
+	struct cmdline copy = *given, *line = &copy;
+	_cleanup_free_ char *stored = automatic_group_stored_name(name),
+			    *what = xasprintf("use device group %s", name);
 	_cleanup_free_ char *nodelist = strlist_join(&disk->nodes, ",");
 	_cleanup_json_ json_t *change =
 		ju_pack("{ss,ss,ss,ss,ss,ss}", "do", "create", "name", stored, "Kind", "rawdisk", "Nodelist",
@@ -92,8 +98,19 @@ static int store(const struct cmdline *line, const struct disk_status *disk, con
 		return command_failed(
 			line, EXIT_STATE, what,
 			"its first use creates it, which a dry run cannot show; leave out --dry-run");
-	r = device_group_change(line, change);
-	return r == EXIT_OK ? device_group_do(line, DG_OFFLINE, stored, NULL) : r;
+	copy.batch = &batch;
+	r = device_group_collect(line, change);
+	strlist_done(&batch.start);
+	batch_set_sequel(&batch, name, sequel);
+	return change_end(line, r);
+}
+
+int automatic_group_create(const struct cmdline *line, const char *name, const struct requests *sequel)
+{
+	_cleanup_(view_done) struct view view = { 0 };
+	int r = view_read(line, false, &view);
+
+	return r ?: store(line, disk_of(&view, name) ?: &no_disk_status, name, sequel);
 }
 
 int automatic_group_stored(const struct cmdline *line, const char *name, bool create, char **ret)
@@ -109,14 +126,14 @@ int automatic_group_stored(const struct cmdline *line, const char *name, bool cr
 	disk = disk_of(&view, name);
 	if (!disk)
 		return command_failed(line, EXIT_NO_OBJECT, what, "there is no such disk; see cldevice list");
-	stored = stored_name(disk);
+	stored = automatic_group_stored_name(name);
 	owner = device_group_with_disk(&view.status->device_groups, disk->name);
 	if (owner && !streq(owner->name, stored)) {
 		why = xasprintf("disk %s is in device group %s; use that one", disk->name, owner->name);
 		return command_failed(line, EXIT_NO_OBJECT, what, why);
 	}
 	if (!owner && create)
-		r = store(line, disk, stored, what);
+		r = store(line, disk, name, &(struct requests){ 0 });
 	if (r == EXIT_OK)
 		*ret = owner || create ? TAKE_PTR(stored) : NULL;
 	return r;

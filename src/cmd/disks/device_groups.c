@@ -186,9 +186,8 @@ static int claim_disks(const struct cmdline *line, const struct view *view, cons
 }
 
 /* code: of the change that has created the group. */
-static int start_formatted(const struct cmdline *line, const json_t *plan, int code, const char *what)
+static int start_formatted(const struct cmdline *line, const struct device_group_change *change, int code, const char *what)
 {
-	_cleanup_shape_ const struct device_group_change *change = device_group_change_read(plan);
 	_cleanup_json_ json_t *undo = ju_pack("{ss,ss}", "do", "delete", "name", change->name);
 	int r = code ?: disk_pair_start(line, change, what);
 
@@ -233,6 +232,20 @@ static int collect_creation(const struct cmdline *line, const json_t *plan, cons
 	       ask(line, "group_manage", "rg", name, NULL, what);
 }
 
+/* Without Format, Validate accepts that a service still writes to the directory. */
+static int try_creation(const struct cmdline *line, const json_t *plan, const char *name, const char *what)
+{
+	_cleanup_(batch_done) struct batch batch = { .is_open = true };
+	_cleanup_json_ json_t *without = json_deep_copy(plan);
+	struct cmdline trial = *line;
+
+	trial.batch = &batch;
+	trial.count[OPT_SHOW_ONLY] = 1;
+	trial.count[OPT_JSON] = trial.count['v'] = 0;
+	ju_set_str(without, "Format", "FALSE");
+	return change_end(&trial, collect_creation(&trial, without, name, what));
+}
+
 int device_group_copy_requests(const struct cmdline *line, const struct device_group_change *wish, json_t **ret)
 {
 	_cleanup_json_ json_t *given = device_group_change_json(wish), *plan = NULL;
@@ -248,7 +261,7 @@ int device_group_copy_requests(const struct cmdline *line, const struct device_g
 	plan = json_deep_copy(given);
 	change = device_group_change_read(given);
 	r = view_read(line, false, &view) ?: plan_creation(line, &view, change, plan, what) ?:
-	    collect_creation(&collecting, plan, wish->name, what);
+	    collect_creation(&collecting, plan, wish->name, what) ?: wish->Size ? try_creation(line, plan, wish->name, what) : EXIT_OK;
 	if (r != EXIT_OK)
 		return r;
 	planned = device_group_change_read(plan);
@@ -264,10 +277,13 @@ static int create(const struct cmdline *line, struct view *view, const struct de
 	bool formats = disk_pair_is(change->Kind, change->Devices) || change->has.Copy_from;
 	int r = plan_creation(line, view, change, plan, what);
 	bool is_part = batch_set_open(line, true);
+	_cleanup_shape_ const struct device_group_change *planned = device_group_change_read(plan);
 
+	if (r == EXIT_OK && formats && !is_part)
+		r = disk_pair_register(line, planned);
 	r = r ?: collect_creation(line, plan, change->name, what);
 	if (r == EXIT_OK && formats && !is_part)
-		line->batch->steps.v[line->batch->steps.n - 1].sequels = disk_pair_sequels(plan);
+		line->batch->steps.v[line->batch->steps.n - 1].sequels = disk_pair_sequels(planned, 0);
 	if (r == EXIT_OK && !formats)
 		strlist_add(&line->batch->start, change->name);
 	if (is_part)
@@ -275,7 +291,7 @@ static int create(const struct cmdline *line, struct view *view, const struct de
 	if (formats)
 		client_finish_steps();
 	r = change_end(line, r);
-	return formats && line->batch->changed ? start_formatted(line, plan, r, what) : r;
+	return formats && line->batch->changed ? start_formatted(line, planned, r, what) : r;
 }
 
 static int set(const struct cmdline *line, const json_t *change, const struct group_status *group, const char *what)
@@ -338,8 +354,9 @@ static int delete(const struct cmdline *line, struct view *view, const struct gr
 			     group->name);
 	(void)batch_set_open(line, true);
 	line->batch->may_stop = true;
+	/* After a failed creation, this takes the place of the undo that the cluster has ready. */
 	return change_end(line, ask(line, "resource_remove", "rs", resource_of(group)->name, NULL, what) ?:
-				ask(line, "group_remove", "rg", group->name, NULL, what));
+				ask(line, "group_remove", "rg", group->name, with_sequel(json_object(), group->name, NULL), what));
 }
 
 /* "a,b" and "b,c" -> "a,b,c" or "a"; caller frees. */
@@ -426,62 +443,82 @@ int device_group_change(const struct cmdline *given, const json_t *json)
 	return change_stored(line, renamed);
 }
 
-/* ---- actions ---- */
-
-static json_t *requests_of(const struct cmdline *line, enum device_group_action action, const struct group_status *group, const char *node)
+int device_group_collect(const struct cmdline *line, const json_t *json)
 {
-	const char *name = group->name;
-	json_t *list = json_array();
-
-	if (action == DG_OFFLINE || action == DG_DISABLE)
-		ju_push(list, ju_pack("{ss,ss}", "op", "group_offline", "rg", name));
-	else if (!node || !group->managed)
-		ju_push(list, ju_pack("{ss,ss}", "op", "group_bring", "rg", name));
-	if (action == DG_DISABLE) {
-		ju_push(list, ju_pack("{ss,s[s]}", "op", "resource_disable", "names", resource_of(group)->name));
-		ju_push(list, ju_pack("{ss,ss}", "op", "group_unmanage", "rg", name));
-	}
-	if (node)
-		ju_push(list, with_force(line, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", name, "nodes", node)));
-	return list;
+	assert(line->batch->is_open);
+	return change_stored(line, json);
 }
 
-static int act_on_stored(const struct cmdline *line, enum device_group_action action, const char *name, const char *node)
+/* ---- actions ---- */
+
+/* Caller frees. */
+static char *purpose_of(enum device_group_action action, const char *name)
 {
 	static const struct { const char *verb, *after; } words[] = {
 		[DG_ONLINE] = { "bring", " online" }, [DG_SWITCH] = { "switch", "" }, [DG_OFFLINE] = { "take", " offline" },
 		[DG_ENABLE] = { "enable", "" },       [DG_DISABLE] = { "disable", "" },
 	};
-	_cleanup_free_ char *what = xasprintf("%s device group %s%s", words[action].verb, name, words[action].after);
-	struct view view = { 0 };
+
+	return xasprintf("%s device group %s%s", words[action].verb, name, words[action].after);
+}
+
+int device_group_plan(const struct cmdline *line, enum device_group_action action, const struct group_status *group, const char *node,
+		      struct requests *ret)
+{
+	const char *name = group->name;
+	_cleanup_free_ char *what = purpose_of(action, name), *usual = xasprintf("%s-devices", name);
+
+	if (!group->managed && action == DG_DISABLE)
+		return EXIT_OK;         /* it is done */
+	if (!group->managed && action != DG_ENABLE)
+		return command_failed(line, EXIT_STATE, what, "it is in maintenance; cldevicegroup enable ends that");
+	if (action == DG_OFFLINE || action == DG_DISABLE)
+		requests_add(ret, ju_pack("{ss,ss}", "op", "group_offline", "rg", name), "%s", what);
+	else if (!node || !group->managed)
+		requests_add(ret, ju_pack("{ss,ss}", "op", "group_bring", "rg", name), "%s", what);
+	if (action == DG_DISABLE) {
+		requests_add(ret, ju_pack("{ss,s[s]}", "op", "resource_disable", "names", group->resources.n ? resource_of(group)->name : usual),
+			     "%s", what);
+		requests_add(ret, ju_pack("{ss,ss}", "op", "group_unmanage", "rg", name), "%s", what);
+	}
+	if (node)
+		requests_add(ret, with_force(line, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", name, "nodes", node)), "%s", what);
+	return clear_failures(line, group, what);
+}
+
+static int plan_for_stored(const struct cmdline *line, enum device_group_action action, const char *name, const char *node, struct requests *ret)
+{
+	_cleanup_free_ char *what = purpose_of(action, name);
+	_cleanup_(view_done) struct view view = { 0 };
 	const struct group_status *group;
 	int r = view_read(line, false, &view);
 
 	if (r != EXIT_OK)
 		return r;
 	group = FIND(view.status->device_groups, name, name);
-	if (!group)
-		r = command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
-	else if (!group->managed && action != DG_ENABLE && action != DG_DISABLE)
-		r = command_failed(line, EXIT_STATE, what, "it is in maintenance; cldevicegroup enable ends that");
-	else if (!group->managed && action == DG_DISABLE)
-		goto out;               /* it is done */
-	if (r == EXIT_OK)
-		r = clear_failures(line, group, what);
-	if (r == EXIT_OK)
-		r = requests_in_turn(line, name, requests_of(line, action, group, node), what);
-out:
-	view_done(&view);
-	return r;
+	return group ? device_group_plan(line, action, group, node, ret) :
+		       command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
+}
+
+/* At the first use of dsk/dN, the action is the sequel of its creation. */
+static int plan_for_automatic(const struct cmdline *line, enum device_group_action action, const char *name, const char *node,
+			      struct requests *ret)
+{
+	_cleanup_free_ char *stored = NULL, *future = automatic_group_stored_name(name);
+	int r = automatic_group_stored(line, name, false, &stored);
+
+	if (stored)
+		return plan_for_stored(line, action, stored, node, ret);
+	if (r != EXIT_OK || action == DG_OFFLINE)
+		return r;
+	return device_group_plan(line, action, &(struct group_status) { .name = future, .managed = true }, node, ret) ?:
+	       automatic_group_create(line, name, ret);
 }
 
 int device_group_do(const struct cmdline *line, enum device_group_action action, const char *name, const char *node)
 {
-	_cleanup_free_ char *stored = NULL;
-	int r;
+	_cleanup_(requests_done) struct requests requests = { 0 };
 
-	if (!automatic_group_is_name(name))
-		return act_on_stored(line, action, name, node);
-	r = automatic_group_stored(line, name, action != DG_OFFLINE, &stored);
-	return stored ? act_on_stored(line, action, stored, node) : r;
+	return (automatic_group_is_name(name) ? plan_for_automatic : plan_for_stored)(line, action, name, node, &requests) ?:
+	       requests_run_in_turn(line, name, &requests);
 }

@@ -31,7 +31,7 @@ int disk_pair_of_size(const struct cmdline *line, const char *name, const char *
 	_cleanup_(strlist_done) struct strlist list = { 0 };
 
 	strlist_split_list(&list, nodes ?: "");
-	if (list.n != 2)
+	if (list.n != 2 || streq(list.v[0], list.v[1]))
 		return command_usage(line, "--size mirrors the data on two nodes; name them with -n");
 	*ret_devices = xasprintf("%s:" OWN_DISK ",%s:" OWN_DISK, list.v[0], name, list.v[1], name);
 	return EXIT_OK;
@@ -98,13 +98,21 @@ static char *free_minor(const struct view *view)
 
 static int plan_mount(const struct cmdline *line, const struct view *view, const struct device_group_change *change, json_t *plan, const char *what)
 {
-	_cleanup_free_ char *point = xstrdup(change->MountPoint), *group = xasprintf("%s-rg", change->name);
+	_cleanup_free_ char *point = xstrdup(change->MountPoint), *group = xasprintf("%s-rg", change->name), *rs = xasprintf("%s-fs", change->name);
 	_cleanup_free_ char *why = xasprintf("there is a resource group %s already; choose another name", group);
 
 	if (mount_point_check(point, NULL) < 0)
 		return command_usage(line, "--mount takes the full path of a directory, such as /data");
 	ju_set_str(plan, "MountPoint", point);
-	return FIND(view->config->groups, name, group) ? command_failed(line, EXIT_EXISTS, what, why) : EXIT_OK;
+	if (FIND(view->config->groups, name, group))
+		return command_failed(line, EXIT_EXISTS, what, why);
+	FOR_ALL(other, view->config->groups)            /* the undo would remove it */
+		if (FIND(other->resources, name, rs)) {
+			_cleanup_free_ char *taken = xasprintf("resource %s exists already, in group %s; choose another name", rs, other->name);
+
+			return command_failed(line, EXIT_NO_OBJECT, what, taken);
+		}
+	return EXIT_OK;
 }
 
 int disk_pair_plan(const struct cmdline *line, struct view *view, const struct device_group_change *change, json_t *plan, const char *what)
@@ -152,64 +160,82 @@ int disk_copy_plan(const struct cmdline *line, const struct view *view, const st
 
 static json_t *group_request(const char *op, const char *group) { return ju_pack("{ss,ss}", "op", op, "rg", group); }
 
-/* node: the one that formats them; NULL: any. */
-static json_t *format_requests(const char *name, const char *node)
-{
-	return ju_pack("[o,{ss,so,s{ss}}]", node ? ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", name, "nodes", node) :
-						   group_request("group_bring", name),
-		       "op", "resource_change", "rs", json_sprintf("%s-devices", name), "ext", "Format", "FALSE");
-}
-
-static int format_disks(const struct cmdline *line, const char *name, const char *node, const char *what)
-{
-	return requests_in_turn(line, name, format_requests(name, node), what);
-}
-
 static bool only_formats(const struct device_group_change *change) { return !change->has.MountPoint || change->has.Copy_from; }
 
-json_t *disk_pair_sequels(const json_t *plan)
+/* Init has written the line of /etc/fstab, which the resource needs.  The disks are formatted after its creation, so that they stay blank if the
+ * cluster refuses it. */
+static json_t *start_requests(const struct device_group_change *change)
 {
-	_cleanup_shape_ const struct device_group_change *change = device_group_change_read(plan);
+	const char *name = change->name;
+	_cleanup_free_ char *group = xasprintf("%s-rg", name);
+	json_t *format = change->has.Copy_from ? ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", name, "nodes", change->Copy_from) :
+						 group_request("group_bring", name);
+	json_t *end = ju_pack("{ss,so,s{ss}}", "op", "resource_change", "rs", json_sprintf("%s-devices", name), "ext", "Format", "FALSE");
 
-	if (!only_formats(change))
-		return NULL;
-	return ju_pack("[{ss,so}]", "key", change->name, "requests", format_requests(change->name, change->has.Copy_from ? change->Copy_from : NULL));
+	if (only_formats(change))
+		return ju_pack("[o,o]", format, end);
+	return ju_pack("[{ss,ss,s{ss}},{ss,so,ss,ss,s{ss,ss},sb},o,o,o]", "op", "group_add", "rg", group, "props", "Nodelist", change->Nodelist,
+		       "op", "resource_add", "rs", json_sprintf("%s-fs", name), "rg", group, "type", STORAGE_TYPE, "ext", "FilesystemMountPoints",
+		       change->MountPoint, "GlobalDevicePaths", name, "enabled", true, format, end, group_request("group_bring", group));
 }
 
-/* The disks are formatted last, so that they stay blank if the cluster refuses the resource. */
-static int start_storage(const struct cmdline *line, const char *name, const char *group, const char *point, const char *what)
+/* done: the number of start_requests() that have succeeded. */
+static json_t *storage_removal(const struct device_group_change *change, size_t done)
 {
-	_cleanup_free_ char *rs = xasprintf("%s-fs", name);
-	int r = request_run(line, ju_pack("{ss,ss,ss,ss,s{ss,ss},sb}", "op", "resource_add", "rs", rs, "rg", group, "type", STORAGE_TYPE, "ext",
-					  "FilesystemMountPoints", point, "GlobalDevicePaths", name, "enabled", true), "%s", what);
+	_cleanup_free_ char *group = xasprintf("%s-rg", change->name), *rs = xasprintf("%s-fs", change->name);
+	json_t *list = json_array();
 
-	if (r != EXIT_OK)
-		return r;
-	r = format_disks(line, name, NULL, what);
-	if (r == EXIT_OK)
-		r = request_run(line, group_request("group_bring", group), "mount %s", point);
-	if (r == EXIT_OK)
-		(void)printf("Resource %s of group %s has mounted %s.  Add the services that use it to this group.\n", rs, group, point);
-	else if (request_run(line, ju_pack("{ss,s[s]}", "op", "resource_disable", "names", rs), "undo the creation") == EXIT_OK)
-		(void)request_run(line, ju_pack("{ss,ss}", "op", "resource_remove", "rs", rs), "undo the creation");
-	return r;
+	if (!only_formats(change) && done > 1) {
+		ju_push(list, ju_pack("{ss,s[s]}", "op", "resource_disable", "names", rs));
+		ju_push(list, ju_pack("{ss,ss}", "op", "resource_remove", "rs", rs));
+	}
+	if (!only_formats(change) && done > 0)
+		ju_push(list, group_request("group_remove", group));
+	return list;
+}
+
+json_t *disk_pair_sequels(const struct device_group_change *change, size_t sent)
+{
+	json_t *rest = start_requests(change), *undo = storage_removal(change, json_array_size(rest));
+
+	while (sent-- > 0)
+		json_array_remove(rest, 0);
+	ju_push(undo, ju_pack("{ss,s[{ss,so},o],sb}", "op", "config_change", "steps", "op", "resource_remove", "rs",
+			      json_sprintf("%s-devices", change->name), group_request("group_remove", change->name), "stop", true));
+	return ju_pack("[{ss,so,so}]", "key", change->name, "requests", rest, "undo", undo);
+}
+
+int disk_pair_register(const struct cmdline *line, const struct device_group_change *change)
+{
+	return only_formats(change) ? EXIT_OK : rtr_register_once(line, STORAGE_TYPE);
+}
+
+/* These requests leave the sequel alone, so the cluster still has the whole undo. */
+static void remove_storage(const struct cmdline *line, const struct device_group_change *change, size_t done)
+{
+	_cleanup_json_ json_t *requests = storage_removal(change, done);
+
+	for (size_t i = 0; i < json_array_size(requests); i++)
+		(void)request_run(line, json_incref(json_array_get(requests, i)), "undo the creation");        /* it reports a failure */
 }
 
 int disk_pair_start(const struct cmdline *line, const struct device_group_change *change, const char *what)
 {
-	const char *name = change->name;
-	_cleanup_free_ char *group = xasprintf("%s-rg", name);
-	int r;
+	_cleanup_json_ json_t *requests = start_requests(change);
+	_cleanup_free_ char *mount = xasprintf("mount %s", change->MountPoint);
+	size_t count = json_array_size(requests);
 
-	if (only_formats(change))
-		return format_disks(line, name, change->has.Copy_from ? change->Copy_from : NULL, what);
-	r = rtr_register_once(line, STORAGE_TYPE);
-	if (r == EXIT_OK)                       /* Init has written the line of /etc/fstab, which the resource needs */
-		r = request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "group_add", "rg", group, "props", "Nodelist", change->Nodelist), "%s", what);
-	if (r != EXIT_OK)
-		return r;
-	r = start_storage(line, name, group, change->MountPoint, what);
-	if (r != EXIT_OK)
-		(void)request_run(line, group_request("group_remove", group), "undo the creation");
-	return r;
+	for (size_t i = 0; i < count; i++) {
+		int r = request_run(line, with_sequels(json_incref(json_array_get(requests, i)), disk_pair_sequels(change, i + 1)), "%s",
+				    i + 1 == count && !only_formats(change) ? mount : what);
+
+		if (r != EXIT_OK) {
+			remove_storage(line, change, i);
+			return r;
+		}
+	}
+	if (!only_formats(change))
+		(void)printf("Resource %s-fs of group %s-rg has mounted %s.  Add the services that use it to this group.\n", change->name,
+			     change->name, change->MountPoint);
+	return EXIT_OK;
 }

@@ -12,8 +12,10 @@ int disk_copy_plan(const struct cmdline *line, const struct view *view, const st
 /* Brings the new, managed device group online, and with --mount also a new resource group that mounts it.  After a failure only the device
  * group is left. */
 int disk_pair_start(const struct cmdline *line, const struct device_group_change *change, const char *what);
-/* What that would send, as the sequels of the creation (cmd/common/client.h).  NULL: it has more steps. */
-json_t *disk_pair_sequels(const json_t *plan);
+/* What is left to send after so many of its requests, and the undo of the whole creation, for with_sequels().  The key is the name. */
+json_t *disk_pair_sequels(const struct device_group_change *change, size_t sent);
+/* Registers the resource type that disk_pair_start() needs, if any. */
+int disk_pair_register(const struct cmdline *line, const struct device_group_change *change);
 
 /* Was it made with --size? */
 bool disk_pair_has_size(const char *name, const char *devices);

@@ -31,7 +31,7 @@ int disk_sets_check(const struct cmdline *line, const struct hads *hads, const c
 }
 
 static int adopt(const struct cmdline *line, const struct hads *hads, const struct group_status *set,
-		 const struct strlist *nodes, bool switchback)
+		 const struct strlist *nodes, bool switchback, struct requests *moves)
 {
 	_cleanup_(strlist_done) struct strlist order = { 0 };
 	_cleanup_json_ json_t *change = NULL;
@@ -51,20 +51,20 @@ static int adopt(const struct cmdline *line, const struct hads *hads, const stru
 		.Failback = switchback ? "TRUE" : "FALSE",
 		.Preferenced = device_group_is_preferenced(set) ? NULL : "TRUE",
 	});
-	r = device_group_change(line, change);
+	r = device_group_collect(line, change);
 	if (r != EXIT_OK || !(FIND(hads->status->nodes, name, nodes->v[0]) ?: &no_node_status)->member)
 		return r;
-	return device_group_do(line, DG_SWITCH, set->name, nodes->v[0]);
+	return device_group_plan(line, DG_SWITCH, set, nodes->v[0], moves);
 }
 
 int disk_sets_adopt(const struct cmdline *line, const struct hads *hads, const char *disks,
-		    const struct strlist *nodes, bool switchback)
+		    const struct strlist *nodes, bool switchback, struct requests *moves)
 {
 	int r = EXIT_OK;
 
 	FOR_ALL(set, hads->status->device_groups)
 		if (r == EXIT_OK && text_has_word(disks, ",", set->name))
-			r = adopt(line, hads, set, nodes, switchback);
+			r = adopt(line, hads, set, nodes, switchback, moves);
 	return r;
 }
 

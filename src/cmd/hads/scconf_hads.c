@@ -113,15 +113,30 @@ static int remove_group(const struct cmdline *line, const char *host)
 	return r;
 }
 
-static int make_host(const struct cmdline *line, const char *host, const struct strlist *nodes, bool starts)
+static bool names_device_group(const struct hads *hads, const char *disks)
 {
+	FOR_ALL(set, hads->status->device_groups)
+		if (text_has_word(disks, ",", set->name))
+			return true;
+	return false;
+}
+
+/* Its device groups move before it starts.  *rest: the requests for that, which follow the change. */
+static int make_host(const struct cmdline *line, const struct hads *hads, const char *disks, const struct strlist *nodes, struct requests *rest)
+{
+	const char *host = cmdline_get(line, 'L');
 	int r;
 
 	(void)batch_set_open(line, true);
 	r = rtr_register_once(line, HADS_LOGHOST) ?: rtr_register_once(line, ADDRESS) ?: add_group(line, host) ?: add_disks(line, host);
 	for (size_t i = 0; r == EXIT_OK && i < line->values['i'].n; i++)
 		r = add_address(line, host, i, nodes);
-	if (r == EXIT_OK && starts) {
+	if (r == EXIT_OK && names_device_group(hads, disks)) {
+		r = disk_sets_adopt(line, hads, disks, nodes, !cmdline_has(line, 'm'), rest);
+		requests_add(rest, ju_pack("{ss,ss}", "op", "group_bring", "rg", host), "bring logical host %s online", host);
+		batch_set_sequel(line->batch, host, rest);
+		client_finish_steps();
+	} else if (r == EXIT_OK) {
 		r = request_run(line, ju_pack("{ss,ss}", "op", "group_manage", "rg", host), "bring logical host %s online", host);
 		strlist_add(&line->batch->start, host);
 	}
@@ -131,18 +146,11 @@ static int make_host(const struct cmdline *line, const char *host, const struct 
 	return r;
 }
 
-static bool names_device_group(const struct hads *hads, const char *disks)
-{
-	FOR_ALL(set, hads->status->device_groups)
-		if (text_has_word(disks, ",", set->name))
-			return true;
-	return false;
-}
-
 static int create_host(const struct cmdline *line)
 {
 	const char *host = cmdline_get(line, 'L'), *disks = cmdline_has(line, 'g') ? cmdline_get(line, 'g') : "";
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+	_cleanup_(requests_done) struct requests rest = { 0 };
 	struct hads hads;
 	int r = cmdline_list(line, 'n', &nodes) < 0 ? EXIT_USAGE : begin(line, &hads);
 
@@ -152,16 +160,10 @@ static int create_host(const struct cmdline *line)
 		r = check_new_host(line, &hads, host, &nodes);
 	if (r == EXIT_OK)
 		r = disk_sets_check(line, &hads, disks, &nodes);
-	bool adopts = r == EXIT_OK && names_device_group(&hads, disks);         /* those move before it starts */
-
-	if (adopts)
-		client_finish_steps();
-	r = r ?: make_host(line, host, &nodes, !adopts);
+	r = r ?: make_host(line, &hads, disks, &nodes, &rest);
 	bool is_made = line->batch->changed;
 
-	if (r == EXIT_OK && adopts)
-		r = disk_sets_adopt(line, &hads, disks, &nodes, !cmdline_has(line, 'm')) ?:
-		    request_run(line, ju_pack("{ss,ss}", "op", "group_bring", "rg", host), "bring logical host %s online", host);
+	r = r ?: requests_run_in_turn(line, host, &rest);
 	hads_done(&hads);
 	if (r != EXIT_OK && is_made)
 		command_note(line, "Logical host %s is configured, but not online.  Remove the cause, then run: haswitch %s %s; or remove the "

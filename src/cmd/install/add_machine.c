@@ -1,4 +1,8 @@
-/* clnode add NODE: makes a bare machine a member of the running cluster, over ssh. */
+/* clnode add NODE: makes a bare machine a member of the running cluster, over ssh.
+ *
+ * The request "keep" to the machine decides what a kill of this command leaves.  Before it, the machine
+ * undoes its installation, and the server on this node, the sponsor, removes the node again.  After it, the
+ * machine starts by itself.  While that request is on its way, the sponsor waits to see which it was. */
 #include <stdio.h>
 
 #include "base/infrastructure.h"
@@ -15,6 +19,7 @@
 #define NODE_ID_MAX 64
 #define OPT_ID	    '4'
 #define UNDO_MS	    30000
+#define APPEAR_S    120 /* systemd may need 90 s to stop a unit of --disable */
 
 struct addition {
 	struct rollout rollout; /* this node, then the new one */
@@ -172,6 +177,18 @@ static void take_back(const struct addition *a)
 		command_note(&line, "Node %s is removed from the configuration again", a->name);
 }
 
+/* Ctrl-C does not interrupt this.  wait_s: for the node to appear, before it is removed; -1: it stays. */
+static int guard_addition(struct addition *a, int wait_s)
+{
+	int interrupt = TAKE_FD(a->rollout.interrupt), code;
+
+	a->rollout.targets[0].request = ju_pack("{ss, ss*, si}", "op", "guard", "name",
+						wait_s < 0 ? NULL : a->name, "wait_s", wait_s);
+	code = rollout_exchange(&a->rollout);
+	a->rollout.interrupt = interrupt;
+	return code;
+}
+
 static int install(struct addition *a, struct share *share)
 {
 	const struct cmdline *line = a->rollout.line;
@@ -191,7 +208,7 @@ static int install(struct addition *a, struct share *share)
 		json_decref(share->table);
 		share->table = json_incref(reply->data);
 		share->generation = (uint64_t)reply->generation;
-		code = rollout_install(&a->rollout, share);
+		code = rollout_install(&a->rollout, share) ?: guard_addition(a, APPEAR_S) ?: rollout_keep(&a->rollout, true);
 	}
 	if (code != EXIT_OK)
 		take_back(a);
@@ -246,7 +263,11 @@ static int add(struct addition *a)
 			 : "Starting the node.");
 	if (plan)
 		return EXIT_OK;
+	code = guard_addition(a, 0);
+	if (code != EXIT_OK)
+		return code;
 	code = install(a, &share);
+	(void)guard_addition(a, -1); /* a sponsor that does not answer has ended, and removes nothing */
 	return code == EXIT_OK ? start(a) : code;
 }
 

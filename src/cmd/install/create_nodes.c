@@ -114,9 +114,8 @@ static int read_order(const struct cmdline *line, struct order *order)
 	if (code == EXIT_OK && order->name && order->nodes.n == 1 && !streq(order->name, order->nodes.v[0]) &&
 	    is_host(order->name))
 		return command_usage(line,
-				     "%s is a machine, but stands where the name of the cluster belongs: "
-				     "separate the nodes by commas, "
-				     "or choose another name",
+				     "%s is a machine, but the last operand must be the name of the cluster: "
+				     "separate the nodes by commas, or choose another name",
 				     order->name);
 	return code ?: read_sites(line, order) ?: read_networks(line, &order->networks);
 }
@@ -206,12 +205,12 @@ static int check_repetition(const struct rollout *rollout, const struct order *o
 		const json_t *own = t->facts->table;
 
 		if (!own)
-			return rollout_fail(rollout,
-					    "%s is a node of cluster %s, but %s is not set up. If the "
-					    "cluster runs, use clnode remove "
-					    "and clnode add for %s; if not, " CREATION_CLEAN_UP
-					    " on the other machines",
-					    node->name, name, t->name, t->name);
+			return rollout_fail(
+				rollout,
+				"%s is a node of cluster %s, but %s is not set up. If the cluster runs, use "
+				"clnode remove and clnode add for %s; if not, " CREATION_CLEAN_UP
+				" on the other machines",
+				node->name, name, t->name, t->name);
 		if (!streq(infra_cluster(own, CLUSTER_ID), infra_cluster(table, CLUSTER_ID)))
 			return rollout_fail(rollout,
 					    "%s is a node of cluster %s, but %s is a node of another "
@@ -363,7 +362,7 @@ static int create(struct rollout *rollout, struct order *order)
 		    plan ? "Without --dry-run they get a key and the configuration, and start."
 			 : "Starting the nodes.");
 	if (!plan)
-		code = rollout_install(rollout, &share);
+		code = rollout_install(rollout, &share) ?: rollout_keep(rollout, false);
 	if (!plan && code == EXIT_OK)
 		code = start_and_wait(rollout);
 	if (code != EXIT_OK)

@@ -400,16 +400,17 @@ int rollout_check(struct rollout *rollout, const struct share *share)
 
 int rollout_install(struct rollout *rollout, const struct share *share)
 {
-	int code;
-
 	FOR_EACH_TARGET(t, rollout)
 		t->installed = !t->sponsor;
-	code = send_share(rollout, "install", share);
-	if (code != EXIT_OK)
-		return code;
+	return send_share(rollout, "install", share);
+}
+
+int rollout_keep(struct rollout *rollout, bool starts_alone)
+{
 	FOR_EACH_TARGET(t, rollout)
 		if (t->installed)
-			t->request = ju_pack("{ss}", "op", "keep");
+			t->request = ju_pack("{ss, sb, so}", "op", "keep", "starts_alone", starts_alone,
+					     "units", strings_json(&t->facts->units));
 	return rollout_exchange(rollout);
 }
 

@@ -1,6 +1,6 @@
 /* Makes several machines nodes: the steps that "cluster create --nodes" and "clnode add" have in common.
  *
- *   open -> check -> test_links -> install -> start -> close
+ *   open -> check -> test_links -> install -> keep -> start -> close
  *
  * The first three steps change nothing.  If the rollout is closed before the start, all machines are as they
  * were. From the start on nothing is undone, because a node panics when the others leave it without a quorum.
@@ -50,6 +50,9 @@ int rollout_test_links(struct rollout *rollout);
 /* After the test of the links: the round trip of the slowest path. */
 int rollout_time_links(struct rollout *rollout, int64_t *ret_us);
 int rollout_install(struct rollout *rollout, const struct share *share);
+/* From here on the machines keep their files if this command is killed.  starts_alone: they then do the work
+ * of rollout_start() by themselves. */
+int rollout_keep(struct rollout *rollout, bool starts_alone);
 /* Disables the units of --disable, and starts the nodes that have never been members. */
 int rollout_start(struct rollout *rollout);
 /* Waits until these nodes are members. */

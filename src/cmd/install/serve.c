@@ -1,17 +1,20 @@
 /* cluster create --serve: carries out the requests of rollout.c on this machine.  Each request and each reply
  * is one line of JSON.  If the input ends between "install" and "keep", the installation is undone: the
- * machine that gave the orders has died, or cannot be reached. */
+ * machine that gave the orders has died, or cannot be reached.  add_machine.c says what else happens then. */
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/file.h>
 
 #include "api/lib/ask.h"
+#include "base/clock.h"
 #include "base/cluster_keys.h"
 #include "base/paths.h"
 #include "base/shapes/cluster.h"
 #include "base/shapes/install.h"
+#include "cmd/common/client.h"
 #include "cmd/common/props.h"
 #include "cmd/install/commands.h"
 #include "cmd/install/creation.h"
@@ -21,6 +24,8 @@
 
 #define LOCK_FILE	  "/run/cluster-create.lock"
 #define STATUS_TIMEOUT_MS 2000
+#define STATUS_GAP_MS	  500
+#define REMOVAL_S	  60
 
 /* An ssh server may need hours to notice a dead connection.  So silence ends the conversation, too. */
 #define UNKEPT_SILENCE_S 60  /* after "install" */
@@ -33,6 +38,8 @@ struct server {
 	struct strlist notes; /* for the next reply */
 	int lock;
 	bool kept;
+	const struct serve_request *start; /* the "keep" whose start is still to come; NULL: none */
+	const struct serve_request *guard; /* the last "guard"; NULL: none */
 };
 
 /* ---- looking ---- */
@@ -47,8 +54,7 @@ static int take_lock(struct server *s, struct err *err)
 	if (flock(s->lock, LOCK_EX | LOCK_NB) < 0)
 		return err_set(err, -EBUSY,
 			       "another cluster create, rotate-key or clnode add works on this machine, or "
-			       "two of the names "
-			       "lead to it: wait for that command, or correct the names");
+			       "two of the names lead to it: wait for that command, or correct the names");
 	return 0;
 }
 
@@ -234,11 +240,21 @@ static int install(struct server *s, const struct serve_request *request, json_t
 static int keep(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
 	s->kept = true;
+	shape_free(s->start);
+	s->start = request->starts_alone ? serve_request_read(request->json) : NULL;
+	return 0;
+}
+
+static int guard(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
+{
+	shape_free(s->guard);
+	s->guard = request->has.name ? serve_request_read(request->json) : NULL;
 	return 0;
 }
 
 static int undo(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
+	shape_free(TAKE_PTR(s->start));
 	creation_undo(&s->creation);
 	return 0;
 }
@@ -256,9 +272,11 @@ static int run_or_explain(const char *const argv[], const char *what, struct err
 static int disable(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
 	FOR_ALL(unit, request->units) {
-		const char *const argv[] = { "systemctl", "disable", "--now", "--", unit, NULL };
+		/* "disable --now" does not stop a script of /etc/init.d. */
+		const char *const argv[] = { "systemctl", "disable", "--", unit, NULL };
+		const char *const stop[] = { "systemctl", "stop", "--", unit, NULL };
 		_cleanup_free_ char *what = xasprintf("disable %s", unit);
-		int r = run_or_explain(argv, what, err);
+		int r = run_or_explain(argv, what, err) ?: run_or_explain(stop, what, err);
 
 		if (r < 0)
 			return r;
@@ -268,6 +286,7 @@ static int disable(struct server *s, const struct serve_request *request, json_t
 
 static int start(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
+	shape_free(TAKE_PTR(s->start));
 	if (s->creation.done)
 		creation_finish(&s->creation, &s->notes);
 	if (!machine_has_systemd())
@@ -275,6 +294,40 @@ static int start(struct server *s, const struct serve_request *request, json_t *
 			    "The machine does not use systemd: run " PREFIX_SC "/node-boot at each boot");
 	return run_or_explain((const char *const[]){ PREFIX_SC "/node-service", "start", NULL },
 			      "start the cluster software", err);
+}
+
+/* ---- after the end of the command ---- */
+
+/* Nobody is left to hear of a failure; cluster status shows a node that has not started. */
+static void start_alone(struct server *s)
+{
+	(void)disable(s, s->start, NULL, NULL);
+	(void)start(s, NULL, NULL, NULL);
+}
+
+static bool is_reachable(const char *name)
+{
+	_cleanup_shape_ const struct status_reply *status = read_status();
+
+	return (FIND(status->nodes, name, name) ?: &no_node_status)->reachable;
+}
+
+/* The cluster refuses the removal if the node was never added, or has just come up. */
+static void take_back_addition(const struct cmdline *given, const struct serve_request *order)
+{
+	_cleanup_free_ char *text = xasprintf("clnode add %s", order->name);
+	struct cmdline line = *given;
+
+	for (int64_t end_ms = monotonic_ms() + order->wait_s * 1000; monotonic_ms() < end_ms;
+	     (void)poll(NULL, 0, STATUS_GAP_MS))
+		if (is_reachable(order->name))
+			return;
+	line.text = text;
+	line.deadline_ms = (uint64_t)monotonic_ms() + (uint64_t)REMOVAL_S * 1000;
+	(void)request_run(&line,
+			  ju_pack("{ss, ss, ss}", "op", "node_remove", "node", order->name, "message",
+				  "taken back, because the command has ended before the machine was set up"),
+			  "remove node %s again", order->name);
 }
 
 /* ---- the conversation ---- */
@@ -290,7 +343,7 @@ static int carry_out(struct server *s, const struct serve_request *request, json
 		{ "send", send_tokens }, { "hear", hear_tokens },   { "install", install },
 		{ "keep", keep },	 { "undo", undo },	    { "disable", disable },
 		{ "start", start },	 { "status", tell_status }, { "key", tell_key },
-		{ "stage", stage_key },	 { "switch", switch_key },
+		{ "stage", stage_key },	 { "switch", switch_key },  { "guard", guard },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ops); i++)
@@ -369,6 +422,11 @@ int cluster_create_serve(const struct cmdline *line)
 	if (!s.kept)
 		creation_undo(&s.creation);
 	probe_done(&s.probe);
+	if (s.start)
+		start_alone(&s);
+	if (s.guard)
+		take_back_addition(line, s.guard);
+	shape_free(s.guard);
 	share_done(&s.creation.share);
 	json_decref(s.heard);
 	closep(&s.lock);

@@ -88,7 +88,11 @@ static int begin(const struct cmdline *given, const struct operation_target *tar
 		ju_set_bool(request, "force", true);
 	}
 	line.deadline_ms = MAX(line.deadline_ms, (uint64_t)monotonic_ms() + BEGIN_MS);
-	return r ?: request_run(&line, json_incref(request), "%s", what);
+	if (r != EXIT_OK)
+		return r;
+	return requests_in_turn(
+		&line, target->subject,
+		order->first ? ju_pack("[O,O]", order->first, request) : ju_pack("[O]", request), what);
 }
 
 static json_t *facts_json(const struct operation_order *order)
@@ -125,9 +129,12 @@ int operation_carry_out(const struct cmdline *line, const struct operation_targe
 	r = r ?: operation_look(line, &driver);
 	if (r == EXIT_OK && driver.work->run != line->run)
 		return command_failed(line, EXIT_STATE, "watch the operation",
-				      "another one has taken its place; see cluster operation list");
+				      "another operation has replaced it; see cluster operation list");
 	r = r ?: operation_watch(line, &driver);
 	if (order->ret_is_final)
 		*order->ret_is_final = driver.work && driver.work->is_final;
+	if (order->ret_facts && driver.work && driver.work->run == line->run &&
+	    !operation_is_open(driver.operation))
+		*order->ret_facts = json_incref(driver.work->facts);
 	return r;
 }

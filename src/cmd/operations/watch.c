@@ -77,6 +77,8 @@ static void print_lines(struct watch *w)
 			(void)command_failed(w->line, failure_of(work), w->what, one->text);
 		else if (streq(one->tone, TONE_NOTE))
 			command_note(w->line, "%s", one->text);
+		else if (streq(one->tone, TONE_AS_IS))
+			(void)fputs(one->text, stderr);
 		else
 			(void)puts(one->text);
 		(void)fflush(stdout);
@@ -245,5 +247,5 @@ int operation_watch(const struct cmdline *line, struct operation_driver *d)
 			return r;
 	}
 	return command_failed(line, EXIT_STATE, w.what,
-			      "another operation has taken its place; see cluster operation list");
+			      "another operation has replaced it; see cluster operation list");
 }

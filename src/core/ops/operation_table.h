@@ -1,7 +1,7 @@
 /* The table OPERATION_TABLE has the last operation of each subject.  It is no configuration.
  *
  *     SUBJECT           an OperationStatus, as JSON: the name of a database, service:NAME, node:NAME,
- *                       or ROLL_RECORD
+ *                       ROLL_RECORD or APPLY_RECORD
  *     SUBJECT.work      a text that only src/operations understands; it may quote a server
  *     cluster.identity  a random name.  It is here because no export has this table
  *
@@ -10,15 +10,20 @@
 #include "base/shapes/cluster.h"
 #include "core/ccr/ccr.h"
 
-#define OPERATION_RESTART "restart"
-#define OPERATION_ELECT	  "elect"
-#define OPERATION_VERIFY  "verify" /* routine work, and no problem of the status */
-#define OPERATION_ROLL	  "roll"
-#define OPERATION_CREATE  "create" /* begins the name of each kind that makes its database */
+#define OPERATION_RESTART	 "restart"
+#define OPERATION_ELECT		 "elect"
+#define OPERATION_VERIFY	 "verify" /* routine work, and no problem of the status */
+#define OPERATION_ROLL		 "roll"
+#define OPERATION_APPLY		 "apply"
+#define OPERATION_RESTORE_EXPORT "restore"
+#define OPERATION_CREATE	 "create" /* begins the name of each kind that makes its database */
 
+#define APPLY_RECORD	 "cluster.apply"
 #define SERVICE_SUBJECT	 "service:"
 #define NODE_SUBJECT	 "node:"
 #define CLUSTER_IDENTITY "cluster.identity"
+
+#define APPLY_MAX_BYTES (8u << 20) /* of the work of APPLY_RECORD, which has an export */
 
 #define OPERATION_RUNNING "running"
 #define OPERATION_UNDOING "undoing"
@@ -49,7 +54,7 @@ struct subject {
 
 static inline struct subject subject_of(const char *key)
 {
-	if (streq(key, ROLL_RECORD))
+	if (streq(key, ROLL_RECORD) || streq(key, APPLY_RECORD))
 		return (struct subject){ SUBJECT_CLUSTER, key, "cluster" };
 	if (text_after(key, SERVICE_SUBJECT))
 		return (struct subject){ SUBJECT_SERVICE, text_after(key, SERVICE_SUBJECT), "service" };

@@ -28,9 +28,10 @@ static int64_t next_serial(const struct rgm *rgm)
 
 static int check_work(struct op *op)
 {
-	if (strlen(op->args.work ?: "") > WORK_MAX_BYTES)
-		return op_fail(op, SCHA_ERR_INVAL, "the record of an operation has at most %u bytes",
-			       WORK_MAX_BYTES);
+	unsigned most = streq(op->args.rs, APPLY_RECORD) ? APPLY_MAX_BYTES : WORK_MAX_BYTES;
+
+	if (strlen(op->args.work ?: "") > most)
+		return op_fail(op, SCHA_ERR_INVAL, "the record of an operation has at most %u bytes", most);
 	return 0;
 }
 
@@ -55,15 +56,29 @@ static int check_node(struct rgm *rgm, struct op *op, const char *name)
 	return 0;
 }
 
+static int check_apply(struct rgm *rgm, struct op *op)
+{
+	struct err err = { 0 };
+
+	if (level_require(rgm->level, FEATURE_WHOLE_OPERATIONS, "an operation that applies an export", &err) <
+	    0)
+		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
+	if (!streq(op->args.kind, OPERATION_APPLY) && !streq(op->args.kind, OPERATION_RESTORE_EXPORT))
+		return op_fail(op, SCHA_ERR_INVAL, "only apply and restore have the name " APPLY_RECORD);
+	return 0;
+}
+
 /* A service or a database may be about to be made. */
 static int check_subject(struct rgm *rgm, struct op *op)
 {
 	const struct subject subject = subject_of(op->args.rs);
 	struct err err = { 0 };
 
+	if (streq(op->args.rs, APPLY_RECORD))
+		return check_apply(rgm, op);
 	if (streq(op->args.kind, OPERATION_ROLL) != (subject.sort == SUBJECT_CLUSTER))
 		return op_fail(op, SCHA_ERR_INVAL,
-			       "a roll, and no other operation, has the name " ROLL_RECORD);
+			       "the name " ROLL_RECORD " is reserved for cluster roll, which needs it");
 	if (subject.sort == SUBJECT_NODE)
 		return check_node(rgm, op, subject.name);
 	if (subject.sort == SUBJECT_DATABASE && text_after(op->args.kind, OPERATION_CREATE) &&

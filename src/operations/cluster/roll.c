@@ -15,6 +15,7 @@
  * moves twice only if none of its nodes is finished when it must leave. */
 #include "base/paths.h"
 #include "base/shapes/forecast.h"
+#include "operations/cluster/apply.h"
 #include "operations/cluster/roll_steps.h"
 
 #define FIRST_CHECK_MS 5000 /* check-stop may refuse so long before the first node */
@@ -376,12 +377,15 @@ static void tell_stop(struct runner *r)
 	else if (node->json && !is_changed)
 		runner_note(r, "The roll has not changed %s", node->name);
 	else if (node->json && (is_given_back || !*node->standby))
-		runner_note(r, "%s is changed, and may run services. To keep them away: clnode standby %s",
+		runner_note(r,
+			    "The roll has changed %s, and it may run services. To prevent that: clnode "
+			    "standby %s",
 			    node->name, node->name);
-	runner_note(r,
-		    "The roll has not finished %s. To go on there, remove the cause, and repeat the command "
-		    "within a day",
-		    facts(r)->pending);
+	runner_note(
+		r,
+		"The roll has not finished %s. To continue with it, remove the cause, and repeat the command "
+		"within a day",
+		facts(r)->pending);
 }
 
 /* The name of the node follows a text that ends with a blank. */
@@ -408,5 +412,5 @@ const struct operation_kind operation_roll = { OPERATION_ROLL,
 					       .doing = doing,
 					       .pending = pending_nodes };
 
-const struct subject_class cluster_class = { (const struct operation_kind *const[]){ &operation_roll,
-										     NULL } };
+const struct subject_class cluster_class = { (const struct operation_kind *const[]){
+	&operation_roll, &operation_apply, &operation_restore_export, NULL } };

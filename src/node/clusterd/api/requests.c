@@ -14,7 +14,7 @@
 #include "scha_err.h"
 
 #define MESSAGE_MAX 2000 /* bytes */
-#define SEQUEL_MAX  8
+#define SEQUEL_MAX  64
 #define CONTINUES   "continues" /* a note in the parameters: they have taken the place of a sequel */
 #define ANSWER_MS   1000	/* a request is withdrawn so early that its client still learns of it */
 
@@ -174,6 +174,12 @@ static int refuse_ocf_secrets(struct node *node, const struct client_request *re
 	return 0;
 }
 
+static int refuse_secrets(struct node *node, const struct client_request *request, struct err *err)
+{
+	return is_about_cluster(request) ? secret_refuse(request->json, err)
+					 : refuse_ocf_secrets(node, request, err);
+}
+
 /* The history shows these texts on the terminals of other users.  text NULL: sets nothing. */
 static void set_plain_text(json_t *request, const char *key, const char *text)
 {
@@ -269,17 +275,27 @@ static json_t *for_engine(struct node *node, const struct rgm *rgm, const struct
 	return copy;
 }
 
+static json_t *all_for_engine(struct node *node, const struct rgm *rgm, const struct request_params *params,
+			      const json_t *requests)
+{
+	json_t *all = json_array();
+
+	FOR_EACH_READ(client_request, next, requests)
+		ju_push(all, for_engine(node, rgm, params, next));
+	return all;
+}
+
 static struct client client_of(struct node *node, const struct rgm *rgm, struct vl_call *call,
 			       const struct request_params *params, const char *by)
 {
 	struct client client = { .call = call, .continues = ju_bool(params->json, CONTINUES, false) };
 
 	FOR_ALL(sequel, params->sequels) {
-		json_t *requests = json_array();
+		struct sequel_steps steps = { all_for_engine(node, rgm, params, sequel->requests),
+					      all_for_engine(node, rgm, params, sequel->undo),
+					      client.continues };
 
-		FOR_EACH_READ(client_request, next, sequel->requests)
-			ju_push(requests, for_engine(node, rgm, params, next));
-		sequel_add(&client.sequels, node, vl_call_peer(call)->pid, sequel->key, requests, by,
+		sequel_add(&client.sequels, node, vl_call_peer(call)->pid, sequel->key, steps, by,
 			   params->wait_ms);
 	}
 	return client;
@@ -297,8 +313,7 @@ static void submit_request(struct node *node, struct vl_call *call, json_t *json
 
 	if (!rgm)
 		return;
-	if ((is_about_cluster(request) ? secret_refuse(request->json, &err)
-				       : refuse_ocf_secrets(node, request, &err)) < 0) {
+	if (refuse_secrets(node, request, &err) < 0) {
 		api_refuse(call, SCHA_ERR_PROP, err.text);
 		return;
 	}
@@ -436,18 +451,16 @@ static bool may_ask(const struct node *node, struct vl_call *call, const json_t 
 }
 
 /* A sequel gets no help with secrets, so it may have none. */
-static bool may_ask_next(struct node *node, struct vl_call *call, const struct sequel_order *sequel)
+static bool may_ask_next(struct node *node, struct vl_call *call, const json_t *requests)
 {
 	struct err err = { 0 };
 
-	FOR_EACH_READ(client_request, next, sequel->requests) {
+	FOR_EACH_READ(client_request, next, requests) {
 		if (!may_ask(node, call, next->json))
 			return false;
-		if (json_array_size(sequel->requests) > SEQUEL_MAX || is_about_cluster(next) ||
-		    secrets_are_in(next) || refuse_ocf_secrets(node, next, &err) < 0) {
-			api_refuse(call, SCHA_ERR_INVAL,
-				   "a sequel has 8 requests at most, no secret, and no change of the cluster "
-				   "itself");
+		if (json_array_size(requests) > SEQUEL_MAX || secrets_are_in(next) ||
+		    refuse_secrets(node, next, &err) < 0) {
+			api_refuse(call, SCHA_ERR_INVAL, "a sequel has 64 requests at most, and no secret");
 			return false;
 		}
 	}
@@ -468,7 +481,7 @@ void api_request(struct vl_call *call, json_t *json, void *ctx)
 	if (!may_ask(node, call, params->request))
 		return;
 	FOR_ALL(sequel, params->sequels)
-		if (!may_ask_next(node, call, sequel))
+		if (!may_ask_next(node, call, sequel->requests) || !may_ask_next(node, call, sequel->undo))
 			return;
 	if (uid == 0) {
 		_cleanup_free_ char *person = plain_text(params->person),

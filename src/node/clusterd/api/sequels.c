@@ -17,7 +17,8 @@ struct sequel {
 	uv_poll_t ended;
 	uv_timer_t now; /* in the place of `ended`, without a pidfd */
 	char *key, *by;
-	json_t *requests;
+	struct sequel_steps steps;
+	bool undoes; /* a failure does not stop it, because an undo also names objects that were never made */
 	uint64_t expires_ms; /* 0: never */
 };
 
@@ -26,7 +27,8 @@ static void sequel_free(uv_handle_t *handle)
 	struct sequel *s = handle->data;
 
 	closep(&s->pidfd);
-	json_decref(s->requests);
+	json_decref(s->steps.requests);
+	json_decref(s->steps.undo);
 	free(s->key);
 	free(s->by);
 	free(s);
@@ -48,7 +50,7 @@ static void unlist(struct sequel *s)
 
 static void send_next(struct sequel *s)
 {
-	_cleanup_json_ json_t *request = json_incref(json_array_get(s->requests, 0));
+	_cleanup_json_ json_t *request = json_incref(json_array_get(s->steps.requests, 0));
 	struct node *node = s->node;
 
 	unlist(s);
@@ -57,9 +59,10 @@ static void send_next(struct sequel *s)
 		return;
 	}
 	s->expires_ms = 0;
-	json_array_remove(s->requests, 0);
-	log_notice("a command of %s has ended before its last request, so this node goes on with %s", s->by,
-		   s->key);
+	s->steps.has_begun = true;
+	json_array_remove(s->steps.requests, 0);
+	log_notice("a command of %s has ended before its last request, so this node %s %s", s->by,
+		   s->undoes ? "takes back" : "goes on with", s->key);
 	api_submit(node, (struct client){ .sequels = s }, request, s->by);
 }
 
@@ -74,20 +77,21 @@ static void on_now(uv_timer_t *timer)
 	send_next(timer->data);
 }
 
-void sequel_add(struct sequel **list, struct node *node, pid_t sender, const char *key, json_t *requests,
-		const char *by, int64_t wait_ms)
+void sequel_add(struct sequel **list, struct node *node, pid_t sender, const char *key,
+		struct sequel_steps steps, const char *by, int64_t wait_ms)
 {
-	int pidfd = json_array_size(requests) ? pidfd_open(sender, 0) : -1;
+	bool is_empty = !json_array_size(steps.requests) && !json_array_size(steps.undo);
+	int pidfd = is_empty ? -1 : pidfd_open(sender, 0);
 	struct sequel *s;
 
-	if (!json_array_size(requests) || (pidfd < 0 && errno != ESRCH)) {
-		json_decref(requests);
+	if (is_empty || (pidfd < 0 && errno != ESRCH)) {
+		json_decref(steps.requests);
+		json_decref(steps.undo);
 		return;
 	}
 	s = xcalloc(1, sizeof *s);
-	*s = (struct sequel){
-		*list, node, sender, pidfd, .key = xstrdup(key), .by = xstrdup(by), .requests = requests
-	};
+	*s = (struct sequel){ *list,	     node, sender, pidfd, .key = xstrdup(key), .by = xstrdup(by),
+			      .steps = steps };
 	if (pidfd < 0)
 		(void)uv_timer_init(node->loop, &s->now);
 	else
@@ -103,7 +107,12 @@ void sequels_settle(struct sequel *list, bool has_succeeded)
 {
 	for (struct sequel *s; (s = list);) {
 		list = s->next;
-		if (!has_succeeded || !json_array_size(s->requests)) {
+		if (!has_succeeded && !s->undoes) {
+			json_decref(s->steps.requests);
+			s->steps.requests = s->steps.has_begun ? TAKE_PTR(s->steps.undo) : NULL;
+			s->undoes = true;
+		}
+		if (!json_array_size(s->steps.requests)) {
 			sequel_close(s);
 			continue;
 		}
