@@ -256,16 +256,26 @@ cd %buildroot; mkdir -p etc usr/lib/systemd/system; touch etc/shop.conf usr/lib/
 %config /etc/shop.conf
 /usr/lib/systemd/system/shop@.service
 """
+# It has only an init script, and hands one of its files to ucf.
+DEB = """cd /root; mkdir -p old/DEBIAN old/etc/init.d old/etc/default; cd old
+    printf '%s\\n' 'Package: old' 'Version: 1' 'Architecture: all' 'Maintainer: a' 'Description: b' \
+        >DEBIAN/control
+    touch etc/init.d/old etc/default/old /etc/old.conf; echo /etc/default/old >DEBIAN/conffiles
+    dpkg-deb -b . ../old.deb; dpkg --force-confnew --no-triggers -i ../old.deb; ucfr old /etc/old.conf"""
 
 
 @pytest.mark.parametrize("unit, path",
-                         [("haproxy", "/etc/haproxy/haproxy.cfg"), ("shop@a", "/etc/shop.conf")])
+                         [("haproxy", "/etc/haproxy/haproxy.cfg"), ("shop@a", "/etc/shop.conf"),
+                          ("old", "/etc/default/old"), ("old", "/etc/old.conf")])
 def test_the_package_of_a_unit_knows_its_files(cluster, unit, path):
     if unit == "shop@a":
         each(cluster, RPM, input=SPEC)
+    if unit == "old":
+        each(cluster, DEB)
     sh(cluster, UNIT % (unit, unit, unit) + f"; {CHECK}; echo '# new' >>{path}")
     assert f"{path} differs" in refused(cluster, CHECK)
     sh(cluster, f"cluster service sync unit; {CHECK}; clrg delete -F unit-rg")
+    sh(cluster, f"clrt unregister systemd.{unit}")
     assert everywhere(cluster, f"tail -n1 {path}") == {"# new\n"}
 
 
@@ -276,6 +286,21 @@ def test_a_new_service_does_not_get_the_files_of_an_old_one(cluster):
     cluster.wait_members()
     sh(cluster, f"{ADD} -n node3,node1")
     until(cluster, "cluster service log -n node3 app", "starts with one")
+
+
+def test_services_of_one_group_share_their_files(cluster):
+    each(cluster, "echo one >/etc/side.conf")
+    try:
+        sh(cluster, "cluster service add side --with app --run 'sleep 1000' --files /etc/side.conf "
+                    "--exclude '*.pid'")
+        shown = sh(cluster, "clrg show -p Compared_files,Excluded_files app-rg").split()
+        assert "/etc/app,/etc/side.conf" in shown and "/etc/app/own.*,*.pid" in shown
+        assert "no longer" not in sh(cluster, "cluster service set side --files /etc/side.conf,/etc/app")
+        said = sh(cluster, "cluster service set side --files /etc/side.conf --exclude '*.pid'")
+        assert "shares --files with app, which no longer has /etc/app" in said
+        assert "shares --exclude with app, which no longer has /etc/app/own.*" in said
+    finally:
+        attempt(cluster, "cluster service remove side")
 
 
 def test_limits(cluster):

@@ -239,17 +239,26 @@ def test_a_stop_that_waits_for_the_disk_does_not_time_out(cluster):
         assert switch.wait(20) == 0
 
 
-def serve_with_access_log(cluster):
+def serve_with_access_log(cluster, options=""):
     """As Debian installs nginx: each request writes to the system disk."""
-    serve(cluster)
+    serve(cluster, options)
     for node in cluster.nodes():
         cluster.lab.sh(node, "sed -i 's,access_log off,access_log /var/log/access.log,' /etc/nginx-web.conf")
     cluster.lab.sh("node1", "cluster service restart web")
     return Client(cluster.lab, "app1:80")
 
 
-def test_a_service_that_the_disk_blocks_moves(cluster):
-    client = serve_with_access_log(cluster)
+@pytest.mark.parametrize("options, beside, group", [
+    ("", ":", "web-rg"),
+    ("--hot-standby", "clrg switch -n node1 web-sa-rg", "web-sa-rg"),
+    ("", "cluster job add yearly --with web --schedule @yearly --run true; "
+         "cluster service add lb --health-port 81 --run 'sleep 999' -n node2,node1; "
+         "cluster service add far --address app2 --port 82 --hot-standby -n node2,node1 "
+         "--run 'python3 -m http.server 82'; clrg switch -n node2 far-sa-rg", "web-rg"),
+], ids=["alone", "hot standby", "beside groups without clients"])
+def test_a_service_that_the_disk_blocks_moves(cluster, options, beside, group):
+    client = serve_with_access_log(cluster, options)
+    cluster.lab.sh("node1", f"set -e; {beside}")
     start = time.monotonic()
     cluster.lab.system_disk("node1", "freeze")
     gap = client.moved_after(start, 60)
@@ -258,8 +267,8 @@ def test_a_service_that_the_disk_blocks_moves(cluster):
     stays_up(cluster)
     cluster.lab.system_disk("node1", "ok")
     cluster.wait_members(node="node1")
-    assert cluster.wait_online("web-rg") == "node2"
-    assert not cluster.lab.sh("node1", "pgrep -x nginx || :")
+    assert cluster.wait_online(group) == "node2"
+    assert options or not cluster.lab.sh("node1", "pgrep -x nginx || :")
 
 
 @pytest.mark.parametrize("disks, goal", [("node1", "node2"), ("all", "node1")])
@@ -407,3 +416,31 @@ def test_a_primary_crashes_while_all_disks_are_slow(cluster):
     assert "ERROR" not in cluster.lab.sh(primary, "cat /var/cluster/logs/db.log")
     writer.stop()
     assert not db.lost(writer)
+
+
+def serve_files(cluster):
+    for node in cluster.nodes():
+        cluster.lab.sh(node, "mkdir /etc/app; echo one >/etc/app/conf; sync /etc/app/conf /etc/app /etc")
+    cluster.lab.sh("node1", "cluster service add app --run 'sleep 1000' --files /etc/app "
+                            "--reload 'cp /etc/app/conf /run/loaded'; cluster service sync app")
+
+
+def test_a_power_cut_after_a_sync_takes_no_edit_from_its_node(cluster):
+    """Else the loss looks like a new edit, and the status advises to spread it."""
+    serve_files(cluster)
+    cluster.lab.sh("node3", "cd /etc/app; echo two >>conf; echo key >key; cluster service sync app")
+    cluster.lab.crash("node3")
+    cluster.lab.boot("node3")
+    cluster.wait_members()
+    assert cluster.lab.sh("node3", "cat /etc/app/conf /etc/app/key").split() == ["one", "two", "key"]
+
+
+def test_a_sync_that_fails_on_one_node_says_that_nothing_was_reloaded(cluster):
+    serve_files(cluster)
+    cluster.lab.system_disk("node3", "hang")
+    done = cluster.cmd("node1", "sh", "-c", "echo two >/etc/app/conf; cluster service sync --reload app")
+    cluster.lab.system_disk("node3", "ok")
+    assert done.returncode != 0 and "The service has not reloaded them" in done.stderr, done.stderr
+    cluster.lab.sh("node1", "test ! -e /run/loaded")
+    assert poll(lambda: not cluster.cmd("node1", "sh", "-c", "cluster service sync -r app").returncode, 60)
+    assert cluster.lab.sh("node1", "cat /run/loaded").split() == ["two"]

@@ -1,4 +1,5 @@
 """Units beside the habits of their administrators: systemctl, apt, and Debian's postfix.  On two nodes."""
+import re
 import time
 
 from machines import Failure, each, wait
@@ -36,6 +37,17 @@ printf 'Maintainer: a\\nDescription: b\\n' >>p/DEBIAN/control
 printf '#!/bin/sh -e\\nsystemctl restart worker@a\\n' >p/DEBIAN/postinst
 chmod +x p/DEBIAN/postinst; dpkg-deb -b p worker.deb; apt install --reinstall ./worker.deb
 """
+INIT_SCRIPT = """#!/bin/sh
+### BEGIN INIT INFO
+# Provides: old
+# Default-Start: 2 3 4 5
+# Default-Stop: 0 1 6
+### END INIT INFO
+case $1 in
+start) start-stop-daemon --start --background --make-pidfile --pidfile /run/old --exec /bin/sleep infinity;;
+stop) start-stop-daemon --stop --pidfile /run/old;;
+esac
+"""
 # Holds apt between the unpacking and the configuration, until a line comes.
 PAUSE = "if dpkg -s postfix | grep -q unpacked; then touch /run/unpacked; read line </run/go; fi"
 MASTER = "/var/spool/postfix/pid/master.pid"
@@ -63,6 +75,11 @@ def reloads(node):
     return int(node.sh("journalctl --sync; journalctl -b _PID=1 -o cat | grep -c '^Reloading[.]' || :"))
 
 
+def start_init_script(node):
+    node.write("/etc/init.d/old", INIT_SCRIPT, 0o755)
+    node.sh("update-rc.d old defaults; update-rc.d old enable; systemctl daemon-reload; systemctl start old")
+
+
 def install(site):
     """two nodes have postfix, and a unit of their own"""
     for name in set(site.machines) - {"node1", "node2"}:
@@ -70,8 +87,28 @@ def install(site):
     for node in site.nodes():
         node.write("/etc/systemd/system/worker@.service", WORKER)
     each(site.nodes(), lambda node: node.sh(f"apt install {PACKAGES}"))
-    site["node1"].sh("cluster create --nodes node1,node2 demo; "
+    each(site.nodes(), start_init_script)
+    site["node1"].sh("cluster create --nodes node1,node2 --disable old demo; "
                      "cluster set -p takeover_time=3000 -p heartbeat_timeout=30000")
+    for node in site.nodes():
+        expect_off(node, "old")
+
+
+def init_script(site):
+    """a script of /etc/init.d that runs, or starts at boot, is refused with a cure that works"""
+    one = site["node1"]
+    for options in ("--data /srv/old --disk d1 --dry-run", ""):
+        add = f"cluster service add old -t systemd:old {options}"
+        each(site.nodes(), start_init_script)
+        until(one, "cldevice list -v d1", "node2")
+        said = one.says(add)
+        if not (cure := re.search(r'run "(.*)" on each node', said)):
+            raise Failure(f"no cure: {said}")
+        for node in site.nodes():
+            node.sh(cure[1])
+            expect_off(node, "old")
+        one.sh(add)
+    one.sh("cluster service remove old")
 
 
 def prepared(site):
@@ -262,5 +299,5 @@ def upgrade(site):
     expect_off(one, "postfix@-")
 
 
-STEPS = [install, prepared, spare, by_hand, forced, writers, parts, successor, real_unit, wrapper,
-         killed, killed_in_session, upgrade]
+STEPS = [install, init_script, prepared, spare, by_hand, forced, writers, parts, successor, real_unit,
+         wrapper, killed, killed_in_session, upgrade]

@@ -26,7 +26,8 @@ char *list_with(const char *list, const struct strlist *items)
 	return strlist_join(&all, ",");
 }
 
-static const char *const group_lists[] = { "Nodelist", "RG_dependencies", "RG_affinities", "Global_resources_used", "Load_factors" };
+static const char *const group_lists[] = { "Nodelist", "RG_dependencies", "RG_affinities", "Global_resources_used", "Load_factors",
+					   "Compared_files", "Excluded_files" };
 
 const char *group_value(const void *object, const char *name, bool *ret_list)
 {

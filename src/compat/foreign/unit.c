@@ -142,6 +142,14 @@ bool unit_list_has(struct unit *unit, const char *name, const char *text)
 	return text ? strlist_has(&list, text) : list.n > 0;
 }
 
+static bool is_init_script(struct unit *unit)
+{
+	_cleanup_free_ char *source = NULL;
+
+	return sd_bus_get_property_string(unit->bus, SYSTEMD, unit->path, SYSTEMD ".Unit", "SourcePath", NULL, &source) >= 0 &&
+	       strstr(source, "/init.d/");
+}
+
 static int check_not_enabled(struct unit *unit, int depth, struct err *err);
 
 /* Such a link is from "systemctl enable --runtime", or from a generator.  "systemctl disable" removes neither, so this looks for the cause. */
@@ -182,10 +190,15 @@ static int check_not_enabled(struct unit *unit, int depth, struct err *err)
 		return err_set(err, -EBUSY, "unit %s is enabled at boot, so it would run on several nodes; run \"systemctl disable --now %s\" on "
 			       "each node", unit->name, unit->name);
 	/* Units from /etc/fstab or /etc/init.d are never "enabled". */
-	for (size_t i = 0; i < ARRAY_SIZE(targets); i++)
-		if (unit_list_has(unit, "WantedBy", targets[i]) || unit_list_has(unit, "RequiredBy", targets[i]))
-			return err_set(err, -EBUSY, "%s starts unit %s at boot, so it would run on several nodes; disable the unit on each node "
-				       "(in /etc/fstab: noauto)", targets[i], unit->name);
+	for (size_t i = 0; i < ARRAY_SIZE(targets); i++) {
+		if (!unit_list_has(unit, "WantedBy", targets[i]) && !unit_list_has(unit, "RequiredBy", targets[i]))
+			continue;
+		if (is_init_script(unit))               /* "disable --now" would not stop it */
+			return err_set(err, -EBUSY, "%s starts unit %s at boot, so it would run on several nodes; run \"systemctl disable %s; "
+				       "systemctl stop %s\" on each node", targets[i], unit->name, unit->name, unit->name);
+		return err_set(err, -EBUSY, "%s starts unit %s at boot, so it would run on several nodes; disable the unit on each node "
+			       "(in /etc/fstab: noauto)", targets[i], unit->name);
+	}
 	return 0;
 }
 

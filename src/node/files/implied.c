@@ -117,7 +117,28 @@ static char *owner_of(const char *output)
 	return NULL;
 }
 
-/* dpkg knows a file only by the path that its package has used, with or without /usr. */
+/* Many packages of Debian leave their configuration files to ucf, and dpkg does not list those.  A line of
+ * ucfq is "PATH:PACKAGE:EXISTS:CHANGED". */
+static int add_ucf_files(const char *package, json_t *answers, struct strlist *ret, struct err *err)
+{
+	_cleanup_free_ char *name = xstrndup(package, strcspn(package, ":")), *listing = NULL;
+	_cleanup_(strlist_done) struct strlist lines = { 0 };
+	int r = ask((const char *[]){ LIMIT, "ucfq", "--with-colons", name, NULL }, answers, PACKAGE_AGE_MS,
+		    &listing, err);
+
+	if (r < 0)
+		return r;
+	strlist_split(&lines, listing, "\n");
+	FOR_ALL(line, lines) {
+		_cleanup_free_ char *path = xstrndup(line, strcspn(line, ":"));
+
+		add_listed(path, ret);
+	}
+	return 0;
+}
+
+/* dpkg knows a file only by the path that its package has used, with or without /usr.  Without a file of its
+ * own, a unit may come from a script of /etc/init.d. */
 static int add_package_files(const char *name, json_t *answers, struct strlist *ret, struct err *err)
 {
 	_cleanup_free_ char *path = xasprintf("/usr/lib/systemd/system/%s", name), *found = NULL,
@@ -125,8 +146,14 @@ static int add_package_files(const char *name, json_t *answers, struct strlist *
 	const char *old_path = text_after(path, "/usr");
 	int r;
 
-	if (access(path, F_OK) < 0 && access(old_path, F_OK) < 0)
-		return 0;
+	if (access(path, F_OK) < 0 && access(old_path, F_OK) < 0) {
+		if (!text_ends_with(name, ".service"))
+			return 0;
+		free(path);
+		old_path = path = xasprintf("/etc/init.d/%.*s", (int)(strrchr(name, '.') - name), name);
+		if (access(path, F_OK) < 0)
+			return 0;
+	}
 	r = ask((const char *[]){ LIMIT, "dpkg-query", "-S", path, old_path, NULL }, answers, PACKAGE_AGE_MS,
 		&found, err);
 	if (r < 0)
@@ -137,7 +164,7 @@ static int add_package_files(const char *name, json_t *answers, struct strlist *
 		answers, PACKAGE_AGE_MS, &listing, err);
 	if (r == 0)
 		add_listed(listing, ret);
-	return r;
+	return r == 0 && package ? add_ucf_files(package, answers, ret, err) : r;
 }
 
 int unit_files(const char *unit, json_t *answers, struct strlist *ret, struct err *err)

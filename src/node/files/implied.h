@@ -3,8 +3,8 @@
 #include "base/err.h"
 #include "base/shapes/cluster.h"
 
-/* These run dpkg-query, rpm or podman.  `answers` is an object that keeps their output for some time, to
- * spare the processor; NULL: they run each time. */
+/* These run dpkg-query, ucfq, rpm or podman.  `answers` is an object that keeps their output for some time,
+ * to spare the processor; NULL: they run each time. */
 
 /* Adds the configuration files of the package that owns the unit. */
 int unit_files(const char *unit, json_t *answers, struct strlist *ret, struct err *err);

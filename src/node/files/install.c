@@ -290,3 +290,33 @@ int install_paths(const char *group, const struct comparison *c, const struct st
 	free(w.v);
 	return r;
 }
+
+/* A path that has gone meanwhile needs nothing, and a link only its directory. */
+static int flush_edit(struct work *w, const char *path)
+{
+	_cleanup_close_ int dir_fd = open_parent(w, path);
+	_cleanup_close_ int fd =
+		dir_fd < 0 ? -1
+			   : openat(dir_fd, name_of(path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+	if ((fd >= 0 && fsync(fd) < 0) || (dir_fd >= 0 && fsync(dir_fd) < 0))
+		return errno == EINVAL || errno == EROFS
+			       ? 0
+			       : failed(w, "write", path); /* a read-only file system */
+	return 0;
+}
+
+int flush_edits(const struct comparison *c, struct err *err)
+{
+	const json_t *last = (c->last ?: &no_file_bundle)->entries;
+	_cleanup_json_ json_t *both = json_copy(c->present);
+	struct work w = { c, .err = err };
+	const char *path;
+	json_t *entry;
+
+	json_object_update_missing(both, (json_t *)last);
+	json_object_foreach(both, path, entry)
+		if (tree_difference(c->present, last, path) && flush_edit(&w, path) < 0)
+			return -EIO;
+	return 0;
+}

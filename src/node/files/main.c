@@ -102,13 +102,22 @@ static int catch_up(const char *group, const struct file_bundle *own, struct err
 	if (r < 0 || !*newest || streq(newest, installed))
 		return r;
 	if (bundle_fetch(group, newest, &missed, NULL) < 0)
-		return own->force ? 0
-				  : err_set(err, -ENOENT,
-					    "this node has missed the last sync, and no member has its "
-					    "files; start "
-					    "a node that has them, or add --force to undo that sync");
+		return own->force
+			       ? 0
+			       : err_set(err, -ENOENT,
+					 "this node has missed the last sync, and no member has its files; "
+					 "start a node that has them, or add --force to undo that sync");
 	last = bundle_read(group, installed);
 	return merge_missed(&(struct comparison){ missed, last, own->entries }, own, err);
+}
+
+/* An edit that a power cut took back would look like a new one, and the status would advise to spread it. */
+static int keep_edits(const char *group, const struct file_bundle *own, struct err *err)
+{
+	_cleanup_free_ char *installed = store_installed(group);
+	_cleanup_shape_ const struct file_bundle *last = bundle_read(group, installed);
+
+	return flush_edits(&(struct comparison){ own, last, own->entries }, err);
 }
 
 /* A path that this node lacks would be removed on all others.  Prints the id. */
@@ -128,10 +137,10 @@ static int pack(const char *group, const char *how, struct err *err)
 				       "this node has no %s; run the command on the node that has it", root);
 	if (!t.roots.n)
 		return err_set(err, -ENOENT,
-			       "the cluster knows no files of it on this node; name them with cluster "
+			       "the service has no files to compare on this node; name them with cluster "
 			       "service set --files PATH");
 	own = bundle_of_tree(&t, streq(how, "force"));
-	r = catch_up(group, &own, err) ?: bundle_pack(group, &own, &id, err);
+	r = keep_edits(group, &own, err) ?: catch_up(group, &own, err) ?: bundle_pack(group, &own, &id, err);
 	if (r == 0)
 		(void)printf("%s", id);
 	return r;

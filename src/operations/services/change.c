@@ -237,7 +237,7 @@ static void tell_stop(struct runner *r)
 	else if (r->work.is_final && *f->fault && *f->front &&
 		 text_has_word(f->waiting, ",", clients_node(r)))
 		runner_note(r,
-			    "The instance on %s keeps the clients. When the cause is mended, run: cluster "
+			    "The instance on %s keeps the clients. When the cause is removed, run: cluster "
 			    "service restart %s",
 			    clients_node(r), r->resource);
 	else if (r->work.is_final && *f->fault && *f->why_kept)

@@ -175,7 +175,9 @@ static enum step_result judge_tools(struct runner *r, const json_t *request)
 
 		if (!ran || !ran->ok)
 			return runner_fail(r, SCHA_ERR_STATE, "on %s: %s", node,
-					   ran ? ran->output : "the node is not a member of the cluster now");
+					   ran ? ran->output
+					       : "the node is not a member of the cluster now; boot it, and "
+						 "repeat the command");
 		if (*ran->output)
 			runner_note(r, "%s: %s", node, ran->output);
 	}

@@ -75,8 +75,11 @@ enum step_result files_change(struct runner *r)
 	if (result != STEP_DONE)
 		return result;
 	result = install(r, sync->bundle);
-	if (result == STEP_FAILED) /* that node keeps its edits, and the service is not to blame */
+	if (result == STEP_FAILED) { /* that node keeps its edits, and the service is not to blame */
 		facts(r)->goes_back = false;
+		facts(r)->why_kept = "the other nodes get the files. The service has not reloaded them: "
+				     "remove the cause, and repeat the command";
+	}
 	return result ? blame_service(r, "", result) : reload(r);
 }
 
