@@ -104,8 +104,10 @@ def test_without_preference_the_service_chooses(cluster):
 
 
 def test_md_needs_reservations(cluster):
-    done = cluster.cmd("node1", *"cldg create -t md -n node1,node2 -d d1 mirror".split())
-    assert done.returncode != 0 and "disk d1 is not fenced" in done.stderr
+    cluster.lab.disk_add("free", "16M", kind="scsi", wwid="naa.6001405ccccccccc")
+    do(cluster, "cldevice populate")
+    done = cluster.cmd("node1", *"cldg create -t md -n node1,node2 -d d2 mirror".split())
+    assert done.returncode != 0 and "disk d2 is not fenced" in done.stderr
 
 
 def test_a_disk_has_one_device_group(cluster):

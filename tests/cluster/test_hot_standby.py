@@ -365,7 +365,7 @@ def test_its_nodes_can_change(cluster):
 @pytest.mark.parametrize("command, words", [
     (f"{ADD} --data /var/lib/app", "with data cannot"),
     (f"{ADD} --scalable", "not both"),
-    (f"{ADD} --health-port 81", "health checks"),
+    (f"{ADD} --health-port 81", "a load balancer would send clients"),
     (f"{ADD} -n node1", "two nodes"),
     ("cluster service add web --run true --hot-standby", "needs --address")])
 def test_what_cannot_have_one_is_refused(cluster, command, words):

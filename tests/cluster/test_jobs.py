@@ -227,6 +227,15 @@ def test_a_job_that_cannot_follow_stays_behind(jobs):
     jobs.cluster.wait_online("app-rg", on="node3")
 
 
+def test_a_run_is_refused_while_its_service_is_stopped(jobs):
+    jobs.do(SERVICE)
+    jobs.add("--with app")
+    jobs.do("cluster service stop app")
+    assert "it is offline until app runs" in refused(jobs, "cluster job run --deadline 5 report")
+    jobs.do("cluster service start app; cluster job run report")
+    assert len(jobs.runs()) == 1
+
+
 def test_maintenance_does_not_wait_for_a_failed_job(jobs):
     jobs.do(SERVICE)
     jobs.add("--with app", "exit 1")

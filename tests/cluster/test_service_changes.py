@@ -106,9 +106,10 @@ def test_ten_broken_deployments_leave_the_old_version(cluster, web):
 
 @pytest.mark.quick
 def test_a_bad_version_is_taken_back(cluster, web):
-    sh(cluster, ADD)
+    sh(cluster, f"{ADD}; cluster export --short >/tmp/before")
     code, said = attempt(cluster, deploy("crashes"))
     assert code and "v2 loads with crashes" in said and version(cluster) == "v1", said
+    assert "Nothing to change" in sh(cluster, "cluster apply --exact --dry-run /tmp/before")
 
 
 def test_a_good_version_stays_and_is_one_change_of_the_history(cluster, web):
@@ -182,6 +183,14 @@ def test_a_start_that_hangs_does_not_block_its_cure(cluster, web, shared):
     assert "SOFT" in sh(cluster, "clrs show -p Failover_mode web") and "/deaf" in sh(cluster, SETTINGS)
     sh(cluster, f"timeout 30 {deploy('well')}")
     assert version(cluster) == "v2"
+
+
+def test_the_status_says_how_to_end_the_hung_start_of_a_service_that_joins(cluster, web):
+    sh(cluster, ADD)
+    sh(cluster, "cluster service add more --with web --port 8001 --run 'sleep 9999' >/dev/null 2>&1 &")
+    until(cluster, "cluster status --short", "cluster operation cancel more", timeout=20)
+    sh(cluster, "timeout 20 cluster operation cancel more; timeout 20 cluster service move web")
+    assert version(cluster) == "v1" and "more" not in sh(cluster, "clrs list")
 
 
 def test_a_restart_in_a_shared_group_fails_no_request(cluster, web):

@@ -38,6 +38,13 @@ def test_two_directories_move_and_outlive_the_service(cluster):
     assert sh(cluster, "cat /srv/b/file; stat -c %U /srv/b") == "new\napp\n"
 
 
+def test_another_order_of_the_nodes_names_that_of_the_disks(cluster):
+    sh(cluster, f"{ADD} --data /srv/a --disk d1", "node2")
+    first, second = sh(cluster, "cldg show app-data | sed -n 's/.*Node List: *//p' | tr , ' '").split()
+    assert "cldevicegroup set -n" in sh(cluster, f"cluster service set app -n {second},{first}")
+    assert "cldevicegroup set -n" not in sh(cluster, f"cluster service set app -n {first},{second}")
+
+
 def test_set_adds_directories_to_the_volume_of_one(cluster):
     sh(cluster, f"{ADD} --data /srv/a --disk d1", "node2")
     assert sh(cluster, "ls -A /srv/a", "node2") == "file\n"

@@ -227,3 +227,11 @@ def test_a_container(cluster):
     standby = process(cluster)
     sh(cluster, "cluster service move web; curl -sf http://app1:8000/")
     assert process(cluster) == standby
+
+
+def test_a_service_that_others_need_is_not_stopped(cluster):
+    sh(cluster, f"{ADD}; cluster service add more --run 'sleep 1000' --needs web")
+    for option in ("--dry-run", ""):
+        code, said = attempt(cluster, f"cluster service stop {option} web")
+        assert code == 37 and "it is needed by more; first run: cluster service stop more" in said, said
+    sh(cluster, "cluster service stop more; cluster service stop web")

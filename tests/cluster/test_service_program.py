@@ -235,7 +235,10 @@ def test_data_moves_to_a_disk_and_survives_a_crash(cluster):
     assert "stay in the device group app-data" in sh(cluster, "cluster service remove app")
     sh(cluster, add)
     assert sh(cluster, "cat /srv/app/count", cluster.wait_online("app-rg")) == "42\n"
-    sh(cluster, "cluster service remove app; cldevicegroup delete app-data")
+    sh(cluster, "cluster service remove app")
+    other_use = add.replace("add app", "add other").replace("/srv/app", "/srv/other")
+    assert "belongs to device group app-data" in refused(cluster, other_use)  # no advice to wipe it
+    sh(cluster, "cldevicegroup delete app-data")
     each(cluster, "! grep /srv/app /etc/fstab")
     assert "holds data (ext4)" in refused(cluster, add)
     assert sh(cluster, "cat /srv/app/count", node="node2") == "41\n"

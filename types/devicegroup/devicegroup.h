@@ -49,6 +49,7 @@ int rawdisk_check_path(const struct status_reply *status, const char *disk, stru
 
 /* After the disks of both nodes have grown: on the primary, lets DRBD and the file system use them. */
 int pair_resize(const struct devices *d, struct err *err);
+int pair_check_resize(const struct devices *d, struct err *err);        /* 1: this node would do it; 0: the other one */
 
 /* ---- drbd.c, for pair.c ---- */
 

@@ -94,9 +94,15 @@ static int copy_one(const struct devices *d, const char *directory, struct err *
 		r = access(directory, F_OK) == 0 ? RUN(err, "cp", "-aT", "--preserve=xattr", directory, part)
 						 : make_empty(part, d->owner, err);
 	r = r ?: RUN(err, "sync", "-f", part) ?: RUN(err, "mv", "-T", part, copy) ?: RUN(err, "sync", "-f", copy);
-	if (r < 0)
-		(void)RUN(NULL, "rm", "-rf", part); /* the service needs the space; the first error counts */
-	return r < 0 ? err_prefix(err, r, "cannot copy %s", directory) : 0;
+	if (r == 0)
+		return 0;
+	bool is_full = d->size_mib && strstr(err->text, strerror(ENOSPC));
+
+	(void)RUN(NULL, "rm", "-rf", part); /* the service needs the space; the first error counts */
+	return is_full ? err_set(err, -ENOSPC,
+				 "%s does not fit on the volume of %lld MiB; give a larger --size", directory,
+				 (long long)d->size_mib)
+		       : err_prefix(err, r, "cannot copy %s", directory);
 }
 
 int further_copy(const struct devices *d, const struct strlist *words, struct err *err)

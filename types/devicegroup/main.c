@@ -130,12 +130,20 @@ static int postnet_stop(struct method *m, struct err *err)
 }
 
 /* Two device groups can be on different nodes. */
-static int check_unique(const char *group, const char *disk, struct err *err)
+static int check_unique(const struct method *m, struct err *err)
 {
-	_cleanup_free_ char *path = xasprintf(PATH_DID "/dsk/%s", disk), *other = devices_group_of(path);
+	const struct device_kind *kind = find_kind(method_str(m, "Kind", ""));
+	_cleanup_(strlist_done) struct strlist disks = { 0 };
 
-	if (other && !streq(other, group))
-		return err_set(err, -EBUSY, "disk %s belongs to device group %s already: use that group, or remove the disk from it", disk, other);
+	if (kind && kind->has_ids)
+		method_list(m, "Devices", &disks);
+	FOR_ALL(disk, disks) {
+		_cleanup_free_ char *path = xasprintf(PATH_DID "/dsk/%s", disk), *other = devices_group_of(path);
+
+		if (other && !streq(other, m->rg))
+			return err_set(err, -EBUSY, "disk %s belongs to device group %s already: use that group, or remove the disk from it", disk,
+				       other);
+	}
 	return 0;
 }
 
@@ -151,16 +159,14 @@ static int check_claims(const struct method *m, struct err *err)
 		strlist_add(&members, m->rg);
 	for (size_t i = 0; i < members.n && r == 0; i++)
 		r = claims_check_member(&claims, m->rg, method_str(m, "Kind", ""), members.v[i], err);
-	for (size_t i = 0; i < members.n && r == 0 && find_kind(method_str(m, "Kind", ""))->has_ids; i++)
-		r = check_unique(m->rg, members.v[i], err);
 	return r;
 }
 
 static int validate(struct method *m, struct err *err)
 {
-	int r = check(m, err);
-
-	return r == 0 && (m->create || !streq(method_old(m, "Devices"), method_str(m, "Devices", ""))) ? check_claims(m, err) : r;
+	if (!m->create && streq(method_old(m, "Devices"), method_str(m, "Devices", "")))
+		return check(m, err);
+	return check_unique(m, err) ?: check(m, err) ?: check_claims(m, err);   /* check() would advise to wipe the disk of another group */
 }
 
 /* ---- the tool of "cluster service" ---- */
@@ -171,7 +177,11 @@ static int grow(const struct devices *d, const char *verb, const char *size, str
 
 	if (!d->size_mib || number_parse(size, 1, INT32_MAX, &mib) < 0)
 		return err_set(err, -EINVAL, "device group %s was not made with --size, or the size is wrong", d->name);
-	return streq(verb, "room") ? space_check_growth(d, mib, err) : streq(verb, "extend") ? space_grow(d, mib, err) : pair_resize(d, err);
+	if (mib == d->size_mib)
+		return 0;
+	if (streq(verb, "room"))
+		return space_check_growth(d, mib, err) ?: pair_check_resize(d, err) < 0 ? -EBUSY : 0;
+	return streq(verb, "extend") ? space_grow(d, mib, err) : pair_resize(d, err);
 }
 
 /* A second node must never mount the file system. */

@@ -77,7 +77,7 @@ static int check(const struct devices *d, struct err *err)
 
 	if (r < 0 || !d->is_new)
 		return r;
-	r = d->size_mib ? space_check_new(d, err) : blank_check_unshared(pair.disk, err) ?: blank_check(pair.disk, err);
+	r = d->size_mib ? space_check_new(d, &pair, err) : blank_check_unshared(pair.disk, err) ?: blank_check(pair.disk, err);
 	if (r == 0 && *d->mount_point)
 		r = filesystem_check_new(d, pair.disk, err);
 	return r == 0 ? check_resource_free(d, &pair, err) : r;
@@ -164,10 +164,9 @@ static int take(const struct devices *d, struct err *err)
 
 static int give_up(const struct devices *d, struct err *err) { return is_started(d) ? drbd_kind.give_up(d, err) : 0; }
 
-/* Nobody reads a block that was never written, so the new part needs no copy. */
-int pair_resize(const struct devices *d, struct err *err)
+int pair_check_resize(const struct devices *d, struct err *err)
 {
-	_cleanup_free_ char *roles = NULL, *device = xasprintf("/dev/drbd%d", d->minor);
+	_cleanup_free_ char *roles = NULL;
 
 	if (program_do((const char *[]) { "drbdadm", "role", d->name, NULL }, &roles, err) < 0)
 		return -EIO;
@@ -175,7 +174,16 @@ int pair_resize(const struct devices *d, struct err *err)
 		return 0;
 	if (!streq(roles, "Primary/Secondary") || !drbd_disks_are(d, "UpToDate/UpToDate"))
 		return err_set(err, -EBUSY, "device group %s must be online, with both copies up to date; see cldevicegroup status", d->name);
-	return RUN(err, "drbdadm", "--", "--assume-clean", "resize", d->name) ?: RUN(err, "resize2fs", device);
+	return 1;
+}
+
+/* Nobody reads a block that was never written, so the new part needs no copy. */
+int pair_resize(const struct devices *d, struct err *err)
+{
+	_cleanup_free_ char *device = xasprintf("/dev/drbd%d", d->minor);
+	int r = pair_check_resize(d, err);
+
+	return r <= 0 ? r : RUN(err, "drbdadm", "--", "--assume-clean", "resize", d->name) ?: RUN(err, "resize2fs", device);
 }
 
 /* ---- removal ---- */

@@ -8,6 +8,7 @@
 #include <sys/statfs.h>
 
 #include "api/lib/ask.h"
+#include "base/buf.h"
 #include "base/program.h"
 #include "devicegroup/blank.h"
 
@@ -183,26 +184,47 @@ static int find_room(const struct devices *d, struct space *s, int64_t size_mib,
 	return s->group ? 0 : check_file_room(mib, err);
 }
 
-int space_check_new(const struct devices *d, struct err *err)
+/* A node that was down at the deletion has kept its configuration, too. */
+static int refuse_leftovers(const struct devices *d, const struct space *s, const struct pair *pair,
+			    struct err *err)
+{
+	_cleanup_(buf_done) struct buf cure = { 0 };
+
+	buf_puts(&cure, s->group ? "lvremove" : "rm");
+	for (int i = PIECE_COUNT; i-- > 0;)
+		if (s->has_mib[i])
+			buf_printf(&cure, " %s", s->path[i]);
+	if (access(pair->file, F_OK) == 0)
+		buf_printf(&cure, "; rm /etc/drbd.d/%s.*; sed -i '\\,^%s/,d' /etc/fstab", d->name,
+			   pair->directory);
+	return err_set(err, -EEXIST,
+		       "a volume is left from an earlier device group %s.  To destroy its data: %s", d->name,
+		       cure.s);
+}
+
+int space_check_new(const struct devices *d, const struct pair *pair, struct err *err)
 {
 	_cleanup_(space_done) struct space s = { 0 };
 	int r = space_find(d, &s, err);
 
-	for (int i = PIECE_COUNT; r == 0 && i-- > 0;)
-		if (s.has_mib[i])
-			r = err_set(err, -EEXIST,
-				    "%s is left from an earlier device group.  To destroy its data: %s %s",
-				    s.path[i], s.group ? "lvremove" : "rm", s.path[i]);
+	if (r == 0 && (s.has_mib[META] || s.has_mib[DATA]))
+		return refuse_leftovers(d, &s, pair, err);
 	return r ?: find_room(d, &s, d->size_mib, err);
 }
 
+/* After a growth that was cut short, the copy is larger than the property says.  DRBD takes all of it, so a
+ * smaller Size would be too small for a copy that replaces it. */
 int space_check_growth(const struct devices *d, int64_t size_mib, struct err *err)
 {
 	_cleanup_(space_done) struct space s = { 0 };
+	int r = space_find(d, &s, err);
+	int64_t has_mib = MAX(d->size_mib, s.has_mib[DATA]);
 
-	if (size_mib < d->size_mib)
-		return err_set(err, -EINVAL, "it has %" PRId64 " MiB, and cannot shrink", d->size_mib);
-	return space_find(d, &s, err) ?: find_room(d, &s, size_mib, err);
+	if (r == 0 && size_mib < has_mib)
+		return err_set(err, -EINVAL,
+			       "it has %" PRId64 " MiB, and cannot shrink; give at least --size %" PRId64 "M",
+			       has_mib, has_mib);
+	return r ?: find_room(d, &s, size_mib, err);
 }
 
 /* ---- changes ---- */

@@ -7,12 +7,12 @@
 #include "devicegroup/pair_config.h"
 
 /* For a new device group: is the name free, and is there room? */
-int space_check_new(const struct devices *d, struct err *err);
+int space_check_new(const struct devices *d, const struct pair *pair, struct err *err);
 /* Makes disk_link and meta_link lead to block devices.  may_create: what is missing is made, and then the
  * metadata are blank. */
 int space_attach(const struct devices *d, const struct pair *pair, bool may_create, struct err *err);
 /* After DRBD has stopped.  removes: the data, too. */
 int space_release(const struct devices *d, bool removes, struct err *err);
-/* Both accept the size that it has. */
+/* Both can be repeated after a growth that was cut short. */
 int space_check_growth(const struct devices *d, int64_t size_mib, struct err *err);
 int space_grow(const struct devices *d, int64_t size_mib, struct err *err);

@@ -216,9 +216,10 @@ static int check_unit_stopped(const struct cmdline *line, const char *what)
 			   &status, NULL) < 0 ||
 	    status != 0)
 		return EXIT_OK;
-	why = xasprintf(
-		"the unit runs, so its files cannot be copied; run systemctl disable --now %s on each node",
-		unit);
+	/* "disable --now" does not stop a script of /etc/init.d. */
+	why = xasprintf("the unit runs, so its files cannot be copied; run \"systemctl disable %s; systemctl "
+			"stop %s\" on each node",
+			unit, unit);
 	return command_failed(line, EXIT_STATE, what, why);
 }
 
@@ -290,6 +291,27 @@ int service_data_plan(const struct cmdline *line, const struct objects *objects,
 	if (cmdline_has(line, OPT_SIZE) && plan_size(line, objects, ret) != EXIT_OK)
 		return EXIT_USAGE;
 	return check_unit_stopped(line, what) ?: service_check_before_copy(line, what, ret->directory) ?: check_further(line, objects, what, ret);
+}
+
+int service_data_check_nodes(const struct cmdline *line, const struct objects *objects, const char *what,
+			     const struct resource_config *storage)
+{
+	const struct group_status *group = FIND(objects->status->device_groups, name,
+						resource_prop(storage, "GlobalDevicePaths")->value);
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+
+	if (!group || !disk_pair_has_size(group->name, device_group_property(group, "Devices")))
+		return EXIT_OK;
+	strlist_split_list(&nodes, cmdline_get(line, 'n') ?: "");
+	FOR_ALL(node, nodes)
+		if (FIND(objects->status->nodes, name, node) && !FIND(group->nodes, node, node)) {
+			_cleanup_free_ char *why =
+				xasprintf("%s has no copy of its data; name only nodes of %s", node,
+					  device_group_property(group, "Nodelist"));
+
+			return command_failed(line, EXIT_STATE, what, why);
+		}
+	return EXIT_OK;
 }
 
 int service_data_plan_more(const struct cmdline *line, const struct objects *objects,

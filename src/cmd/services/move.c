@@ -85,11 +85,37 @@ static int restart(const struct cmdline *line, const char *what, const struct ob
 		"%s", what);
 }
 
+static bool needs(const struct resource_config *user, const struct resource_config *service)
+{
+	_cleanup_free_ char *names = service_needs(user);
+
+	return text_has_word(names, ",", service->name);
+}
+
+/* The cluster would refuse, too, but name only one of them, and no command. */
+static int refuse_if_needed(const struct cmdline *line, const char *what, const struct objects *objects,
+			    const struct resource_config *service)
+{
+	_cleanup_(strlist_done) struct strlist users = { 0 };
+	_cleanup_free_ char *names = NULL, *why = NULL;
+
+	FOR_ALL(group, objects->config->groups)
+		FOR_ALL(user, group->resources)
+			if (user->enabled && resource_is_service(objects, user) && needs(user, service))
+				strlist_add(&users, user->name);
+	if (!users.n || !service->enabled)
+		return EXIT_OK;
+	names = strlist_join(&users, " and ");
+	why = xasprintf("it is needed by %s; first run: cluster service stop %s", names, users.v[0]);
+	return command_failed(line, EXIT_REFUSED, what, why);
+}
+
 /* It stays stopped, also after a reboot of the cluster.  Its address and its data stay. */
 static int stop(const struct cmdline *line, const char *what, const struct objects *objects,
 		const struct resource_config *service)
 {
-	return run_command(line, "clresource disable", service->name);
+	return refuse_if_needed(line, what, objects, service)
+		       ?: run_command(line, "clresource disable", service->name);
 }
 
 /* front: the group of its address; may be NULL. */

@@ -154,7 +154,9 @@ static int order_new_device_group(const struct cmdline *line, struct service_ord
 
 	printing.count[OPT_SHOW_ONLY] = 1;
 	(void)step_device_group(&printing, data);
-	r = cmdline_has(line, OPT_SHOW_ONLY) ? EXIT_OK : device_group_copy_requests(line, &wish, &requests);
+	r = cmdline_has(line, OPT_SHOW_ONLY) && !wish.Size
+		    ? EXIT_OK
+		    : device_group_copy_requests(line, &wish, &requests);
 	if (requests) { /* creation, check, switch, copy, end of Format.  Inserting NULL does nothing */
 		(void)json_array_insert_new(requests, 2,
 					    volume_copy_request(order->objects, data, wish.Nodelist));
@@ -163,6 +165,7 @@ static int order_new_device_group(const struct cmdline *line, struct service_ord
 	}
 	for (size_t i = 0; i < json_array_size(requests); i++)
 		add_edit(order, &(struct service_edit){ .request = json_array_get(requests, i),
+							.was_checked = i == 0 && wish.Size,
 							.prepares = true,
 							.lasts = i + 1 == json_array_size(requests) });
 	return r;

@@ -45,6 +45,9 @@ void order_volume_copy(const struct cmdline *line, struct service_order *order,
 		       const struct service_data *data);
 /* Fails unless this node has mounted the further directories.  A failure of Update is only a warning. */
 void order_volume_proof(struct service_order *order, const struct service_data *data);
+/* The checks before a growth; in a dry run also those of the nodes. */
+int volume_try_growth(const struct cmdline *line, const char *what, const struct objects *objects,
+		      const struct service_data *data);
 void order_volume_growth(struct service_order *order, const struct service_data *data);
 
 /* ---- carrying out ---- */

@@ -92,8 +92,8 @@ static const char *standby_fault(const struct service_choice *choice)
 	if (choice->is_scalable)
 		return "give --scalable or --hot-standby, not both";
 	if (choice->health_port)
-		return "a hot standby would pass the health checks, too; use --scalable behind a load "
-		       "balancer";
+		return "a load balancer would send clients to a hot standby, too; use --scalable behind a "
+		       "load balancer";
 	if (!choice->address)
 		return "--hot-standby needs --address";
 	if (choice->nodes && !strpbrk(choice->nodes, ", "))

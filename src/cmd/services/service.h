@@ -119,6 +119,9 @@ int service_data_plan(const struct cmdline *line, const struct objects *objects,
 /* The same for a service that has storage. */
 int service_data_plan_more(const struct cmdline *line, const struct objects *objects,
 			   const struct resource_config *storage, struct service_data *ret);
+/* Refuses a node of -n that a volume of --size is not on. */
+int service_data_check_nodes(const struct cmdline *line, const struct objects *objects, const char *what,
+			     const struct resource_config *storage);
 /* What --data without --disk would use.  False: no file system has the directory. */
 bool service_data_find(const struct objects *objects, const char *directories, struct service_data *ret);
 void service_data_done(struct service_data *data);

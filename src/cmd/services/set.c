@@ -151,7 +151,8 @@ static const char *obstacle(const struct cmdline *line, const struct service_cha
 	if (group_has_standbys(group) && cmdline_has(line, OPT_DATA))
 		return "a service with data cannot have a hot standby; first set --no-hot-standby";
 	if (group_has_standbys(group) && cmdline_has(line, OPT_HEALTH_PORT))
-		return "its standbys would pass the health checks, too; first set --no-hot-standby";
+		return "a load balancer would send clients to its hot standbys, too; first set "
+		       "--no-hot-standby";
 	if (group_has_standbys(group) && cmdline_has(line, 'n') && !strpbrk(cmdline_get(line, 'n'), ", "))
 		return "a hot standby needs at least two nodes; name more, or first set --no-hot-standby";
 	if ((c->adds_address || cmdline_has(line, OPT_DATA) || cmdline_has(line, OPT_SIZE)) && !is_plain)
@@ -194,6 +195,38 @@ static int check(const struct cmdline *line, const char *what, const struct serv
 	       ?: service_program_check(line, c->objects, c->service->type) ?: service_container_check(line);
 }
 
+/* The lists of files belong to the group. */
+static void warn_of_shared_list(const struct cmdline *line, const struct service_change *c, char option,
+				const char *property)
+{
+	const char *other = service_companion(c->objects, c->service);
+	_cleanup_(strlist_done) struct strlist before = { 0 }, after = { 0 };
+
+	if (!other || !cmdline_has(line, option))
+		return;
+	strlist_split_list(&before, group_prop(group_config(c->objects, c->service->group), property));
+	FOR_ALL(list, line->values[(unsigned char)option])
+		strlist_split_list(&after, list);
+	FOR_ALL(path, before)
+		if (!strlist_has(&after, path))
+			command_note(line, "%s shares --%s with %s, which no longer has %s", c->service->name,
+				     option_find(line->command, option)->name, other, path);
+}
+
+static void warn_of_order(const struct cmdline *line, const struct service_change *c)
+{
+	const struct group_status *disks = FIND(c->objects->status->device_groups, name,
+						resource_prop(c->storage, "GlobalDevicePaths")->value);
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+
+	strlist_split_list(&nodes, cmdline_get(line, 'n') ?: "");
+	if (disks && disks->nodes.n && nodes.n > 1 && !streq(nodes.v[0], disks->nodes.v[0]->node))
+		command_note(line,
+			     "%s follows its disks, which prefer %s. To change that order: cldevicegroup set "
+			     "-n NODES %s",
+			     c->service->name, disks->nodes.v[0]->node, disks->name);
+}
+
 int cluster_service_set(const struct cmdline *line)
 {
 	_cleanup_free_ char *what = xasprintf("change service %s", line->operands.v[0]);
@@ -209,7 +242,7 @@ int cluster_service_set(const struct cmdline *line)
 	if (cmdline_has(line, OPT_STANDBY) || cmdline_has(line, OPT_NO_STANDBY))
 		return service_set_standby(line, what, &c);
 	c.adds_address = cmdline_has(line, OPT_ADDRESS) && !c.address->json;
-	r = check(line, what, &c);
+	r = check(line, what, &c) ?: service_data_check_nodes(line, &objects, what, c.storage);
 	if (r == EXIT_OK && c.storage->json && (cmdline_has(line, OPT_DATA) || cmdline_has(line, OPT_SIZE)))
 		r = service_data_plan_more(line, &objects, c.storage, &c.data);
 	if (r != EXIT_OK)
@@ -225,7 +258,11 @@ int cluster_service_set(const struct cmdline *line)
 		return EXIT_OK;
 	}
 	r = service_set_run(line, what, &c);
-	if (r == EXIT_OK)
-		service_review_files(line);
-	return r;
+	if (r != EXIT_OK)
+		return r;
+	warn_of_order(line, &c);
+	warn_of_shared_list(line, &c, OPT_FILES, "Compared_files");
+	warn_of_shared_list(line, &c, OPT_EXCLUDE, "Excluded_files");
+	service_review_files(line);
+	return EXIT_OK;
 }

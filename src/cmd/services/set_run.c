@@ -196,6 +196,8 @@ int service_set_run(const struct cmdline *line, const char *what, struct service
 
 	if (r != EXIT_OK || order_meets_open(line, &order, &r))
 		return r;
+	if (c->data.size_mib && (r = volume_try_growth(line, what, c->objects, &c->data)) != EXIT_OK)
+		return r;
 	c->needs_restart |= c->mends_start &&
 			    FIND(resource_status(c->objects, c->service->name)->nodes, state, "STARTING");
 	if (c->data.size_mib) /* first, because a further directory may need the room */

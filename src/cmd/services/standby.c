@@ -100,15 +100,15 @@ static const char *obstacle(const struct service_change *c, const char *front)
 	const struct group_config *group = group_config(c->objects, c->service->group);
 
 	if (!c->address->json)
-		return "only an address can move to a standby; first give it one with --address and --port";
+		return "a hot standby needs a floating address; first give the service one with --address "
+		       "and --port";
 	if (group_is_scalable(group))
 		return "it is scalable, so it runs on all its nodes already";
 	if (service_has_storage(c->objects, c->service->group))
 		return STANDBY_DATA_TEXT;
 	if (service_part(c->objects, c->service->name, PART_HEALTH)->json)
 		return "its standbys would pass the health checks of the load balancer; first delete the "
-		       "group "
-		       "of its health port with clrg delete -F";
+		       "group of its health port with clrg delete -F";
 	if (node_count(c) < 2)
 		return "it has only one node; first give it more with -n";
 	if (group_config(c->objects, front)->json)
@@ -195,7 +195,7 @@ int service_set_standby(const struct cmdline *line, const char *what, const stru
 	if (!adds && group_config(c->objects, front)->resources.n > 1)
 		why = "the group of its address has other resources; first delete them";
 	if (group_status(c->objects, c->service->group)->suspended)
-		why = "no standby starts or stops while its group is suspended; first run clrg resume";
+		why = "no hot standby starts or stops while its group is suspended; first run clrg resume";
 	r = why ? command_failed(line, EXIT_STATE, what, why)
 		: client_require(line, what, c->objects->status, FEATURE_HOT_STANDBY);
 	if (r != EXIT_OK)

@@ -200,9 +200,10 @@ static int show_difference(struct sync *s)
 				"add --force on the node with the right ones",
 				nodes);
 	else if (s->ahead.n && !s->changes)
-		why = xasprintf("this node has nothing new; run the command on %s, or add --force to undo "
-				"the changes there",
-				nodes);
+		why = xasprintf(
+			"no file was changed on this node; run the command on %s, or add --force to undo "
+			"the changes there",
+			nodes);
 	else if (s->ahead.n)
 		command_note(s->line, "To spread the changes of %s, run the command there, too", nodes);
 	return why ? command_failed(s->line, EXIT_STATE, s->what, why) : EXIT_OK;
@@ -308,11 +309,10 @@ static bool runs(const struct resource_status *service)
 
 static int need_files(const struct sync *s, const struct group_config *group)
 {
-	_cleanup_free_ char *why =
-		xasprintf("its group behaves as in release 0.3.0, so its files may differ on purpose; name "
-			  "those to copy with "
-			  "cluster service set --files, or run clrg set -p Compatibility=0.4.0 %s",
-			  group->name);
+	_cleanup_free_ char *why = xasprintf(
+		"its group behaves as in release 0.3.0, so its files may differ on purpose; name those to "
+		"copy with cluster service set --files, or run clrg set -p Compatibility=0.4.0 %s",
+		group->name);
 
 	if (!streq(group_prop(group, COMPATIBILITY), COMPATIBILITY_0_3) ||
 	    *group_prop(group, "Compared_files"))

@@ -150,6 +150,33 @@ void order_volume_proof(struct service_order *order, const struct service_data *
 	order_request(order, tool_request(data, input, order->objects->status->self), false);
 }
 
+int volume_try_growth(const struct cmdline *line, const char *what, const struct objects *objects,
+		      const struct service_data *data)
+{
+	_cleanup_free_ char *resource = xasprintf("%s-devices", data->device_group),
+			    *input = xasprintf("room,%s", data->size_mib), *why = NULL;
+	_cleanup_shape_ const struct request_reply *reply = NULL;
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+	int r;
+
+	strlist_split_list(&nodes, data->nodes);
+	FOR_ALL(node, nodes)
+		if (!why && !status_machine(objects->status, node)->member)
+			why = xasprintf("%s is down, so its copy cannot grow; boot it first", node);
+	if (why || !cmdline_has(line, OPT_SHOW_ONLY)) /* the operation asks for the room first */
+		return why ? command_failed(line, EXIT_STATE, what, why) : EXIT_OK;
+	r = resource_tool_run(line, &(struct tool_call){ resource, "data", input, &nodes, what }, &reply);
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(ran, reply->tool_output) {
+		_cleanup_free_ char *text = tool_result_text(ran);
+
+		if (!why && !ran->ok)
+			why = xasprintf("on %s: %s", ran->node, text);
+	}
+	return why ? command_failed(line, EXIT_STATE, what, why) : EXIT_OK;
+}
+
 /* Each request can be repeated.  The property comes last, so it never promises more than there is. */
 void order_volume_growth(struct service_order *order, const struct service_data *data)
 {

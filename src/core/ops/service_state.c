@@ -4,6 +4,7 @@
 #include "base/type_name.h"
 #include "core/ops/job_record.h"
 #include "core/ops/op.h"
+#include "core/rgm/deps.h"
 
 #define TEXT_MAX 256
 
@@ -91,6 +92,11 @@ int start_job_run(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (!(rg_nodes_in(rs->rg, RG_MASK_ONLINE) & switch_nodes(rs, &rs->enabled)))
 		return op_fail(op, SCHA_ERR_STATE, "it is offline; see clresourcegroup explain %s",
 			       rs->rg->name);
+	deps_index(rgm);
+	FOR_EACH_NODE(id, rg_nodes_in(rs->rg, RG_MASK_ONLINE))
+		if (rs->all.on[id].state == RS_OFFLINE && rs_waits_for(rs, id))
+			return op_fail(op, SCHA_ERR_STATE, "it is offline until %s runs",
+				       rs_waits_for(rs, id)->name);
 	if (streq(last->outcome, JOB_RUNNING) || last->requested)
 		return op_fail(op, SCHA_ERR_STATE,
 			       "a run is under way, or about to begin; see cluster job list");
