@@ -76,6 +76,27 @@ def test_a_failed_start_names_the_denial_by_apparmor(cluster):
 FONT = f"{SAMPLE}/glyphd -config {SAMPLE}/glyphd.cfg -port 7100"
 
 
+def test_groups_that_wait_for_a_start_are_no_problem(cluster):
+    """As after a boot of all nodes: a job waits for its service, and that for its disk."""
+    def status():
+        return " ".join(cluster.cmd("node1", "cluster", "status", "--short").stdout.split())
+
+    gds = "-t gds -p Network_aware=false -p 'Start_command=/bin/sleep 999' -p 'Probe_command=/usr/bin/test -e /run/ready'"
+    for line in ("clrg create -n node1 slow-rg", f"clrs create -g slow-rg {gds} slow",
+                 "clrg create -n node1 user-rg", f"clrs create -g user-rg {gds} -p Resource_dependencies=slow user",
+                 "clrg create -n node1 -p RG_dependencies=slow-rg later-rg", "clrg create -n node1 -p RG_affinities=++later-rg job-rg"):
+        cluster.lab.sh("node1", line)
+    try:
+        cluster.lab.sh("node1", "clrg online -eM slow-rg user-rg later-rg job-rg >/dev/null 2>&1 </dev/null &")
+        # ++later-rg lets job-rg start while later-rg is still starting, so job-rg may be online already.
+        assert poll(lambda: "user-rg online but for some" in status() and any(f"job-rg {state}" in status() for state in ("offline", "online")), 30), status()
+        assert " ! " not in status() and " to start " in status(), status()
+    finally:
+        cluster.lab.sh("node1", "touch /run/ready")
+        cluster.wait_online("job-rg")
+        do(cluster, "clrg delete -F job-rg later-rg user-rg slow-rg")
+
+
 def test_port_used_by_another_process(cluster):
     """The same program was started by hand on every node.  The error message must name the process that uses the port."""
     do(cluster, "clrg create font-rg")

@@ -119,6 +119,11 @@ static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 
 #define WAITS(list, kind, ...) ju_push(list, reason_wait(kind, FIELDS(__VA_ARGS__)))
 
+static void last_wait_ends_with(json_t *list, const struct rgm_rg *rg)
+{
+	ju_set_str(json_array_get(list, json_array_size(list) - 1), "ends_with", rg->name);
+}
+
 static bool is_on_lost_node(const struct rgm *rgm, nodeset nodes)
 {
 	FOR_EACH_NODE(id, nodes)
@@ -140,6 +145,8 @@ static void dependency_waits(const struct rgm_rs *rs, const struct rs_dep *dep, 
 
 	WAITS(list, kind, .resource = rs->name, .node = rgm_node_name(rs->rg->rgm, id), .other = dep->name, .group = p ? p->rg->name : "",
 	      .detail = how);
+	if (kind == REASON_DEPENDENCY_OFFLINE)
+		last_wait_ends_with(list, p->rg);
 }
 
 static void health_waits(const struct rgm_rs *rs, uint32_t id, json_t *list)
@@ -208,9 +215,10 @@ static void nowhere(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list
 		WAITS(list, REASON_WAITS_QUIESCED, .group = rg->name);
 	else if (!rg_prop_int(rg, "Desired_primaries"))
 		WAITS(list, REASON_WAITS_DESIRED, .group = rg->name);
-	else if (target)
+	else if (target) {
 		WAITS(list, REASON_WAITS_TARGET, .other = target->name);
-	else
+		last_wait_ends_with(list, target);
+	} else
 		WAITS(list, failed_too_often(rgm, rg) ? REASON_WAITS_GIVEN_UP : REASON_WAITS_NODE, .group = rg->name);
 }
 

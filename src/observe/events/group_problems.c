@@ -2,6 +2,7 @@
 #include "base/feature.h"
 #include "base/type_name.h"
 #include "core/health/health.h"
+#include "core/ops/operation_table.h"
 #include "core/rgm/files.h"
 #include "observe/events/checks.h"
 #include "observe/events/problem_search.h"
@@ -41,6 +42,15 @@ static const struct group_on_node *absent_node(const struct search *s, const str
 		if (!status_machine(s->status, on->node)->member && (*ret_count)++ == 0)
 			first = on;
 	return first;
+}
+
+static bool is_being_changed(const struct search *s, const char *service)
+{
+	FOR_ALL(one, s->status->operations)
+		if (operation_is_open(one) && operation_subject(one).sort == SUBJECT_SERVICE &&
+		    streq(operation_subject(one).name, service))
+			return true;
+	return false;
 }
 
 /* True: the resource has a problem on that node. */
@@ -110,7 +120,13 @@ static bool check_resource(struct search *s, const struct group_status *group,
 			 : streq(on->state, "STOPPING") ? LONG_STOP
 							: NO_ACTION;
 		p.until = on->until;
-		if (resource->outage_limit && streq(on->state, "STARTING") && !group->suspended)
+		if (streq(on->state, "STARTING") && is_being_changed(s, r))
+			p.cure =
+				text(s,
+				     "Until then the group cannot be moved. If this lasts, read cluster "
+				     "service log %s, and take the change back: cluster operation cancel %s.",
+				     r, r);
+		else if (resource->outage_limit && streq(on->state, "STARTING") && !group->suspended)
 			p.cure = text(s,
 				      "%s If it is idle and another node is healthy, it moves within %d s "
 				      "after its usual start time.",
@@ -220,6 +236,30 @@ static const char *list_stopping(struct search *s, const struct group_status *gr
 	return listing(s, &names);
 }
 
+static bool is_about_to_run(const struct search *s, const struct group_status *group)
+{
+	_cleanup_shape_ const struct reason *reason = group_reason(group);
+
+	return FIND(group->nodes, state, "PENDING_ONLINE") ||
+	       (group_is_wanted(group) && !group_primaries(s->status, group) && !reason->has.offline);
+}
+
+/* True: the group waits only for groups that start, and so needs no action. */
+static bool check_wait_for_starts(struct search *s, const struct group_status *group)
+{
+	FOR_ALL(wait, s->told->waits) {
+		const struct group_status *other = FIND(s->status->groups, name, wait->ends_with);
+
+		if (!other || other == group || !is_about_to_run(s, other))
+			return false;
+	}
+	if (s->told->waits.n)
+		add(s, MOTION,
+		    (struct draft){ text(s, "%s waits to start", group->name), sentence(s, first_wait(s, "")),
+				    NO_ACTION, .group = group->name, .of_many = "wait to start" });
+	return s->told->waits.n;
+}
+
 /* True: the group is on its way, or waits for something. */
 static bool check_motion(struct search *s, const struct group_status *group)
 {
@@ -248,7 +288,7 @@ static bool check_motion(struct search *s, const struct group_status *group)
 			    complaint, .node = on->node, .group = name,
 			    .until = timeouts_end(group, on->node),
 			    .of_many = starts ? "are starting" : "are stopping" });
-	else if (blocked)
+	else if (blocked && !check_wait_for_starts(s, group))
 		add(s, RISK,
 		    (struct draft){
 			    text(s, "%s runs only in part", name),
@@ -267,17 +307,18 @@ static void add_failed_start(struct search *s, const struct reason *reason, stru
 	_cleanup_free_ char *own = reason_sentence(
 		REASON_START_FAILED, FIELDS(.resource = reason->resource, .node = reason->node));
 	const char *cause = reason->has.resource ? own : reason->cause;
+	bool retries = level_has(s->status->level, FEATURE_START_RETRY) &&
+		       reason_kind(reason->code) == REASON_START_FAILED;
 
 	FOR_ALL(on, s->told->nodes)
 		if (on->failed_starts)
 			strlist_add(&tried, on->node);
 	p.output = reason->has.resource ? text(s, "%s", reason->detail) : NULL;
 	p.detail = join(s, sentence(s, cause),
-			tried.n ? text(s, "The cluster has tried %s, and has given up.", listing(s, &tried))
+			tried.n ? text(s, "The start has failed on %s.", listing(s, &tried)) : "");
+	p.detail = join(s, p.detail,
+			retries ? "The cluster tries again, with pauses of up to 10 minutes."
 				: "The cluster has given up.");
-	if (level_has(s->status->level, FEATURE_START_RETRY) &&
-	    reason_kind(reason->code) == REASON_START_FAILED)
-		p.detail = join(s, p.detail, "It tries again after a pause.");
 	add(s, DOWN, p);
 }
 
@@ -305,7 +346,7 @@ static void check_offline(struct search *s, const struct group_status *group)
 				    .of_many = "wait to start" });
 	} else if (failed) {
 		add_failed_start(s, reason, p);
-	} else {
+	} else if (!check_wait_for_starts(s, group)) {
 		p.detail = join(s, sentence(s, reason->cause),
 				text(s, "It stays offline: %s.", reason->hindrances));
 		add(s, DOWN, p);
@@ -348,7 +389,7 @@ static void check_takeover(struct search *s, const struct group_status *group)
 		add(s, RISK,
 		    (struct draft){ text(s, "%s is quiesced", name),
 				    "If a start fails, it does not move to another node.",
-				    "End that with any request for the group, such as this one.",
+				    "Any command for the group ends the quiesce, for example this one.",
 				    .command = group_command(s, group, "resume"), .group = name,
 				    .of_many = "are quiesced" });
 	FOR_ALL(on, group->nodes) {
@@ -445,13 +486,14 @@ static void check_fitness(struct search *s, const struct group_status *group)
 			continue;
 		strlist_add(&nodes, node);
 		add(s, RISK,
-		    (struct draft){
-			    text(s, "%s is not fit for %s", node, group->name),
-			    text(s, "Resource %s fails the check \"%s\" there. The group goes there last.",
-				 finding->resource, finding->check),
-			    join(s, check_row(finding->check)->cure ?: "", "Then check again."),
-			    finding->text, "cluster check", node, group->name,
-			    text(s, "would hardly start on %s", node) });
+		    (struct draft){ text(s, "%s is not fit for %s", node, group->name),
+				    text(s,
+					 "Resource %s fails the check \"%s\" there. The group uses that node "
+					 "only as a last resort.",
+					 finding->resource, finding->check),
+				    join(s, check_row(finding->check)->cure ?: "", "Then check again."),
+				    finding->text, "cluster check", node, group->name,
+				    text(s, "would probably not start on %s", node) });
 	}
 }
 
