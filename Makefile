@@ -13,7 +13,7 @@ PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider
 export BUILD SUITE PARHELION_CACHE
 
 .NOTPARALLEL:
-.PHONY: check-fresh check-oldest check-arm64 deb-trixie whole
+.PHONY: check-fresh check-oldest check-arm64 deb-trixie whole recipes
 .PHONY: coverage configure product check-source check-programs servers costs releases axe-core deb-of-release sim-release
 .PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-operations sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-jobs bench-writes bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
@@ -233,6 +233,7 @@ bench-dispatch: stage
 bench-cfs: stage
 	@$(PYTHON) bench/cfs.py $(BUILD) $(ROUNDS)
 	@$(PYTHON) -B bench/cfs_profile.py $(BUILD)
+	@$(PYTHON) -B bench/cfs_directory.py $(BUILD)
 	@$(PYTHON) bench/cfs_failover.py $(STAGE) $(CRASHES)
 
 # PostgreSQL on a file system of SUNW.HAStoragePlus, relative to the same one without a cluster: bench-storage [ROUNDS=20].
@@ -298,7 +299,12 @@ deb-trixie: deps deb-packages
 
 # One story on three virtual machines with Debian 13: its kernel, systemd, AppArmor, and a VLAN on a bond.
 whole: deb-trixie whole-packages
-	@$(PYTHON) -B tests/whole/whole.py $(BUILD)/deb-trixie $(BUILD)/whole
+	@$(PYTHON) -B tests/whole/whole.py networks $(BUILD)/deb-trixie $(BUILD)/whole
+
+# Types docs/recipes.md on two virtual machines with Debian 12.  Real clients find their data after a move, a power cut, a reinstall and a roll.
+recipes: deps deb-packages whole-packages
+	@SUITE=bookworm packaging/make-deb $(BUILD)/deb-bookworm >/dev/null
+	@$(PYTHON) -B tests/whole/whole.py recipes $(BUILD)/deb-bookworm $(BUILD)/recipes
 
 # "make demo", "make deb" and "make check" on a fresh Debian: check-fresh [SUITE=trixie|forky] [AGAIN=1].
 check-fresh: deb-packages

@@ -95,10 +95,10 @@ def write_file(root, path, text, mode=0o644):
     file.chmod(mode)
 
 
-def fresh_system(suite, downloads):
+def fresh_system(suite, downloads, installed=(*SYSTEM, *RUST)):
     """The directory of a fresh system.  The machines reach no mirror, so its cache of apt gets all that they
     install: downloads has the operands of each "apt install"."""
-    root = tree_of("fresh-debian", suite, *SYSTEM, *RUST)
+    root = tree_of("fresh-debian", suite, *installed)
     apt = ["apt-get", "-qy", "-o", f"Dir={root}", "-o", f"Dir::State::status={root}/var/lib/dpkg/status"]
     env = {**os.environ, **APT, "APT_CONFIG": f"{root}.apt.conf"}
     pathlib.Path(env["APT_CONFIG"]).write_text(f'Dir "{root}";\n')

@@ -8,6 +8,7 @@ from story_install import PACKAGES, ask_web, daemons
 
 NGINX = 'events {} http { server { listen 80; return 200 "hello from $hostname\\n"; } }\n'
 HELPERS = "quorumd|devd|alertd|cfsd|webd-http"
+PARKS = "test -e /run/cluster/gate"     # from 0.2.0 on
 LONGEST_GAP_S = 10      # a switch takes less than a second, but on a busy machine some more
 ASK = "while sleep 0.05; do curl -sfm1 -o /dev/null http://app1/ && date +%s.%N; done >/run/answers"
 
@@ -36,6 +37,11 @@ def last_release(site):
         node.write("/etc/nginx/web.conf", NGINX)
     one.sh("cluster service add web --address app1 --port 80 "
            "--run \"/usr/sbin/nginx -c /etc/nginx/web.conf -g 'daemon off;'\"")
+    if one.works(PARKS):
+        for node in nodes:
+            node.write("/etc/systemd/system/worker.service", "[Service]\nExecStart=sleep infinity\n")
+        one.sh("clrt register systemd:worker; clrg create worker-rg; "
+               "clrs create -g worker-rg -t systemd.worker worker; clrg online -eM worker-rg")
     one.sh("cldevice populate; mkfs.ext4 -q -b 4096 /dev/did/dsk/d1; cluster mount d1 /global/web")
     ask_web(site, wait_online(site, "web-rg"))
     site["client"].sh(f"systemd-run --unit=ask --property=StandardError=null sh -c '{ASK}'")
@@ -66,7 +72,7 @@ def old_daemons_new_programs(site, node):
 
 def old_daemons_new_unit_methods(node):
     """Those of 0.2.0 cannot freeze a unit, and say so.  A new pmfd works with the old failfastd."""
-    if not node.works("test -e /run/cluster/gate"):     # a release that does not park
+    if not node.works(PARKS):
         return
     can_freeze = json.loads(node.sh("scversions --json"))["level"] >= 3
     name = f"idle-{node.name}"
@@ -83,9 +89,23 @@ def old_daemons_new_unit_methods(node):
     node.sh(f"clrg delete -F {name}-rg")
 
 
+def unit_is_guarded(site, node, other):
+    """A node with the new programs guards a unit of the old release once it has run it."""
+    if not node.works("clrs list worker"):
+        return
+    node.sh(f"clrg switch -n {other.name} worker-rg; clrg switch -n {node.name} worker-rg; "
+            f"systemctl restart worker; clrg switch -n {other.name} worker-rg")
+    if node.works("systemctl restart worker"):
+        raise Failure(f"systemctl restart has succeeded on the spare {node.name}")
+    active = [one.name for one in site.nodes() if one.works("systemctl is-active worker")]
+    if active != [other.name]:
+        raise Failure(f"the unit is active on {active}")
+    node.sh(f"clrg switch -n {node.name} worker-rg; systemctl is-active worker")
+
+
 def commits(node):
     """From 0.2.0 on, the command succeeds and does nothing if no daemon knows a higher level."""
-    if not node.works("test -e /run/cluster/gate"):
+    if not node.works(PARKS):
         return node.works("scversions -c")
     before = json.loads(node.sh("scversions --json"))["level"]
     node.attempt("scversions -c")
@@ -107,12 +127,14 @@ def node_by_node(site):
         node.path = PATH
         old_daemons_new_programs(site, node)
         old_daemons_new_unit_methods(node)
+        unit_is_guarded(site, node, other)
         if daemons(node) != before:
             raise Failure("the upgrade has restarted a daemon")
         if commits(node):
             raise Failure("the new level was committed while old daemons ran")
         type_blocks(site, renamed(reboot))
         share_a_file(site, f"rebooted-{node.name}")
+        unit_is_guarded(site, node, other)
     type_blocks(site, [commit])
     share_a_file(site, "committed")
 

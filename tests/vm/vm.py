@@ -218,7 +218,7 @@ class Machines:
 
 
 class Machine:
-    processors, memory_mb, kernel_options = 2, MEMORY_MB, KERNEL_OPTIONS
+    processor, processors, memory_mb, kernel_options = PROCESSOR, 2, MEMORY_MB, KERNEL_OPTIONS
 
     def __init__(self, machines, name, number, network, disks, environment=()):
         self.name, self.number = name, number
@@ -235,7 +235,7 @@ class Machine:
         self.process = subprocess.Popen(
             ["ip", "netns", "exec", machines.netns, "env", *environment, "qemu-system-x86_64",
              "-name", name, "-nodefaults", "-no-user-config", "-display", "none",
-             "-M", "q35", "-accel", "tcg,thread=multi", "-cpu", PROCESSOR, "-smp", str(self.processors),
+             "-M", "q35", "-accel", "tcg,thread=multi", "-cpu", self.processor, "-smp", str(self.processors),
              "-m", str(self.memory_mb), "-no-reboot",
              "-kernel", machines.directory / "vmlinux", "-initrd", machines.directory / "initrd",
              "-append", f"{self.kernel_options} vm.name={name} vm.number={number}",

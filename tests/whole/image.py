@@ -1,13 +1,11 @@
 """The system disk of a whole machine, before Parhelion is installed."""
 import pathlib
 import shutil
+import typing
 
-from machines import HOSTS, ROOT, SYSTEM, run, tree_of, write_file
+from machines import HOSTS, ROOT, SYSTEM, run, write_file
 
-# Emulated processors need minutes for apt, so the servers and the dependencies of our packages are there.
-PACKAGES = [*SYSTEM, *"""linux-image-amd64 udev apparmor chrony libpam-systemd python3 zstd nginx postgresql
-    mariadb-server mariadb-backup corosync libfuse3-4 libiscsi7 libjansson4 libmicrohttpd12t64
-    libuv1t64""".split()]
+BASE = [*SYSTEM, *"linux-image-amd64 udev apparmor libpam-systemd python3 zstd corosync".split()]
 BOND_PORTS, INTERCONNECT = ("eth0", "eth1"), ("eth2", "eth3")
 AGENT = """[Unit]
 After=multi-user.target
@@ -28,6 +26,13 @@ Type=oneshot
 {SET.format("transport_heartbeat_timeout", 30000)}
 ExecStart=touch /var/lib/has-long-timers
 """
+
+
+class System(typing.NamedTuple):
+    tree: pathlib.Path
+    profiles: tuple = ()        # more files for /etc/apparmor.d
+    disabled: tuple = ()        # units
+    has_downloads: bool = False
 
 
 def netdev(name, kind, more=""):
@@ -58,48 +63,51 @@ def more_networks(number):
             netdev("br0", "bridge") | network("br0", f"Address=10.88.8.{number}/24"))
 
 
-def download():
-    """The system, and the profile of mariadbd from Debian testing, because Debian 13 has an empty one."""
-    return (tree_of("fresh-debian", "trixie", *PACKAGES),
-            tree_of("unpack-debian", "forky", "mariadb-server") / "etc/apparmor.d/mariadbd")
-
-
 def write(root, files):
     for path, text in files.items():
         write_file(root, path, text)
 
 
-def prepare(root, profile, packages):
+def prepare(root, system, packages):
     write(root, {
         "/etc/fstab": "/dev/vda / ext4 defaults 0 0\nshare /mnt/backups 9p trans=virtio 0 0\n",
         "/etc/resolv.conf": "",
         "/etc/hosts": "127.0.0.1 localhost\n" + "".join(f"10.88.0.{n} {name}\n" for name, n in HOSTS.items()),
         "/etc/apt/apt.conf.d/yes": 'APT::Get::Assume-Yes "true";\n',
-        "/etc/apt/sources.list": "",
         "/etc/sysctl.d/all-denials.conf": "kernel.printk_ratelimit = 0\n",
         "/etc/systemd/system/agent.service": AGENT,
         "/etc/systemd/system/long-timers.service": LONG_TIMERS,
         "/etc/systemd/system/parhelion-corosync.service.d/long-timers.conf":
             "[Unit]\nRequires=long-timers.service\n",
         "/root/.ssh/known_hosts": "* " + (root / "etc/ssh/ssh_host_ed25519_key.pub").read_text()})
+    if not system.has_downloads:
+        write(root, {"/etc/apt/sources.list": ""})
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", root / "root/.ssh/id_ed25519")
     shutil.copy(root / "root/.ssh/id_ed25519.pub", root / "root/.ssh/authorized_keys")
     shutil.copy(ROOT / "tests/vm/agent", root / "usr/local/sbin")
-    shutil.copy(profile, root / "etc/apparmor.d")
+    for profile in system.profiles:
+        shutil.copy(profile, root / "etc/apparmor.d")
     for package in [*packages.glob("parhelion_*.deb"), *packages.glob("parhelion-agents_*.deb")]:
         shutil.copy(package, root / "root")
-    for words in "enable systemd-networkd", "disable mariadb", "add-wants multi-user.target agent.service":
+    for words in ("enable systemd-networkd", "add-wants multi-user.target agent.service",
+                  *(f"disable {unit}" for unit in system.disabled)):
         run("chroot", root, "systemctl", *words.split())
 
 
-def make_disks(folder, packages, names):
-    """Writes the kernel, its initrd, and NAME.disk."""
-    system, profile = download()
-    root, upper, work = parts = [pathlib.Path("/run/image", part) for part in ("root", "upper", "work")]
+def overlay(system, name):
+    """Returns the root of a copy in memory."""
+    root, upper, work = parts = [pathlib.Path("/run", name, part) for part in ("root", "upper", "work")]
     for part in parts:
         part.mkdir(parents=True)
-    run("mount", "-t", "overlay", "overlay", root, "-o", f"lowerdir={system},upperdir={upper},workdir={work}")
-    prepare(root, profile, packages)
+    run("mount", "-t", "overlay", "overlay", root, "-o",
+        f"lowerdir={system.tree},upperdir={upper},workdir={work}")
+    return root
+
+
+def make_disks(folder, system, packages, names):
+    """Writes the kernel, its initrd, and NAME.disk."""
+    root = overlay(system, "image")
+    prepare(root, system, packages)
     shutil.copy(root / "vmlinuz", folder / "vmlinux")
     shutil.copy(root / "initrd.img", folder / "initrd")
     for name in names:

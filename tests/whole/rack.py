@@ -1,4 +1,4 @@
-"""Three whole machines, their switches and a client, with the interface of tests/systemd/machines.py.
+"""Whole machines, their switches and a client, with the interface of tests/systemd/machines.py.
 
 The switches and the client are a network namespace, so no packet leaves it.
 """
@@ -10,8 +10,8 @@ import time
 import image
 import vm
 from machines import APT, HOSTS, PATH, ROOT, Failure, Shell, each, run, wait
+from manual import expect, wait_members
 
-NODES = "node1", "node2", "node3"
 SWITCH_OF = {**dict.fromkeys(image.BOND_PORTS, "public"), **dict(zip(image.INTERCONNECT, ("link1", "link2")))}
 # The kinds of public networks: their prefix, and the adapter of the client there.
 NETWORKS = {"vlan": ("10.88.0", "vlan10"), "bond": ("10.88.9", "public"), "bridge": ("10.88.8", "vlan20")}
@@ -40,6 +40,9 @@ class Boot(vm.Machine):
     # The console gets the denials, so a power cut loses none.
     kernel_options = re.sub(r"\b(audit|lsm|loglevel)=\S+", "", vm.KERNEL_OPTIONS)
     kernel_options += " loglevel=6 root=/dev/vda"
+    # HAProxy needs cmpxchg16b, so only the kernel goes without it.
+    processor = vm.PROCESSOR.removesuffix(",-cx16")
+    kernel_options += " clearcpuid=cx16"
 
 
 class Node(Shell):
@@ -91,22 +94,25 @@ class Node(Shell):
 
 
 class Client(Shell):
+    """It has the programs of the nodes."""
     name = "client"
 
     def __init__(self, site):
         self.site = site
 
     def attempt(self, script):
-        done = subprocess.run(typed(script), text=True, stdout=subprocess.PIPE, timeout=LIMIT_S)
+        done = subprocess.run(["chroot", self.site.root, *typed(script)], text=True, stdout=subprocess.PIPE,
+                              timeout=LIMIT_S)
         return done.returncode, done.stdout
 
 
 class Rack:
     netns = "rack"      # names the network namespace of this process
 
-    def __init__(self, packages, folder):
+    def __init__(self, names, system, packages, folder):
         self.packages, self.directory, self.logs, self.boots = packages, folder, folder, []
-        self.machines = {name: Node(self, name) for name in NODES}
+        self.machines = {name: Node(self, name) for name in names}
+        self.system, self.root = system, None
 
     def __getitem__(self, name):
         return Client(self) if name == "client" else self.machines[name]
@@ -118,11 +124,39 @@ class Rack:
         return [f"{boot.name}: {line}" for boot in self.boots
                 for line in boot.console.read_text(errors="replace").splitlines() if '="DENIED"' in line]
 
+    def wait_well(self, limit=300):
+        """Until the status has no problem, and nothing is under way."""
+        end, count = time.monotonic() + limit, len(self.machines)
+        while re.search(r"^ *[!~] ", said := self["node1"].says("cluster status --short"), re.M) or \
+                f"{count} of {count} nodes online" not in said:
+            if time.monotonic() > end:
+                raise Failure(said)
+            time.sleep(SLOWDOWN)
+
+    def roll(self, limit=LIMIT_S):
+        """cluster roll --reboot must reboot each node once."""
+        booted, one = [], self["node1"]
+
+        def ended():
+            off = [name for name, node in self.machines.items() if not node.is_up()]
+            if not off and "has stopped" in one.says("sleep 5; cluster status --short"):
+                raise Failure(one.says("cluster operation wait cluster.roll"))
+            return off
+
+        one.sh("systemd-run --unit=terminal /usr/cluster/bin/cluster roll --reboot -- true")
+        for _ in self.machines:     # qemu ends at a reboot
+            booted += wait(ended, "a reboot", limit)
+            self[booted[-1]].boot()
+        wait_members(self)
+        expect("The roll is done.", one.sh("cluster operation wait cluster.roll"))
+        expect(" ".join(self.machines), " ".join(sorted(booted)))
+
     def wire(self):
         run("ip", "netns", "attach", self.netns, 1)
         for switch in set(SWITCH_OF.values()):
             run("ip", "link", "add", switch, "up", "type", "bridge", "mcast_snooping", 0)
-        taps = {f"{name}-{adapter}": switch for name in NODES for adapter, switch in SWITCH_OF.items()}
+        run("ip", "link", "set", "lo", "up")
+        taps = {f"{name}-{port}": switch for name in self.machines for port, switch in SWITCH_OF.items()}
         for tap, switch in {**taps, "trunk": "public", "vlan10": None, "vlan20": None}.items():
             run("ip", "tuntap", "add", tap, "mode", "tap")
             run("ip", "link", "set", tap, "up", *(["master", switch] if switch else []))
@@ -132,7 +166,10 @@ class Rack:
 
     def build(self):
         self.directory.mkdir(parents=True)
-        image.make_disks(self.directory, self.packages, NODES)
+        image.make_disks(self.directory, self.system, self.packages, self.machines)
+        self.root = image.overlay(self.system, "client")
+        for folder in "dev", "proc":
+            run("mount", "--rbind", f"/{folder}", self.root / folder)
         run("mkdir", SHARE)
         self.wire()
         each(self.machines.values(), Node.boot)

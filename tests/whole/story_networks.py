@@ -9,10 +9,14 @@ import threading
 import time
 
 import image
-from machines import Failure, each, wait
-from manual import expect, sections, type_blocks, wait_members, wait_online
-from rack import LIMIT_S, NETWORKS, NODES, SLOWDOWN
+from machines import Failure, each, tree_of, wait
+from manual import expect, sections, type_blocks, wait_online
+from rack import NETWORKS, SLOWDOWN
 
+NODES = "node1", "node2", "node3"
+# Emulated processors need minutes for apt, so the servers and the dependencies of our packages are there.
+PACKAGES = [*image.BASE, *"""chrony nginx postgresql mariadb-server mariadb-backup libfuse3-4 libiscsi7
+    libjansson4 libmicrohttpd12t64 libuv1t64""".split()]
 NGINX = """daemon off; pid /run/{0}.pid; events {{}}
 http {{ server {{ listen {1}; return 200 $hostname; }} }}
 """
@@ -23,6 +27,12 @@ SERVICES = [*FAILOVER.values(), *SCALABLE.values()]
 SQL = {"db": "PGPASSWORD=change-me PGCONNECT_TIMEOUT=10 psql -h 10.88.0.202 -U anna shop -qAtc",
        "maria": "mariadb --no-defaults --connect-timeout=10 -h 10.88.0.203 -uanna -pchange-me shop -Ne"}
 FORBIDDEN = "/srv/forbidden"
+
+
+def system(_):
+    """With the profile of mariadbd from Debian testing, because Debian 13 has an empty one."""
+    profile = tree_of("unpack-debian", "forky", "mariadb-server") / "etc/apparmor.d/mariadbd"
+    return image.System(tree_of("fresh-debian", "trixie", *PACKAGES), (profile,), ("mariadb",))
 
 
 def ask(service):
@@ -66,16 +76,6 @@ class Clients:
 
 def status(node):
     return " ".join(node.says("cluster status --short").split())
-
-
-def wait_well(site):
-    """Until the status has no problem, and nothing is under way."""
-    end = time.monotonic() + 300
-    while re.search(r"^ *[!~] ", said := site["node1"].says("cluster status --short"), re.M) or \
-            "3 of 3 nodes online" not in said:
-        if time.monotonic() > end:
-            raise Failure(said)
-        time.sleep(1)
 
 
 def all_nodes_answer(kind):
@@ -192,7 +192,7 @@ def gate(site):
     expect("\n".join(address for address, _ in FAILOVER.values()), one.sh("ip address"))
     one.plug(image.INTERCONNECT, True)
     client.sh("ip neighbour flush all nud permanent")
-    wait_well(site)
+    site.wait_well()
 
 
 def pulled_cable(site):
@@ -207,7 +207,7 @@ def pulled_cable(site):
         for kind in NETWORKS:
             all_nodes_answer(kind)
         holder.plug([port], True)
-        wait_well(site)
+        site.wait_well()
     expect(holder.name, ask(FAILOVER["vlan"]))
     return str(clients)
 
@@ -219,7 +219,7 @@ def restart_of_networkd(site):
         each(site.nodes(), lambda node: node.sh("systemctl restart systemd-networkd; "
                                                 "/usr/lib/systemd/systemd-networkd-wait-online"))
         commit_to_both(site, 1002)
-        wait_well(site)
+        site.wait_well()
         for kind in NETWORKS:
             all_nodes_answer(kind)
     expect(" ".join(before), " ".join(map(ask, FAILOVER.values())))
@@ -230,7 +230,7 @@ def power_cut(site):
     """a power cut of the primary of both databases loses no commit"""
     victim = wait_online(site, "db-rg")
     victim.sh(f"cluster database switch -n {victim.name} maria")
-    wait_well(site)
+    site.wait_well()
     commit_to_both(site, 1003)
     victim.cut_power()
     commit_to_both(site, 1004)
@@ -238,29 +238,15 @@ def power_cut(site):
     for service in SERVICES:
         wait(lambda: ask(service) in NODES, f"{service} answers")
     victim.boot()
-    wait_well(site)
+    site.wait_well()
 
 
 def roll(site):
     """cluster roll --reboot reboots each node once, and fails no request"""
-    booted = []
-
-    def ended():
-        off = [name for name in NODES if not site[name].is_up()]
-        if not off and "has stopped" in site["node1"].says("sleep 5; cluster status --short"):
-            raise Failure(site["node1"].says("cluster operation wait cluster.roll"))
-        return off
-
     with Clients() as clients:
-        site["node1"].sh("systemd-run --unit=terminal /usr/cluster/bin/cluster roll --reboot -- true")
-        for _ in NODES:     # qemu ends at a reboot
-            booted += wait(ended, "a reboot", LIMIT_S)
-            site[booted[-1]].boot()
-        wait_members(site)
-        expect("The roll is done.", site["node1"].sh("cluster operation wait cluster.roll"))
-    expect(" ".join(NODES), " ".join(sorted(booted)))
+        site.roll()
     both_have(site, 1004)
-    wait_well(site)
+    site.wait_well()
     return str(clients)
 
 
