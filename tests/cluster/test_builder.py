@@ -38,7 +38,8 @@ def packages(tmp_path_factory):
         if not shutil.which(tool):
             pytest.skip(f"there is no {tool}")
     out = {}
-    for kind, (options, start) in {**{k: (options, START % port) for k, (options, _, port) in KINDS.items()}, "list": ([], LIST)}.items():
+    for kind, (options, start) in {**{k: (options, START % port) for k, (options, _, port) in KINDS.items()}, "list": ([], LIST),
+                                   "scal": (["-g", "-s"], START % 7104)}.items():
         folder = tmp_path_factory.mktemp(kind)
         name = f"gly{kind.lower()}"
         subprocess.run([BIN / "scdscreate", "-V", "T", "-T", name, "-d", folder, *options], check=True)
@@ -145,3 +146,13 @@ def test_what_is_generated_behaves(cluster, packages, kind):
     process = agentcheck(cluster, packages, kind)
     out, errors = process.communicate(timeout=120)
     assert (process.returncode, errors) == (0, "") and " 18 good, 0 warnings, 0 failures, 0 skipped" in out, out + errors
+
+
+@pytest.mark.long
+def test_a_scalable_agent_runs_on_all_nodes(cluster, packages):
+    util = "/opt/Tglyscal/util"
+    cluster.cmd("node1", f"{util}/startglyscal", "-h", "app3", "-p", "7104/tcp", check=True)
+    until(lambda: all(":7104" in cluster.lab.sh(node, "ss -Hltn") for node in cluster.nodes()), "an instance on each node")
+    until(lambda: letter(cluster, "app3", 7104) == "...##...", "an answer from the shared address")
+    for script in ("stop", "remove"):
+        cluster.cmd("node1", f"{util}/{script}glyscal", check=True)

@@ -435,6 +435,7 @@ def test_full_disks_refuse_a_change_only_without_a_majority(cluster):
         lab.sh("node3", "rm /etc/cluster/fill")
         cluster.cmd("node1", *change, check=True)
         assert lab.sh("node2", table) == before != lab.sh("node3", table)
+        assert "x" * 20000 in lab.sh("node2", f"scha_resourcegroup_get -O RG_DESCRIPTION -G {GROUP}")
         lab.sh("node2", "rm /etc/cluster/fill")
         cluster.wait_for(lambda s: not any(n.get("disk_behind") for n in s["nodes"]))
         assert lab.sh("node2", table) == lab.sh("node1", table)

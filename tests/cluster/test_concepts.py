@@ -155,6 +155,14 @@ def test_a_group_of_adapters_needs_no_address(cluster):
     do(cluster, "pnmset -c nafo7 -o delete", node="node3")
 
 
+def test_a_node_joins_again_after_a_panic(cluster):
+    cluster.cmd("node3", "pkill", "-9", "-o", "-x", "clusterd")     # may die with its node
+    assert cluster.lab.wait_end("node3", 30).state == "panicked"
+    cluster.wait_members({"node1", "node2"})
+    cluster.lab.boot("node3")
+    cluster.wait_members()
+
+
 def test_nothing_changes_without_quorum(cluster):
     for node in cluster.nodes():
         cluster.lab.freeze(node)

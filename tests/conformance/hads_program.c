@@ -1,6 +1,7 @@
 /* A program of the 2.x API: prints all that libhads tells.  With an argument: is that service on? */
 #include <hads.h>
 #include <stdio.h>
+#include <syslog.h>
 
 static void print_host(const ha_network_host_t *host)
 {
@@ -55,6 +56,7 @@ int main(int argc, char **argv)
 	print_state("all", all);
 	print_state("mastered", mine);
 	print_state("not mastered", others);
+	printf("facility: %s\n", facility == LOG_DAEMON ? "daemon" : "another");
 	if (argc > 1) {
 		e = ha_getonoff(handle, argv[1], &on);
 		printf("%s: %s\n", argv[1], e != HA_OK ? ha_strerror(e) : on ? "on" : "off");

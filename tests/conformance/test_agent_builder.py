@@ -59,6 +59,13 @@ def rtr(tmp_path):
     return (tmp_path / "ACMEweb/etc/ACME.web").read_text()
 
 
+def test_a_shell_agent_calls_the_commands_of_the_rmapi(run, tmp_path):
+    good(run("scdscreate -V ACME -T web -k"))
+    source = "".join(path.read_text() for path in (tmp_path / "ACMEweb/src").iterdir())
+    for command in "scha_resource_get", "scha_control":
+        assert re.search(rf"^[^#\n]*\b{command} -O ", source, re.M), command
+
+
 def test_options_reach_the_registration_file(run, tmp_path):
     good(run("scdscreate -V ACME -T web -s -a -n 2.1b -d ."))
     text = rtr(tmp_path)

@@ -36,6 +36,35 @@ def test_the_header_stands_alone(compiler, tmp_path):
     assert (got.returncode, got.stderr) == (0, "")
 
 
+BOTH_LIBRARIES = r"""
+#include <rgm/libdsdev.h>
+#include <scha.h>
+
+int main(int argc, char **argv)
+{
+    scha_resource_t resource;
+    scds_handle_t h;
+    int count;
+
+    if (scds_initialize(&h, argc, argv) || scha_resource_open(scds_get_resource_name(h), NULL, &resource) ||
+        scha_resource_get(resource, SCHA_RETRY_COUNT, &count) || scha_resource_close(resource))
+        return 1;
+    printf("%d %d", count, scds_get_rs_retry_count(h));
+    return 0;
+}
+"""
+
+
+def test_an_agent_uses_both_libraries(tmp_path):
+    (tmp_path / "a.c").write_text(BOTH_LIBRARIES)
+    got = compiled(["gcc"], tmp_path / "a.c", tmp_path / "a", "-ldsdev", "-lscha")
+    assert (got.returncode, got.stderr) == (0, "")
+    with ClusterdDouble(tmp_path, ANSWERS):
+        done = subprocess.run([tmp_path / "a", "-R", "web", "-T", "ACME.web", "-G", "web-rg"], capture_output=True, text=True,
+                              timeout=60, check=False, env={**os.environ, "PARHELION_ROOT": str(tmp_path)})
+    assert (done.returncode, done.stdout) == (0, "2 2")
+
+
 def test_existing_agents_compile(tmp_path):
     """Existing agents expect some headers to be included, and their makefiles use some libraries."""
     (tmp_path / "a.c").write_text(f'#include <{HEADER}>\nint main(void) {{ char path[MAXPATHLEN] = ""; syslog(LOG_DEBUG, "%s", path);\n'

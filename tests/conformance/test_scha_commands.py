@@ -325,7 +325,7 @@ def test_setter_failure(line, code, tmp_path, run):
 def test_setter_passes_the_container_on(line, tmp_path, run):
     with ClusterdDouble(tmp_path) as clusterd:
         run(*f"{line} -G web-rg -R web -Z z1".split())
-    assert [call[1]["zone"] for call in clusterd.calls] == ["z1"]
+    assert {call[1]["zone"] for call in clusterd.calls} == {"z1"}
 
 
 @pytest.mark.parametrize("word, sent", [(w, w) for w in ("OK", "DEGRADED", "FAULTED", "UNKNOWN", "OFFLINE")] + [("ONLINE", "OK"),
