@@ -117,8 +117,10 @@ class Node:
         process = subprocess.Popen([BUILD / f"src/node/{name}/{name}"], env=self.env, stderr=log, stdout=log)
         probe = Client if name == "pmfd" else Failfast
         def up():
+            # A child that the previous daemon has just forked can still hold the old socket.
             try:
-                return probe(self.root)
+                peer = probe(self.root).sock.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)
+                return struct.unpack("3i", peer)[0] == process.pid
             except OSError:
                 assert process.poll() is None, (self.root / f"{name}.log").read_text()
                 return False
