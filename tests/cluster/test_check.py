@@ -104,7 +104,7 @@ def test_options_and_rights(cluster):
     do(cluster, "clrg switch --force -n node2 shop-rg")
     do(cluster, "clrg switch -n node1 shop-rg")
     assert "list-checks" in do(cluster, "cluster check -C valid", 3)
-    assert "leave no check" in do(cluster, "cluster check -C ports -E ports", 3)
+    assert "exclude every check" in do(cluster, "cluster check -C ports -E ports", 3)
     assert "node9" in do(cluster, "cluster check -n node9", 36)
     assert "firewall" in do(cluster, "cluster list-checks")
     cluster.lab.sh("node2", INSTALL)

@@ -91,7 +91,7 @@ def test_a_limit_gives_up_the_archive_and_a_full_backup_follows(db, writer):
         assert write_segments(db, 14)
         until(lambda: int(db.sql(db.settle(), "select count(*) from pg_ls_archive_statusdir()"
                                               " where name ~ 'ready'")) < 7, db.story)
-    assert "WAL was given up" in db.lab.sh("node1", "cluster status --short | xargs -d'\\n' | tr -s ' '")
+    assert "WAL was discarded" in db.lab.sh("node1", "cluster status --short | xargs -d'\\n' | tr -s ' '")
     set_mode(db, "u+w")
     await_sound(db)
     assert [backup["kind"] for backup in backups(db)[len(before):]] == ["full"]

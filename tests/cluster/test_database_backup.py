@@ -167,7 +167,7 @@ def a_restore_goes_on_after_an_interruption_and_a_lost_node(db):
 def bad_times_and_places_are_refused(db):
     before = rows(db)
     for text, why in (("yesterday", "takes a time such as"), ("2020-02-30 10:00", "takes a time such as"),
-                      ("2999-01-01 00:00", "still to come"), ("2001-01-01 00:00Z", "the earliest time is")):
+                      ("2999-01-01 00:00", "in the future"), ("2001-01-01 00:00Z", "the earliest time is")):
         assert why in command(db, "restore", "--to", text, "-y", ok=False)
     for node in db.cluster.nodes():
         db.lab.sh(node, "install -d -m 777 /var/not-shared")
@@ -380,7 +380,7 @@ def an_old_backup_is_a_problem_and_backups_can_be_switched_off(db):
     for node in db.cluster.nodes():
         until(lambda: db.sql(node, waiting) == "0", db.story)
     assert "backup" not in db.status()
-    assert "no place for backups" in command(db, "backup", ok=False)
+    assert "no backup repository" in command(db, "backup", ok=False)
 
 
 # ---- which database runs which tests ----

@@ -207,7 +207,7 @@ def test_a_second_cluster_ends_when_it_meets_the_forced_one(cluster):
     for text in ("one", "two", "three"):
         run(cluster, f"clrg set -p RG_description={text} {GROUP}", node="node2")
     cluster.lab.heal()
-    wait_for_problem(cluster, "has run a cluster without the nodes that went on")
+    wait_for_problem(cluster, "has run as a separate cluster")
     cluster.wait_for(lambda s: all(cluster.lab.status(n).state == "panicked" for n in ("node2", "node3")),
                      why="the end of the second cluster")
     for count, node in enumerate(("node2", "node3"), 2):

@@ -233,7 +233,7 @@ def test_a_total_outage(cluster):
     until(lambda: any(events(cluster, node, "/var/alerts", kind="cluster", severity="warning") for node in ("node2", "node3")))
     cluster.mend()
     told = {node: do(cluster, "cluster timeline --short", node=node) for node in cluster.nodes()}
-    assert "cluster was down for" in told["node2"] and "cluster was down for" in told["node3"] and "cluster was down" not in told["node1"]
+    assert "cluster was down for" in told["node2"] and "cluster was down for" in told["node3"] and "cluster was down for" not in told["node1"]
 
 
 RECEIVERS = r"""
@@ -314,7 +314,7 @@ def test_failed_starts_are_cleared_without_a_restart(cluster):
     for node in "node2", "node3":
         cluster.lab.cut(node, "pub0")
     cluster.lab.crash("node1")
-    shown(cluster, "has given up", "node2")
+    shown(cluster, "The start has failed on", "node2")
     cluster.lab.boot("node1")
     cluster.wait_online("web-rg", on="node1")
     cluster.lab.heal()

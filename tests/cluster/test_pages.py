@@ -32,7 +32,7 @@ def test_quickstart(lab):
     assert PatientReader(cluster).read(SOURCE / "docs/quickstart.md") > 12
 
 
-@pytest.mark.parametrize("page", ["operate", pytest.param("storage", marks=pytest.mark.long), "from-pacemaker", "from-sun-cluster",
+@pytest.mark.parametrize("page", ["operate", "placement", pytest.param("storage", marks=pytest.mark.long), "from-pacemaker", "from-sun-cluster",
                                   pytest.param("disks", marks=pytest.mark.long), pytest.param("containers", marks=pytest.mark.long),
                                   pytest.param("services", marks=pytest.mark.long), pytest.param("hot-standby", marks=pytest.mark.long)])
 def test_page(lab, page):

@@ -51,7 +51,7 @@ def test_it_gives_that_up_before_its_disk_is_full_and_the_status_tells(db):
     write_segments(db, 2)
     db.lab.sh("node2", "rm /tmp/copied")
     await_copied(db)
-    until(lambda: "the WAL has outrun its last copy" in db.story(), db.story)
+    until(lambda: "WAL that the last copy needed" in db.story(), db.story)
     db.lab.sh("node2", "rm /tmp/copied")
     assert terminal.wait() == 0
-    until(lambda: "outrun" not in db.story(), db.story)
+    until(lambda: "the last copy needed" not in db.story(), db.story)

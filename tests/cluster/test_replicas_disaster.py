@@ -32,7 +32,7 @@ def test_the_follower_takes_a_higher_limit_from_its_peer(sites):
     east.command("set", "-s", "max_connections=150")
     east.command("restart")
     east.sql(east.settle(), "create table later ()")
-    until(lambda: west.story().count("has taken max_connections=150 from its peer") == 2, west.story)
+    until(lambda: west.story().count("setting max_connections=150 of its peer") == 2, west.story)
     west.settle_following()
     until(lambda: all(west.sql(node, "select to_regclass('later')") for node in WEST), west.story)
     west.command("set", "-s", "max_connections=150")

@@ -232,7 +232,7 @@ def test_a_lock_on_the_primary_kills_no_server(db):
     server = db.lab.sh(db.primary, PID)
     with holding(db, db.primary, "flush tables with read lock"):
         instances(db, "offline", db.replicas[:1])
-        until(lambda: "a lock keeps the set of replicas" in db.story(), db.story)
+        until(lambda: "a lock blocks a change of the" in db.story(), db.story)
         instances(db, "online", db.replicas[:1])
     assert db.settle() == db.primary and db.lab.sh(db.primary, PID) == server
     for lock in "flush tables with read lock", "lock tables shop.numbers write":

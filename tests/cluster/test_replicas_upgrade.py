@@ -536,7 +536,7 @@ def test_confirm_with_bin_dir_and_a_disk_for_the_log(db):
     lock.stdout.readline()
     command = start(db, "--confirm")
     until(lambda: db.lab.exec(kept, "pgrep", "-xf", "flock 9", check=False).returncode == 0, db.story)
-    assert db.phase() == "confirmed" and "only a backup" in refused(db, "--back", "-y")
+    assert db.phase() == "confirmed" and "restore a backup" in refused(db, "--back", "-y")
     cut(db, command, NODES)
     lock.communicate()
     assert await_end(db) == "done"

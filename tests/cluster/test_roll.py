@@ -136,7 +136,7 @@ def test_it_outlasts_the_reboot_of_its_terminal_and_of_the_president(cluster):
             assert terminal.returncode
         assert await_end(cluster, "node2") == "done"
     assert sorted(reboots.done) == NODES and ran_on(cluster) == reboots.done
-    assert "nobody has seen its end" in roll(cluster, "--reboot") and len(ran_on(cluster)) == 3
+    assert "result was never shown" in roll(cluster, "--reboot") and len(ran_on(cluster)) == 3
     assert len(lines(cluster, "starts")) == 6 and standby(cluster) == []
 
 

@@ -139,7 +139,7 @@ class TestDaemons:
         bgp.stop_node("node2")
         cluster.wait_online("far", "node1")
         wait_route(bgp, "node1")
-        assert "given over from here" in do(cluster, "clrg explain far")
+        assert "has failed over from this node" in do(cluster, "clrg explain far")
         bgp.start_node("node2")
         bgp.wait_sessions("node2")
 

@@ -125,7 +125,7 @@ def test_a_limit_gives_up_wal_that_cannot_be_archived(db):
     db.lab.sh("node1", "chmod 0 /shared/backups")
     for _ in range(3):
         db.sql(db.primary, "select txid_current(); select pg_switch_wal()")
-    until(lambda: "WAL was given up" in db.story(), db.story)
+    until(lambda: "WAL was discarded" in db.story(), db.story)
     db.lab.sh("node1", "chmod 755 /shared/backups")
     db.command("set", "-p", "Backup_max_backlog=0")
     await_sound(db)

@@ -86,7 +86,7 @@ def test_long_command_line_is_cut(root, run):    # noqa: F811
 @pytest.mark.parametrize("args, code, text", [
     (["history", "-n", "0"], USAGE, "-n takes a number"),
     (["diff"], USAGE, "COMMIT is missing"),
-    (["diff", "x"], USAGE, '"x" is not the number of a commit'),
+    (["diff", "x"], USAGE, '"x" is not the number of a configuration change'),
     (["diff", "1", "2", "3"], USAGE, '"3" is not expected here'),
     (["diff", "5"], REFUSED, "commit 7 of table rgm_rg_gone is not in the history any more"),
     (["diff", "12", "99"], REFUSED, "there is no commit 99; the newest is 12"),

@@ -411,8 +411,8 @@ def test_verbose_change(line, text, root, run):
 WRONG = [
     ("clnode remove -F nobody", CL_ENOENT, "there is no object of this name"),
     ("clnode clear -F nobody", CL_ENOENT, "there is no object of this name"),
-    ("cluster operation wait shop", CL_ENOENT, "no database or service of this name has had one"),
-    ("cluster operation cancel -F shop", CL_ENOENT, "no database or service of this name has had one"),
+    ("cluster operation wait shop", CL_ENOENT, "no database or service of this name has had an operation"),
+    ("cluster operation cancel -F shop", CL_ENOENT, "no database or service of this name has had an operation"),
     ("cluster operation wait cluster.roll", CL_ENOENT, "there has been no roll"),
     ("cluster roll --reboot -- apt-get -y upgrade", CL_ESTATE, "that needs level 4"),
     ("cluster force-quorum -y", CL_ESTATE, "the cluster has its quorum"),

@@ -521,7 +521,7 @@ POSITIONS = [{"node": "alpha", "answer": "none", "major": 0, "minor": 0, "text":
 
 
 @pytest.mark.parametrize("change, typed, code, text", [
-    ({}, "yes\n", OK, "Since 2023-11-14 22:13:20 it has held the record alone"), ({}, "no\n", CL_EOP, "beta: position 0/700"),
+    ({}, "yes\n", OK, "Since 2023-11-14 22:13:20 it has had no synchronous standby"), ({}, "no\n", CL_EOP, "beta: position 0/700"),
     ({}, "", CL_EOP, "it was not confirmed"), ({"record": None}, "y\n", OK, "no election yet"),
     ({"record": {**ALONE, "members": ["beta", "gamma"], "acks": 1}}, "y\n", OK, "on 1 of: beta, gamma"),
     (None, "y\n", CL_EOP, "it has no elections"), ({"open": False}, "y\n", CL_EOP, "no election waits"),

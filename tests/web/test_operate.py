@@ -41,7 +41,7 @@ def test_update_a_machine_and_commit(cluster, page, inspect):
     cluster.mend(timeout=60)
     page.click("End standby")
     run_it(page)
-    page.see("After the commit no node can go back")
+    page.see("After the upgrade commit no node can go back")
     inspect("upgrade")
     page.click("Commit the upgrade")
     run_it(page)

@@ -84,7 +84,7 @@ static int take_number(const struct cmdline *line, size_t at, int64_t *ret)
 
 	*ret = strtoll(text, &end, 10);
 	if (!isdigit((unsigned char)text[0]) || *end)
-		return command_usage(line, "\"%s\" is not the number of a commit; cluster history lists them", text);
+		return command_usage(line, "\"%s\" is not the number of a configuration change; cluster history lists them", text);
 	return EXIT_OK;
 }
 

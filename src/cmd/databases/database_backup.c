@@ -37,7 +37,7 @@ int backup_need_place(const struct cmdline *line, const char *what, const struct
 		      const struct database_view *db)
 {
 	_cleanup_free_ char *why = xasprintf(
-		"it has no place for backups; name one with cluster database set -p Backup=PLACE %s",
+		"it has no backup repository; name one with cluster database set -p Backup=PLACE %s",
 		db->config->name);
 
 	return client_require(line, what, objects->status, FEATURE_BACKUPS)

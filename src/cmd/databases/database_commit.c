@@ -13,13 +13,12 @@ static void warn_of_lossy_settings(const struct cmdline *line, const struct data
 			     NULL); /* Validate has seen them */
 	json_object_foreach(settings, name, value)
 		if (database_engine(db)->setting_loses_commits(name))
-			command_note(
-				line,
-				"After the commit, the servers of database %s start without %s, and a "
-				"replica "
-				"that lacks rows needs a new copy. So run \"cluster database set -u %s %s\" "
-				"then, and \"cluster database recopy\" for one replica after the other.",
-				config->name, name, name, config->name);
+			command_note(line,
+				     "After the upgrade commit, the servers of database %s start without %s, "
+				     "and a replica that lacks rows needs a new copy. So run \"cluster "
+				     "database set -u %s %s\" then, and \"cluster database recopy\" for one "
+				     "replica after the other.",
+				     config->name, name, name, config->name);
 }
 
 int databases_warn_of_commit(const struct cmdline *line)

@@ -179,8 +179,8 @@ int cluster_database_compare(const struct cmdline *line)
 		return r;
 	if (database_follows(&db))
 		return command_failed(line, EXIT_STATE, "compare the copies",
-				      "the database follows a peer, and only a primary can hold a table "
-				      "still; compare after a handover or a promotion");
+				      "the database follows a peer, and only a primary can lock a table for "
+				      "the comparison; compare after a handover or a promotion");
 	c.primary = db.primary;
 	choose_replicas(&c, &db);
 	while (r == EXIT_OK && place && c.replicas.n) {

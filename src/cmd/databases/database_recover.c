@@ -63,7 +63,8 @@ static int read_time(struct restore *p)
 
 	if (r == -ENOTUNIQ)
 		return refuse(p, EXIT_INVALID,
-			      "the clock has shown that time twice; add its offset, such as +02");
+			      "that local time occurs twice, because daylight saving time ends; add its "
+			      "offset, such as +02");
 	if (r == -ENOENT)
 		return refuse(p, EXIT_INVALID,
 			      "that time zone is unknown or ambiguous; use a name such as Europe/Berlin, or "
@@ -74,7 +75,7 @@ static int read_time(struct restore *p)
 			      "latest");
 	if (to_us / 1000 > realtime_ms())
 		return refuse(p, EXIT_INVALID,
-			      "that time is still to come; check its time zone, or use --to latest");
+			      "that time is in the future; check its time zone, or use --to latest");
 	if (to_us % 1000000 && database_engine(&p->db)->lacks.fractions_of_seconds) {
 		command_note(p->line, "%s", database_engine(&p->db)->lacks.fractions_of_seconds);
 		to_us -= to_us % 1000000;
@@ -285,9 +286,8 @@ static int print_plan(struct restore *p)
 	if (ju_bool(plan, "restored_since", false))
 		(void)puts(p->facts.backup ? "The database was restored after that backup; this is the "
 					     "state before that restore."
-					   : "A later restore was followed by no backup, so this is "
-					     "the state before that "
-					     "restore.");
+					   : "A later restore was followed by no backup, so this is the "
+					     "state before that restore.");
 	if (p->into)
 		(void)printf("The result becomes the new database %s; %s stays as it is.\n", p->into,
 			     p->db.config->name);

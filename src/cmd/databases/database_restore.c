@@ -94,7 +94,8 @@ static char *cure(const struct database_view *db)
 			"--to latest %s",
 			c.silent ? " that answers" : "", name);
 	if (*c.identity)
-		return xasprintf("a node without a position may have the newest copy; start it, or move its "
+		return xasprintf("a node that has not reported its WAL or binlog position may have the "
+				 "newest copy; start it, or move its "
 				 "unknown data away.  To go on without it: clresource accept-loss %s",
 				 db->role_config->name);
 	return xasprintf(

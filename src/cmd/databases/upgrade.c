@@ -76,8 +76,8 @@ static int check_old_copy(const struct upgrade_run *run)
 			"only %s has the old copy, and it cannot be the primary now; start it first", kept);
 	if (instance_upgrade_step(&run->db, kept) && !database_report(&run->db, kept).old_copy)
 		return upgrade_refuse(run, EXIT_STATE,
-				      "the old copy in %s.upgrade/data on %s is gone or was changed; only a "
-				      "backup leads back",
+				      "the old copy in %s.upgrade/data on %s is gone or was changed; to go "
+				      "back, restore a backup",
 				      database_value(&run->db, "Data_dir"), kept);
 	return EXIT_OK;
 }
@@ -110,7 +110,7 @@ int cluster_database_upgrade_back(const struct cmdline *line)
 	if (!run.state.phase || run.state.phase == UPGRADE_CONFIRMED)
 		return upgrade_refuse(
 			&run, EXIT_STATE,
-			"it has no unconfirmed upgrade, and so no old copy; only a backup leads back");
+			"it has no unconfirmed upgrade, and so no old copy; to go back, restore a backup");
 	order.replaces = streq(database_operation(&run.db)->kind, operation_upgrade.name);
 	if (operation_preempts(&run.line, &run.db, &order, &r))
 		return r;
@@ -227,7 +227,8 @@ int cluster_database_upgrade_confirm(const struct cmdline *line)
 	r = check_confirmation(&run);
 	if (r != EXIT_OK)
 		return r;
-	(void)printf("The copy of %s %" PRId64 " on %s %s deleted.  Without it, only a backup leads back.\n",
+	(void)printf("The copy of %s %" PRId64
+		     " on %s %s deleted.  Without it, the only way back is to restore a backup.\n",
 		     run.title, run.state.from, run.state.kept, only_prints(&run) ? "would be" : "is");
 	return carry_out(&run, order, &run.state, false);
 }

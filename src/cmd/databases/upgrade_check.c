@@ -74,7 +74,7 @@ static int check_instances(const struct upgrade_run *run)
 		if (!instance_is_up(&run->db, on->node) || report.role != role || report.ready == SAID_NO)
 			return upgrade_refuse(
 				run, EXIT_STATE,
-				"%s has no working %s now; mend it (see cluster database status), or "
+				"%s has no working %s now; repair it (see cluster database status), or "
 				"take it out with cluster database remove-node",
 				on->node, instance_role_name(role));
 	}

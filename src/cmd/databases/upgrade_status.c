@@ -37,11 +37,10 @@ static char *describe(const struct database_view *db, const struct major_upgrade
 				 u->phase == UPGRADE_CONVERTING ? ", and no node can become the primary"
 								: "");
 	if (u->phase == UPGRADE_CONFIRMED || u->phase == UPGRADE_BACK)
-		return xasprintf(
-			"is %s, but not cleared away. When all nodes are up: cluster database upgrade "
-			"--%s %s",
-			u->phase == UPGRADE_BACK ? "taken back" : "confirmed",
-			u->phase == UPGRADE_BACK ? "back" : "confirm", name);
+		return xasprintf("is %s, but its files are not removed yet. When all nodes are up: cluster "
+				 "database upgrade --%s %s",
+				 u->phase == UPGRADE_BACK ? "taken back" : "confirmed",
+				 u->phase == UPGRADE_BACK ? "back" : "confirm", name);
 	return xasprintf(
 		"is under way%s. If its command has ended: cluster database upgrade --to %" PRId64 " %s",
 		u->phase == UPGRADE_CONVERTING ? ", and no node can become the primary" : "", u->to, name);

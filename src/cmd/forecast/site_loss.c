@@ -134,15 +134,14 @@ static void add_of_site(const struct status_reply *status, const struct site_los
 		    FIND(status->nodes, state, "DOWN") || FIND(status->quorum.devices, status, "Offline")
 			    ? "Bring back the nodes and quorum devices that are missing."
 			    : "Spread the votes over three sites, so that none has half of them. The third "
-			      "one needs "
-			      "only a quorum server.");
+			      "one needs only a quorum server.");
 		return;
 	}
 	FOR_ALL(group, loss->stranded)
 		add(findings, node, group,
 		    xasprintf("%s would not survive the loss of site %s", group, loss->site), steps,
 		    is_elected(status, group)
-			    ? "Have nodes of other sites in its Nodelist, and let commits wait for them; see "
+			    ? "Add nodes of other sites to its Nodelist, and let commits wait for them; see "
 			      "cluster database status."
 			    : "Let the group, and those that it needs, run on nodes of another site.");
 }

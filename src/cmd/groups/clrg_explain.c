@@ -36,7 +36,7 @@ static void print_node(const struct node_verdict *node)
 			break;
 		}
 	_cleanup_free_ char *all = xasprintf("%s, %s: %s%s", node->state, text, node->why,
-					     node->gave_over ? "; it was given over from here, so a giveover does not return to this node yet" : "");
+					     node->gave_over ? "; it has failed over from this node, and may not fail over to it yet" : "");
 
 	print_line(node->node, all);
 	if (node->has.position || node->has.no_position) {

@@ -21,8 +21,9 @@ static void print_record(const struct election_record *record)
 		(void)printf("Since %s each commit is known to be on it, and on %" PRId64 " of: %s.\n", since,
 			     record->acks, members);
 	else
-		(void)printf("Since %s it has held the record alone: its commits may be on no other node.\n",
-			     since);
+		(void)printf(
+			"Since %s it has had no synchronous standby: its commits may be on no other node.\n",
+			since);
 }
 
 static void print_answers(const struct election *election)
@@ -36,10 +37,8 @@ static void print_answers(const struct election *election)
 				"  %s: %s %s\n", answer->node,
 				streq(answer->answer, "given") ? "position" : "no position:", answer->text);
 	(void)puts("A node with a position becomes the primary. Commits that it lacks are lost, and replicas "
-		   "will "
-		   "discard them.\nThe nodes without an answer must be off: an old primary may still "
-		   "acknowledge "
-		   "commits.");
+		   "will discard them.\nThe nodes without an answer must be off: an old primary may still "
+		   "acknowledge commits.");
 }
 
 int clrs_accept_loss(const struct cmdline *line)
@@ -53,10 +52,9 @@ int clrs_accept_loss(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	if (!rs->has.election)
-		return command_failed(
-			line, EXIT_REFUSED, what,
-			"it has no elections, because its type has no method Position; name the resource "
-			"of the primary role");
+		return command_failed(line, EXIT_REFUSED, what,
+				      "it has no elections, because its type has no method Position; name "
+				      "the resource of the primary, such as NAME-primary");
 	if (!rs->election.open)
 		return command_failed(line, EXIT_REFUSED, what,
 				      "no election waits; clresourcegroup explain says what its group does");

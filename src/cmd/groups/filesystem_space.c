@@ -77,7 +77,7 @@ static int ask_server(const struct cmdline *line, const char *name, const char *
 	if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, client_time_left(line)) == 0) {
 		closep(&fd);
 		return command_failed(line, EXIT_DEADLINE, what,
-				      "the deadline is over; the primary goes on, and logs the result");
+				      "the deadline has passed; the primary continues, and logs the result");
 	}
 	if (cfs_answer(fd, &answer, &err) < 0)
 		return command_failed(line, EXIT_STATE, what, err.text);

@@ -70,7 +70,7 @@ static int begin(const struct cmdline *line, struct operation_driver *driver, co
 		return r;
 	if (driver->work->run != line->run)
 		return command_failed(line, EXIT_STATE, "watch the roll",
-				      "another one has taken its place; see cluster operation list");
+				      "another operation has replaced it; see cluster operation list");
 	(void)puts("The roll goes on without this terminal. To watch it on any node: cluster operation "
 		   "wait " ROLL_RECORD);
 	(void)fflush(stdout);
@@ -96,7 +96,8 @@ static int go_on(const struct cmdline *line, struct operation_driver *driver)
 	_cleanup_shape_ const struct roll_facts *last = roll_facts_read(driver->work->facts);
 	struct roll_facts facts = *last;
 
-	(void)printf("The last roll has stopped. This one takes only the rest: %s\n", facts.pending);
+	(void)printf("The last roll has stopped. This one continues with the remaining nodes: %s\n",
+		     facts.pending);
 	facts.is_checked = facts.has.is_checked = false;
 	return begin(line, driver, &facts);
 }
@@ -104,7 +105,7 @@ static int go_on(const struct cmdline *line, struct operation_driver *driver)
 static int report_last(const struct cmdline *line, struct operation_driver *driver)
 {
 	(void)printf(
-		"%s has run this roll already, and nobody has seen its end. To roll once more, repeat the "
+		"%s has run this roll already, but its result was never shown. To roll once more, repeat the "
 		"command.\n",
 		driver->operation->by);
 	return operation_watch(line, driver);

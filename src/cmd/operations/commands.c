@@ -95,11 +95,13 @@ static int find_operation(const struct cmdline *line, const char *what, const ch
 		    (!last || one->id > last->id))
 			last = one;
 	if (!last)
-		return command_failed(line, EXIT_NO_OBJECT, what,
-				      subject_of(name).sort == SUBJECT_CLUSTER
-					      ? "there has been no roll"
-					      : "no database or service of this name has had one; see "
-						"cluster operation list");
+		return command_failed(
+			line, EXIT_NO_OBJECT, what,
+			streq(name, ROLL_RECORD) ? "there has been no roll"
+			: streq(name, APPLY_RECORD)
+				? "no apply or restore has needed one"
+				: "no database or service of this name has had an operation; see "
+				  "cluster operation list");
 	driver->scene.subject = last->database;
 	return operation_look(line, driver);
 }
@@ -229,6 +231,8 @@ int cluster_operation_cancel(const struct cmdline *given)
 	r = r ?: force ? EXIT_OK : await_undone(&line, what, &driver);
 	left = subject_of(driver.scene.subject).sort == SUBJECT_NODE
 		       ? xstrdup("left unfinished; see clnode status")
+	       : subject_of(driver.scene.subject).sort == SUBJECT_CLUSTER
+		       ? xstrdup("left unfinished; see cluster history")
 		       : xasprintf("left unfinished; see cluster %s status",
 				   subject_of(driver.scene.subject).noun);
 	if (r == EXIT_OK)

@@ -64,7 +64,8 @@ static int check_choice(const struct cmdline *line, const struct choice *c)
 	while (row->name && !wants(c, row->name))
 		row++;
 	if (!row->name || (cmdline_has(line, 'C') && !c->only.n))
-		return command_usage(line, "These options leave no check; cluster list-checks lists them");
+		return command_usage(line,
+				     "These options exclude every check; cluster list-checks lists them");
 	return EXIT_OK;
 }
 

@@ -60,7 +60,7 @@ int start_record_skip(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (!record.term || !rs->rg->all.admin_offline || rs->rg->all.elected ||
 	    rs->rg->president.election_tx[0])
 		return op_fail(op, SCHA_ERR_STATE,
-			       "resource %s must have a record, and its group must be switched off",
+			       "resource %s must have had a primary, and its group must be offline",
 			       rs->name);
 	record.term = MAX(record.term, rs->rg->all.term);
 	if (op->args.term <= (int64_t)record.term || op->args.term > INT32_MAX)
@@ -92,10 +92,10 @@ int start_accept_loss(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_STATE, "no node has usable data of resource %s", rs->name);
 	FOR_EACH_NODE(id, rg_nodelist(rs->rg))
 		if (election_is_safe(rs, &record, id))
-			return op_fail(
-				op, SCHA_ERR_STATE,
-				"%s has all commits, so no loss is needed; see clresourcegroup explain %s",
-				rgm_node_name(rgm, id), rs->rg->name);
+			return op_fail(op, SCHA_ERR_STATE,
+				       "%s has all commits, so there is no loss to accept; see "
+				       "clresourcegroup explain %s",
+				       rgm_node_name(rgm, id), rs->rg->name);
 	d = by_hand(rs->rg, op, DECIDE_ACCEPT_LOSS, "a loss of data was accepted");
 	op_decide(op, &d, u);
 	return 0;

@@ -126,7 +126,8 @@ static int check_family(const json_t *table, size_t link, const char *address, s
 		const char *other = link_address(table, id, link + 1);
 
 		if (*other && !strchr(other, ':') != !strchr(address, ':'))
-			return err_set(err, -EINVAL, "%s does not fit to %s of node %s: all addresses on private network %zu must be IPv4, or all "
+			return err_set(err, -EINVAL, "%s and %s of node %s are of different IP versions: "
+				       "all addresses on private network %zu must be IPv4, or all "
 				       "IPv6", address, other, node_name(table, id), link + 1);
 	}
 	return 0;

@@ -301,7 +301,7 @@ static void give_up(struct op *op)
 
 	op_fail(op, SCHA_ERR_STATE,
 		"resource group %s%s was not checked, because it is starting or stopping; try again when it "
-		"has come to rest",
+		"is online or offline",
 		json_object_iter_key(json_object_iter(op->survey->left)), more ?: "");
 }
 

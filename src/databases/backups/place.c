@@ -98,7 +98,7 @@ int place_parse(struct repository *repo, struct err *err)
 
 	if (!*repo->place)
 		return err_set(err, -ENOENT,
-			       "the database has no place for backups; name one with cluster database set -p "
+			       "the database has no backup repository; name one with cluster database set -p "
 			       "Backup=PLACE");
 	if (text_after(repo->place, "s3://"))
 		return parse_s3(repo, text_after(repo->place, "s3://"), err);

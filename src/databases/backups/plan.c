@@ -186,11 +186,10 @@ int recovery_refuse_late_time(const struct recovery *plan, const char *end, stru
 			err, -ENODATA,
 			"the archive has no commit after that time%s; choose an earlier time, or --to latest",
 			end);
-	return err_set(
-		err, -ENODATA,
-		"the history of that time has no later commit%s, because a restore or an upgrade has ended "
-		"it; choose an earlier time, or one from %s on",
-		end, next);
+	return err_set(err, -ENODATA,
+		       "the archive has no later commit on the timeline of that time%s, because a restore or "
+		       "an upgrade has ended it; choose an earlier time, or one from %s on",
+		       end, next);
 }
 
 void recovery_done(struct recovery *recovery)

@@ -274,7 +274,8 @@ static void begin_backup(struct schedule *s)
 	if (!request && ((s->covered && !is_old) || monotonic_ms() < s->retry_ms))
 		return;
 	if (s->newest.ended && !s->covered)
-		log_warn("the archive lacks log since the backup %s, so a full backup begins",
+		log_warn("the archive has a gap in the WAL or binlog since the backup %s, so a full backup "
+			 "begins",
 			 s->newest.label);
 	inherited = s;
 	s->backup = task_start(s->in, "backup", take_backup, request);
@@ -323,8 +324,8 @@ static void write_report(const struct schedule *s)
 	_cleanup_json_ json_t *report = NULL;
 
 	if (s->has_gap)
-		finding_add(problem,
-			    "WAL was given up, so only a new full backup can save the later commits");
+		finding_add(problem, "WAL was discarded before it was archived, so the later commits need a "
+				     "new full backup");
 	if (s->trouble.code == NOT_OWNER)
 		finding_add(problem, "%s", s->trouble.text);
 	else if (s->trouble.code)

@@ -36,7 +36,8 @@ void memory_load(struct instance *in)
 		return;
 	in->memory = (struct memory){ 0 };
 	if (access(path, F_OK) == 0)
-		log_warn("%s is damaged or of a newer release; this node must catch up before it counts",
+		log_warn("%s is damaged or of a newer release; this node must catch up before it can be "
+			 "promoted",
 			 path);
 }
 

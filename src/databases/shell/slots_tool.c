@@ -24,6 +24,7 @@ int slots_tool_run(const struct instance *in, struct err *err)
 		return 0;
 	}
 	return err_set(err, -ETIMEDOUT,
-		       "no primary has looked at its slots here for %d s; see cluster database status",
+		       "the primary has not checked the replication slots of this node for %d s; see cluster "
+		       "database status",
 		       HEALTH_FRESH_MS / 1000);
 }

@@ -90,7 +90,7 @@ static json_t *in_the_way(const struct subject *s)
 		return answer("waits", "If %s failed now, no replica would take over until: clrg resume %s",
 			      node, s->group->name);
 	if (s->report.ready == SAID_NO)
-		return answer("sick", "The primary %s is not in order: %s.", node, s->report.obstacle);
+		return answer("sick", "The primary %s has a problem: %s.", node, s->report.obstacle);
 	FOR_ALL(member, *members) {
 		_cleanup_json_ json_t *why = member_in_the_way(s, member);
 
@@ -159,8 +159,7 @@ static json_t *of_follower(const struct subject *s)
 	return in_the_way(s)
 		       ?: answer("safe",
 				 "The database is read-only, and follows %s. If %s failed now, a replica "
-				 "would "
-				 "receive in its place.",
+				 "would become the standby leader.",
 				 s->report.upstream, node);
 }
 
@@ -178,8 +177,8 @@ static char *exposure(const struct subject *s)
 	with_site = *site && beside >= record->acks;
 	if (!record->acks || (!with_site && !with_others))
 		return NULL;
-	buf_puts(&text,
-		 "The database would need a person, and might lose its last commits, after the loss of ");
+	buf_puts(&text, "The database would need an administrator, and might lose its last commits, after "
+			"the loss of ");
 	if (with_site)
 		buf_printf(&text, "site %s%s", site, with_others ? ", or of " : "");
 	if (with_others)

@@ -41,7 +41,7 @@ static void check_open_change(struct search *s)
 	if (change->groups.n)
 		add(s, MOTION, (struct draft) { text(s, "%s is changing %s", change->by, listing(s, &change->groups)),
 						  "It waits for a method of these groups. Until then, other changes of them are refused.",
-						  "Wait for that. cluster history shows its steps.", .groups = change->groups });
+						  "Wait until it ends. cluster history shows its steps.", .groups = change->groups });
 }
 
 /* The terminal of a roll may have ended with its node.  So a failure is a problem until somebody has seen it, and while it keeps a node empty. */
@@ -53,7 +53,7 @@ static void check_roll(struct search *s, const struct operation_status *roll)
 		node = one->standby_by_roll ? one->name : node;
 	if (operation_is_open(roll))
 		add(s, MOTION, (struct draft) { text(s, "%s rolls the cluster", roll->by), join(s, text(s, "The roll is %s.", roll->doing), left),
-						  "Wait for that. cluster operation wait " ROLL_RECORD " shows its progress." });
+						  "Wait until it ends. cluster operation wait " ROLL_RECORD " shows its progress." });
 	else if (node || (*roll->untold && !*roll->cancelled_by && !streq(roll->state, OPERATION_DONE)))
 		add(s, RISK, (struct draft) { text(s, "The roll of %s has stopped", roll->by),
 						join(s, left, node ? text(s, "%s stays on standby.", node) : ""),
@@ -63,13 +63,14 @@ static void check_roll(struct search *s, const struct operation_status *roll)
 static void check_operation(struct search *s, const struct operation_status *one)
 {
 	const struct subject subject = operation_subject(one);
+	const char *title = subject.sort == SUBJECT_CLUSTER ? "the cluster" : text(s, "%s %s", subject.noun, subject.name);
 
-	if (subject.sort == SUBJECT_CLUSTER)
+	if (streq(one->database, ROLL_RECORD))
 		check_roll(s, one);
 	else if (operation_is_open(one) && !streq(one->kind, OPERATION_VERIFY))
-		add(s, MOTION, (struct draft) { text(s, "%s runs the operation %s on %s %s", one->by, one->kind, subject.noun, subject.name),
+		add(s, MOTION, (struct draft) { text(s, "%s runs the operation %s on %s", one->by, one->kind, title),
 						  text(s, "It is %s.", streq(one->state, OPERATION_UNDOING) ? "being undone" : one->doing),
-						  text(s, "Wait for that. cluster operation wait %s shows its progress.", subject.name) });
+						  text(s, "Wait until it ends. cluster operation wait %s shows its progress.", subject.name) });
 }
 
 /* ---- nodes and votes ---- */
@@ -280,8 +281,8 @@ static void check_forced_out(struct search *s, const struct node_status *node)
 	const char *name = node->name;
 
 	if (streq(node->forced_out, "FORKED"))
-		add(s, DOWN, (struct draft) { text(s, "%s has run a cluster without the nodes that went on", name),
-						"That was before or after force-quorum. Its changes of the configuration are lost, and services may "
+		add(s, DOWN, (struct draft) { text(s, "%s has run as a separate cluster (split brain)", name),
+						"It was absent at a force-quorum. Its changes of the configuration are lost, and services may "
 						"have run twice.", "Check the data of the services. Then run clquorum reset.", .node = name });
 	else if (node->has.forced_out && node->member)
 		add(s, RISK, (struct draft) { text(s, "%s has no vote since force-quorum", name),
@@ -573,7 +574,7 @@ json_t *problems_of_outsider(const struct status_reply *status, const char *why)
 		p = partly_connected(&s, own);
 	} else if (*own->excluded) {
 		p.title = "This node is excluded";
-		p.detail = "Its release does not fit that of the other nodes.";
+		p.detail = "Its release is not compatible with that of the other nodes.";
 		p.cure = sentence(&s, why);
 	} else if (own->quarantined) {
 		p.cure = "Find out why it crashes. Then let it join again.";

@@ -38,5 +38,5 @@ bool group_is_wanted(const struct group_status *group);                 /* manag
 
 /* The first member, if the alert programs of this one differ from its; else NULL. */
 const struct node_status *status_other_alerts(const struct status_reply *status, const struct node_status *node);
-#define OTHER_ALERTS "One member delivers each alert, so it depends on that member whom an alert reaches."
+#define OTHER_ALERTS "One member delivers each alert, so an alert may miss the programs that this member lacks."
 bool group_is_unfit_on(const struct group_status *group, const char *node); /* by cluster check */

@@ -19,7 +19,7 @@ static const struct {
 	{ "drbd", "is on DRBD", "" },
 	{ "network_filesystem", "uses a network file system", "" },
 	{ "kernel_state", "keeps state in the kernel", "" },
-	{ "unseen", "has not been seen to start without shared data",
+	{ "unseen", "may use a shared disk (the cluster does not know yet)",
 	  "; or, if the group has none, clresourcegroup set -p Takeover_after=Lease GROUP" },
 	{ "declared", "has Takeover_after=Heartbeat_timeout", "" },
 };
@@ -94,7 +94,7 @@ static const struct takeover *of_waiting(const struct status_reply *status, cons
 		cure = parking_command(status);
 		return answer(status->takeover_time_ms, "after", protection.s, cure);
 	}
-	buf_puts(&protection, "so a lost node must end first");
+	buf_puts(&protection, "so the failover waits until a lost node cannot write");
 	if (unwatched)
 		buf_printf(&protection, " (%s has no watchdog that ends a hung kernel)", unwatched);
 	if (!unfenced)

@@ -252,7 +252,7 @@ static enum step_result await_conversion(struct runner *r, const struct major_up
 				   resource_on(r->db.instances, u->node)->message);
 	if (facts(r)->limit_s && r->scene->now_ms - r->memory->began_ms > facts(r)->limit_s * 1000)
 		return runner_fail(r, SCHA_ERR_TIMEOUT,
-				   "the time is over; repeat the command with a longer --deadline");
+				   "the deadline has passed; repeat the command with a longer --deadline");
 	return runner_await(r, step == UPGRADE_STEP_CONVERTED);
 }
 
@@ -291,8 +291,8 @@ static enum step_result await_new_data(struct runner *r, const struct major_upgr
 			return STEP_DONE;
 	if (instance_upgrade_step(&r->db, u->node) == UPGRADE_STEP_FAILED || !instance_is_up(&r->db, u->node))
 		runner_note(r,
-			    "Only %s has the new data (%s).  The upgrade goes on when it is mended; or run: "
-			    "cluster database upgrade --back %s",
+			    "Only %s has the new data (%s).  The upgrade continues when that is repaired; or "
+			    "run: cluster database upgrade --back %s",
 			    u->node,
 			    instance_is_up(&r->db, u->node) ? resource_on(r->db.instances, u->node)->message
 							    : "it is down",

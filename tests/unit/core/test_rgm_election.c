@@ -337,7 +337,7 @@ static void test_terms_are_skipped_only_while_the_group_is_off(void **state)
 	infrastructure = json_deep_copy(world_table("infrastructure"));
 	infra_set_cluster(infrastructure, CLUSTER_LEVEL, "4");
 	world_load("infrastructure", infrastructure);
-	refused("{'op':'record_skip','rs':'r','term':20}", SCHA_ERR_STATE, "switched off");
+	refused("{'op':'record_skip','rs':'r','term':20}", SCHA_ERR_STATE, "must be offline");
 	must(OFF("g"));
 	must("{'op':'record_skip','rs':'r','term':20}");
 	refused("{'op':'record_skip','rs':'r','term':19}", SCHA_ERR_INVAL, "between 21 and");

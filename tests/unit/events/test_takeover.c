@@ -31,11 +31,12 @@ static const struct {
 	{ "{}", "after 0.34 s; no shared data", "" },
 	{ "{'fencing_required':true}", "when the node is fenced; fencing_policy is required", "" },
 	{ "{" DATA("fenced_disk") "}", "after 0.34 s; reservations protect its disks", "" },
-	{ "{" DATA("drbd") "}", "after 10 s; resource r is on DRBD, so a lost node must end first",
+	{ "{" DATA("drbd") "}",
+	  "after 10 s; resource r is on DRBD, so the failover waits until a lost node cannot write",
 	  "clnode set -p fence.1.agent=AGENT ... a" },
 	{ "{" DATA("drbd") ",'nodes':[{'name':'a','fence_devices':[],'watchdog_s':0}]}",
-	  "when the node is fenced, or after 10 s; resource r is on DRBD, so a lost node must end first "
-	  "(a has no watchdog that ends a hung kernel)",
+	  "when the node is fenced, or after 10 s; resource r is on DRBD, so the failover waits until "
+	  "a lost node cannot write (a has no watchdog that ends a hung kernel)",
 	  "" },
 	{ "{" DATA("drbd") ",'heartbeat_timeout_ms':340,'level':1}",
 	  "after 0.34 s; resource r is on DRBD, and a node that stands still and goes on can lose writes",

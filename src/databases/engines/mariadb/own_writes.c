@@ -160,7 +160,7 @@ int maria_adopt_own_writes(struct instance *in, int64_t end_ms, struct err *err)
 	r = maria_insist(in, "drop user if exists " REPLICATION_USER, MARIA_CHANGE_MS, err);
 	r = r ?: maria_end_sessions(in, true, err);
 	if (r == 0 && maria.own_writes.differ) {
-		log_warn("the writes of this replica become a part of the database; the others need a new "
+		log_warn("this replica is promoted with errant transactions; the others need a new "
 			 "copy");
 		r = maria_insist(in,
 				 "set sql_log_bin = 1, gtid_domain_id = 0;" MARIA_NO_CHANGE

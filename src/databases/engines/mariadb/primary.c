@@ -56,11 +56,11 @@ static int set_accounts(struct instance *in, nodeset set, struct err *err)
 
 static int set_waiting(struct instance *in, bool waits, struct err *err)
 {
-	_cleanup_free_ char *sql = xasprintf("set global rpl_semi_sync_master_timeout = " FOR_EVER ";"
-					     "set global rpl_semi_sync_master_wait_no_slave = on;"
-					     "set global rpl_semi_sync_master_wait_point = after_sync;"
-					     "set global rpl_semi_sync_master_enabled = %d",
-					     waits);
+	_cleanup_free_ char *sql = xasprintf(
+		"set global rpl_semi_sync_master_timeout = " FOR_EVER
+		";set global rpl_semi_sync_master_wait_no_slave = on;set global "
+		"rpl_semi_sync_master_wait_point = after_sync;set global rpl_semi_sync_master_enabled = %d",
+		waits);
 
 	return maria_change(in, sql, err);
 }
@@ -78,8 +78,9 @@ int maria_wait_for(struct instance *in, struct ack_set wanted, struct err *err)
 	r = set_accounts(in, set, err);
 	maria.half_set = r < 0;
 	if (r == -EBUSY && set)
-		return err_set(err, r,
-			       "a lock keeps the set of replicas from changing; end the session that has it");
+		return err_set(
+			err, r,
+			"a lock blocks a change of the synchronous replicas; end the session that has it");
 	if (r < 0 && set)
 		return r;
 	maria.waited = set;

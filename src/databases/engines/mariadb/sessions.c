@@ -128,8 +128,8 @@ static void end_waiting_commits(struct instance *in)
 	if (maria_connect_own(in, &maria.side, MARIA_ANSWER_MS, NULL) < 0)
 		return;
 	if (mysql_send_query(maria.side, gate, strlen(gate)) == 0 && await_side(AWAITS_LOCK, LOGIN_MS)) {
-		log_warn("the sessions of clients are ended, because their waiting commits keep the replicas "
-			 "out");
+		log_warn("client sessions are terminated, because their waiting commits block the replicas "
+			 "from connecting");
 		(void)maria_kill_sessions(
 			&maria.own,
 			IS_CLIENT " and not " IS_LOGIN " and not (" IS_LOCAL " and (command = 'Sleep' or"

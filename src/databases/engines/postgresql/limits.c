@@ -76,9 +76,10 @@ int pg_check_limits(struct instance *in, struct findings *ret, struct err *err)
 	if (PQntuples(paused))
 		resume_if_too_low(in);
 	if (*pg.raised && in->peer.follows && !is_in_settings(in, pg.raised))
-		finding_add(ret->problem,
-			    "it has taken %1$s from its peer; to keep that as a primary, run cluster "
-			    "database set -s %1$s %2$s",
-			    pg.raised, in->m->rs);
+		finding_add(
+			ret->problem,
+			"it uses the setting %1$s of its peer; to keep that after a promotion, run cluster "
+			"database set -s %1$s %2$s",
+			pg.raised, in->m->rs);
 	return r;
 }

@@ -1,7 +1,9 @@
 /* A node that crashes repeatedly disturbs the other nodes each time it joins.  So this module counts its returns.  A return is a start
  * after a crash in which the node joins other nodes that kept running without it.  After too many returns within some minutes, the node does not join
  * after its next crash, but waits for an administrator.  A power cut of the whole site does not count: no node kept running, so none is
- * disturbed, and every node is needed to form the cluster.  Pure: the caller reads and writes the file. */
+ * disturbed, and every node is needed to form the cluster.  The others have kept running if one of them has been a member since an epoch that is on
+ * this node's disk.  The list is on that disk, too, and a command on the node ends the quarantine, because the cluster cannot reach a node that is
+ * no member.  Simulated clusters switch it off.  Pure: the caller reads and writes the file. */
 #pragma once
 #include <jansson.h>
 

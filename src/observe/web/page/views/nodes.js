@@ -24,7 +24,7 @@ function headline({ nodes }) {
 
 function upgrade({ nodes, level }) {
   return !nodes.every((node) => node.member && node.highest_level > level) ? '' : html`
-    <p class="lead">All nodes run the new release. After the commit no node can go back.</p>
+    <p class="lead">All nodes run the new release. After the upgrade commit no node can go back.</p>
     <p>${actionButton('Commit the upgrade', { title: 'Commit the upgrade', argv: ['scversions', '-c'], role: 'admin', primary: true })}</p>`;
 }
 
