@@ -43,6 +43,11 @@ The command deletes a resource and creates it again if its type or a property th
 creation differs. It moves a group off a node that the group loses. If a step fails, it undoes the steps before, and brings the groups online that were
 online. It names those that do not start. Groups that others have changed meanwhile stay as they are.
 
+If *--exact* or *restore* changes more than types, groups and resources, it is the operation *cluster.apply*. That goes on without this command, also after
+the loss of a node; see *operation wait*. A new president first waits up to 30 s for missing nodes.
+A further *--exact* or *restore* waits for its end. Until an upgrade from 0.4.0 is committed, the command takes
+the steps itself; after an interruption, run it again.
+
 *--exact* does not change nodes, addresses of the interconnect, votes, the level, or where groups run. It refuses a file with other nodes or addresses.
 Passwords stay as they are. A file without the table infrastructure changes only types, groups and resources. XML must be an export of the whole
 cluster; that of *clresourcegroup export* or *cluster export -t* is refused.
@@ -291,7 +296,7 @@ A node that *check* has found unfit needs *--force*, unless the primary is unfit
 *database create*, *add-node*, *remove-node*, *recopy*, *restart*, *encrypt-replication*, *restore*, *upgrade*, *follow*, *promote* and *handover* begin an operation, which the cluster carries out, and watch it.
 It goes on without them. They and this subcommand have no time limit unless *--deadline* is given. So may *service add*, *set*, *sync* and *remove*, and so does *clnode remove -F*.
 A database, a service or a node has one operation at a time.
-For *roll*, give *cluster.roll* in the place of the database.
+For *roll*, give *cluster.roll* in the place of the database; for *apply --exact* and *restore*, give *cluster.apply*.
 
 This prints the output of the last operation from its beginning, and exits with its code. The output needs root or the group cluster-admin.
 Until an upgrade from 0.3.0 is committed (for a service, from 0.4.0), each command carries out its steps itself; after an interruption, run it again. See /usr/share/doc/parhelion/databases.md.
