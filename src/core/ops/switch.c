@@ -17,6 +17,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#define NOT_A_MEMBER      "node %s is not a member of the cluster now"
 #define HOLD_LEAST_S      1     /* even if 0 was requested, because groups leave the node only during a hold */
 
 /* If the group or a user of its disks failed to stop, the request fails with this reason. */
@@ -128,11 +129,21 @@ static bool is_at(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes)
 	return rg_nodes_in(rg, ~IN(RG_OFFLINE)) && (!nodes || rg_goal(rgm, rg) == nodes);
 }
 
-static int send_device_group(struct rgm *rgm, struct op *op, const struct rgm_rg *rg, struct rgm_rg *disks, nodeset nodes, struct core_update *u)
+static nodeset machines_of(const struct rgm *rgm, nodeset nodes)
 {
-	_cleanup_free_ char *text = xasprintf("brought with resource group %s", rg->name);
-	uint32_t stranger = nodeset_next(nodes & ~rg_nodelist(disks), 0);
-	struct rgm_decision d;
+	FOR_EACH_NODE(id, rgm->containers & nodes)
+		nodes = (nodes & ~node_bit(id)) | node_bit(rgm_machine_of(rgm, id));
+	return nodes;
+}
+
+static bool must_bring(const struct rgm *rgm, const struct rg_link *link, nodeset machines)
+{
+	return link->kind == LINK_DELEGATED && link->target && rg_is_device_group(link->target) && !is_at(rgm, link->target, machines);
+}
+
+static int check_device_group(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, const struct rgm_rg *disks, nodeset nodes)
+{
+	uint32_t stranger = nodeset_next(nodes & ~rg_nodelist(disks), 0), down = nodeset_next(nodes & ~rgm_up_nodes(rgm), 0);
 
 	if (!disks->managed || !switch_nodes(disks->rs[0], &disks->rs[0]->enabled))
 		return op_fail(op, SCHA_ERR_STATE, "device group %s, which resource group %s uses, is in maintenance: cldevicegroup enable %s first",
@@ -140,7 +151,27 @@ static int send_device_group(struct rgm *rgm, struct op *op, const struct rgm_rg
 	if (stranger)
 		return op_fail(op, SCHA_ERR_NODE, "device group %s, which resource group %s uses, cannot be on %s: cldevicegroup add-node -n %s %s "
 			       "first", disks->name, rg->name, rgm_node_name(rgm, stranger), rgm_node_name(rgm, stranger), disks->name);
-	d = by_hand(disks, op, nodes ? DECIDE_SWITCH : DECIDE_AUTO, text);
+	if (down)       /* scripts know this code; a group without disks has SCHA_ERR_NODE */
+		return op_fail(op, SCHA_ERR_STATE, NOT_A_MEMBER, rgm_node_name(rgm, down));
+	return 0;
+}
+
+static int check_device_groups(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset nodes)
+{
+	nodeset machines = machines_of(rgm, nodes);
+	int r = 0;
+
+	for (size_t i = 0; i < rg->link_count && r == 0; i++)
+		if (must_bring(rgm, &rg->links[i], machines))
+			r = check_device_group(rgm, op, rg, rg->links[i].target, machines);
+	return r;
+}
+
+static int send_device_group(struct op *op, const struct rgm_rg *rg, struct rgm_rg *disks, nodeset nodes, struct core_update *u)
+{
+	_cleanup_free_ char *text = xasprintf("brought with resource group %s", rg->name);
+	struct rgm_decision d = by_hand(disks, op, nodes ? DECIDE_SWITCH : DECIDE_AUTO, text);
+
 	d.nodes = nodes;
 	op_decide(op, &d, u);
 	return OP_LATER;
@@ -148,18 +179,16 @@ static int send_device_group(struct rgm *rgm, struct op *op, const struct rgm_rg
 
 int bring_device_groups(struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u)
 {
-	int result = 0;
+	int result = op->moves_disks ? 0 : check_device_groups(rgm, op, rg, nodes);
 
-	FOR_EACH_NODE(id, rgm->containers)
-		if (nodeset_has(nodes, id))
-			nodes = (nodes & ~node_bit(id)) | node_bit(rgm_machine_of(rgm, id));
+	nodes = machines_of(rgm, nodes);
 	for (size_t i = 0; i < rg->link_count && result >= 0; i++) {
 		struct rgm_rg *disks = rg->links[i].target;
 
-		if (rg->links[i].kind != LINK_DELEGATED || !disks || !rg_is_device_group(disks) || is_at(rgm, disks, nodes))
+		if (!must_bring(rgm, &rg->links[i], nodes))
 			continue;
 		if (!op->moves_disks)
-			result = send_device_group(rgm, op, rg, disks, nodes, u);
+			result = send_device_group(op, rg, disks, nodes, u);
 		else if (op->in_flight || (nodes ? rg_goal(rgm, disks) == nodes : rg_goal(rgm, disks) != 0))
 			result = OP_LATER;
 		else if (rg_goal(rgm, disks))   /* else they cannot come at all, and the caller finds out why */
@@ -177,8 +206,7 @@ static int check_destination(const struct rgm *rgm, struct op *op, const struct 
 	nodeset down = nodes & ~rgm_up_nodes(rgm), leaving = preferred ? 0 : nodes & rgm_draining_nodes(rgm);
 
 	if (down)
-		return op_fail(op, SCHA_ERR_NODE, "node %s is not a member of the cluster now",
-			       rgm_node_name(rgm, nodeset_next(down, 0)));
+		return op_fail(op, SCHA_ERR_NODE, NOT_A_MEMBER, rgm_node_name(rgm, nodeset_next(down, 0)));
 	if (leaving)
 		return op_fail(op, SCHA_ERR_NODE, "node %s is leaving the cluster", rgm_node_name(rgm, nodeset_next(leaving, 0)));
 	for (uint32_t id = preferred ? 0 : nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
@@ -212,8 +240,8 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_NODE, "container %s does not run, or sc_ng_zones does not run in it",
 			       rgm_node_name(rgm, nodeset_next(down, 0)));
 	/* A refusal must come before the disks are sent, because the group stops when they leave. */
-	if (nodes && (r = need_fit_nodes(op, rg, nodes) ?: check_nodes(rgm, op, rg, nodes, true) ?: check_destination(rgm, op, rg, nodes)
-			  ?: bring_device_groups(rgm, op, rg, nodes, u)))
+	if (nodes && (r = need_fit_nodes(op, rg, nodes) ?: check_device_groups(rgm, op, rg, nodes) ?: check_nodes(rgm, op, rg, nodes, true)
+			  ?: check_destination(rgm, op, rg, nodes) ?: bring_device_groups(rgm, op, rg, nodes, u)))
 		return r;
 	if (nodes ? check_nodes(rgm, op, rg, nodes, false) < 0 : (!preferred && check_off(op, rg) < 0))
 		return -EINVAL;
