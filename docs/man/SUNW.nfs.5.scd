@@ -17,7 +17,8 @@ The options are rw (the default), ro, rw=CLIENTS, ro=CLIENTS, root=CLIENTS, anon
 by colons; netgroups are not supported. Only the most specific entry applies to a client: host, then network, then everyone. Clients must use a port below 1024.
 
 Groups with NFS-Ganesha and without Version_3 can share a node. Each has its own server and grace period, so its clients do not notice when another group
-comes, leaves or fails. Each answers at the addresses of its resource, and the oldest also at those of the node; restart it after you add one.
+comes, leaves or fails. Each answers at the addresses of its group, and of groups without NFS that a positive affinity ties to it. The oldest also answers
+at those of the node. Restart it after you add one.
 
 The kernel's server, and any with Version_3, listens on all addresses. So does NFS-Ganesha where it may not load an eBPF program. The cluster puts no other
 NFS group with the same port on that node: such a group takes another node, or stays offline. *cluster check* warns of that, unless RG_affinities=--GROUP says which one yields.

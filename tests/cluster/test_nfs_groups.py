@@ -64,6 +64,31 @@ def test_the_first_server_also_answers_at_the_addresses_of_its_node(cluster):
     cluster.lab.sh("client1", "! timeout 1 bash -c ': </dev/tcp/app2/2049'")
 
 
+def test_a_server_answers_at_each_address_that_stays_with_it(cluster):
+    """Clients of 0.4.0 could mount any of them."""
+    addresses = {"own": "10.88.0.211", "leader": "10.88.0.212", "follower": "10.88.0.213",
+                 "secondary": "10.88.0.214", "stranger": "10.88.0.215"}
+    for node in cluster.nodes():
+        cluster.lab.sh(node, "".join(f"echo {ip} {name} >>/etc/hosts;" for name, ip in addresses.items()))
+    cluster.lab.sh("node1", f"ip address add {addresses['secondary']}/24 dev eth0")
+    add_group(cluster, 1, ["node1", "node2"], GANESHA + " -p Resource_dependencies=app1")
+    do(cluster, "clrslh create -g g1 own")
+    for name in "leader", "stranger", "follower":
+        do(cluster, f"clrg create -n node1,node2 {name}-rg")
+        do(cluster, f"clrslh create -g {name}-rg {name}")
+    do(cluster, "clrg online -eM leader-rg stranger-rg")
+    do(cluster, "clrg set -p RG_affinities+=++leader-rg g1")
+    do(cluster, "clrg set -p RG_affinities=++g1 follower-rg")
+    do(cluster, "clrs disable nfs1")
+    do(cluster, "clrs enable nfs1")
+    do(cluster, "clrg online -eM follower-rg")
+    holder = Holder(cluster, 1)
+    here = cluster.lab.sh("node1", "ip -4 address")
+    assert all(ip in here for ip in addresses.values())
+    silent = {name for name, ip in addresses.items() if holder.rival_gets(address=ip) != "denied"}
+    assert silent == {"stranger"}
+
+
 def test_both_groups_fail_over_together(cluster):
     for n in 1, 2:
         add_group(cluster, n, ["node1", "node2"], GANESHA)

@@ -1,6 +1,6 @@
 dir = types_dir / 'servers'
 server_parsers = files('dfstab.c', 'protocol.c')
-sources = ['agent.c', 'listeners.c', 'monitor.c', 'output.c', 'probe.c', 'service.c', 'validate.c']
+sources = ['agent.c', 'listeners.c', 'monitor.c', 'nfs_addresses.c', 'output.c', 'probe.c', 'service.c', 'validate.c']
 
 foreach name, row : {
   #              vendor       version  Port_list   web    description
@@ -30,6 +30,6 @@ executable('server_agent', 'main.c', dependencies: servers_dep, install: true, i
 nfs_steer_program = custom_target('nfs_steer_program.h', input: 'nfs_steer.bpf.c', output: 'nfs_steer_program.h', capture: true,
   command: [files('../../src/network/net/dispatch/compile'), 'nfs_steer_program', '-idirafter',
             '/usr/include/' + run_command(cc.cmd_array(), '-print-multiarch', check: true).stdout().strip(), '@INPUT@'])
-executable('nfs_steer', 'nfs_steer.c', nfs_steer_program, include_directories: inc, dependencies: [base_dep, net_ip_dep, net_dep, libbpf],
+executable('nfs_steer', 'nfs_steer.c', nfs_steer_program, include_directories: inc, dependencies: [base_dep, net_ip_dep, libbpf],
   install: true, install_dir: dir)
 install_data('nfs_kernel', 'nfs_locks', install_dir: dir, install_mode: 'rwxr-xr-x')

@@ -139,7 +139,7 @@ static const char *flusher_setting(struct agent *a)
 }
 
 /* Where Ganesha listens.  Without `addresses` that is on all of them. */
-struct binding { const char *addresses, *setting; int port; };
+struct binding { const char *addresses, *further, *setting; int port; };
 
 /* Ganesha looks up Bind_Addr in this way.  That fails on a node without any IPv6 address, and Ganesha then listens on all addresses. */
 static bool can_bind(const char *address)
@@ -169,6 +169,8 @@ static int bind_own_addresses(struct agent *a, struct binding *binding, struct e
 	const char *addresses = agent_listen_addresses(a), *first = agent_text(a, "%.*s", (int)strcspn(addresses, ","), addresses);
 	int r = agent_run(a, agent_text(a, HELPERS "/nfs_steer check %s", agent_quote(a, addresses)), NULL, err);
 
+	if (r == 0)
+		r = nfs_further_addresses(a, &binding->further, err);
 	if (r == 0 && can_bind(first))
 		binding->setting = agent_text(a, " Bind_Addr = %s;", first);
 	else if (r == 0)
@@ -250,8 +252,8 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 		command = agent_text(a, GANESHA " -F -L STDERR -f %s -p %s", agent_quote(a, config), agent_quote(a, run_path(a, "pid")));
 	}
 	if (binding.addresses)
-		command = agent_text(a, HELPERS "/nfs_steer run %s %d %d %s", agent_quote(a, binding.addresses), agent_port(a), binding.port,
-				     command);
+		command = agent_text(a, HELPERS "/nfs_steer run %s %s %d %d %s", agent_quote(a, binding.addresses),
+				     agent_quote(a, binding.further), agent_port(a), binding.port, command);
 	if (serves_version_3(a))
 		command = agent_text(a, "%s %s %s " STATUS_PORT " %s", locks_script(a, "run"), agent_quote(a, admin_path(a, "statd")),
 				     agent_quote(a, agent_listen_addresses(a)), command);

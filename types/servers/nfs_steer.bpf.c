@@ -16,7 +16,7 @@ struct {
 	__uint(type, BPF_MAP_TYPE_HASH);
 	__uint(max_entries, 1024);
 	__type(key, struct endpoint);
-	__type(value, __u8);
+	__type(value, __u8); /* it is an address of the resource */
 } endpoints SEC(".maps");
 
 /* The kernel empties it when the server closes the socket. */
@@ -33,6 +33,7 @@ int steer(struct bpf_sk_lookup *lookup)
 	struct endpoint to = { { 0, 0, bpf_htonl(0xffff), lookup->local_ip4 }, lookup->local_port };
 	struct bpf_sock *socket;
 	int verdict = SK_PASS;
+	const __u8 *is_own;
 	__u32 first = 0;
 
 	if (lookup->protocol != IPPROTO_TCP)
@@ -44,8 +45,9 @@ int steer(struct bpf_sk_lookup *lookup)
 	socket = bpf_map_lookup_elem(&listener, &first);
 	if (!socket)
 		return SK_PASS;
-	if (bpf_map_lookup_elem(&endpoints, &to))
-		(void)bpf_sk_assign(lookup, socket, 0);
+	is_own = bpf_map_lookup_elem(&endpoints, &to);
+	if (is_own)
+		(void)bpf_sk_assign(lookup, socket, *is_own ? BPF_SK_LOOKUP_F_REPLACE : 0);
 	else if (to.port == socket->src_port &&
 		 !(socket->src_ip6[0] | socket->src_ip6[1] | socket->src_ip6[2] | socket->src_ip6[3]))
 		verdict = SK_DROP; /* a stand-in port on all addresses must not be a way around a firewall */

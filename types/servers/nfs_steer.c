@@ -1,9 +1,9 @@
 /* NFS-Ganesha listens on one address or on all.  This program runs it, and has the kernel give it the
- * connections to each address of its resource and of the node.  No data passes through here, and the server
- * sees the address of the client.  Of several servers, the oldest gets the addresses of the node.
+ * connections to the ADDRESSES of its resource and to FURTHER ones.  No data passes through here, and the
+ * server sees the address of the client.  Of several servers with one further address, the oldest gets it.
  *
- *     nfs_steer check ADDRESSES                            can this node do it?
- *     nfs_steer run ADDRESSES PORT LISTEN_PORT SERVER...   returns when the server ends
+ *     nfs_steer check ADDRESSES                                    can this node do it?
+ *     nfs_steer run ADDRESSES FURTHER PORT LISTEN_PORT SERVER...   returns when the server ends
  *
  * The kernel removes its program when this process ends. */
 #include <bpf/bpf.h>
@@ -18,7 +18,7 @@
 #include "base/portable.h"
 #include "base/program.h"
 #include "base/shape.h"
-#include "network/net/addr.h"
+#include "network/net/ip.h"
 #include "nfs_steer_program.h"
 
 #define LOOK_AGAIN_MS 5
@@ -44,44 +44,25 @@ static int attach(struct bpf_object **ret, struct err *err)
 	return 0;
 }
 
-static int add_endpoint(const struct bpf_object *object, const struct net_ip *ip, int port, struct err *err)
-{
-	struct endpoint to = { .address = { [10] = 0xff, 0xff }, .port = (uint32_t)port };
-	char text[NET_IP_TEXT];
-
-	memcpy(to.address + sizeof to.address - net_ip_size(ip), ip->bytes, net_ip_size(ip));
-	if (bpf_map_update_elem(bpf_object__find_map_fd_by_name(object, "endpoints"), &to, &(uint8_t){ 1 },
-				BPF_ANY) < 0)
-		return err_set(err, -errno, "cannot add the address %s: %s", net_ip_text(ip, text),
-			       strerror(errno));
-	return 0;
-}
-
-/* A floating address is a secondary one, or has a full prefix; see net_add(). */
-static bool is_of_node(const struct net_assigned *address)
-{
-	return address->expires || (!address->secondary && address->prefix < net_ip_size(&address->ip) * 8);
-}
-
-static int add_endpoints(const struct bpf_object *object, const char *list, int port, struct err *err)
+static int add_endpoints(const struct bpf_object *object, const char *list, int port, uint8_t is_own,
+			 struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist addresses = { 0 };
-	_cleanup_(net_freep) struct net *net = NULL;
-	int r = net_new(&net, err);
 
-	for (size_t i = 0; r == 0 && i < net_address_count(net); i++)
-		if (is_of_node(net_address_at(net, i)))
-			r = add_endpoint(object, &net_address_at(net, i)->ip, port, err);
-	strlist_split(&addresses, "127.0.0.1,::1", ",");
 	strlist_split(&addresses, list, ",");
 	FOR_ALL(address, addresses) {
+		struct endpoint to = { .address = { [10] = 0xff, 0xff }, .port = (uint32_t)port };
 		struct net_ip ip;
 
 		if (!net_ip_parse(address, &ip))
 			return err_set(err, -EINVAL, "%s is not an IP address", address);
-		r = r ?: add_endpoint(object, &ip, port, err);
+		memcpy(to.address + sizeof to.address - net_ip_size(&ip), ip.bytes, net_ip_size(&ip));
+		if (bpf_map_update_elem(bpf_object__find_map_fd_by_name(object, "endpoints"), &to, &is_own,
+					BPF_ANY) < 0)
+			return err_set(err, -errno, "cannot add the address %s: %s", address,
+				       strerror(errno));
 	}
-	return r;
+	return 0;
 }
 
 static bool listens_on(int fd, int port)
@@ -130,13 +111,14 @@ static int run(char **argv, struct err *err)
 	int port, listen_port, r;
 	pid_t server;
 
-	if (number_parse(argv[1], 1, UINT16_MAX, &port) < 0 ||
-	    number_parse(argv[2], 1, UINT16_MAX, &listen_port) < 0)
+	if (number_parse(argv[2], 1, UINT16_MAX, &port) < 0 ||
+	    number_parse(argv[3], 1, UINT16_MAX, &listen_port) < 0)
 		return err_set(err, -EINVAL, "a port must be a number from 1 to 65535");
 	r = attach(&object, err);
 	if (r == 0)
-		r = add_endpoints(object, argv[0], port, err);
-	server = r < 0 ? r : program_start((const char *const *)argv + 3, NULL, err);
+		r = add_endpoints(object, argv[1], port, false, err)
+			    ?: add_endpoints(object, argv[0], port, true, err);
+	server = r < 0 ? r : program_start((const char *const *)argv + 4, NULL, err);
 	r = server < 0 ? server : add_listener(object, server, listen_port, err);
 	if (r == 0)
 		(void)waitpid(server, NULL, 0);
@@ -151,7 +133,7 @@ static int check(const char *addresses, struct err *err)
 	int r = child < 0 ? child : attach(&object, err);
 
 	if (r == 0)
-		r = add_endpoints(object, addresses, 0, err);
+		r = add_endpoints(object, addresses, 0, true, err);
 	if (r == 0 && pidfd_getfd(pidfd_open(child, 0), STDERR_FILENO, 0) < 0)
 		r = err_set(err, -errno, "cannot copy a descriptor of another process: %s", strerror(errno));
 	if (child > 0 && kill(child, SIGKILL) == 0)
@@ -167,11 +149,12 @@ int main(int argc, char **argv)
 	libbpf_set_print(NULL);
 	if (argc == 3 && streq(argv[1], "check"))
 		r = check(argv[2], &err);
-	else if (argc > 5 && streq(argv[1], "run"))
+	else if (argc > 6 && streq(argv[1], "run"))
 		r = run(argv + 2, &err);
 	else
 		r = err_set(&err, -EINVAL,
-			    "usage: nfs_steer check ADDRESSES | run ADDRESSES PORT LISTEN_PORT SERVER...");
+			    "usage: nfs_steer check ADDRESSES | run ADDRESSES FURTHER PORT LISTEN_PORT "
+			    "SERVER...");
 	if (r < 0)
 		fprintf(stderr, "%s\n", err.text);
 	return r < 0;

@@ -60,6 +60,7 @@ const char *agent_as_user(struct agent *a, const char *program);        /* the s
 const char *agent_user(struct agent *a);        /* the property User, by its name on this system */
 const char *agent_hosts(struct agent *a);                               /* the host names, joined by commas */
 const char *agent_listen_addresses(struct agent *a);                    /* their addresses, so that a server needs no name service */
+int  nfs_further_addresses(struct agent *a, const char **ret, struct err *err); /* joined by commas; see nfs_addresses.c */
 int  agent_port(const struct agent *a);                                 /* the first of Port_list */
 int  agent_load_addresses(struct agent *a, struct err *err);
 bool agent_server_runs(const struct agent *a);

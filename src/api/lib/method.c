@@ -235,16 +235,15 @@ void networks_done(struct networks *networks)
 	*networks = (struct networks) { 0 };
 }
 
-/* NULL: the resource is of another type. */
-static const char *ocf_address(const struct get_resource_reply *resource)
+const char *ocf_address_property(const char *type)
 {
 	static const struct { const char *type, *property; } agents[] = {
 		{ "OCF.heartbeat.IPaddr", "ip" }, { "OCF.heartbeat.IPaddr2", "ip" }, { "OCF.heartbeat.IPv6addr", "ipv6addr" },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(agents); i++)
-		if (streq(resource->type, agents[i].type))
-			return property_value(resource, agents[i].property);
+		if (streq(type, agents[i].type))
+			return agents[i].property;
 	return NULL;
 }
 
@@ -258,7 +257,7 @@ static void add_network(const char *rs, bool also_ocf, struct networks *ret)
 
 	if (get_resource(rs, NULL, &resource, NULL) != SCHA_ERR_NOERR)
 		return;
-	names = property_value(resource, "HostnameList") ?: also_ocf ? ocf_address(resource) : NULL;
+	names = property_value(resource, (also_ocf ? ocf_address_property(resource->type) : NULL) ?: "HostnameList");
 	if (!names)
 		return;
 	ret->v = xrealloc(ret->v, (ret->n + 1) * sizeof ret->v[0]);

@@ -32,6 +32,8 @@ const char *method_str(const struct method *m, const char *name, const char *dfl
 int64_t     method_int(const struct method *m, const char *name, int64_t dflt);
 bool        method_bool(const struct method *m, const char *name, bool dflt);
 void        method_list(const struct method *m, const char *name, struct strlist *ret);
+/* The property that has the address of an OCF agent such as IPaddr2.  NULL: it is another type. */
+const char *ocf_address_property(const char *type);
 /* Appends the names of the resources in a dependency list (a property) that this resource depends on while it runs on this node. */
 void        method_dependencies(const struct method *m, const char *prop, struct strlist *ret);
 bool        method_given(const struct method *m, const char *name);     /* on the command line of Validate */
