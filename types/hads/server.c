@@ -41,14 +41,6 @@ static int stop_old_server(struct supplied *s, struct err *err)
 
 /* ---- the methods, for one logical host ---- */
 
-static bool monitor_runs(const struct agent *a)
-{
-	scds_pmf_status_t status;
-
-	return scds_pmf_get_status(a->h, SCDS_PMF_TYPE_MON, 0, &status) == SCHA_ERR_NOERR &&
-	       status == SCDS_PMF_MONITORED;
-}
-
 /* After a failed start_net, a logical host stays on its node.  So a server that does not start is left to the
  * fault monitor, which restarts it and then moves the logical host. */
 static int start(struct supplied *s, struct err *err)
@@ -57,7 +49,7 @@ static int start(struct supplied *s, struct err *err)
 	struct err why = { 0 };
 	int r;
 
-	if (monitor_runs(a) || has_old_server(s))
+	if (agent_tag_runs(a, SCDS_PMF_TYPE_MON) || has_old_server(s))
 		return 0;
 	if (!supplied_is_used(s)) {
 		agent_set_status(a, SCHA_RSSTATUS_OFFLINE,
@@ -92,7 +84,7 @@ static int stop(struct supplied *s, struct err *err)
 
 	if (has_old_server(s))
 		return stop_old_server(s, err);
-	if (!monitor_runs(a) && !agent_server_runs(a) && !supplied_is_used(s))
+	if (!agent_tag_runs(a, SCDS_PMF_TYPE_MON) && !agent_server_runs(a) && !supplied_is_used(s))
 		return 0; /* as on the nodes that do not have its file systems */
 	if (scds_pmf_stop(a->h, SCDS_PMF_TYPE_MON, 0, SIGKILL, scds_get_rs_stop_timeout(a->h)) !=
 	    SCHA_ERR_NOERR)

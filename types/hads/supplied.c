@@ -7,8 +7,6 @@
 #include "base/infrastructure.h"
 #include "base/scan.h"
 
-#define SERVERS_DIR PREFIX_LIB "/rgm/types/servers"
-
 /* ---- the servers ---- */
 
 /* option: -r for a standard property, -x for an extension property.  A value of the resource wins. */

@@ -161,12 +161,14 @@ int agent_load_addresses(struct agent *a, struct err *err)
 	return 0;
 }
 
-bool agent_server_runs(const struct agent *a)
+bool agent_tag_runs(const struct agent *a, scds_pmf_type_t type)
 {
 	scds_pmf_status_t status;
 
-	return scds_pmf_get_status(a->h, SCDS_PMF_TYPE_SVC, 0, &status) == SCHA_ERR_NOERR && status == SCDS_PMF_MONITORED;
+	return scds_pmf_get_status(a->h, type, 0, &status) == SCHA_ERR_NOERR && status == SCDS_PMF_MONITORED;
 }
+
+bool agent_server_runs(const struct agent *a) { return agent_tag_runs(a, SCDS_PMF_TYPE_SVC); }
 
 int agent_need_program(struct agent *a, const char *name, struct err *err)
 {

@@ -18,7 +18,6 @@
 #include "servers/server.h"
 
 #define GANESHA "/usr/bin/ganesha.nfsd"
-#define HELPERS PREFIX_LIB "/rgm/types/servers"
 #define RUN_DIR "/run/cluster/nfs"
 /* Of version 3.  They are fixed, for firewalls. */
 #define MOUNT_PORT  "20048"
@@ -38,14 +37,14 @@ static const char *run_path(struct agent *a, const char *kind)
 
 static const char *kernel_script(struct agent *a, const char *verb)
 {
-	return agent_text(a, HELPERS "/nfs_kernel %s %s", verb, scds_get_resource_name(a->h));
+	return agent_text(a, SERVERS_DIR "/nfs_kernel %s %s", verb, scds_get_resource_name(a->h));
 }
 
 static bool serves_version_3(struct agent *a) { return method_bool(&scds_of(a->h)->m, "Version_3", false); }
 
 static const char *locks_script(struct agent *a, const char *verb)
 {
-	return agent_text(a, HELPERS "/nfs_locks %s", verb);
+	return agent_text(a, SERVERS_DIR "/nfs_locks %s", verb);
 }
 
 static bool prefers_kernel(struct agent *a)
@@ -167,7 +166,7 @@ static int find_free_port(int *ret, struct err *err)
 static int bind_own_addresses(struct agent *a, struct binding *binding, struct err *err)
 {
 	const char *addresses = agent_listen_addresses(a), *first = agent_text(a, "%.*s", (int)strcspn(addresses, ","), addresses);
-	int r = agent_run(a, agent_text(a, HELPERS "/nfs_steer check %s", agent_quote(a, addresses)), NULL, err);
+	int r = agent_run(a, agent_text(a, SERVERS_DIR "/nfs_steer check %s", agent_quote(a, addresses)), NULL, err);
 
 	if (r == 0)
 		r = nfs_further_addresses(a, &binding->further, err);
@@ -252,7 +251,7 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 		command = agent_text(a, GANESHA " -F -L STDERR -f %s -p %s", agent_quote(a, config), agent_quote(a, run_path(a, "pid")));
 	}
 	if (binding.addresses)
-		command = agent_text(a, HELPERS "/nfs_steer run %s %s %d %d %s", agent_quote(a, binding.addresses),
+		command = agent_text(a, SERVERS_DIR "/nfs_steer run %s %s %d %d %s", agent_quote(a, binding.addresses),
 				     agent_quote(a, binding.further), agent_port(a), binding.port, command);
 	if (serves_version_3(a))
 		command = agent_text(a, "%s %s %s " STATUS_PORT " %s", locks_script(a, "run"), agent_quote(a, admin_path(a, "statd")),

@@ -3,7 +3,10 @@
 #pragma once
 #include <rgm/libdsdev.h>
 
+#include "base/paths.h"
 #include "servers/protocol.h"
+
+#define SERVERS_DIR PREFIX_LIB "/rgm/types/servers"
 
 struct agent {
 	scds_handle_t        h;
@@ -60,9 +63,9 @@ const char *agent_as_user(struct agent *a, const char *program);        /* the s
 const char *agent_user(struct agent *a);        /* the property User, by its name on this system */
 const char *agent_hosts(struct agent *a);                               /* the host names, joined by commas */
 const char *agent_listen_addresses(struct agent *a);                    /* their addresses, so that a server needs no name service */
-int  nfs_further_addresses(struct agent *a, const char **ret, struct err *err); /* joined by commas; see nfs_addresses.c */
 int  agent_port(const struct agent *a);                                 /* the first of Port_list */
 int  agent_load_addresses(struct agent *a, struct err *err);
+bool agent_tag_runs(const struct agent *a, scds_pmf_type_t type);
 bool agent_server_runs(const struct agent *a);
 int  agent_need_program(struct agent *a, const char *name, struct err *err);
 int  agent_need_file(struct agent *a, const char *property, const char *file, struct err *err);
@@ -94,6 +97,10 @@ enum protocol_id probe_protocol(const struct server *server, const scds_port_t *
 enum health listeners_probe(const struct agent *a, int64_t end_ms, struct err *why);
 bool listeners_have_answered(const struct agent *a);
 void listeners_forget(const struct agent *a);
+
+/* ---- nfs_addresses.c ---- */
+
+int nfs_further_addresses(struct agent *a, const char **ret, struct err *err);  /* joined by commas */
 
 /* ---- the methods: validate.c, service.c, monitor.c ---- */
 
