@@ -56,11 +56,11 @@ static int set_accounts(struct instance *in, nodeset set, struct err *err)
 
 static int set_waiting(struct instance *in, bool waits, struct err *err)
 {
-	_cleanup_free_ char *sql = xasprintf(
-		"set global rpl_semi_sync_master_timeout = " FOR_EVER
-		";set global rpl_semi_sync_master_wait_no_slave = on;set global "
-		"rpl_semi_sync_master_wait_point = after_sync;set global rpl_semi_sync_master_enabled = %d",
-		waits);
+	_cleanup_free_ char *sql = xasprintf("set global rpl_semi_sync_master_timeout = " FOR_EVER ";"
+					     "set global rpl_semi_sync_master_wait_no_slave = on;"
+					     "set global rpl_semi_sync_master_wait_point = after_sync;"
+					     "set global rpl_semi_sync_master_enabled = %d",
+					     waits);
 
 	return maria_change(in, sql, err);
 }

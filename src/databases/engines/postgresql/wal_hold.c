@@ -34,9 +34,9 @@ void wal_hold_begin(struct instance *in, uint32_t primary)
 {
 	static const char sql[] =
 		"set tcp_keepalives_idle = 10; set tcp_keepalives_interval = 5; set tcp_keepalives_count = 6;"
-		"select pg_create_physical_replication_slot('" HOLD_SLOT
-		"' || pg_backend_pid(), true, true) from pg_replication_slots having count(*) + " SPARE_SLOTS
-		" < current_setting('max_replication_slots')::int";
+		"select pg_create_physical_replication_slot('" HOLD_SLOT "' || pg_backend_pid(), true, true)"
+		" from pg_replication_slots"
+		" having count(*) + " SPARE_SLOTS " < current_setting('max_replication_slots')::int";
 	_cleanup_rows_ PGresult *made = NULL;
 	struct err err = { .text = "raise max_replication_slots" };
 
