@@ -15,7 +15,7 @@
 #include "api/hads/hads.h"
 #include "hads/supplied.h"
 
-#define FIRST_ANSWER_MS 10000 /* so long start_net waits; a longer recovery goes on afterwards */
+#define FIRST_ANSWER_MS 10000 /* start_net waits this long; a longer recovery goes on afterwards */
 
 /* ---- a server that 0.4.0 has started, before the packages were upgraded ---- */
 

@@ -64,7 +64,7 @@ void listeners_forget(const struct agent *a)
 }
 
 struct search {
-	struct strlist descriptors; /* "socket:[INODE]" */
+	struct strlist descriptors; /* the sockets in /proc/PID/fd of the server, as "socket:[INODE]" */
 	struct strlist *sockets;
 };
 

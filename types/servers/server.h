@@ -13,7 +13,7 @@ struct agent {
 	const struct server *server;
 	scds_netaddr_list_t *addresses;         /* after agent_load_addresses(); empty only if follows_config */
 	bool                 follows_config;    /* a 2.x service: the configuration of the server chooses its addresses and ports */
-	int64_t              starts_until_ms;   /* with follows_config: so long Start waits for the first answer */
+	int64_t              starts_until_ms;   /* with follows_config: Start waits for the first answer until this time */
 	bool                 names_addresses;   /* it has several, and they are not just those of its group */
 	bool                 validating;        /* the cluster compares the lines "same: ..." of all nodes */
 	bool                 status_set;        /* the cluster then keeps that status, also after a failure */

@@ -145,7 +145,7 @@ static const struct option_info service_options[] = {
 	{ OPT_FILES, "files", "PATH[,..]", "further files and directories that must be the same on all its nodes", true },
 	{ OPT_EXCLUDE, "exclude", "PATH[,..]", "those that are meant to differ; * is allowed", true },
 	{ OPT_WITH, "with", "SERVICE", "join the group and the address of this service" },
-	{ OPT_NEEDS, "needs", "NAME[,..]", "a database or service that it uses: it starts later, and is not moved while that one is down", true },
+	{ OPT_NEEDS, "needs", "NAME[,..]", "databases or services that it needs: it starts after them, and is not moved while they are down", true },
 	{ OPT_RESTART, "restart", NULL, "restart it, because the new port or probe works only then" },
 	KEEP_OPTIONS,
 	{ 'S', "scalable", NULL, "run on all nodes at once; the cluster distributes the clients" },
@@ -430,7 +430,7 @@ static const struct option_info apply_options[] = {
 };
 static const struct option_info undo_options[] = { { '5', "dry-run", NULL, "only show and check what would change" }, JSON };
 static const struct form undo_forms[] = {
-	{ "", "52", NULL, PRIVILEGE_CHANGE, "revert the changes of a command, given one of its numbers in cluster history", cluster_undo, NULL,
+	{ "", "52", NULL, PRIVILEGE_CHANGE, "revert all changes of a command; COMMIT is a number from cluster history", cluster_undo, NULL,
 	  { "COMMIT", 1, 1 } },
 };
 static const struct option_info export_options[] = {

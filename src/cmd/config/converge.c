@@ -263,7 +263,7 @@ void converge_tell_unchanged(const struct converge *c)
 	(void)fprintf(stderr, "%s\n", c->outcome ?: "Nothing was changed.");
 }
 
-/* It goes back the same way. */
+/* Runs the same stages, with the earlier tables as their goal. */
 int converge_go_back(struct converge *failed, json_t *tables)
 {
 	struct export_file before = { .tables = tables, .version = EXPORT_VERSION };

@@ -35,15 +35,16 @@ int converge_await_earlier(const struct cmdline *line)
 		if (is_first)
 			command_note(line, "Waiting for the end of an earlier apply or restore");
 		if (client_time_left(line) < 2 * LOOK_MS)
-			return command_failed(line, EXIT_TIMEOUT, "change the configuration",
-					      "that one is not done yet; see cluster operation wait");
+			return command_failed(
+				line, EXIT_TIMEOUT, "change the configuration",
+				"an earlier apply or restore still runs; see cluster operation wait");
 		(void)poll(NULL, 0, LOOK_MS);
 	}
 	return EXIT_OK;
 }
 
-/* No secret gets into the record.  Those of fence devices are stored by then.  The cluster refuses all
- * others, and so it does with the stand-in.  Caller decrefs. */
+/* No secret gets into the record.  Fence passwords are stored before the operation begins.  Any other secret
+ * becomes a stand-in, which the cluster refuses as it would refuse the secret.  Caller decrefs. */
 static json_t *without_secrets(const char *table, json_t *data)
 {
 	json_t *copy = export_data(table, data), *v;
@@ -70,7 +71,8 @@ static json_t *tables_to_reach(const struct converge *c)
 	return tables;
 }
 
-/* Going back leaves the other types and groups as they are.  Caller decrefs. */
+/* The present tables, for an undo.  Types and groups that the plan does not change are left out.
+ * Caller decrefs. */
 static json_t *tables_to_return_to(const struct converge *c)
 {
 	json_t *tables = json_object(), *data;
@@ -115,7 +117,7 @@ static struct pass_outcome outcome_of(const struct converge *c, bool changed)
 	};
 }
 
-/* *ret_facts: those of its end; NULL: it was not seen to end. */
+/* *ret_facts: the facts of the operation at its end; NULL: the command has not seen that end. */
 static int carry_out(const struct converge *c, json_t **ret_facts)
 {
 	const struct pass_outcome planned = outcome_of(c, false);

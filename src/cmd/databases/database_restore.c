@@ -95,8 +95,8 @@ static char *cure(const struct database_view *db)
 			c.silent ? " that answers" : "", name);
 	if (*c.identity)
 		return xasprintf("a node that has not reported its WAL or binlog position may have the "
-				 "newest copy; start it, or move its "
-				 "unknown data away.  To go on without it: clresource accept-loss %s",
+				 "newest copy; start it, or move its unknown data away.  To go on "
+				 "without it: clresource accept-loss %s",
 				 db->role_config->name);
 	return xasprintf(
 		"no node%s has a copy.  Put a backup into %s on one node, and run: cluster database "

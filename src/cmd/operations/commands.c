@@ -99,7 +99,7 @@ static int find_operation(const struct cmdline *line, const char *what, const ch
 			line, EXIT_NO_OBJECT, what,
 			streq(name, ROLL_RECORD) ? "there has been no roll"
 			: streq(name, APPLY_RECORD)
-				? "no apply or restore has needed one"
+				? "no apply or restore has run as an operation"
 				: "no database or service of this name has had an operation; see "
 				  "cluster operation list");
 	driver->scene.subject = last->database;

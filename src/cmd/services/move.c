@@ -92,7 +92,7 @@ static bool needs(const struct resource_config *user, const struct resource_conf
 	return text_has_word(names, ",", service->name);
 }
 
-/* The cluster would refuse, too, but name only one of them, and no command. */
+/* The cluster would refuse, too, but name only one dependent service, and no cure. */
 static int refuse_if_needed(const struct cmdline *line, const char *what, const struct objects *objects,
 			    const struct resource_config *service)
 {

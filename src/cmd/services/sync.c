@@ -310,8 +310,8 @@ static bool runs(const struct resource_status *service)
 static int need_files(const struct sync *s, const struct group_config *group)
 {
 	_cleanup_free_ char *why = xasprintf(
-		"its group behaves as in release 0.3.0, so its files may differ on purpose; name those to "
-		"copy with cluster service set --files, or run clrg set -p Compatibility=0.4.0 %s",
+		"its group behaves as in release 0.3.0, so its files may differ on purpose; name the files "
+		"to copy with cluster service set --files, or run clrg set -p Compatibility=0.4.0 %s",
 		group->name);
 
 	if (!streq(group_prop(group, COMPATIBILITY), COMPATIBILITY_0_3) ||

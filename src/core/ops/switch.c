@@ -239,7 +239,7 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (down && !preferred)
 		return op_fail(op, SCHA_ERR_NODE, "container %s does not run, or sc_ng_zones does not run in it",
 			       rgm_node_name(rgm, nodeset_next(down, 0)));
-	/* A refusal must come before the disks are sent, because the group stops when they leave. */
+	/* Run all checks before the device groups move, because their move stops the resource group. */
 	if (nodes && (r = need_fit_nodes(op, rg, nodes) ?: check_device_groups(rgm, op, rg, nodes) ?: check_nodes(rgm, op, rg, nodes, true)
 			  ?: check_destination(rgm, op, rg, nodes) ?: bring_device_groups(rgm, op, rg, nodes, u)))
 		return r;

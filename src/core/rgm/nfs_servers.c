@@ -33,7 +33,8 @@ bool rs_runs_ganesha(const struct rgm_rs *rs)
 	return rs->rt->is_nfs && has_chosen(rs, NFS_GANESHA);
 }
 
-/* An unknown server counts as one that can share: a wrong guess costs a failed start, and not the service. */
+/* Before its first start, Server=AUTO counts as Ganesha.  If that is wrong, one start fails; the opposite
+ * guess could keep the group offline. */
 static struct nfs_server server_of(const struct rgm_rs *rs)
 {
 	return (struct nfs_server){ .is_kernel = has_chosen(rs, NFS_KERNEL),

@@ -74,8 +74,7 @@ static void publish_obstacle(const struct watchdog *w, struct instance_report *r
 	(void)act_setstatus(w->in->m->rs, w->in->m->rg, NULL, level, text, values, NULL);
 }
 
-/* The keeper syncs several files in a row.  On a slow disk it is late, although each write of the probe ends.
- */
+/* The keeper syncs several files in a row.  On a slow disk it is late, although the probe can write. */
 static const char *why_keeper_is_late(const struct watchdog *w)
 {
 	bool is_slow = w->slow_write_ms && monotonic_ms() - w->slow_write_ms < HEALTH_FRESH_MS;
