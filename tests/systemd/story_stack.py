@@ -15,9 +15,12 @@ default_ulimits=["nofile=1024:1024", "nproc=1024:1024"]
 keyring=false
 volumes=["/usr:/usr:ro"]
 """
-IMAGE = """mkdir -p image/usr; ln -sf usr/bin usr/lib usr/lib64 image/
+# Each import gives an image another id, so the nodes load one that node1 has made.
+MAKE_IMAGE = """mkdir -p image/usr; ln -sf usr/bin usr/lib usr/lib64 image/
 tar -C image -c . | podman import -q -c 'CMD ["/bin/python3", "-m", "http.server", "9200"]' - localhost/search
+podman save -q -o /shared/search.tar localhost/search
 """
+LOAD_IMAGE = "podman load -q -i /shared/search.tar"
 CERTIFICATE = ("openssl req -x509 -newkey ed25519 -nodes -subj /CN={} -out /shared/cert.pem "
                "-keyout /shared/key.pem")
 ASK = ("curl -ksfm2 https://app1/ && curl -sfm2 http://app4:9200/ && redis-cli -h app3 ping | grep PONG && "
@@ -39,7 +42,6 @@ def prepare(node: Machine) -> None:
             node.sh(text)
     node.write("/etc/containers/storage.conf", STORAGE)
     node.write("/etc/containers/containers.conf", CONTAINERS)
-    node.sh(IMAGE)
 
 
 def all_answer(site: Site) -> None:
@@ -51,6 +53,8 @@ def set_up(site: Site) -> str:
     site["node1"].sh("apt install openssl")
     site["node1"].sh(f"{CERTIFICATE.format('first')}; mkdir /shared/first; mv /shared/*.pem /shared/first")
     each(site.nodes(), prepare)
+    site["node1"].sh(MAKE_IMAGE)
+    each(site.nodes(), lambda node: node.sh(LOAD_IMAGE))
     create, services = sections(PAGE)["Make the cluster and its services"]
     type_blocks(site, [create])
     site["node1"].sh("cluster set -p takeover_time=2000")
@@ -86,6 +90,7 @@ def cut_power(site: Site) -> None:
 def replace(site: Site) -> None:
     """a new machine serves with the new certificate"""
     prepare(site.add("node4"))
+    site["node4"].sh(LOAD_IMAGE)
     type_blocks(site, sections(PAGE)["Replace a machine"])
     all_answer(site)
     if wait_online(site, "web-rg").name != "node4":
