@@ -9,6 +9,7 @@ It needs root, and runs in namespaces of its own.
 """
 
 import glob
+import importlib
 import os
 import pathlib
 import shutil
@@ -19,21 +20,10 @@ import traceback
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path += [str(HERE.parent / "cluster"), str(HERE.parents[1] / "tools/lab")]
 
-import story_install  # noqa: E402
-import story_keepalived  # noqa: E402
-import story_parking  # noqa: E402
-import story_roll  # noqa: E402
-import story_service  # noqa: E402
-import story_stack  # noqa: E402
-import story_units  # noqa: E402
-import story_upgrade  # noqa: E402
-import story_years  # noqa: E402
 from machines import Failure, Site, fresh_system, run  # noqa: E402
 from manual import wait_members  # noqa: E402
 
-STORIES = {"install": story_install, "parking": story_parking, "roll": story_roll, "service": story_service,
-           "stack": story_stack, "upgrade": story_upgrade, "years": story_years, "keepalived": story_keepalived,
-           "units": story_units}
+STORIES = "install", "parking", "roll", "service", "stack", "upgrade", "years", "keepalived", "units"
 
 
 def check_health(site):
@@ -89,21 +79,23 @@ def main():
         sys.exit(__doc__)
     if os.geteuid() or not shutil.which("systemd-nspawn"):
         sys.exit("live.py: needs root and systemd-nspawn; packaging/install-deps live-packages")
+    # Only these, so that a change of one story leaves the results of the others valid.
+    stories = {name: importlib.import_module(f"story_{name}") for name in names}
     build, old = (pathlib.Path(path).resolve() for path in sys.argv[1:3])
     if os.getppid() != 1 or "LIVE_SYSTEM" not in os.environ:
         folders = [build / "deb", old] if "upgrade" in names else [build / "deb"]
-        os.environ["LIVE_SYSTEM"] = str(prepare([STORIES[name] for name in names], folders))
+        os.environ["LIVE_SYSTEM"] = str(prepare(stories.values(), folders))
         restart_in_namespaces()
     run("mount", "-t", "tmpfs", "tmpfs", "/run")
     run("mount", "-t", "sysfs", "sysfs", "/sys")
     run("mount", "-t", "cgroup2", "cgroup2", "/sys/fs/cgroup")
     passed = 0
-    for name in names:
+    for name, story in stories.items():
         print(f"{name} (logs: {build}/live/{name})", flush=True)
         shutil.rmtree(build / "live" / name, ignore_errors=True)
         site = Site(pathlib.Path(os.environ["LIVE_SYSTEM"]), build / "deb", old, build / "live" / name)
-        passed += tell(STORIES[name], site)
-    failed = sum(len(STORIES[name].STEPS) for name in names) - passed
+        passed += tell(story, site)
+    failed = sum(len(story.STEPS) for story in stories.values()) - passed
     print(f"{passed} passed, {failed} failed")
     return failed != 0
 
