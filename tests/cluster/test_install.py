@@ -305,7 +305,8 @@ def test_a_repetition_finishes_a_failed_start_and_respects_maintenance(machines)
     said = machines.run(CREATE, REFUSED).stderr
     assert "node3: cannot start the cluster software: no room" in said and "The same command" in said
     machines.replace("node3", "/usr/cluster/lib/sc/node-boot", "exit 0")
-    assert "node3: it is not a member after 9 s" in machines.run(f"{CREATE} --deadline 9", DEADLINE).stderr
+    said = machines.run(f"{CREATE} --deadline 25", DEADLINE).stderr     # the logins count, too
+    assert "node3: it is not a member after 25 s" in said
     machines.run("umount /usr/cluster/lib/sc/node-boot; umount /usr/cluster/lib/sc/node-boot", node="node3")
     assert machines.changed(CREATE) and machines.members() == ["node1", "node2", "node3"]
     machines.run("/usr/cluster/lib/sc/node-service stop", node="node3")
