@@ -354,10 +354,15 @@ def test_an_adoption_needs_the_settings_that_the_data_depend_on(made):
 
 
 def hold_next_server(db, node, during):
-    """Stops the server as it starts, for as long as the shell command `during` takes."""
-    find = f"pgrep -ax mariadbd | grep replicas/{db.name} | grep -Ev 'bootstrap|help' | grep -o '^[0-9]*'"
-    return db.lab.popen(node, "timeout", "120", "sh", "-c", f"until pid=$({find}); do sleep 0.02; done;"
-                        f"kill -STOP $pid && {during} && kill -CONT $pid", stdin=subprocess.PIPE)
+    """Freezes the server as it starts, for as long as the shell command `during` takes.  SIGSTOP would
+    make it count as hung."""
+    script = f"""set -e
+        until pid=$(pgrep -f '^[^ ]*/mariadbd .*/{db.name}-primary/init.sql'); do sleep 0.02; done
+        held=/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/$pid/cgroup)/held
+        mkdir $held; echo 1 >$held/cgroup.freeze; echo $pid >$held/cgroup.procs
+        {during}
+        echo $pid >$held/../cgroup.procs; rmdir $held"""
+    return db.lab.popen(node, "timeout", "120", "sh", "-c", script, stdin=subprocess.PIPE)
 
 
 def test_create_waits_for_a_server_that_starts_slowly(made):
