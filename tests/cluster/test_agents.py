@@ -61,6 +61,8 @@ while getopts R:G:T:cur:x:g: o; do [ "$o" != R ] || r=$OPTARG; done
 case ${0##*/} in
 start) %(start)s ;;
 stop) %(stop)s ;;
+monitor_start) %(monitor_start)s ;;
+monitor_stop) %(monitor_stop)s ;;
 validate) ;;
 esac
 """
@@ -81,11 +83,13 @@ START = start; STOP = stop; VALIDATE = validate;
 """
 
 
-def check_broken(cluster, start, stop, check):
+def check_broken(cluster, start, stop, check, **monitor):
+    methods = {"start": start, "stop": stop, "monitor_start": "", "monitor_stop": "", **monitor}
+    rtr = RTR.replace("VALIDATE", "".join(f"{name.upper()} = {name}; " for name in monitor) + "VALIDATE")
     cluster.lab.exec("node2", "mkdir", "-p", "/opt/broken")
-    cluster.lab.exec("node2", "sh", "-c", "cat >/opt/broken/agent; chmod 755 /opt/broken/agent; cd /opt/broken; ln -sf agent start; "
-                     "ln -sf agent stop; ln -sf agent validate", input=BROKEN % {"start": start, "stop": stop})
-    cluster.lab.exec("node2", "sh", "-c", "cat >/opt/broken/rtr", input=RTR)
+    cluster.lab.exec("node2", "sh", "-c", "cd /opt/broken; cat >agent; chmod 755 agent; "
+                     f"for m in validate {' '.join(methods)}; do ln -sf agent $m; done", input=BROKEN % methods)
+    cluster.lab.exec("node2", "sh", "-c", "cat >/opt/broken/rtr", input=rtr)
     return cluster.cmd("node2", "agentcheck", "/opt/broken/rtr", "-t", check)
 
 
@@ -101,6 +105,20 @@ def test_agentcheck_sees_trust_in_an_old_pid_file(cluster):
 def test_agentcheck_sees_a_child_that_holds_the_output(cluster, redirect, warns):
     done = check_broken(cluster, f"(sleep 0.2; exec sleep 1000 {redirect}) & echo $! >/run/pid", "kill $(cat /run/pid)", "output-held")
     assert done.returncode == 0 and ("keeps the output of Start open" in done.stdout) == warns, done.stdout + done.stderr
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("monitor_start, monitor_stop, failure", [
+    ("", "pkill -fx 'sleep 1001'; exit 0", None),
+    ("", "while pkill -f 'do sleep 100[1]'; do sleep 0.01; done", "Monitor_stop has ended the application"),
+    ("sleep 1002 >/dev/null 2>&1 &", "", "still running after Monitor_stop: /usr/bin/sleep"),
+], ids=["a new worker", "only a worker is left", "the monitor is left"])
+def test_agentcheck_tells_workers_from_their_server(cluster, monitor_start, monitor_stop, failure):
+    start = ("sh -c 'while :; do sleep 1001; done' >/dev/null 2>&1 & "
+             "until pgrep -fx 'sleep 1001'; do sleep 0.01; done")
+    done = check_broken(cluster, start, "while pkill -f 'sleep 100[1]'; do sleep 0.01; done", "monitor-twice",
+                        monitor_start=monitor_start, monitor_stop=monitor_stop)
+    assert done.returncode == bool(failure) and (failure or "0 failures") in done.stdout, done.stdout + done.stderr
 
 
 @pytest.mark.long

@@ -183,14 +183,14 @@ def stop_first(c):
 
 def monitor_twice(c):
     c.need("Monitor_start", "Monitor_stop")
-    app = c.up()
+    app = c.up() & c.box.roots()
     before = set(c.box.processes())                     # includes helper processes of the agent
     c.must("Monitor_stop")                              # not started yet
     c.must("Monitor_start")
     c.must("Monitor_start")
     c.must("Monitor_stop")
-    left = set(c.box.processes()) - before
-    if left and not c.box.wait(lambda: not set(c.box.processes()) - before, 1):
+    left = c.box.roots() - before
+    if left and not c.box.wait(lambda: not c.box.roots() - before, 1):
         raise Failed(f"still running after Monitor_stop: {', '.join(p for pid, p in c.box.processes().items() if pid in left)}")
     c.must("Monitor_stop")
     if not app <= set(c.box.processes()):

@@ -37,6 +37,11 @@ def enter():
                           sys.executable, *sys.argv])
 
 
+def state_and_parent(pid):
+    with open(f"/proc/{pid}/stat", encoding="utf-8", errors="replace") as stat:
+        return stat.read().rpartition(")")[2].split()[:2]
+
+
 class Done:
     """The result of a method: its exit code (None: it was killed), its run time and its output.  holders: the processes that
     had its output open when it ended; file: the result of stat for that output."""
@@ -255,12 +260,20 @@ class Sandbox:
                 continue
             try:
                 program = os.readlink(f"/proc/{name}/exe")
-                with open(f"/proc/{name}/stat", encoding="utf-8", errors="replace") as stat:
-                    state, parent = stat.read().rpartition(")")[2].split()[:2]
+                state, parent = state_and_parent(name)
             except OSError:
                 continue                # it has ended
             if program != own and state != "Z" and int(parent) != self.cfsd:
                 found[int(name)] = program
+        return found
+
+    def roots(self):
+        """The processes whose parent is none of processes().  The others are workers, which come and go."""
+        pids, found = set(self.processes()), set()
+        for pid in pids:
+            with contextlib.suppress(OSError):      # it has ended
+                if int(state_and_parent(pid)[1]) not in pids:
+                    found.add(pid)
         return found
 
     def holders(self, file):
