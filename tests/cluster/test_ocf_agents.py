@@ -103,7 +103,7 @@ def test_start_stop_kill_switch_crash(cluster, agent):
     assert not serves("node1") and not serves("node2")
 
 
-# Beside other labs, Tomcat needs longer to start than agentcheck allows, and the agent pgsql longer to stop.
+# Beside other labs, Tomcat needs longer to start than agentcheck allows, and pgsql and redis longer to stop.
 @pytest.mark.parametrize("agent", [pytest.param(name, marks=[pytest.mark.alone] * (name in ("tomcat", "pgsql", "redis"))) for name in SERVERS])
 def test_agentcheck(lab, agent):
     lab.up(nodes=1, clients=0, stage=str(BUILD / "stage"))
