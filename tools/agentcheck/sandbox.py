@@ -268,7 +268,7 @@ class Sandbox:
         return found
 
     def roots(self):
-        """The processes whose parent is none of processes().  The others are workers, which come and go."""
+        """The pids of processes(), without their children: the workers of a server come and go."""
         pids, found = set(self.processes()), set()
         for pid in pids:
             with contextlib.suppress(OSError):      # it has ended

@@ -117,7 +117,7 @@ static struct pass_outcome outcome_of(const struct converge *c, bool changed)
 	};
 }
 
-/* *ret_facts: the facts of the operation at its end; NULL: the command has not seen that end. */
+/* *ret_facts: the final facts of the operation, or NULL if the wait ends before the operation does. */
 static int carry_out(const struct converge *c, json_t **ret_facts)
 {
 	const struct pass_outcome planned = outcome_of(c, false);

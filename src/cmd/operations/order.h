@@ -23,7 +23,7 @@ struct operation_order {
 		needs; /* without it the command runs the steps, as it does before the subject has records */
 	bool *ret_is_final; /* it was seen past its point of no return; may be NULL */
 	json_t *first;	    /* a request with secrets, sent before operation_begin; may be NULL */
-	json_t **ret_facts; /* set if the command sees the operation end; caller decrefs.  May be NULL */
+	json_t **ret_facts; /* the final facts, if the operation has ended; caller decrefs.  May be NULL */
 };
 
 /* What an order is for. */
