@@ -156,7 +156,21 @@ def test_only_the_time_without_any_disk_before_a_reset_is_not_compared():
     history = [verdict.Event("crash", "node1", at) for at in (50, 150, 210, 250, 350)]
     assert availability.unwritten(faults, history) == [(198, 250)]
     assert availability.until_silence((198, 250), [(210, 212), (251, 255), (260, 261)]) == (198, 251)
-    assert availability.overlap_s([(190, 197), (199, 255)], [(198, 250)]) == 51
+    assert availability.without([(190, 197), (199, 255)], [(198, 250)]) == [(190, 197), (250, 255)]
+
+
+@pytest.mark.parametrize("lost, record, lacking, excess", [
+    ([(2, 9), (22, 29)], [(0, 9), (20, 29)], 0, 0),     # two hangs, each a probe interval after a good probe
+    ([(i, i + 0.25) for i in range(20)], [], 0, 0),     # late answers of a busy host
+    ([(0, 0.5)], [], 0.5, 0),
+    ([(5, 9)], [(0, 9)], 0, 3),
+    ([(0, 5)], [(0, 9)], 0, 4),
+    ([(0, 9)], [(3, 9)], 3, 0),
+    ([], [(0, 1)], 0, 1),
+    ([(0, 9)], [(20, 29)], 9, 9),                       # equal sums
+])
+def test_errors_of_the_record(lost, record, lacking, excess):
+    assert availability.errors_s(lost, record) == (lacking, excess)
 
 
 MOVES = {"groups": [{"group": "db-rg", "after": ["node2"], "interrupted": True, "interrupted_ms": 5500}]}

@@ -13,9 +13,11 @@ class Comparison(NamedTuple):
     measured_s: float
     recorded_s: dict[str, float]        # by node
 
+    def allowed_s(self) -> float:
+        return max(LEAST_S, SHARE * self.measured_s)
+
     def agrees(self) -> bool:
-        allowed_s = max(LEAST_S, SHARE * self.measured_s)
-        return all(abs(seconds - self.measured_s) <= allowed_s for seconds in self.recorded_s.values())
+        return all(abs(seconds - self.measured_s) <= self.allowed_s() for seconds in self.recorded_s.values())
 
     def __str__(self) -> str:
         nodes = ", ".join(f"{seconds:.2f} s on {node}" for node, seconds in self.recorded_s.items())

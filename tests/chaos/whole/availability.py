@@ -20,6 +20,7 @@ PROGRAM = (pathlib.Path(__file__).parent / "visitor_program.py").read_text()
 TARGETS = {"shop": f"{services.SHOP_ADDRESS}:{services.SHOP_PORT}:0.2", "ocf-rg": "10.88.0.204:8080:0.05",
            "box": "10.88.0.203:80:0.05"}
 PROMPT_S = 0.1          # a server that is well has answered by then
+LATE_S = 0.5            # a shorter gap is a late answer: no node of this lab notices so short a pause
 SLOW_S = 0.5            # in an overload, the shop works so long on each request; see shop_program.py
 SIGN_S = 2              # the three nodes take turns, and each writes a sign of life every 5 s
 LOSES_ALL_DISKS = re.compile(" system-(fail|read-only)-all-")
@@ -48,8 +49,30 @@ def until_silence(span: Span, lost: list[Span]) -> Span:
     return began, max(reset, next((a for a, b in lost if b > reset), reset))
 
 
-def overlap_s(spans: Iterable[Span], others: list[Span]) -> float:
-    return sum(max(0, min(b, d) - max(a, c)) for a, b in spans for c, d in others)
+def without(spans: list[Span], others: list[Span]) -> list[Span]:
+    for c, d in others:
+        spans = [(begin, end) for a, b in spans for begin, end in ((a, min(b, c)), (max(a, d), b))
+                 if begin < end]
+    return spans
+
+
+def total_s(spans: Iterable[Span]) -> float:
+    return sum(b - a for a, b in spans)
+
+
+def lead(interruption: Span, lost: list[Span]) -> Span:
+    """The record begins at the last sign of service.  Clients may be served for a probe interval longer."""
+    a, b = interruption
+    shared = [(max(a, c), min(b, d)) for c, d in lost if c < b and d > a]
+    felt_at, _ = max(shared, key=lambda span: span[1] - span[0], default=(a, a))
+    return a, min(felt_at, a + services.PROBE_INTERVAL_S)
+
+
+def errors_s(lost: list[Span], record: list[Span]) -> tuple[float, float]:
+    """The time that the record lacks, and the time that it has in excess.  A sum would let them cancel."""
+    lacking = without([(a, b) for a, b in lost if b - a >= LATE_S], record)
+    excess = without(record, lost + [lead(interruption, lost) for interruption in record])
+    return total_s(lacking), total_s(excess)
 
 
 def unwritten(faults: dict[str, Span], history: list[verdict.Event]) -> list[Span]:
@@ -113,15 +136,16 @@ class Visitors:
     def compare(self, name: str, without_disks: list[Span]) -> None:
         lost = gaps(self.asked[name], self.answers[name])
         left_out = [until_silence(span, lost) for span in without_disks]
-        result = availability_lab.compare(self.lab, list(services.NODES), name, self.began,
-                                          sum(b - a for a, b in lost) - overlap_s(lost, left_out))
-        record = availability_lab.recorded(self.lab, "node1", self.began).get(name, [])
-        result = result._replace(recorded_s={node: seconds - overlap_s(record, left_out)
-                                             for node, seconds in result.recorded_s.items()})
-        self.report.say(str(result))
+        lost = without(lost, left_out)
+        result = availability_lab.compare(self.lab, list(services.NODES), name, self.began, total_s(lost))
         if len(set(result.recorded_s.values())) > 1:
             self.report.violation(judge.WRONG_RECORD, str(result))
-        if not result.agrees():
+        record = without(availability_lab.recorded(self.lab, "node1", self.began).get(name, []), left_out)
+        lacking_s, excess_s = errors_s(lost, record)
+        self.report.say(f"{name}: its clients lost {total_s(lost):.2f} s, and the record has "
+                        f"{total_s(record):.2f} s; it lacks {lacking_s:.2f} s, "
+                        f"and has {excess_s:.2f} s in excess")
+        if max(lacking_s, excess_s) > result.allowed_s():
             self.report.violation(judge.WRONG_RECORD, f"{name}: the record differs from the clients")
             for begin, end, who in sorted([(*gap, "clients") for gap in lost]
                                           + [(*gap, "record") for gap in record]):
