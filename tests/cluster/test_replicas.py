@@ -368,8 +368,13 @@ def test_pgbackrest_archives_and_backs_up_across_a_switch(db):
     db.lab.sh(db.primary, f"{AS_POSTGRES} pgbackrest --stanza=db stanza-create")
     db.command("set", "-s", "archive_mode=on", "-s", "archive_command=pgbackrest --stanza=db archive-push %p")
     db.command("restart")
+    is_checkpointed = ("select ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int"
+                       " = timeline_id from pg_control_checkpoint()")
     for kind in "full", "incr":
-        db.lab.sh(db.settle(), f"{AS_POSTGRES} pgbackrest --stanza=db --type={kind} backup")
+        primary = db.settle()
+        # pgBackRest refuses a new primary that has no checkpoint in its timeline yet.
+        until(lambda node=primary: db.sql(node, is_checkpointed) == "t", db.story)
+        db.lab.sh(primary, f"{AS_POSTGRES} pgbackrest --stanza=db --type={kind} backup")
         db.command("switch")
     assert "incr backup" in db.lab.sh(db.primary, f"{AS_POSTGRES} pgbackrest info")
     db.command("set", "-s", "archive_command=true")
