@@ -4,6 +4,7 @@ kernel.pid_max, kernel.threads-max, fs.file-max and the memory of the machine ar
 test here exhausts them."""
 import contextlib
 import json
+import os
 import pathlib
 import subprocess
 import time
@@ -159,15 +160,23 @@ def test_the_roll_reboots_no_node_whose_disk_is_needed(cluster):
         cluster.lab.sh("node2", "rm /var/tmp/big")
 
 
+def own_cgroup(hierarchy):
+    """/proc/self/cgroup does not tell: a job of the long suites has a cgroup namespace of its own."""
+    for listing in pathlib.Path(hierarchy).rglob("cgroup.procs"):
+        with contextlib.suppress(OSError):
+            if str(os.getpid()) in listing.read_text().split():
+                return listing.parent
+    raise LookupError(f"this process is in no cgroup below {hierarchy}")
+
+
 @contextlib.contextmanager
 def limited(cluster, controller):
     """Puts node2 into a cgroup below that of this test, and shows it to the node as a container sees its own.
     Returns its directory."""
-    own = dict(line.split(":")[1:] for line in pathlib.Path("/proc/self/cgroup").read_text().splitlines())
-    if controller not in own:
+    if f":{controller}:" not in pathlib.Path("/proc/self/cgroup").read_text():
         pytest.skip(f"the controller {controller} is not in a hierarchy of cgroup v1")
     lab, shown = cluster.lab, f"/sys/fs/cgroup/{controller}"
-    group = pathlib.Path(shown + own[controller], f"clusterlab-{lab.name}")
+    group = own_cgroup(shown) / f"clusterlab-{lab.name}"
 
     def move(listings, to):
         for pid in (pid for listing in listings for pid in listing.read_text().split()):
