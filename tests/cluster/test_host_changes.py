@@ -247,7 +247,7 @@ def faults(cluster):
 
 
 @pytest.mark.parametrize("node, hook, rule, says", [
-    ("node1", "input", "iifname eth0 tcp dport 7000 drop", "over the public network gets no answer"),
+    ("node1", "input", 'iifname "eth*" tcp dport 7000 drop', "over the public network gets no answer"),
     ("node2", "input", 'iifname "priv*" tcp dport 7000 drop', "over the interconnect gets no answer"),
     ("node2", "input", 'iifname "priv*" ip6 daddr fd88::202 drop', "at fd88::202 port 7000"),
     ("node3", "input", 'iifname "priv*" tcp dport 7000 reject with tcp reset', "is refused"),

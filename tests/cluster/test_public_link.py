@@ -151,8 +151,9 @@ def test_decline_and_add_later(machines):
 
 
 def test_a_firewall_on_the_public_network_stops_no_command(machines):
+    """The rule names no adapter: eth1 is on that network, too, and may answer ARP for the address of eth0."""
     drop = ("nft 'add table inet f; add chain inet f i { type filter hook input priority 0; }; "
-            "add rule inet f i iifname eth0 udp dport 5404 drop'")
+            "add rule inet f i ip daddr 10.88.0.4 udp dport 5404 drop'")
     machines.run(drop, node="node4")
     done = machines.run("cluster create --nodes node1,node4 --dry-run --json")
     assert "the public network is left out" in done.stderr
