@@ -183,7 +183,8 @@ class Scene:
                 keys.add(table)
             elif line and not line.startswith("#") and not re.search(r"\.added_by =|_highest =", line):
                 keys.add(re.sub(r"(passwd_file =).*", r"\1", f"{table} {line}"))
-        return keys
+        # The trial of a change stores this default, and apply --exact takes it for a missing key.
+        return keys - {"[rgm_rg_svc-rg] rs.svc.prop.Failover_mode = SOFT"}
 
     def rest(self):
         return until(lambda: (places := self.places()) is not None and places | {"it is at rest"},
