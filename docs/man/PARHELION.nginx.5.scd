@@ -8,6 +8,9 @@ PARHELION.nginx - resource type: nginx, as a reverse proxy or web server
 
 Runs nginx 1.19.5 or later. Validate runs nginx -t. The configuration must not have the directive daemon.
 
+nginx -t listens on the configured ports for some milliseconds. While the resource is enabled, all its nodes run that test after a change of the cluster's
+configuration. Another server that binds one of these ports at that moment fails, or tries again.
+
 The probe is an HTTP request without a host name, which the server itself answers with the status 400. So it does not depend on
 applications or back ends. Keep the file with the process id in /run, not on a shared disk.
 

@@ -49,11 +49,12 @@ def carry_everything(site):
             node.sh(f"timeout -s KILL 20 sh -c 'echo {primary.name} >>/global/web/log; sync /global/web/log'")
     expect("9", one.sh("wc -l </global/web/log; cluster umount /global/web"))
     one.sh("cldevicegroup delete disk-d1")
-    one.sh("clrg offline web-rg; cluster service add many --scalable --address app3 --port 80 "
+    # While web is enabled, each node checks it with "nginx -t", which listens on port 80 for a moment.
+    one.sh("clrs disable web; cluster service add many --scalable --address app3 --port 80 "
            "--run \"/usr/sbin/nginx -c /etc/nginx/many.conf -g 'daemon off;'\"")
     ask = "for n in $(seq 60); do curl -sSm5 http://app3/; done"
     wait(lambda: set(client.sh(ask).split()) == {node.name for node in nodes}, "each instance answers")
-    one.sh("cluster service remove many; clrg online web-rg")
+    one.sh("cluster service remove many; clrs enable web")
 
 
 def shipped(site):
