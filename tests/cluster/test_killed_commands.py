@@ -183,7 +183,7 @@ class Scene:
                 keys.add(table)
             elif line and not line.startswith("#") and not re.search(r"\.added_by =|_highest =", line):
                 keys.add(re.sub(r"(passwd_file =).*", r"\1", f"{table} {line}"))
-        # The trial of a change stores this default, and apply --exact takes it for a missing key.
+        # "cluster service set" stores this default value, and "apply --exact" does not remove the key.
         return keys - {"[rgm_rg_svc-rg] rs.svc.prop.Failover_mode = SOFT"}
 
     def rest(self):

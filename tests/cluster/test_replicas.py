@@ -368,6 +368,7 @@ def test_pgbackrest_archives_and_backs_up_across_a_switch(db):
     db.lab.sh(db.primary, f"{AS_POSTGRES} pgbackrest --stanza=db stanza-create")
     db.command("set", "-s", "archive_mode=on", "-s", "archive_command=pgbackrest --stanza=db archive-push %p")
     db.command("restart")
+    # The first 8 hex digits of the name of a WAL file are its timeline.
     is_checkpointed = ("select ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int"
                        " = timeline_id from pg_control_checkpoint()")
     for kind in "full", "incr":

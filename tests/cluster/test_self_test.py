@@ -161,7 +161,8 @@ def test_the_roll_reboots_no_node_whose_disk_is_needed(cluster):
 
 
 def own_cgroup(hierarchy):
-    """/proc/self/cgroup does not tell: a job of the long suites has a cgroup namespace of its own."""
+    """The directory of the cgroup of this process.  In a job of the long suites, /proc/self/cgroup is
+    relative to the job's cgroup namespace, and not to the mounted hierarchy."""
     for listing in pathlib.Path(hierarchy).rglob("cgroup.procs"):
         with contextlib.suppress(OSError):
             if str(os.getpid()) in listing.read_text().split():

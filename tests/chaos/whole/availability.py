@@ -61,7 +61,8 @@ def total_s(spans: Iterable[Span]) -> float:
 
 
 def lead(interruption: Span, lost: list[Span]) -> Span:
-    """The record begins at the last sign of service.  Clients may be served for a probe interval longer."""
+    """The first part of a recorded interruption, in which clients were still served.  The record begins at
+    the last good probe, so this part lasts at most one probe interval."""
     a, b = interruption
     shared = [(max(a, c), min(b, d)) for c, d in lost if c < b and d > a]
     felt_at, _ = max(shared, key=lambda span: span[1] - span[0], default=(a, a))
