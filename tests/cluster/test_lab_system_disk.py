@@ -1,5 +1,6 @@
 """The system disk of the lab has each fault as a node sees it, and no fault keeps a node from ending."""
 
+import os
 import subprocess
 import time
 
@@ -61,6 +62,22 @@ def test_a_power_cut_keeps_what_was_synced(lab, fault, end):
     kept = lab.sh("node1", "cat /etc/kept").splitlines()
     assert kept[0] == f"{fault} {end}"
     assert "lost" not in kept or fault not in ("ok", "hang", "fail")
+
+
+@pytest.mark.alone
+def test_a_power_cut_writes_nothing_on_a_busy_host(lab):
+    """The end of a node races with the unmount of its overlays, which would write all data."""
+    loads = [subprocess.Popen(["sha256sum", "/dev/zero"]) for _ in range(2 * os.cpu_count())]
+    try:
+        for _ in range(30):
+            lab.sh("node1", "echo kept >/etc/kept; sync /etc/kept /etc; echo lost >>/etc/kept")
+            lab.crash("node1")
+            lab.boot("node1")
+            assert lab.sh("node1", "cat /etc/kept").split() == ["kept"]
+    finally:
+        for load in loads:
+            load.kill()
+            load.wait()
 
 
 def test_an_evicted_program_waits_for_the_disk(lab):

@@ -418,6 +418,18 @@ static int open_mounts(pid_t pid)
 	return fd;
 }
 
+/* Pid 1 may close the power line after the life line.  An unmount between the two would write all data to the system disk. */
+static void wait_power_off(const struct boot *boot)
+{
+	_cleanup_close_ int line = open(boot->power_line, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	char byte;
+
+	if (line < 0 || fcntl(line, F_SETFL, 0) < 0)
+		return; /* the lab is gone */
+	while (read(line, &byte, 1) < 0 && errno == EINTR)
+		;
+}
+
 static _Noreturn void keep(struct boot *boot, int ready)
 {
 	_cleanup_close_ int cgroup = cgroup_open(boot->keeper_cgroup);
@@ -455,9 +467,10 @@ static _Noreturn void keep(struct boot *boot, int ready)
 	while (read(life_line[0], &byte, 1) < 0 && errno == EINTR)
 		;
 	ports_disable(&boot->ports);
-	if (system_disk >= 0) { /* a process that waits for a frozen file system cannot die */
+	if (system_disk >= 0) {
 		cgroup_kill(boot->cgroup);
-		(void)ioctl(system_disk, FITHAW, 0);
+		wait_power_off(boot);
+		(void)ioctl(system_disk, FITHAW, 0); /* a process that waits for a frozen file system cannot die */
 	}
 	close(mounts);
 	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
