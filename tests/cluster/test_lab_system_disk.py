@@ -66,7 +66,7 @@ def test_a_power_cut_keeps_what_was_synced(lab, fault, end):
 
 @pytest.mark.alone
 def test_a_power_cut_writes_nothing_on_a_busy_host(lab):
-    """The end of a node races with the unmount of its overlays, which would write all data."""
+    """The disk must lose power before the node's overlays are unmounted, because an unmount syncs them."""
     loads = [subprocess.Popen(["sha256sum", "/dev/zero"]) for _ in range(2 * os.cpu_count())]
     try:
         for _ in range(30):

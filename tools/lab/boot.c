@@ -418,14 +418,14 @@ static int open_mounts(pid_t pid)
 	return fd;
 }
 
-/* Pid 1 may close the power line after the life line.  An unmount between the two would write all data to the system disk. */
+/* Waits until pid 1 has closed the FIFO that powers the system disk.  An earlier unmount would write unsynced data to that disk. */
 static void wait_power_off(const struct boot *boot)
 {
 	_cleanup_close_ int line = open(boot->power_line, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	char byte;
 
 	if (line < 0 || fcntl(line, F_SETFL, 0) < 0)
-		return; /* the lab is gone */
+		return; /* the lab's directory was removed, with the FIFO */
 	while (read(line, &byte, 1) < 0 && errno == EINTR)
 		;
 }
