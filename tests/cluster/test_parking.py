@@ -20,6 +20,10 @@ KINDS = {"arp", "nd", "ip4", "ip6", "beacon"}
 TAKEOVER_S = 0.22
 # Moves a process into another cgroup, as su does through pam_systemd.
 LEAVE = "mkdir -p /sys/fs/cgroup/session; echo %s >/sys/fs/cgroup/session/cgroup.procs"
+WITHOUT_COROSYNC = """table inet no_corosync {
+    chain input { type filter hook input priority 0; iifname != lo udp dport 5405-5412 drop; }
+}
+"""
 PIPES = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
 
 
@@ -169,6 +173,26 @@ def test_all_nodes_go_on(cluster, how, seconds):
     do(cluster, f"clrg set -p RG_description={how}{seconds} app-rg")       # the log works again
     assert count(cluster, "node2", "this node is parked") > parked
     assert (boots(cluster), services(cluster), [rejoins(cluster, node) for node in NODES]) == before
+
+
+@pytest.mark.long
+def test_a_scalable_service_goes_on_before_corosync_does(cluster):
+    """corosync needs up to a second to see that a link is back.  Here it does not see that at all."""
+    def faulted_paths():
+        return cluster.cmd("node2", "clinterconnect", "status").stdout.count("faulted")
+
+    try:
+        with away(cluster, "cut", NODES):
+            for node in NODES:
+                cluster.lab.sh(node, "nft -f -", input=WITHOUT_COROSYNC)
+            until(lambda: faulted_paths() >= 4, "the loss of the four paths of node2")
+        for host in SHARED:
+            asked = cluster.lab.exec("client1", "python3", "-c", ASK, host, "7000", "60")
+            assert sorted(json.loads(asked.stdout)["7000"]) == NODES
+        assert faulted_paths() >= 4
+    finally:
+        for node in NODES:
+            cluster.lab.sh(node, "nft delete table inet no_corosync")
 
 
 @pytest.mark.long

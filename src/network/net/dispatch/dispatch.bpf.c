@@ -284,7 +284,7 @@ static __always_inline int send_to(struct __sk_buff *skb, const struct packet *p
 	struct bpf_redir_neigh to = { 0 };
 
 	if (!hop || !hop->ifindex)
-		return TC_ACT_SHOT;             /* no link works now; the client will send the packet again */
+		return TC_ACT_SHOT;             /* no link leads there; the client will send the packet again */
 	if (p->v6) {
 		__u8 limit = (__u8)ttl;
 

@@ -11,7 +11,7 @@
 struct dispatch_paths {
 	uint32_t self;
 	struct {
-		struct net_ip via;      /* the other node's address on a link that works; family 0: none works */
+		struct net_ip via;      /* the other node's address on the link that works, or worked last; family 0: none */
 		struct net_ip from;     /* the address of this node on that link */
 	} to[DISPATCH_NODES + 1];
 	nodeset apart;                  /* nodes that only the public link reaches: they stay members, but get no packets */

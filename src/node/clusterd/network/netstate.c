@@ -181,7 +181,7 @@ static void tell_paths(struct netstate *s)
 
 	if (!s->links)
 		links.peers = 0;                        /* they have never been read completely */
-	routes_for_dispatch(s->config.infrastructure(s->config.ctx), &links, &paths);
+	routes_for_dispatch(s->routes, s->config.infrastructure(s->config.ctx), &links, &paths);
 	for (size_t i = 0; i < s->adapter_count; i++)
 		(void)snprintf(paths.public[paths.public_count++], IF_NAMESIZE, "%s", s->adapters[i].name);
 	s->config.paths(s->config.ctx, &paths);

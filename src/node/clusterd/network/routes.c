@@ -27,6 +27,7 @@ struct routes {
 	struct tunnel_ping ping;
 	size_t most_silent; /* the place of a node */
 	struct err err, told;
+	struct dispatch_paths dispatched; /* the last result of routes_for_dispatch() */
 };
 
 static uint32_t ip4(const char *text)
@@ -195,7 +196,8 @@ void routes_update(struct routes *routes, const json_t *table, const struct link
 	begin_private(routes);
 }
 
-void routes_for_dispatch(const json_t *table, const struct link_states *links, struct dispatch_paths *ret)
+void routes_for_dispatch(struct routes *routes, const json_t *table, const struct link_states *links,
+			 struct dispatch_paths *ret)
 {
 	unsigned used = infra_used_links(table);
 
@@ -209,6 +211,8 @@ void routes_for_dispatch(const json_t *table, const struct link_states *links, s
 					   &ret->to[id].from);
 		if (link < 0 && links->up[id][PUBLIC_LINK] && infra_link_is_public(table, PUBLIC_LINK))
 			ret->apart |= node_bit(id);
+		else if (link < 0) /* the last link stays: corosync needs up to a second to see its repair */
+			ret->to[id] = routes->dispatched.to[id];
 	}
 	for (size_t link = 0; link < NET_LINKS_MAX; link++) {
 		const char *from = infra_private_address(table, links->self, link);
@@ -216,4 +220,5 @@ void routes_for_dispatch(const json_t *table, const struct link_states *links, s
 		if (*from && net_ip_parse(from, &ret->links[ret->link_count]))
 			ret->link_count++;
 	}
+	routes->dispatched = *ret;
 }

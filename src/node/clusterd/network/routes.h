@@ -25,4 +25,5 @@ void routes_end(struct routes *routes);
 /* Removes those that an earlier clusterd has left.  Blocks. */
 int routes_sweep(const json_t *table, uint32_t self, struct err *err);
 /* Fills in all but the public adapters. */
-void routes_for_dispatch(const json_t *table, const struct link_states *links, struct dispatch_paths *ret);
+void routes_for_dispatch(struct routes *routes, const json_t *table, const struct link_states *links,
+			 struct dispatch_paths *ret);
