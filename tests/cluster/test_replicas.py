@@ -205,6 +205,7 @@ def test_a_diverged_log_is_kept_and_rewound(db):
     db.settle()
     assert db.sql(db.primary, "select to_regclass('never_promised')") == ""
     assert "pg_rewind: Done" in log(db, db.primary)
+    assert "the primary has removed" not in log(db, db.primary)
     how = db.lab.sh(db.primary, f"tail -1 {db.data_dir}.diverged/*/README")
     assert "CREATE base/" in db.lab.sh(db.primary, how, check=False)
 
@@ -339,6 +340,28 @@ def test_an_absent_replica_does_not_fill_the_disk_and_is_copied_anew(db):
     instances(db, "enable", db.replicas[:1])
     db.settle()
     db.lab.sh(db.replicas[0], f"test ! -e {db.data_dir}/old")
+    db.command("set", "-s", "wal_keep_size=128MB")
+
+
+def test_a_former_primary_that_returns_too_late_for_a_rewind_is_copied_anew(db):
+    db.command("set", "-s", "wal_keep_size=32MB", "-p", "Durability=ALWAYS")
+    instances(db, "disable", db.replicas)
+    db.sql(db.primary, "set synchronous_commit=local; create table too_late as select 1")
+    lose_primary(db)
+    instances(db, "enable", db.replicas)
+    db.command("set", "-p", "Durability=WHILE_POSSIBLE")
+    winner = new_primary(db)
+    fork = db.sql(winner, "select pg_walfile_name(pg_current_wal_lsn())")
+
+    def fork_is_removed():
+        db.sql(winner, "create table t (); drop table t; select pg_switch_wal()")
+        db.sql(winner, "checkpoint")
+        return not db.sql(winner, f"select name from pg_ls_waldir() where name = '{fork}'")
+    until(fork_is_removed, db.story)
+    db.cluster.mend()
+    db.settle()
+    assert "the primary has removed" in log(db, db.primary)
+    assert db.sql(db.primary, "select to_regclass('too_late')") == ""
     db.command("set", "-s", "wal_keep_size=128MB")
 
 

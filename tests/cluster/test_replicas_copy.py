@@ -11,9 +11,11 @@ import shutil
 import signal
 import subprocess
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from conftest import BUILD
+from database_lab import until
 
 pytestmark = pytest.mark.long
 SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "src/databases/engines/postgresql/postgresql_data"
@@ -225,6 +227,41 @@ def test_a_copy_finds_the_own_files_of_a_failed_rewind(pair):
     assert failed.returncode and pair.own() != {"own"}
     pair.job("copy")
     assert (pair.own(), pair.rows(), pair.leftovers()) == ({"own"}, "1000", "")
+
+
+def with_setting(name, value, *statements):
+    return (f"alter system set {name} = {value}", "select pg_reload_conf(), pg_sleep(0.2)", *statements,
+            f"alter system reset {name}", "select pg_reload_conf()")
+
+
+def assert_only_a_copy_helps(pair):
+    failed = pair.job("rewind", check=False)
+    assert failed.returncode and "the primary has removed" in failed.stdout
+    pair.job("copy")
+    assert (pair.own(), pair.rows(), pair.leftovers()) == ({"own"}, "1000", "")
+
+
+def test_a_rewind_fails_without_the_wal_after_the_fork(pair):
+    pair.diverge()
+    pair.sql(PRIMARY, *with_setting("wal_keep_size", 0, "select pg_switch_wal()", "checkpoint"))
+    assert_only_a_copy_helps(pair)
+
+
+def test_a_rewind_fails_without_the_wal_from_the_start_of_the_last_common_checkpoint(pair):
+    """The checkpoint begins in one segment, and ends in the next, which also has the fork."""
+    pair.sql(PRIMARY, "update t set generate_series = 2")
+    with ThreadPoolExecutor() as pool:
+        pool.submit(pair.sql, PRIMARY, "select pg_backup_start('spread')")
+        pausing = "select pid from pg_stat_activity where wait_event = 'CheckpointWriteDelay'"
+        until(lambda: pair.sql(PRIMARY, pausing), lambda: "no checkpoint is running")
+        pair.sql(PRIMARY, "select txid_current()", "select pg_switch_wal()",
+                 *with_setting("checkpoint_completion_target", 0))
+    end = pair.sql(PRIMARY, "select pg_current_wal_flush_lsn()")
+    pair.use(f"do $$ begin while pg_last_wal_replay_lsn() < '{end}' loop"
+             " perform pg_sleep(0.02); end loop; end $$")
+    pair.diverge()
+    pair.sql(PRIMARY, *with_setting("wal_keep_size", 0, "checkpoint"))
+    assert_only_a_copy_helps(pair)
 
 
 @pytest.mark.parametrize("stranger", ["a b=c/PG_11_201809051", "log/notes"])
