@@ -329,13 +329,13 @@ asan-check: asan
 coverage: COUNTING = -fprofile-instr-generate=$(abspath build-coverage)/counters/%m%c.profraw
 coverage: deps coverage-packages
 	@$(PYTHON) -B tests/line_coverage.py build-coverage --reset
-	@CC=clang CFLAGS="$(COUNTING) -fcoverage-mapping -mllvm -runtime-counter-relocation -Qunused-arguments" \
+	@CC=clang-22 CFLAGS="$(COUNTING) -fcoverage-mapping -mllvm -runtime-counter-relocation -Qunused-arguments" \
 		$(MAKE) --no-print-directory build BUILD=build-coverage MESON_ARGS="-Ddebug=false -Doptimization=0"
 	@$(MAKE) --no-print-directory $(or $(OF),check) BUILD=build-coverage; \
 		status=$$?; $(PYTHON) -B tests/line_coverage.py build-coverage && exit $$status
 
 # Runs each fuzzer for about a second with a fixed seed, or searches for longer: fuzz [SECONDS=300] [TARGETS="wal binlog"].
-fuzz: deps
+fuzz: deps fuzz-packages
 	@$(PYTHON) -B tests/fuzz/run.py build-fuzz $(TARGETS) $(if $(SECONDS),--seconds $(SECONDS))
 
 # Simulates whole clusters with random faults.  Prints the number of seeds per second, and a command to repeat each failure.

@@ -2,14 +2,21 @@ project('parhelion', 'c',
   version: '0.5.0',
   license: 'Apache-2.0',
   meson_version: '>=1.0',
-  default_options: ['c_std=gnu17', 'warning_level=2', 'buildtype=debugoptimized', 'prefix=/usr/cluster',
-                    'libdir=lib', 'b_ndebug=false'])
+  default_options: ['warning_level=2', 'buildtype=debugoptimized', 'prefix=/usr/cluster', 'libdir=lib', 'b_ndebug=false'])
 
 cc = meson.get_compiler('c')
 fs = import('fs')
 prefix = get_option('prefix')
 
+# Clang builds the fuzzers and measures the coverage.
+least = {'gcc': '16', 'clang': '22'}.get(cc.get_id(), '')
+if least == '' or cc.version().version_compare('<' + least)
+  error('Parhelion needs GCC 16 or later, but the compiler is @0@ @1@; name another one in CC, or see docs/systems.md'.format(
+    cc.get_id(), cc.version()))
+endif
+
 add_project_arguments(
+  '-std=gnu23',        # the option c_std knows this name only from meson 1.4 on
   '-D_GNU_SOURCE',
   '-DPARHELION_PREFIX="' + prefix + '"',
   '-DPARHELION_VERSION="' + meson.project_version() + '"',

@@ -7,7 +7,7 @@ Summary:        High-availability cluster framework
 License:        Apache-2.0 AND BSD-3-Clause
 Source0:        %{name}-%{version}.tar.gz
 
-BuildRequires:  binutils, clang, gcc, gcc-c++, meson >= 1.0, python3, scdoc, /usr/bin/esbuild, /usr/bin/ninja, /usr/bin/pkg-config, pam-devel
+BuildRequires:  binutils, clang, gcc >= 16, gcc-c++, meson >= 1.0, python3, scdoc, /usr/bin/esbuild, /usr/bin/ninja, /usr/bin/pkg-config, pam-devel
 BuildRequires:  pkgconfig(blkid), pkgconfig(cmocka), pkgconfig(fuse3), pkgconfig(gmp), pkgconfig(gnutls), pkgconfig(hogweed), pkgconfig(jansson)
 BuildRequires:  pkgconfig(libbpf), pkgconfig(libcfg), pkgconfig(libcmap), pkgconfig(libcorosync_common), pkgconfig(libcpg), pkgconfig(libiscsi)
 BuildRequires:  pkgconfig(libmariadb), pkgconfig(libmicrohttpd), pkgconfig(libnl-3.0), pkgconfig(libnl-route-3.0), pkgconfig(libpq), pkgconfig(libqb)

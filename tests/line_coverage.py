@@ -33,10 +33,10 @@ def export(build):
     first, *others = (target["filename"][0] for target in targets
                       if target["type"] in ("executable", "shared library"))
     merged, report = build / "coverage.profdata", build / "coverage.lcov"
-    subprocess.run(["llvm-profdata", "merge", "--failure-mode=all", "-o", merged, build / "counters"],
+    subprocess.run(["llvm-profdata-22", "merge", "--failure-mode=all", "-o", merged, build / "counters"],
                    check=True)
     with report.open("w") as out:
-        subprocess.run(["llvm-cov", "export", "--format=lcov", f"--instr-profile={merged}", first,
+        subprocess.run(["llvm-cov-22", "export", "--format=lcov", f"--instr-profile={merged}", first,
                         *(f"--object={other}" for other in others)], cwd=build, stdout=out, check=True)
     return report.read_text()
 

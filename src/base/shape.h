@@ -96,7 +96,7 @@ static inline void shape_freep(const void *read)
 
 /* NOLINTBEGIN(bugprone-macro-parentheses): `item` is declared */
 #define FOR_ALL(item, list) \
-	for (__typeof__(*(list).v) *item##_at = (list).v, item; item##_at && (item = *item##_at); item##_at++)
+	for (typeof(*(list).v) *item##_at = (list).v, item; item##_at && (item = *item##_at); item##_at++)
 
 /* Reads one item of a JSON array after the other, so an empty array costs nothing.  Do not use break. */
 #define FOR_EACH_READ(type, item, array)                                            \
@@ -108,7 +108,7 @@ static inline void shape_freep(const void *read)
 
 /* The first record whose text `member` has this value; NULL: none.  For chains: (FIND(...) ?: &no_NAME)->x */
 #define FIND(list, member, value) \
-	((__typeof__(*(list).v))shape_find((list).v, offsetof(__typeof__(**(list).v), member), value))
+	((typeof(*(list).v))shape_find((list).v, offsetof(typeof(**(list).v), member), value))
 const void *shape_find(const void *items, size_t offset, const char *value);
 
 /* For a list of one's own, which begins as { 0 }.  The records are borrowed. */

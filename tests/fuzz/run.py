@@ -40,7 +40,7 @@ def build_targets(build: Path, targets: list[str]) -> bool:
     setup = ["meson", "setup", str(build), str(ROOT), *MESON_OPTIONS]
     ninja = ["ninja", "-C", str(build), "--quiet", *(f"tests/fuzz/fuzz_{target}" for target in targets)]
     for command in [ninja] if (build / "build.ninja").exists() else [setup, ninja]:
-        done = call(command, CC="ccache clang" if shutil.which("ccache") else "clang")
+        done = call(command, CC="ccache clang-22" if shutil.which("ccache") else "clang-22")
         if done.returncode:
             print(done.stdout)
             return False

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from result_cache import Inputs
 
+CLANG_TIDY = "clang-tidy-22"
 OUTPUT_OPTIONS = {"-o", "-MF", "-MQ", "-MT"}
 # These do not change what clang-tidy sees.  TARGET.p is the folder in which meson keeps object files.
 IGNORED_FLAGS = re.compile(r"-c|-MD|-W(?!p,).*|-fdiagnostics-color.*|-I.*\.p")
@@ -23,7 +24,7 @@ class Compilation(NamedTuple):
 
 def llvm_program(name: str) -> Path:
     """Returns the program of the same LLVM as clang-tidy.  It has the same built-in headers."""
-    return Path(shutil.which("clang-tidy") or "").resolve().with_name(name)
+    return Path(shutil.which(CLANG_TIDY) or "").resolve().with_name(name)
 
 
 def flags_of(entry: dict[str, str]) -> tuple[str, ...]:

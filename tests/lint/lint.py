@@ -12,12 +12,13 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from c_inputs import llvm_program
-from linters import HERE, LINTERS, ClangFormat, Folders, Linter, language
+from c_inputs import CLANG_TIDY, llvm_program
+from linters import HERE, LINTERS, ClangFormat, Folders, Linter, language, version_of
 from new_files import NoHistory, new_files
 from result_cache import ResultCache
 
 BASE = "4e63efa"
+NODE = 26
 CACHE = Path(os.environ.get("PARHELION_CACHE") or "/var/cache/parhelion-tests", "lint")
 
 Checks = dict[Linter, list[str]]
@@ -31,12 +32,14 @@ def plan_checks(files: list[str], folders: Folders) -> Checks:
 
 def obstacle(checks: Checks, build: Path) -> str | None:
     tools = {linter.name for linter in checks}
-    if "clang-tidy" in tools and shutil.which("clang-tidy"):
+    if CLANG_TIDY in tools and shutil.which(CLANG_TIDY):
         tools.add(str(llvm_program("clang-scan-deps")))
     missing = sorted(tool for tool in tools if not shutil.which(tool))
     if missing:
         return f'{", ".join(missing)}: not installed; run "packaging/install-deps lint-packages"'
-    if "clang-tidy" in tools and not (build / "compile_commands.json").exists():
+    if "eslint" in tools and int(version_of("node").lstrip("v").partition(".")[0] or 0) < NODE:
+        return f"eslint needs Node.js {NODE} or later; put that into PATH"
+    if CLANG_TIDY in tools and not (build / "compile_commands.json").exists():
         return f'{build} has no compile_commands.json, which clang-tidy needs; run "make build"'
     return None
 

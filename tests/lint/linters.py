@@ -8,7 +8,7 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-from c_inputs import c_inputs
+from c_inputs import CLANG_TIDY, c_inputs
 from result_cache import Inputs
 from script_inputs import imported_files, sourced_files
 
@@ -112,7 +112,7 @@ class ClangFormat(Linter):
 
 
 class ClangTidy(Linter):
-    name, language = "clang-tidy", "c"
+    name, language = CLANG_TIDY, "c"
     config = HERE / "clang-tidy.yml"
     options = ["--quiet", f"--config-file={config}"]
     batch_size = 1      # the analyzer carries state from one file to the next

@@ -41,9 +41,9 @@ def test_a_changed_system_header_and_a_new_generated_one(root):
     configure(root, f"cc -I. -isystem {root.parent}/system")
     assert outcome(root) == (set(), 0)
     write(root, {"../system/parts.h": "\n"})
-    assert outcome(root) == ({"clang-tidy a.c", "clang-tidy a.h"}, 2)
+    assert outcome(root) == ({"clang-tidy-22 a.c", "clang-tidy-22 a.h"}, 2)
     write(root, {"../system/parts.h": "#define PARTS 2\n", "build/parts.h": "#define PARTS 0\n"})
-    assert outcome(root) == ({"clang-tidy a.h"}, 2)
+    assert outcome(root) == ({"clang-tidy-22 a.h"}, 2)
 
 
 def test_changed_compiler_flags(root):
@@ -51,7 +51,7 @@ def test_changed_compiler_flags(root):
     configure(root, "cc -DPARTS=2")
     assert outcome(root) == (set(), 0)
     configure(root, "cc -DPARTS=0")
-    assert outcome(root) == ({"clang-tidy a.c"}, 1)
+    assert outcome(root) == ({"clang-tidy-22 a.c"}, 1)
 
 
 def test_a_changed_configuration(root):
@@ -59,7 +59,7 @@ def test_a_changed_configuration(root):
     write(root, {"a.c": "int _X;\n"})
     assert outcome(root) == (set(), 0)
     write(copy, {"clang-tidy.yml": "Checks: bugprone-reserved-identifier\nWarningsAsErrors: '*'\n"})
-    assert outcome(root, program=copy / "lint.py") == ({"clang-tidy a.c"}, 1)
+    assert outcome(root, program=copy / "lint.py") == ({"clang-tidy-22 a.c"}, 1)
 
 
 def test_another_version_of_a_linter(root, tmp_path, monkeypatch):
@@ -104,8 +104,8 @@ def test_the_ways_to_import_a_module(tmp_path, line, module):
 
 def test_a_finding_is_never_cached_but_the_rest_of_its_batch_is(root):
     write(root, {"a.c": "int  x;\n", "b.c": '#include "missing.h"\n'})
-    assert outcome(root) == ({"clang-format a.c", "clang-tidy b.c"}, 0)
-    assert outcome(root) == ({"clang-format a.c", "clang-tidy b.c"}, 2)
+    assert outcome(root) == ({"clang-format a.c", "clang-tidy-22 b.c"}, 0)
+    assert outcome(root) == ({"clang-format a.c", "clang-tidy-22 b.c"}, 2)
 
 
 def test_a_file_that_is_edited_during_its_check_is_not_cached(tmp_path):

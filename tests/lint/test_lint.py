@@ -16,7 +16,7 @@ def test_each_linter_finds_a_fault(root):
                  "tool": "#!/usr/bin/env python3\n" + untyped})
     commit(root)
     write(root, {"a script": "#!/bin/sh\nrm $1\n", "page.js": "missing();\n"})
-    assert lint(root)[0] == {"clang-format layout.c", "clang-tidy null.h", "flake8 tests/unused.py",
+    assert lint(root)[0] == {"clang-format layout.c", "clang-tidy-22 null.h", "flake8 tests/unused.py",
                              "mypy tool", "shellcheck a script", "eslint page.js"}
 
 
@@ -25,6 +25,14 @@ def test_good_files_pass(root):
                  "run": '#!/bin/sh\nrm "$1"\n',
                  "page.js": "export const f = (a) => a?.b ?? import('./c.js');\n"})
     assert lint(root)[1] == "lint: 6 checks of 4 files, 0 from the cache, 0 with findings\n"
+
+
+def test_an_old_node_is_refused(root, tmp_path, monkeypatch):
+    write(tmp_path, {"node": "#!/bin/sh\necho v20.1.0\n"})
+    (tmp_path / "node").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    write(root, {"page.js": "export const a = 1;\n"})
+    assert "needs Node.js 26" in lint(root)[1]
 
 
 def test_an_old_file_stays_exempt_after_moves_and_edits(root):

@@ -418,7 +418,7 @@ def check_headers():
     for f in sources:
         if f.suffix != '.h' or f.parts[0] not in ('src', 'include') or f in proven:
             continue
-        jobs.append((f, [cc, '-std=gnu17', '-fsyntax-only', '-xc'] + base))
+        jobs.append((f, [cc, '-std=gnu23', '-fsyntax-only', '-xc'] + base))
         if f.parts[0] == 'include':
             public = ['-I' + str(ROOT / 'include'), '-fsyntax-only', '-Werror']
             jobs.append((f, [cc, '-std=c99', '-pedantic', '-xc'] + public))

@@ -53,7 +53,7 @@ static struct request read_request(void)
 		take_value(line, "action=", request.action);
 		take_value(line, "plug=", request.plug);
 	}
-	return request;
+	return request; /* NOLINT(clang-analyzer-unix.Malloc): _cleanup_free_ frees the line */
 }
 
 static int ask_switch(const struct request *request, char answer[ANSWER_MAX])

@@ -135,6 +135,7 @@ static int check_plan(struct plan *p, const struct objects *objects)
 	struct err err = { 0 };
 	int r;
 
+	assert(engines[0] && engines[1]);
 	for (size_t i = 0; engines[i]; i++)
 		if (strieq(engines[i]->name, kind))
 			p->engine = engines[i];

@@ -400,6 +400,7 @@ static bool read_request(const struct server *s, char **line, size_t *room)
 	bool got;
 
 	(void)alarm(s->creation.done && !s->kept ? UNKEPT_SILENCE_S : s->lock >= 0 ? LOCKED_SILENCE_S : 0);
+	/* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the caller frees the line */
 	got = !told_to_end && getline(line, room, stdin) > 0;
 	(void)alarm(0);
 	return got;

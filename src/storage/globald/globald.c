@@ -9,7 +9,7 @@
 #include "storage/globald/files.h"
 #include "storage/globald/tape_server.h"
 
-static _Noreturn void end(int signal)
+[[noreturn]] static void end(int signal)
 {
 	(void)signal;
 	files_unmount(); /* NOLINT(bugprone-signal-handler): it is one system call */

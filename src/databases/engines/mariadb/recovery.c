@@ -84,7 +84,7 @@ static int predict_events(struct replay *p, json_t *statuses, struct err *err)
 		return err_set(err, -EIO, "cannot read %s: %s", p->relay, strerror(errno));
 	while (r >= 0 && (r = binlog_next_statement(&log, &statement, err)) == 1)
 		event_status_follow(statuses, statement.database, statement.text);
-	return r;
+	return r; /* NOLINT(clang-analyzer-unix.Stream): binlog_done() closes the file */
 }
 
 /* An event whose status is unknown stays off, and the keeper reports it. */

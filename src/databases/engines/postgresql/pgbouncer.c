@@ -128,11 +128,11 @@ int pgbouncer_find_addresses(struct pgbouncer *b, struct err *err)
 	FOR_ALL(name, names) {
 		struct addrinfo *all = NULL;
 
-		(void)getaddrinfo(name, port, &(struct addrinfo){ .ai_socktype = SOCK_STREAM }, &all);
+		if (getaddrinfo(name, port, &(struct addrinfo){ .ai_socktype = SOCK_STREAM }, &all) != 0)
+			continue;
 		for (const struct addrinfo *one = all; one; one = one->ai_next)
 			r = r ?: add_address(&addresses, one, err);
-		if (all)
-			freeaddrinfo(all);
+		freeaddrinfo(all);
 	}
 	if (r == 0 && !addresses.n)
 		return err_set(err, -EADDRNOTAVAIL, "no address of the group %s is up on this node",
