@@ -95,7 +95,7 @@ static bool read_fails(void)
 /* A container sees neither failfastd nor the files of its machine. */
 static bool own_program_is_unreadable(void)
 {
-	static _Alignas(4096) char block[4096];
+	static alignas(4096) char block[4096];
 	_cleanup_close_ int fd = open("/proc/self/exe", O_RDONLY | O_DIRECT | O_CLOEXEC);
 
 	return (fd < 0 || read(fd, block, sizeof block) < 0) && errno == EIO;

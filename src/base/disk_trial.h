@@ -2,7 +2,6 @@
  * else.  A thread of failfastd makes a synced write on request, and shows its progress in a mapped file.  So
  * the caller never waits, and an idle node makes no trials. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 #define DISK_STALL_MS 500 /* a trial that takes longer is a stall */

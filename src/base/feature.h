@@ -1,7 +1,6 @@
 /* What each level of the cluster brings.  Code asks for a feature, and only features.inc knows its level.
  * Pure.  docs/formats.md lists the rows. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 struct err;

@@ -1,7 +1,6 @@
 /* What the self-test of a node can find: its system disk is bad, or it runs out of a resource of the kernel.
  * An impaired node is the last choice for groups.  Pure. */
 #pragma once
-#include <stdbool.h>
 
 /* The worst comes first. */
 enum impairment_kind {

@@ -2,7 +2,6 @@
 #pragma once
 #include <assert.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -25,13 +24,13 @@
 #define assert(claim) \
 	((claim) ? (void)0 : ({ static const volatile unsigned _line _origin_ = __LINE__; __assert_fail(#claim, __FILE__, _line, __func__); }))
 
-#define TAKE_PTR(p) ({ __typeof__(p) *_pp = &(p); __typeof__(p) _v = *_pp; *_pp = NULL; _v; })
+#define TAKE_PTR(p) ({ typeof(p) *_pp = &(p); typeof(p) _v = *_pp; *_pp = NULL; _v; })
 #define TAKE_FD(f)  ({ int *_pp = &(f); int _v = *_pp; *_pp = -1; _v; })
 
 #undef MIN
 #undef MAX
-#define MIN(a, b) ({ __typeof__(a) _a = (a); __typeof__(b) _b = (b); _a < _b ? _a : _b; })
-#define MAX(a, b) ({ __typeof__(a) _a = (a); __typeof__(b) _b = (b); _a > _b ? _a : _b; })
+#define MIN(a, b) ({ typeof(a) _a = (a); typeof(b) _b = (b); _a < _b ? _a : _b; })
+#define MAX(a, b) ({ typeof(a) _a = (a); typeof(b) _b = (b); _a > _b ? _a : _b; })
 
 static inline bool streq(const char *a, const char *b) { return strcmp(a, b) == 0; }
 /* Property, type and keyword names are compared without regard to case. */

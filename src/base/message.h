@@ -20,7 +20,7 @@ struct message {
 	uint32_t from;                  /* node */
 	const struct message_kind *kind;
 	const json_t *json;             /* the whole message; the body borrows texts from it */
-	_Alignas(max_align_t) unsigned char bytes[MESSAGE_BODY_MAX];
+	alignas(max_align_t) unsigned char bytes[MESSAGE_BODY_MAX];
 };
 
 /* The table row for this message; NULL: the table has none. */

@@ -70,7 +70,7 @@ static void look_up(struct message *m)
 	}
 }
 
-static _Noreturn void helper_main(int fd)
+[[noreturn]] static void helper_main(int fd)
 {
 	int null = open("/dev/null", O_RDWR);
 	struct message m;

@@ -1,6 +1,5 @@
 /* Sets of nodes: node ids are 1..64, a set is one word. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 #define NODE_ID_MAX 64

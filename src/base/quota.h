@@ -1,7 +1,6 @@
 /* Limits how much of a server each local user may take: connections, time of the event loop, memory.  Pure: no socket, no clock.
  * Root is the cluster itself (daemons, agents, methods).  It has its own limit of connections, and no limit of time and memory. */
 #pragma once
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

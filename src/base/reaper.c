@@ -76,7 +76,7 @@ void reaper_await_all(void)
 	(void)reaper_await(0);
 }
 
-static _Noreturn void end_like(int status)
+[[noreturn]] static void end_like(int status)
 {
 	sigset_t set;
 

@@ -4,7 +4,6 @@
  * processes stays a descendant of the reaper. */
 #pragma once
 #include <signal.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define DESCENDANTS_MAX 8192	/* further ones are not listed */

@@ -1,7 +1,6 @@
 /* Does a resource serve its clients on a node?  The one answer for problems, metrics and health checks. Pure.
  */
 #pragma once
-#include <stdbool.h>
 
 enum serving { SERVING_NO, SERVING_YES, SERVING_UNKNOWN, SERVING_COUNT };
 extern const char *const serving_names[SERVING_COUNT];

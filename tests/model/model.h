@@ -3,7 +3,6 @@
  * Every field is one byte, and a table in state.c gives its kind.  So storing, comparing and renumbering need no code for single
  * fields. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

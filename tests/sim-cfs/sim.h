@@ -21,7 +21,7 @@ enum { FILE_A = 1, FILE_B, FILE_LOG, DIRECTORY, FILE_FIRST_NEW };
 uint64_t sim_random(void);
 static inline uint32_t below(uint32_t n) { return (uint32_t)(sim_random() % n); }
 static inline bool chance(uint32_t percent) { return below(100) < percent; }
-void sim_fail(const char *fmt, ...) _printf_(1, 2) __attribute__((noreturn));
+[[noreturn]] void sim_fail(const char *fmt, ...) _printf_(1, 2);
 void sim_trace(const char *fmt, ...) _printf_(1, 2);
 /* The time of an operation in the history: rises with each call. */
 uint64_t sim_stamp(void);

@@ -107,7 +107,7 @@ bool sweep_is_branch(void)
 	return sweep && sweep->trunk != getpid();
 }
 
-_Noreturn void sweep_end_branch(void)
+[[noreturn]] void sweep_end_branch(void)
 {
 	memcpy(sweep->failure, w.failure, sizeof w.failure);
 	_exit(w.failure[0] != '\0');

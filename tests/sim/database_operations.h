@@ -45,7 +45,7 @@ bool db_prepare_roll(void); /* false: the database is not whole */
 void sweep_run(void (*trials)(void));
 bool sweep_branch(void); /* forks; true in the branch.  The caller goes on when that has ended */
 bool sweep_is_branch(void);
-_Noreturn void sweep_end_branch(void);
+[[noreturn]] void sweep_end_branch(void);
 
 /* ---- roll.c ---- */
 

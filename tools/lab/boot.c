@@ -310,7 +310,7 @@ static bool reap(void)
 
 /* An orderly power-off: sends SIGTERM to all processes, repeatedly, and SIGKILL to those that do not end.  Then it unmounts all file
  * systems: their data must be on the shared disks before this process ends, because disk.c takes its end for a power cut. */
-static _Noreturn void power_off(const sigset_t *signals, int system_disk)
+[[noreturn]] static void power_off(const sigset_t *signals, int system_disk)
 {
 	const struct timespec again = {.tv_nsec = OFF_AGAIN_MS * 1000000L};
 	bool alone = false;
@@ -331,7 +331,7 @@ static _Noreturn void power_off(const sigset_t *signals, int system_disk)
 }
 
 /* SIGTERM is the power button.  It must be blocked, otherwise the kernel drops SIGTERM from processes of the node to pid 1. */
-static _Noreturn void reap_forever(int system_disk)
+[[noreturn]] static void reap_forever(int system_disk)
 {
 	sigset_t signals;
 
@@ -352,7 +352,7 @@ static void hide_arguments(const struct boot *boot)
 	memset(boot->arguments, 0, boot->arguments_size);
 }
 
-static _Noreturn void be_pid_1(struct boot *boot, int life_line, int system_disk)
+[[noreturn]] static void be_pid_1(struct boot *boot, int life_line, int system_disk)
 {
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (system_disk >= 0 && open(boot->power_line, O_WRONLY | O_NONBLOCK | O_CLOEXEC) < 0) /* stays open */
@@ -430,7 +430,7 @@ static void wait_power_off(const struct boot *boot)
 		;
 }
 
-static _Noreturn void keep(struct boot *boot, int ready)
+[[noreturn]] static void keep(struct boot *boot, int ready)
 {
 	_cleanup_close_ int cgroup = cgroup_open(boot->keeper_cgroup);
 	int system_disk = streq(boot->system_disk, "-") ? -1 : open(boot->system_disk, O_RDONLY | O_CLOEXEC);
@@ -526,7 +526,7 @@ int verb_boot(int argc, char **argv)
 
 /* ---- the switch: a process that holds a network namespace ---- */
 
-static _Noreturn void hold_switch(const char *cgroup, long long delay_ns, int ready)
+[[noreturn]] static void hold_switch(const char *cgroup, long long delay_ns, int ready)
 {
 	int fd = cgroup_open(cgroup), tun;
 

@@ -187,13 +187,13 @@ static void answer(struct disk *disk, const struct fuse_in_header *header, const
 }
 
 /* All processes of the node must have their SIGKILL before this process exits.  Otherwise they would see I/O errors. */
-static _Noreturn void lose_power(const struct disk *disk)
+[[noreturn]] static void lose_power(const struct disk *disk)
 {
 	cgroup_kill(disk->cgroup);
 	_exit(0);
 }
 
-static _Noreturn void serve(struct disk *disk)
+[[noreturn]] static void serve(struct disk *disk)
 {
 	struct pollfd fds[] = {{.fd = disk->life_line}, {.fd = disk->signals, .events = POLLIN}, {.events = POLLIN}};
 
@@ -238,7 +238,7 @@ static int open_signals(void)
 	return signalfd(-1, &signals, SFD_CLOEXEC);
 }
 
-static _Noreturn void be_cable(char **argv, int ready)
+[[noreturn]] static void be_cable(char **argv, int ready)
 {
 	const char *life_line = argv[3], *directory = argv[4], *path = argv[5];
 	int keeper_cgroup = cgroup_open(argv[1]);

@@ -79,7 +79,7 @@ static void target_enter(const struct target *target)
 	environ = node_environment(environ);
 }
 
-static _Noreturn void run(char **cmd)
+[[noreturn]] static void run(char **cmd)
 {
 	execvp(cmd[0], cmd);
 	int code = errno == ENOENT ? EXIT_NOT_FOUND : EXIT_NOT_RUNNABLE;
@@ -153,7 +153,7 @@ static int wait_either(int first, int second)
 }
 
 /* Runs inside the node: forwards signals to the command until it ends. */
-static _Noreturn void mind(pid_t command, int signals, int caller)
+[[noreturn]] static void mind(pid_t command, int signals, int caller)
 {
 	int status, signum;
 

@@ -5,8 +5,8 @@
 
 /* Prints one line on stderr, `clusterlab: WHO: text: strerror(errno)`, and calls _exit(1).  No cleanup is needed: each process here is
 * short-lived, or has a keeper that notices its end. */
-_Noreturn void die_errno(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
-_Noreturn void die(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+[[noreturn]] void die_errno(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+[[noreturn]] void die(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 /* ---- ports.c: the switch ports of a node ---- */
 #define PORTS_MAX 8
@@ -30,7 +30,7 @@ int verb_disk(int argc, char **argv);
 
 /* ---- distance.c: delays what the switch routes between sites ---- */
 int distance_open(void);
-_Noreturn void distance_relay(int tun, long long delay_ns);
+[[noreturn]] void distance_relay(int tun, long long delay_ns);
 
 /* ---- boot.c: starts a node or the switch ---- */
 int verb_boot(int argc, char **argv);

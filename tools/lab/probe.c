@@ -48,7 +48,7 @@ struct probe {
 	char body[ANSWER_LIMIT + 1]; /* first line of the last good answer */
 };
 
-static _Noreturn void fail(const char *what, const char *why)
+[[noreturn]] static void fail(const char *what, const char *why)
 {
 	fprintf(stderr, "labprobe: %s: %s\n", what, why);
 	exit(1);

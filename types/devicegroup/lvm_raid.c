@@ -55,7 +55,7 @@ static bool read_piece(const char *line, struct piece *ret)
 
 static uint64_t read_failed_legs(const struct piece *metadata)
 {
-	_Alignas(BLOCK) char block[BLOCK];
+	alignas(BLOCK) char block[BLOCK];
 	_cleanup_close_ int fd = open(metadata->disk, O_RDONLY | O_DIRECT | O_CLOEXEC);
 	uint64_t failed = 0;
 

@@ -10,6 +10,6 @@
 
 #include "api/lib/method.h"
 
-int monitor_run(scds_handle_t h, struct method *m) __attribute__((noreturn));
+[[noreturn]] int monitor_run(scds_handle_t h, struct method *m);
 /* Monitor_check.  -EIO: the device does not work on this node, either. */
 int monitor_check(struct method *m, struct err *err);

@@ -7,7 +7,6 @@
   * Functions that return int: 0, or 1 after the reason was logged. */
 #pragma once
 #include <rgm/libdsdev.h>
-#include <stdbool.h>
 
 #define GDS_TREES_MAX 100               /* maximum number of lines in a file of start commands */
 

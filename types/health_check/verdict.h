@@ -1,6 +1,5 @@
 /* The status code for a health check.  The paths mean what they mean for Patroni.  Pure. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 /* About one resource on this node.  All false: nothing is known.  A service that runs counts as a primary. */

@@ -44,7 +44,7 @@ bool is_stopped(int64_t wait_ms)
 	return got_term;
 }
 
-static _Noreturn void become_command(const struct method *m)
+[[noreturn]] static void become_command(const struct method *m)
 {
 	const sigset_t set = signals(true);
 

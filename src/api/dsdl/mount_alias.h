@@ -1,6 +1,5 @@
 /* A container or a unit may see a directory of the node under another name. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -1,7 +1,6 @@
 /* Tells a program that runs for long when it must ask clusterd about its resources again. */
 #pragma once
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* All zeros to begin with. */

@@ -247,7 +247,7 @@ static scha_err_t convert_keyword(enum optag_out type, const json_t *value, void
 	return SCHA_ERR_NOERR;
 }
 
-_Static_assert(sizeof(scha_switch_t) == sizeof(int) && sizeof(scha_rgstate_t) == sizeof(int), "enums are ints");
+static_assert(sizeof(scha_switch_t) == sizeof(int) && sizeof(scha_rgstate_t) == sizeof(int), "enums are ints");
 
 static scha_err_t put_pointer(void *pointer, void *out)
 {

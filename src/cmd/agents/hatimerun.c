@@ -94,7 +94,7 @@ static int parse_options(int argc, char **argv, struct options *o)
 	return 0;
 }
 
-static _Noreturn void child(char **argv, const sigset_t *mask)
+[[noreturn]] static void child(char **argv, const sigset_t *mask)
 {
 	(void)sigprocmask(SIG_SETMASK, mask, NULL);
 	execvp(argv[0], argv);

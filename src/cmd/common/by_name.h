@@ -8,7 +8,7 @@ struct name_index {
 };
 
 /* Of a list of records that have the member `name`. */
-#define NAME_INDEX(list) name_index_new((list).v, (list).n, offsetof(__typeof__(**(list).v), name))
+#define NAME_INDEX(list) name_index_new((list).v, (list).n, offsetof(typeof(**(list).v), name))
 struct name_index name_index_new(const void *records, size_t n, size_t name_offset);
 void name_index_done(struct name_index *index);
 const void *name_index_find(const struct name_index *index, const char *name); /* NULL: there is none */

@@ -36,14 +36,14 @@ bool view_has_other_public(const struct view *view, const char *node, const char
 /* The records of a list that the operands name (none or "+": all), as a list of the same type for _cleanup_list_.  kind "node": also by id.  Prints
  * an error for each missing one; *ret_code is then EXIT_NO_OBJECT, else EXIT_OK. */
 #define VIEW_PICK(line, list, kind, ret_code) \
-	({ __typeof__(list) all_ = (list); size_t n_; const void **v_ = view_pick(line, all_.v, NAME_OFFSET(all_), kind, &n_, ret_code); \
-	   (__typeof__((void)0, all_)) { (void *)v_, n_ }; })
+	({ typeof(list) all_ = (list); size_t n_; const void **v_ = view_pick(line, all_.v, NAME_OFFSET(all_), kind, &n_, ret_code); \
+	   (typeof((void)0, all_)) { (void *)v_, n_ }; })
 /* The same for changes: appends the names to a strlist, and returns the code. */
 #define VIEW_PICK_NAMES(line, list, kind, ret) view_pick_names(line, (list).v, NAME_OFFSET(list), kind, ret)
 /* The names of the records of a list; caller frees. */
 #define NAMES_JOINED(list, sep) names_joined((list).v, NAME_OFFSET(list), sep)
 
-#define NAME_OFFSET(list) offsetof(__typeof__(**(list).v), name)
+#define NAME_OFFSET(list) offsetof(typeof(**(list).v), name)
 const void **view_pick(const struct cmdline *line, const void *items, size_t name_offset, const char *kind, size_t *ret_n, int *ret_code);
 int   view_pick_names(const struct cmdline *line, const void *items, size_t name_offset, const char *kind, struct strlist *ret);
 char *names_joined(const void *items, size_t name_offset, const char *sep);

@@ -1,7 +1,6 @@
 /* Reads the XML of clconfiguration(5cl); in xml_input.c. */
 #pragma once
 #include <libxml/tree.h>
-#include <stdbool.h>
 
 #include "base/err.h"
 

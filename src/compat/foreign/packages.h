@@ -1,6 +1,5 @@
 /* The package manager of this node. */
 #pragma once
-#include <stdbool.h>
 
 /* Does apt, dpkg or rpm hold its lock?  This takes no lock itself. */
 bool packages_are_changing(void);

@@ -1,6 +1,5 @@
 /* Which resources of SUNW.nfs can share a node.  Pure; the agent, the warnings and the placement use it. */
 #pragma once
-#include <stdbool.h>
 
 /* Start publishes this value, because the properties do not say which server AUTO has chosen. */
 #define NFS_VALUE	    "nfs_server"

@@ -3,7 +3,6 @@
  * It has the format of a table.  A key is the name of a table, its value the text of that file; "" removes
  * the file.  The generation is that of the commit, or BUNDLE_SNAPSHOT. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 #define BUNDLE		".bundle"  /* its place in a StoreRequest; no table can have this name */

@@ -1,7 +1,6 @@
 /* Makes corosync.conf from the infrastructure table: the nodes of the ring, their links, the timers.  Pure. */
 #pragma once
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "base/err.h"
 

@@ -16,7 +16,7 @@ static const struct record_field offer[] = {
 	FIELD(struct cmm_greeting, ready), \
 	NODES_FIELD(struct cmm_greeting, view), \
 	FIELD(struct cmm_greeting, ring, .optional = (lenient))
-_Static_assert(offsetof(struct cmm_hello, greeting) == 0, "a hello begins with the greeting");
+static_assert(offsetof(struct cmm_hello, greeting) == 0, "a hello begins with the greeting");
 
 static const struct record_field stranger[] = { GREETING_FIELDS(true), { 0 } };
 static const struct record_field hello[] = {

@@ -7,8 +7,6 @@
  *   t10.ATA_QEMU_HARDDISK_QM00001  nvme.8086-...  serial.web1                      weak
  */
 #pragma once
-#include <stdbool.h>
-
 #define IDENTITY_MAX 256
 
 /* Attributes of a block device in /sys/class/block/NAME; "": there is none. */

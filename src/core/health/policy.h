@@ -1,6 +1,5 @@
 /* The policies of a fault monitor, as data.  Pure. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 struct health_policy {

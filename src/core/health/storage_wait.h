@@ -4,7 +4,6 @@
  * in quick succession count as one, so that a server that keeps failing does not excuse a hung service for
  * ever.  Times are in ms of one clock, and are never 0. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 #define STORAGE_WAIT_MAX_MS	600000 /* from the begin of a failover */

@@ -1,7 +1,6 @@
 /* How long the members wait for a silent node: as long as its takeover would cost.  README.md has the
  * reasons.  Pure.  Times count from the last beat of the node. */
 #pragma once
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
  * docs/upgrade.md lists the differences. */
 #pragma once
 #include <jansson.h>
-#include <stdbool.h>
 
 struct rgm;
 struct rgm_rg;

@@ -296,7 +296,7 @@ const struct prop_info *type_prop_find(const char *name)
 }
 
 /* The members of struct rt for ENUM properties have the order of their words in the table. */
-_Static_assert(sizeof(enum init_nodes) == sizeof(unsigned) && sizeof(enum convention) == sizeof(unsigned), "read as unsigned");
+static_assert(sizeof(enum init_nodes) == sizeof(unsigned) && sizeof(enum convention) == sizeof(unsigned), "read as unsigned");
 
 static char *enum_word(const char *words, unsigned i)
 {

@@ -10,7 +10,6 @@
  * of the level changes no table of a group, and a new description does not change a service. */
 #pragma once
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "base/err.h"
 

@@ -1,6 +1,5 @@
 /* Log that waits for the archive, and what the disk needs then.  Pure. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 #define BACKLOG_RECENT_S 300

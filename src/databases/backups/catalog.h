@@ -1,6 +1,5 @@
 /* The list of the backups: which one is due, and which may go.  Pure.  Times are seconds since 1970. */
 #pragma once
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

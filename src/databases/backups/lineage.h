@@ -1,7 +1,6 @@
 /* The majors that a log has gone through.  Pure.  The text is that of a history file of PostgreSQL; MariaDB
  * gets the same. */
 #pragma once
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 #include <nettle/bignum.h>
 #include <nettle/ecc-curve.h>
 #include <nettle/ecc.h>
-#include <stdbool.h>
 
 #define P256_BYTES 32
 

@@ -330,7 +330,7 @@ static bool leads_to(const struct nlmsghdr *h, const struct net_ip *ips, size_t 
 
 bool net_removed(int fd, const struct net_ip *ips, size_t n)
 {
-	_Alignas(struct nlmsghdr) char buffer[16384];
+	alignas(struct nlmsghdr) char buffer[16384];
 	bool removed = false;
 	ssize_t got;
 

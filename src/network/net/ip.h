@@ -1,7 +1,6 @@
 /* One IP address of either family. */
 #pragma once
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/socket.h>

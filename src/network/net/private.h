@@ -7,7 +7,6 @@
  * A link is routed if some node is behind a router.  The routes then lead through a tunnel (tunnel.h), also those to the nodes of the same
  * subnet: a cloud drops foreign addresses there, too. */
 #pragma once
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -56,7 +56,7 @@ static struct tcp_header header_of(const struct segment *s)
 static bool send_packet(int fd, struct msghdr message, const struct cmsghdr *kind, const void *source,
 			size_t size)
 {
-	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct in6_pktinfo))] = { 0 };
+	alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct in6_pktinfo))] = { 0 };
 
 	if (source) {
 		struct cmsghdr head = *kind;

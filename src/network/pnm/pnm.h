@@ -7,7 +7,6 @@
  * Pure: the caller reads the counters, sends the pings and moves the addresses (publicnet.c). */
 #pragma once
 #include <net/if.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
  *   the first 16 bytes of the HMAC-SHA256 of all that, by the key of the cluster */
 #pragma once
 #include <nettle/hmac.h>
-#include <stdbool.h>
 
 #include "base/nodeset.h"
 #include "network/wake/event.h"

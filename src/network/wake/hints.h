@@ -1,7 +1,6 @@
 /* The connections of all nodes, as one node knows them; what it tells the others; which clients it wakes,
  * and when.  Pure.  README.md has the rules. */
 #pragma once
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/nodeset.h"

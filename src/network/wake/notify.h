@@ -1,6 +1,5 @@
 /* Tells waked that a logical or shared address has come or gone. */
 #pragma once
-#include <stdbool.h>
 #include <sys/un.h>
 
 #define WAKE_PORT 5414 /* UDP, between the nodes */

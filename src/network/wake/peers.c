@@ -173,7 +173,7 @@ static bool has_address(const struct peer *peer, const struct cmsghdr *destinati
 /* A datagram counts as empty if it was sent to an address that the nodes do not use, such as a public one. */
 static ssize_t receive(const struct peers *p, struct iovec room)
 {
-	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct sockaddr_in6))];
+	alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct sockaddr_in6))];
 	struct msghdr message = {
 		.msg_iov = &room, .msg_iovlen = 1, .msg_control = control, .msg_controllen = sizeof control
 	};

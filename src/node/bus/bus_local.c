@@ -17,7 +17,7 @@ struct local {
 static void on_wakeup(uv_async_t *async)
 {
 	struct local *l = async->data;
-	__typeof__(l->queue) queue = TAKE_PTR(l->queue);
+	typeof(l->queue) queue = TAKE_PTR(l->queue);
 	size_t count = l->count;
 
 	l->count = 0;

@@ -111,7 +111,7 @@ void node_exit(struct node *node, int code);
 /* Waits until the clients have their answers, then switches the machine off. */
 void node_switch_off(struct node *node);
 /* Panics this machine.  Does not return. */
-void node_panic_now(struct node *node, const char *reason) __attribute__((noreturn));
+[[noreturn]] void node_panic_now(struct node *node, const char *reason);
 
 /* node_bus.c.  Begins to join the cluster; after a quarantine, once it is lifted. */
 void node_join(struct node *node);

@@ -28,7 +28,7 @@
 #define LAST_WRITES_MS	15 /* for the journal, and for answers to clients */
 #define LOG_FLUSH_MS	200
 
-static _Noreturn void give_up(struct node *node, const char *why)
+[[noreturn]] static void give_up(struct node *node, const char *why)
 {
 	_cleanup_free_ char *reason = xasprintf("Cannot rejoin: %s", why);
 

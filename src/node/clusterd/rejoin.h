@@ -19,4 +19,4 @@ void rejoin_finish(struct node *node);
 void rejoin_allow_signals(void);
 /* For a node that runs no services, and could not join because its system disk is full.  Ends as node_exit()
  * does, but the next process waits for free space, and then starts anew. */
-_Noreturn void rejoin_with_space(struct node *node);
+[[noreturn]] void rejoin_with_space(struct node *node);

@@ -1,7 +1,6 @@
 /* Decides when this node must panic, from the clients of failfastd, their deaths and their deadlines.  Pure: no socket, no
  * clock, no allocation, no log. */
 #pragma once
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
  * deadline, or two for a watchdog that may count twice.  It is not much earlier, so that the node survives a
  * long loss of the interconnect. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 #define FEEDING_MARGIN_NS 500000000ull /* a watchdog may fire so much too late */

@@ -79,7 +79,7 @@ static void begin_panic(struct daemon *d)
 	wire_say_farewell(&d->wire, &d->lease);
 }
 
-static _Noreturn void end_node(struct daemon *d, const char *reason)
+[[noreturn]] static void end_node(struct daemon *d, const char *reason)
 {
 	begin_panic(d);
 	(void)snprintf(d->shown->why, sizeof d->shown->why, "%s", reason);

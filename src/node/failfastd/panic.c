@@ -214,7 +214,7 @@ int node_panic_init(const char *name, struct err *err)
 
 void node_panic_excuse(void) { panic_state.is_excused = true; }
 
-_Noreturn void node_panic(const char *reason)
+[[noreturn]] void node_panic(const char *reason)
 {
 	struct pollfd done = { .fd = panic_state.done_fd, .events = POLLIN };
 	uint64_t one = 1;

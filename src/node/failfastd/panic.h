@@ -15,7 +15,7 @@ int node_panic_init(const char *back_end, struct err *err);
 /* The coming panic is no crash, and does not count towards a quarantine. */
 void node_panic_excuse(void);
 /* Tries the chosen back end, then reboot(2), then kills every process. */
-_Noreturn void node_panic(const char *reason);
+[[noreturn]] void node_panic(const char *reason);
 
 /* Starts a detached thread with a small stack, which gets no signals.  Negative errno. */
 int start_quiet_thread(void *(*run)(void *));

@@ -31,7 +31,7 @@ struct ff_message {
 	uint32_t zero;
 	char     text[104];
 };
-_Static_assert(sizeof(struct ff_message) == 128, "as documented above");
+static_assert(sizeof(struct ff_message) == 128, "as documented above");
 
 struct ff_lease_message {
 	uint32_t type, zero;

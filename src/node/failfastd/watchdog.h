@@ -1,6 +1,5 @@
 /* The hardware watchdog: resets the machine when failfastd stops feeding it. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 #define WATCHDOG_DEFAULT_S 5    /* fits between the end of the lease and the default heartbeat_timeout of 10 s (feeding.h) */

@@ -25,7 +25,7 @@ void process_abort(void)
 		(void)kill(-running, SIGKILL);
 }
 
-static _Noreturn void become_agent(const char *path, int in, int out, int err, pid_t parent)
+[[noreturn]] static void become_agent(const char *path, int in, int out, int err, pid_t parent)
 {
 	(void)setpgid(0, 0);
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);

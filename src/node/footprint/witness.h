@@ -1,7 +1,5 @@
 /* Learns from the kernel who changes the network, and who opens a disk for writing.  Never blocks. */
 #pragma once
-#include <stdbool.h>
-
 #include "base/err.h"
 
 #define WITNESS_DEVICE "device %u:%u"

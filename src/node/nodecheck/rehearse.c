@@ -23,7 +23,7 @@ struct rehearsal {
 	const struct snapshot_reply *snapshot;
 };
 
-static _Noreturn void fail(const char *what, const char *why)
+[[noreturn]] static void fail(const char *what, const char *why)
 {
 	(void)fprintf(stderr, "%s: %s\n", what, why);
 	exit(1);

@@ -1,7 +1,6 @@
 /* The restrictions of a calling process: resource limits, priority, no new privileges, bounding set of capabilities.  pmfd applies them to
  * each command that it runs for this caller. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/resource.h>
 #include <sys/types.h>

@@ -1,6 +1,5 @@
 /* Directories of cgroup2.  A cgroup is named as in /proc/PID/cgroup; fd is its directory. */
 #pragma once
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* NULL: the process is gone.  Caller frees. */

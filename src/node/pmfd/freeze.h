@@ -1,7 +1,6 @@
 /* Freezes a cgroup while its processes get a signal.  No handler runs before the thaw, so the processes
  * that a handler starts do not get the signal. */
 #pragma once
-#include <stdbool.h>
 
 struct freeze {
 	int cgroup_fd; /* -1: nothing is frozen */

@@ -1,7 +1,5 @@
 #include "node/pmfd/psets.h"
 
-#include <stdbool.h>
-
 void psets_divide(struct pset *sets, size_t n, int processors)
 {
 	for (size_t i = 0; i < n; i++) {

@@ -95,7 +95,7 @@ static void keep_only(int link)
 }
 
 /* pmfd blocks REAPER_KILL, so that it cannot arrive too early. */
-static _Noreturn void reaper_main(const struct spawn *spawn, int link)
+[[noreturn]] static void reaper_main(const struct spawn *spawn, int link)
 {
 	reaper_begin("pmf-run", NULL);
 	for (bool is_first = true; spawn; spawn = await_order(), is_first = false) {

@@ -1,7 +1,6 @@
 /* Decides whether and when a tag that died is restarted.  Counts failures over a period, and delays the restart of commands that die quickly.
  * Pure: the caller passes the time. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 #define RETRY_MAX       100             /* largest number of retries that a user can set */

@@ -1,6 +1,5 @@
 /* Starts one program in a clean process: own session, default signals, no inherited descriptors. */
 #pragma once
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "node/pmfd/caller.h"

@@ -183,7 +183,7 @@ static const struct { const char *file, *member; size_t max; } slow[] = {
 	{ "syscall", "syscall", SYSCALL_MAX }, { "stack", "stack", STACK_MAX }, { "cmdline", "command", COMMAND_MAX },
 };
 
-static _Noreturn void reader_main(const struct process *all, size_t n, int out)
+[[noreturn]] static void reader_main(const struct process *all, size_t n, int out)
 {
 	static char text[STACK_MAX + 1];
 	size_t left = STUCK_BYTES;

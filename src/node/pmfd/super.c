@@ -530,7 +530,7 @@ static int move_high(int fd)
 	return fd < 0 ? -1 : fcntl(fd, F_DUPFD_CLOEXEC, 64);
 }
 
-static _Noreturn void super_main(const struct super_spec *spec, int ctl)
+[[noreturn]] static void super_main(const struct super_spec *spec, int ctl)
 {
 	static struct super s;
 	sigset_t chld;

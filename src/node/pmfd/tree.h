@@ -1,7 +1,6 @@
 /* All processes of a run or a tag.  They are the members of its cgroup, which can be killed at once, and the descendants of its root, which
  * adopts the orphans (base/reaper.h).  The root finds those that have left the cgroup, and all of them where there are no cgroups. */
 #pragma once
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

@@ -2,7 +2,6 @@
  * Each changes_of_...() returns a new array of events without "n" and "at".  Arguments may be kept by reference, and must not change afterwards. */
 #pragma once
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct changes;                         /* the last state */

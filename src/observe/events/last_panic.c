@@ -71,7 +71,7 @@ char *log_tail(const char *path)
 }
 
 /* It keeps no descriptor of the command, so the reader of the output does not wait for it. */
-static _Noreturn void send_notice(int fd)
+[[noreturn]] static void send_notice(int fd)
 {
 	const char *sentence;
 

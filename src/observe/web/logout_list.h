@@ -1,7 +1,6 @@
 /* The logouts from the manager that this node knows of: an empty file in /run for the id of each session or
  * ticket that has ended.  So the list outlives a restart of webd.  pmfd adds the logouts of other nodes. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The owner in a struct pmf_question whose tag is an id.  The answer is {"logout": true} if it is listed. */

@@ -9,7 +9,7 @@ struct __attribute__((packed)) stored {
 	uint16_t length;                /* of the bytes that follow; NO_BYTES: there are none */
 };
 #define NO_BYTES UINT16_MAX
-_Static_assert(ANSWERS_SIZE_MAX == sizeof(uint64_t) + ANSWERS_MAX * (sizeof(struct stored) + ANSWER_BYTES_MAX), "the size in answers.h is wrong");
+static_assert(ANSWERS_SIZE_MAX == sizeof(uint64_t) + ANSWERS_MAX * (sizeof(struct stored) + ANSWER_BYTES_MAX), "the size in answers.h is wrong");
 
 struct list {
 	uint64_t oldest;                /* all older answers have reached the node */

@@ -45,7 +45,7 @@ static struct {                 /* one file system in a process */
 	struct peer peer[NODE_ID_MAX + 1];
 } s;
 
-static _Noreturn void die(int code, const char *text)
+[[noreturn]] static void die(int code, const char *text)
 {
 	json_t *event = ju_pack("{s:s, s:s, s:i}", "event", "failed", "text", text, "error_number", -code);
 	_cleanup_free_ char *line = ju_dump(event);

@@ -113,7 +113,7 @@ static int write_bytes(int fd, const struct cfs_bytes *bytes, uint64_t offset)
  * through the cache.  False: not done. */
 static bool write_direct(int fd, const struct cfs_bytes *bytes, uint64_t offset)
 {
-	_Alignas(BLOCK_BYTES) char aligned[DIRECT_BYTES];
+	alignas(BLOCK_BYTES) char aligned[DIRECT_BYTES];
 	ssize_t n;
 	int r;
 

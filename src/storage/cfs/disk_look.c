@@ -163,7 +163,7 @@ static struct cfs_message list(const struct disk *d, const struct file_request *
 static bool is_empty(int directory)
 {
 	_cleanup_close_ int fd = openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	_Alignas(struct dirent64) char entries[2 * sizeof(struct dirent64)];
+	alignas(struct dirent64) char entries[2 * sizeof(struct dirent64)];
 	int flags = 0;
 	ssize_t n;
 

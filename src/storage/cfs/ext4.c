@@ -21,8 +21,8 @@ struct superblock {
 	uint16_t magic, state;
 	uint32_t revision_and_more[8], compatible;
 };
-_Static_assert(offsetof(struct superblock, magic) == 0x38 && offsetof(struct superblock, compatible) == 0x5c,
-	       "the layout of ext4");
+static_assert(offsetof(struct superblock, magic) == 0x38 && offsetof(struct superblock, compatible) == 0x5c,
+	      "the layout of ext4");
 
 /* Another node may have written it, so the cache of this one is dropped first. */
 static bool read_superblock(const char *device, struct superblock *ret)

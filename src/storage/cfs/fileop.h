@@ -9,7 +9,7 @@
 #include "base/macros.h"
 #include "storage/cfs/answers.h"
 
-_Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "the messages between nodes are little-endian");
+static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "the messages between nodes are little-endian");
 
 #define ACCESS_ACL  "system.posix_acl_access"
 #define DEFAULT_ACL "system.posix_acl_default"
@@ -23,7 +23,7 @@ struct file_handle_wire {
 	uint32_t length;
 	unsigned char bytes[FILE_HANDLE_MAX];
 };
-_Static_assert(sizeof(struct file_handle_wire) <= ANSWER_BYTES_MAX, "the answer to a create must fit into the stored answers");
+static_assert(sizeof(struct file_handle_wire) <= ANSWER_BYTES_MAX, "the answer to a create must fit into the stored answers");
 
 struct file_time { int64_t seconds; uint32_t nanoseconds; uint32_t now; };      /* now: the time of the server instead */
 

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 /* It keeps the connection open until it has acted, so the next cfsd cannot have mounted the same path. */
-static _Noreturn void wait_and_abort(const char *mount_point, int connection, pid_t cfsd)
+[[noreturn]] static void wait_and_abort(const char *mount_point, int connection, pid_t cfsd)
 {
 	sigset_t all;
 	siginfo_t signal = { 0 };

@@ -41,7 +41,7 @@ struct monitor *monitor_new(int wake_fd)
 
 static void read_sector(const char *device, char *ret_fault, size_t size)
 {
-	_Alignas(SECTOR_MAX) char sector[SECTOR_MAX];
+	alignas(SECTOR_MAX) char sector[SECTOR_MAX];
 	_cleanup_close_ int fd = open(device, O_RDONLY | O_DIRECT | O_NONBLOCK | O_CLOEXEC);
 
 	ret_fault[0] = '\0';

@@ -29,7 +29,7 @@ struct session {
 	char path[64];
 	bool unflushed;
 	bool owes_mark; /* the driver ends a written file with a mark, but not after a flush */
-	_Alignas(long) char data[TAPE_RECORD_MAX];
+	alignas(long) char data[TAPE_RECORD_MAX];
 };
 
 static atomic_int connections, closing;

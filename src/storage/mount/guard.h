@@ -2,8 +2,6 @@
  * by the next mount.  So the directory below is immutable, with all that it contains (chattr +i).  That lasts
  * over a reboot, and does not hinder a mount. */
 #pragma once
-#include <stdbool.h>
-
 #include "base/err.h"
 
 #define GUARD_FILES_MAX 10000 /* below one mount point */

@@ -1,6 +1,5 @@
 /* How MariaDB reads the name of a setting.  Pure. */
 #pragma once
-#include <stdbool.h>
 
 /* MariaDB reads "loose-a-b" as a_b.  Caller frees. */
 char *settings_mariadb_name(const char *spelled);

@@ -1,7 +1,6 @@
 /* Reads a switch from postgresql.conf and the files that it includes, without the process of "postgres -C".
  */
 #pragma once
-#include <stdbool.h>
 
 /* The value if the line sets this name, else NULL; caller frees. */
 char *conf_line_value(const char *line, const char *name);

@@ -3,7 +3,6 @@
  * the place of the rest.  Private to src/node/clusterd. */
 #pragma once
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

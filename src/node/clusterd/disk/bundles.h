@@ -2,8 +2,6 @@
  * tables are durable, so a commit waits for no sync of these.  The functions block, and return 0 or -errno.
  */
 #pragma once
-#include <stdbool.h>
-
 #include "base/paths.h"
 
 #define PATH_BUNDLES PATH_CCR "/.bundles"

@@ -3,7 +3,6 @@
  * The file has two slots of 512 bytes, each with a checksum, written alternately and in place.  So after a
  * torn write the other slot is still valid, and a full disk does not matter.  The functions block. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/err.h"

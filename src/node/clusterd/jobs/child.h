@@ -4,7 +4,6 @@
  * fail, and the child is started again with the last configuration. */
 #pragma once
 #include <jansson.h>
-#include <stdbool.h>
 #include <uv.h>
 
 struct child;

@@ -2,7 +2,6 @@
  * src/node/clusterd. */
 #pragma once
 #include <jansson.h>
-#include <stdbool.h>
 #include <uv.h>
 
 struct ccr;

@@ -1,7 +1,6 @@
 /* Asks the fence devices of the other nodes for their status: when their settings have changed, and once a
  * day. Each member does, because each may have to fence.  Private to src/node/clusterd. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <jansson.h>

@@ -1,7 +1,6 @@
 /* Runs service_files (src/node/files) when this node must install a sync, and from time to time to look for
  * changed files. */
 #pragma once
-#include <stdbool.h>
 
 struct node;
 struct files;

@@ -21,7 +21,7 @@ int launch(uv_loop_t *loop, uv_process_t *process, const uv_process_options_t *o
 
 static struct iovec words(const char *text) { return (struct iovec) { (void *)(uintptr_t)text, strlen(text) }; }
 
-static _Noreturn void fail(const char *file, int error)
+[[noreturn]] static void fail(const char *file, int error)
 {
 	const struct iovec line[] = { words("cannot run "), words(file), words(": "), words(strerrordesc_np(error)), words("\n") };
 

@@ -3,7 +3,6 @@
  * The queue itself needs no limit, because each resource has at most one method at a time.  A method is a MethodRun, as JSON. */
 #pragma once
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define METHODS_MAX        128          /* methods that run at the same time; further ones wait */

@@ -1,6 +1,5 @@
 /* Tells pmfd the projects of the resources on this node, and reports the settings that have no effect. */
 #pragma once
-#include <stdbool.h>
 
 struct node;
 struct projects;

@@ -1,7 +1,6 @@
 /* The disks and drives that only other nodes have a path to, for devd and globald.  Pure. */
 #pragma once
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A list of RemoteDevice; caller decrefs.  disks: claimed and unclaimed.  links: as in NetReport, or NULL. */

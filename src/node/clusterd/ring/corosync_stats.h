@@ -4,7 +4,6 @@
  * in a busy loop.  That can take the processor from the ring, which then breaks again, without end.  So the
  * loop hangs up when a request stays unread, and the next request connects anew. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 

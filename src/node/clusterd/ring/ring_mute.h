@@ -5,7 +5,6 @@
  * The other nodes see a crash, and this node sees a partition.  The rule belongs to the kernel, so it stays
  * when clusterd restarts.  These calls may block. */
 #pragma once
-#include <stdbool.h>
 
 struct err;
 
