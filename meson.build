@@ -56,6 +56,8 @@ cmocka = declare_dependency(dependencies: dependency('cmocka'), compile_args: '-
 inc = include_directories('include', 'src')
 embed_text = files('src/base/embed-text')
 public_inc = include_directories('include')          # for agents
+# For the kernel programs.  Only GCC can name this folder.
+multiarch_dir = '/usr/include/' + run_command(cc.get_id() == 'gcc' ? cc.cmd_array() : 'gcc', '-print-multiarch', check: true).stdout().strip()
 sc_dir = prefix / 'lib/sc'
 rtreg_dir = prefix / 'lib/rgm/rtreg'
 types_dir = prefix / 'lib/rgm/types'
