@@ -15,7 +15,6 @@
  *     rename, and the keeper exits only after that.  So to wait for the end of a node, wait for the end of its keeper. */
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/fs.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
@@ -30,6 +29,8 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+
+#include <linux/fs.h> /* must follow <sys/mount.h> before glibc 2.36 */
 
 #include "base/macros.h"
 #include "labnode.h"
