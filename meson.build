@@ -56,8 +56,9 @@ cmocka = declare_dependency(dependencies: dependency('cmocka'), compile_args: '-
 inc = include_directories('include', 'src')
 embed_text = files('src/base/embed-text')
 public_inc = include_directories('include')          # for agents
-# For the kernel programs.  Only GCC can name this folder.
+# Clang has no -print-multiarch.
 multiarch_dir = '/usr/include/' + run_command(cc.get_id() == 'gcc' ? cc.cmd_array() : 'gcc', '-print-multiarch', check: true).stdout().strip()
+bpf_includes = ['-I' + meson.project_source_root() / 'src', '-idirafter', multiarch_dir]
 sc_dir = prefix / 'lib/sc'
 rtreg_dir = prefix / 'lib/rgm/rtreg'
 types_dir = prefix / 'lib/rgm/types'

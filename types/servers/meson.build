@@ -28,8 +28,7 @@ servers = static_library('servers', sources, server_parsers, include_directories
 servers_dep = declare_dependency(link_with: servers, include_directories: [inc, types_inc, public_inc], dependencies: [monitor_dep])
 executable('server_agent', 'main.c', dependencies: servers_dep, install: true, install_dir: dir)
 nfs_steer_program = custom_target('nfs_steer_program.h', input: 'nfs_steer.bpf.c', output: 'nfs_steer_program.h', capture: true,
-  command: [files('../../src/network/net/dispatch/compile'), 'nfs_steer_program', '-idirafter',
-            multiarch_dir, '@INPUT@'])
+  command: [files('../../src/network/net/dispatch/compile'), 'nfs_steer_program', bpf_includes, '@INPUT@'])
 executable('nfs_steer', 'nfs_steer.c', nfs_steer_program, include_directories: inc, dependencies: [base_dep, net_ip_dep, libbpf],
   install: true, install_dir: dir)
 install_data('nfs_kernel', 'nfs_locks', install_dir: dir, install_mode: 'rwxr-xr-x')

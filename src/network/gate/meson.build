@@ -1,8 +1,7 @@
 gate_programs = []
 foreach name, sources : {'gate': ['gate.bpf.c', 'maps.h'], 'syn_hold': ['syn_hold.bpf.c', ['syn_maps.h', 'vlan.bpf.h']]}
   gate_programs += custom_target(name + '_program.h', input: sources[0], output: name + '_program.h', capture: true, depend_files: sources[1],
-    command: [files('../net/dispatch/compile'), name + '_program', '-I' + meson.project_source_root() / 'src', '-idirafter',
-              multiarch_dir, '@INPUT@'])
+    command: [files('../net/dispatch/compile'), name + '_program', bpf_includes, '@INPUT@'])
 endforeach
 
 # This part needs no other library.

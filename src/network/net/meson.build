@@ -22,8 +22,7 @@ dispatch_plan_dep = declare_dependency(link_with: dispatch_plan, dependencies: [
 # The kernel program becomes a part of clusterd.  Debian has some headers in a folder of the architecture.
 dispatch_program = custom_target('dispatch_program.h', input: 'dispatch/dispatch.bpf.c', output: 'dispatch_program.h', capture: true,
   depend_files: ['dispatch/maps.h', '../gate/vlan.bpf.h'],
-  command: [files('dispatch/compile'), 'dispatch_program', '-I' + meson.project_source_root() / 'src', '-idirafter',
-            multiarch_dir, '@INPUT@'])
+  command: [files('dispatch/compile'), 'dispatch_program', bpf_includes, '@INPUT@'])
 dispatch = static_library('dispatch', 'dispatch/connections.c', 'dispatch/kernel.c', 'dispatch/probe.c', dispatch_program, include_directories: inc,
   dependencies: [dispatch_plan_dep, net_guard_dep, libbpf])
 dispatch_dep = declare_dependency(link_with: dispatch, dependencies: [dispatch_plan_dep, net_guard_dep, libbpf])

@@ -4,8 +4,7 @@ footprint_blame_dep = declare_dependency(link_with: footprint_blame, dependencie
 witness_programs = []
 foreach name, flags : {'witness_by_helper': [], 'witness_by_btf': ['-DBY_BTF']}
   witness_programs += custom_target(name + '.h', input: 'witness.bpf.c', output: name + '.h', capture: true, depend_files: 'witness_event.h',
-    command: [files('../../network/net/dispatch/compile'), name, flags, '-I' + meson.project_source_root() / 'src', '-idirafter',
-              multiarch_dir, '@INPUT@'])
+    command: [files('../../network/net/dispatch/compile'), name, flags, bpf_includes, '@INPUT@'])
 endforeach
 
 footprint_deps = [footprint_blame_dep, disk_scan_dep, gate_page_dep, mount_dep, net_guard_dep, libbpf, uv]
