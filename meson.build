@@ -16,7 +16,7 @@ if least == '' or cc.version().version_compare('<' + least)
 endif
 
 add_project_arguments(
-  '-std=gnu23',        # the option c_std knows this name only from meson 1.4 on
+  '-std=gnu23',        # c_std=gnu23 would need meson 1.4
   '-D_GNU_SOURCE',
   '-DPARHELION_PREFIX="' + prefix + '"',
   '-DPARHELION_VERSION="' + meson.project_version() + '"',

@@ -85,7 +85,7 @@ void kill_children(void)
 	int child;
 
 	FOR_WORDS(word, "/proc/self/task/%d/children", getpid())
-		/* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the loop frees its buffer */
+		/* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): FOR_WORDS frees the word */
 		if (number_parse(word, 1, INT_MAX, &child) == 0)
 			(void)kill(child, SIGKILL);
 }

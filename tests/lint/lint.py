@@ -38,7 +38,7 @@ def obstacle(checks: Checks, build: Path) -> str | None:
     if missing:
         return f'{", ".join(missing)}: not installed; run "packaging/install-deps lint-packages"'
     if "eslint" in tools and int(version_of("node").lstrip("v").partition(".")[0] or 0) < NODE:
-        return f"eslint needs Node.js {NODE} or later; put that into PATH"
+        return f"eslint needs Node.js {NODE} or later; install it, and add its folder to PATH"
     if CLANG_TIDY in tools and not (build / "compile_commands.json").exists():
         return f'{build} has no compile_commands.json, which clang-tidy needs; run "make build"'
     return None

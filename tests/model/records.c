@@ -340,7 +340,7 @@ static void try_epoch(struct search *search, struct state s, unsigned members)
 	s.members = (uint8_t)members;
 	for (unsigned i = 0; i < NODES; i++)
 		s.node[i].has_sent_summary = false;
-	/* NOLINTNEXTLINE(bugprone-too-small-loop-variable): NODES is small */
+	/* NOLINTNEXTLINE(bugprone-too-small-loop-variable): NODES fits into uint8_t */
 	for (s.president = 0; s.president < NODES; s.president++)
 		if (has(members ?: 1, s.president))
 			reach(search, s);

@@ -45,7 +45,7 @@ struct node_facts {
 	int64_t rested_until_ms; /* the end of the last time in which the server showed no sign of work */
 };
 
-/* NOLINTNEXTLINE(bugprone-tagged-union-member-count): the action, not `kind`, says what the union has */
+/* NOLINTNEXTLINE(bugprone-tagged-union-member-count): the last action selects the member of the union */
 struct keeper_event {
 	enum keeper_event_kind kind;
 	int64_t now_ms, wall_s;

@@ -108,5 +108,5 @@ struct failfast_shown {
 	_Atomic uint32_t pause_ms[NODE_ID_MAX + 1];
 	_Atomic uint64_t back_ns[NODE_ID_MAX + 1];
 };
-static_assert(sizeof(struct failfast_shown) <= 4096, "an older failfastd shares one page, and its rest reads as zeros");
+static_assert(sizeof(struct failfast_shown) <= 4096, "an older failfastd shares only one page, in which newer members read as 0");
 int failfast_show(int fd, const struct failfast_shown **ret, struct err *err);

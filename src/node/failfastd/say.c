@@ -10,7 +10,7 @@
 #include "node/failfastd/panic.h"
 
 struct line { int level; char text[252]; };
-static_assert(sizeof(struct line) <= PIPE_BUF, "a pipe writes it completely or not at all");
+static_assert(sizeof(struct line) <= PIPE_BUF, "a line must fit into one atomic write to a pipe");
 
 static int pipe_fds[2] = { -1, -1 };    /* file scope like the log itself: there is one per process */
 

@@ -54,7 +54,7 @@ static void required_fencing_needs_no_watchdog(void **state)
 	assert_int_equal(json_array_size(found), 0);
 }
 
-static_assert(FEEDING_MARGIN_NS + FEEDING_EARLY_NS < 1000000000, "the check allows a second for these");
+static_assert(FEEDING_MARGIN_NS + FEEDING_EARLY_NS < 1000000000, "checks_find() allows 1 s for both");
 
 int main(void)
 {
