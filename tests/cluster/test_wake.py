@@ -53,7 +53,9 @@ def prepared(make_cluster):
 
 
 def settle(cluster):
+    """A parked node shows its former members and groups, until it learns that it must join again."""
     cluster.mend(timeout=60)
+    cluster.wait_for(lambda status: status["ready"] and not status["parked"])
     for node in cluster.nodes():
         cluster.wait_online("web-rg", node)
         cluster.wait_online("everywhere", node)
