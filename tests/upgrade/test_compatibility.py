@@ -4,13 +4,14 @@ import pytest
 from database_lab import Database, until
 
 RELEASE_0_3, RELEASE_0_4 = "3d5aebd4", "1a9f64a3"
-# The server is one level below those that are monitored.
+# The server is one level below those that are monitored.  Its handler starts no process: 0.3.0 might send
+# TERM to that one, too.
 FILES = {
     "rtr": "RESOURCE_TYPE = app; RT_BASEDIR = /shared; START = start; STOP = stop;",
     "start": "pmfadm -c app -C 0 /shared/parent; until rm /shared/ready; do sleep 0.05; done",
     "stop": "pmfadm -s app -w 9 TERM",
     "parent": "/shared/server; exit",
-    "server": "trap 'touch /shared/saved; exit' TERM; sleep 9999 & touch /shared/ready; wait",
+    "server": "trap ': >/shared/saved; exit' TERM; sleep 9999 & touch /shared/ready; wait",
 }
 OLD = {"gets TERM": True, "files may differ": True, "primary": "ONLINE", "pass /sync": 2}
 NEW = {"gets TERM": False, "files may differ": False, "primary": "ONLINE_NOT_MONITORED", "pass /sync": 0}
