@@ -53,8 +53,8 @@ def prepared(make_cluster):
 
 
 def settle(cluster):
-    """A parked node shows its former members and groups, until it learns that it must join again."""
     cluster.mend(timeout=60)
+    # mend() can return too early: a parked node1 still reports the members from before the partition.
     cluster.wait_for(lambda status: status["ready"] and not status["parked"])
     for node in cluster.nodes():
         cluster.wait_online("web-rg", node)

@@ -4,8 +4,8 @@ import pytest
 from database_lab import Database, until
 
 RELEASE_0_3, RELEASE_0_4 = "3d5aebd4", "1a9f64a3"
-# The server is one level below those that are monitored.  Its handler starts no process: 0.3.0 might send
-# TERM to that one, too.
+# The server is one level below those that are monitored.  Its trap creates a file without touch(1),
+# because pmfd of 0.3.0 can also send TERM to a process that the trap starts.
 FILES = {
     "rtr": "RESOURCE_TYPE = app; RT_BASEDIR = /shared; START = start; STOP = stop;",
     "start": "pmfadm -c app -C 0 /shared/parent; until rm /shared/ready; do sleep 0.05; done",
