@@ -48,8 +48,10 @@ def meta(cluster: Cluster, name: str, action: str, node: str) -> dict[str, str]:
     return dict(line.removeprefix(META).split("=", 1) for line in lines)
 
 
-def probe_now(cluster: Cluster, name: str) -> None:
+def probe_with_code(cluster: Cluster, name: str, node: str, code: int) -> None:
+    """Only the new monitor may see the code: the old one would be stopped in the middle of its cure."""
     do(cluster, f"clrs unmonitor {name}")
+    write(cluster, node, f"/run/{name}.code", str(code))
     do(cluster, f"clrs monitor {name}")
 
 
@@ -159,8 +161,7 @@ def test_codes_of_the_monitor(cluster: Cluster, node: str, code: int, actions: s
     assert online(cluster, name) == "node1"
     cluster.wait_for(lambda _: meta(cluster, name, "monitor", "node1")["interval"] == "1800000")
     take_log(cluster, name, node)
-    write(cluster, node, f"/run/{name}.code", str(code))
-    probe_now(cluster, name)
+    probe_with_code(cluster, name, node, code)
     cluster.wait_for(lambda _: "start" in do(cluster, f"cat /run/{name}.log", node=node))
     assert wait_promoted(cluster, name) == promoted
     assert take_log(cluster, name, node) == actions
@@ -171,8 +172,7 @@ def test_the_only_candidate_is_promoted_again(cluster: Cluster) -> None:
     prepare(cluster, "only", ("9",), "-p Clone_notify=false")
     assert online(cluster, "only") == "node1"
     take_log(cluster, "only", "node1")
-    write(cluster, "node1", "/run/only.code", "9")
-    probe_now(cluster, "only")
+    probe_with_code(cluster, "only", "node1", 9)
     cluster.wait_for(lambda _: "promote" in do(cluster, "cat /run/only.log"))
     assert take_log(cluster, "only", "node1") == "demote stop start promote"
 
