@@ -49,7 +49,8 @@ def meta(cluster: Cluster, name: str, action: str, node: str) -> dict[str, str]:
 
 
 def probe_with_code(cluster: Cluster, name: str, node: str, code: int) -> None:
-    """Only the new monitor may see the code: the old one would be stopped in the middle of its cure."""
+    """Makes the fault monitor probe at once, and the agent answer with this exit code.  The monitor is off
+    while the code is written; otherwise "clrs unmonitor" could interrupt a recovery that has begun."""
     do(cluster, f"clrs unmonitor {name}")
     write(cluster, node, f"/run/{name}.code", str(code))
     do(cluster, f"clrs monitor {name}")
