@@ -1,4 +1,4 @@
-"""packaging/install-deps changes no installed package without permission.  apt-get and dpkg-query are scripts with prepared answers."""
+"""packaging/install-deps removes nothing, and restarts no service.  apt-get and dpkg-query are scripts with prepared answers."""
 
 import os
 import shutil
@@ -10,27 +10,30 @@ from conftest import SOURCE
 
 PLAN_NEW = "Inst libfoo1 (1.0 Debian:12 [amd64])\nInst systemd-container (252 Debian:12 [amd64])\nConf libfoo1 (1.0)\n"
 PLAN_UPGRADE = "Inst systemd [251] (252 Debian:12 [amd64]) []\nInst systemd-container (252 Debian:12 [amd64])\n"
-PLAN_FITTING = "Inst libsystemd0 (251 Debian:12 [amd64])\nInst systemd-container (251 Debian:12 [amd64])\n"
-PLAN_REMOVAL = "Remv sysvinit-core [3.06]\nInst systemd-container (252 Debian:12 [amd64])\n"
+OWN_POLICY = "#!/bin/sh\nexit 0\n"
 
 
-def install(tmp_path, plan, installed="", fitting="", upgrade="no"):
-    """Run install-deps for "make live".  Returns the result and the calls of apt-get without simulations.
-    plan: simulated actions of apt-get; fitting: the same for a request with a version, empty if that version does not exist."""
+def install(tmp_path, plan, installed="", exit_code=0):
+    """Run install-deps for "make live", with tmp_path/sbin as /usr/sbin.  Returns the result and the calls of apt-get without simulations.
+    plan: simulated actions of apt-get; empty if it would have to remove a package.  tmp_path/guards gets what would stop a restart."""
     programs = {"apt-get": f"""case " $* " in
-        *' -s '*=*) grep . {tmp_path}/fitting ;;
-        *' -s '*) cat {tmp_path}/plan ;;
-        *) echo "$*" >>{tmp_path}/calls ;; esac""",
-                "dpkg-query": f"printf %s '{installed}'", "id": "echo 0"}
+        *' update '*) ;;
+        *' --no-remove '*' -s '*) grep . {tmp_path}/plan || {{ echo 'E: Packages need to be removed but remove is disabled.'; exit 100; }} ;;
+        *) echo "$*" >>{tmp_path}/calls
+           /usr/sbin/policy-rc.d nginx restart
+           echo $? $SYSTEMD_OFFLINE $NEEDRESTART_SUSPEND >{tmp_path}/guards
+           exit {exit_code} ;; esac""",
+                "dpkg-query": f"printf %s '{installed}'"}
     (tmp_path / "plan").write_text(plan)
-    (tmp_path / "fitting").write_text(fitting)
     (tmp_path / "calls").touch()
+    (tmp_path / "sbin").mkdir(exist_ok=True)
     for name, text in programs.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / name).chmod(0o755)
-    done = subprocess.run([SOURCE / "packaging/install-deps", "live-packages"], capture_output=True, text=True, check=False,
-                          env={**os.environ, "UPGRADE": upgrade, "PATH": f"{tmp_path}:{os.environ['PATH']}"})
-    return done, [line for line in (tmp_path / "calls").read_text().splitlines() if not line.startswith("update")]
+    done = subprocess.run(["unshare", "--mount", "sh", "-c", 'mount --bind "$0" /usr/sbin && exec "$1" live-packages', tmp_path / "sbin",
+                           SOURCE / "packaging/install-deps"], capture_output=True, text=True, check=False,
+                          env={**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}"})
+    return done, (tmp_path / "calls").read_text().splitlines()
 
 
 def test_missing_packages_are_installed_and_named(tmp_path):
@@ -39,23 +42,27 @@ def test_missing_packages_are_installed_and_named(tmp_path):
     assert len(calls) == 1 and "--no-upgrade" in calls[0] and calls[0].endswith(" systemd-container")
 
 
-@pytest.mark.parametrize("plan, changed", [(PLAN_UPGRADE, "systemd"), (PLAN_REMOVAL, "sysvinit-core")])
-def test_installed_packages_are_never_changed(tmp_path, plan, changed):
-    done, calls = install(tmp_path, plan)
-    assert done.returncode == 1 and f"would change packages that are installed: {changed};" in done.stderr, done
-    assert calls == []
+def test_needed_upgrades_are_made_and_named(tmp_path):
+    done, calls = install(tmp_path, PLAN_UPGRADE)
+    assert done.returncode == 0 and done.stdout == "Installing: systemd-container\nUpgrading, because these need it: systemd\n", done
+    assert len(calls) == 1 and all(word in calls[0] for word in ("--no-remove", "--force-confold"))
 
 
-def test_a_new_package_is_taken_in_the_version_that_fits(tmp_path):
-    done, calls = install(tmp_path, PLAN_UPGRADE, fitting=PLAN_FITTING)
-    assert done.returncode == 0 and done.stdout == "Installing: libsystemd0 systemd-container\n", done
-    assert len(calls) == 1 and calls[0].endswith(" systemd-container systemd-container=251")
+def test_nothing_is_removed(tmp_path):
+    done, calls = install(tmp_path, "")
+    assert done.returncode == 1 and "need to be removed" in done.stderr and calls == [], done
 
 
-def test_upgrade_with_permission(tmp_path):
-    done, calls = install(tmp_path, PLAN_UPGRADE, upgrade="yes")
-    assert done.returncode == 0 and done.stdout == "Installing: systemd systemd-container\n", done
-    assert len(calls) == 1 and calls[0].endswith(" systemd-container")
+@pytest.mark.parametrize("exit_code", [0, 100])
+@pytest.mark.parametrize("before", [{}, {"policy-rc.d": OWN_POLICY}])
+def test_no_service_restarts_and_the_policy_of_the_machine_returns(tmp_path, before, exit_code):
+    (tmp_path / "sbin").mkdir()
+    for name, text in before.items():
+        (tmp_path / "sbin" / name).write_text(text)
+        (tmp_path / "sbin" / name).chmod(0o755)
+    done, _ = install(tmp_path, PLAN_UPGRADE, exit_code=exit_code)
+    assert done.returncode == bool(exit_code) and (tmp_path / "guards").read_text() == "101 1 1\n", done
+    assert {path.name: path.read_text() for path in (tmp_path / "sbin").iterdir()} == before
 
 
 def test_nothing_is_done_when_nothing_is_missing(tmp_path):
