@@ -2,16 +2,20 @@
 """Runs targets of the Makefile one after the other, also after a failure, and ends with one table.
 
 The last line is "N passed, N failed".  A suite is green only if it has exited with 0, and has counted
-some tests and no failure.  The logs are in $BUILD/suites.
+some tests, no failure and no warning of the compiler.  The logs are in $BUILD/suites.
 """
 import argparse
 import dataclasses
+import re
 import subprocess
 import sys
 import time
 
 from harness.outcomes import last_line, read_counts
 from harness.places import BUILD, SOURCE
+
+COMPILER_WARNING = re.compile(r"\S+:\d+:\d+: warning: ")
+COLOUR = re.compile("\x1b\\[[0-9;]*[mK]")
 
 
 @dataclasses.dataclass
@@ -47,7 +51,10 @@ def run(suite, has_tests, log):
             lines.append(line)
             print(line, end="", file=out, flush=True)
             print(line, end="", flush=True)
-    return Result(suite, has_tests, make.returncode, *read_counts(lines), time.monotonic() - began,
+    warns = any(COMPILER_WARNING.match(COLOUR.sub("", line)) for line in lines)
+    if warns:
+        print(f"make {suite} fails, because the compiler has warned", flush=True)
+    return Result(suite, has_tests, make.returncode or warns, *read_counts(lines), time.monotonic() - began,
                   [f"{line.strip()} ({suite})" for line in lines if line.startswith("SKIPPED ")])
 
 
@@ -68,13 +75,13 @@ def table(results):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--first", action="append", default=[], metavar="TARGET", help="one without tests")
+    parser.add_argument("--without-tests", action="append", default=[], metavar="TARGET")
     parser.add_argument("targets", nargs="+")
     options = parser.parse_args()
     logs = BUILD / "suites"
     logs.mkdir(parents=True, exist_ok=True)
-    results = [run(target, target in options.targets, logs / f"{target}.log")
-               for target in options.first + options.targets]
+    results = [run(target, target not in options.without_tests, logs / f"{target}.log")
+               for target in options.targets]
     print("\n" + table(results))
     return any(r.failures for r in results)
 

@@ -13,6 +13,7 @@ lint) echo "lint: 9 checks" ;;
 pytest) echo "SKIPPED test_a: no disk"; echo "5 passed, 2 skipped, 1 warning in 71.20s (0:01:11)" ;;
 red) echo "2 failed, 3 passed, 1 error in 1.00s"; echo "make: *** Error 1"; exit 2 ;;
 broken) echo "cc: error"; exit 2 ;;
+warns) printf '\\033[01m\\033[Ka.c:1:2:\\033[m\\033[K warning: unused\\n7 passed, 0 failed\\n' ;;
 skipped) echo "skipped: there is no qemu" ;;
 all-skipped) echo "4 skipped in 0.10s" ;;
 esac
@@ -25,8 +26,9 @@ esac
     ("broken", ["broken FAILED 0 0 0"], "0 passed, 1 failed"),
     ("skipped all-skipped", ["skipped SKIPPED 0 0 0", "all-skipped SKIPPED 0 0 4"],
      "0 passed, 2 failed, 4 skipped"),
-    ("--first=lint own", ["lint green 0 0 0", "own green 7 0 0"], "7 passed, 0 failed"),
-    ("--first=broken own", ["broken FAILED 0 0 0", "own green 7 0 0"], "7 passed, 1 failed"),
+    ("--without-tests=lint own lint", ["own green 7 0 0", "lint green 0 0 0"], "7 passed, 0 failed"),
+    ("--without-tests=broken broken own", ["broken FAILED 0 0 0", "own green 7 0 0"], "7 passed, 1 failed"),
+    ("warns", ["warns FAILED 7 0 0"], "7 passed, 1 failed"),
 ])
 def test_table(tmp_path, targets, rows, last):
     (tmp_path / "make").write_text(MAKE)
