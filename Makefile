@@ -9,15 +9,26 @@ RELEASE ?= 1a9f64a3
 PARHELION_CACHE ?= /var/cache/parhelion-tests
 COMPILE  = ninja -C $(BUILD) --quiet
 JOBS     = $(shell nproc)
+OPTIMIZE = 1
 PYTEST   = $(PYTHON) -B -m pytest -q -rfEs -p no:cacheprovider
 export BUILD SUITE PARHELION_CACHE
 
 .NOTPARALLEL:
-.PHONY: check-fresh check-oldest check-arm64 deb-trixie whole recipes
+.PHONY: announce-demo announce-check check-fresh check-oldest check-arm64 deb-trixie whole recipes
 .PHONY: coverage configure product check-source check-programs servers costs releases axe-core deb-of-release sim-release
 .PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-operations sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-jobs bench-writes bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
+
+# -O1 compiles in two thirds of the time of -O2.  What is measured or installed gets -O2, as the packages do.
+bench-% install: BUILD = build-optimized
+bench-% install: OPTIMIZE = 2
+
+announce-demo:
+	@echo "make demo takes about 4 minutes on two cores, with its packages and the build; later runs take half a minute."
+
+announce-check:
+	@echo "make check takes about 10 minutes on two cores after make demo, with its packages and the build of the tests."
 
 deps:
 	@packaging/install-deps
@@ -26,7 +37,7 @@ deps:
 	@packaging/install-deps $@
 
 configure: deps
-	@test -f $(BUILD)/build.ninja || meson setup $(BUILD) $(MESON_ARGS) >$(BUILD).log 2>&1 || { cat $(BUILD).log; exit 1; }
+	@test -f $(BUILD)/build.ninja || meson setup $(BUILD) -Doptimization=$(OPTIMIZE) $(MESON_ARGS) >$(BUILD).log 2>&1 || { cat $(BUILD).log; exit 1; }
 	@ninja -C $(BUILD) build.ninja >$(BUILD).log 2>&1 || { cat $(BUILD).log; exit 1; }
 
 build: configure test-packages
@@ -41,7 +52,7 @@ product: configure
 
 # Three simulated machines keep a web server available.  KEEP=1 leaves them running; LOG=1 shows how long each step took.
 demo: COMPILE = tools/build-with-progress $(BUILD)
-demo: product
+demo: announce-demo product
 	@$(PYTHON) $(BUILD)/tools/lab/demo.py $(STAGE) $(if $(KEEP),--keep) $(if $(LOG),--log)
 
 # Formatters and linters, for the files that are newer than release 0.1.0.  Clean results are cached in $(PARHELION_CACHE)/lint.
@@ -50,7 +61,7 @@ lint: build
 	@$(PYTHON) -B tests/lint/lint.py $(BUILD)
 
 # Unit tests, simulator, checks of the source tree, and the cluster tests with real daemons.
-check: stage check-packages
+check: announce-check stage check-packages
 	@$(PYTHON) -B tests/run.py $(BUILD)
 
 # The same while stress-ng loads all processors: no test may depend on an idle machine.
@@ -372,4 +383,4 @@ mutants: deps
 	@$(PYTHON) tests/mutants/run.py --results tests/mutants/results.md
 
 clean:
-	rm -rf build build-arm64 build-arm64.log build-asan build-coverage build-fuzz build-trixie build.log build-coverage.log build-asan.log build-trixie.log
+	rm -rf build build-arm64 build-arm64.log build-asan build-coverage build-fuzz build-optimized build-optimized.log build-trixie build.log build-coverage.log build-asan.log build-trixie.log
