@@ -6,10 +6,8 @@
  *     pmfd     proof          32 bytes, for the question and the text
  *              text           {"tags": [...]}, as the method Status returns; then the connection ends
  *
- * From level 4 on, all that follows the challenge is inside TLS (tunnel.h).  The proofs stay, so that pmfd need not trust the tunnel.
- *
- * Below it, an answer is not encrypted: it contains only data that every user of the node can see with ps(1), and no environment.  Nodes also
- * ask each other for fence passwords this way (secret_store.h); those are encrypted. */
+ * All that follows the challenge is inside TLS (tunnel.h).  The proofs are there so that pmfd need not trust the tunnel.  Nodes also ask each
+ * other for fence passwords this way (secret_store.h); the tunnel cannot read those. */
 #pragma once
 #include <jansson.h>
 
@@ -20,7 +18,7 @@
 #define PMF_KEY_MAX     4096            /* bytes of the key file that are used */
 #define PMF_ANSWER_MAX  (64u << 20)     /* pmfadm refuses a longer text */
 #define PMF_BUNDLE_MAX  (8u << 20)      /* of a file in PATH_FILES */
-#define BUNDLE_QUESTION "bundle 1"      /* as `owner`: asks for the file GROUP/ID in PATH_FILES, which `tag` names; only inside TLS */
+#define BUNDLE_QUESTION "bundle 1"      /* as `owner`: asks for the file GROUP/ID in PATH_FILES, which `tag` names */
 #define PMF_KEY_FILE    "/etc/corosync/authkey"
 
 struct pmf_key { unsigned char bytes[PMF_KEY_MAX]; size_t len; };

@@ -1,8 +1,7 @@
 /* Pre-shared keys (PSK) for TLS between nodes, and how a connection turns to TLS.
  *
- * Each protocol of level 3 has the client begin with 32 bytes that look random.  From level 4 on, a client
- * sends psk_start_tls in their place, and then begins TLS.  It never falls back.  A server accepts both, so
- * the nodes need not learn of the commit at the same time. */
+ * A client sends psk_start_tls as its first bytes, and then begins TLS.  A server refuses all other
+ * clients. */
 #pragma once
 #include "base/cluster_keys.h"
 

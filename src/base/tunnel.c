@@ -5,10 +5,7 @@
 #include <spawn.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
-
-#include "base/feature.h"
-#include "base/infrastructure.h"
-#include "base/scan.h"
+#include <unistd.h>
 
 int tunnel_prepare(const struct cluster_keys *keys, bool is_server, int *ret_for_process)
 {
@@ -67,29 +64,12 @@ static pid_t begin_tunnel(int *fd, const struct cluster_keys *keys, bool is_serv
 	return pid;
 }
 
-/* From the file, because a node asks others also while its clusterd does not run. */
-static uint32_t stored_level(void)
-{
-	_cleanup_json_ json_t *table = json_object();
-
-	FOR_LINES(line, "%s/infrastructure", path_state(PATH_CCR)) {
-		char *value = line;
-		const char *key = strsep(&value, "\t");
-
-		if (value)
-			ju_set_str(table, key, value);
-	}
-	return infra_cluster_number(table, CLUSTER_LEVEL);
-}
-
 pid_t tunnel_connect(int *fd, const struct pmf_key *key)
 {
 	char ready;
 	ssize_t n;
 	pid_t pid;
 
-	if (!level_has(stored_level(), FEATURE_NODE_TLS))
-		return 0;
 	if (send(*fd, psk_start_tls, PSK_START_BYTES, MSG_NOSIGNAL) != PSK_START_BYTES)
 		return -EPIPE;
 	pid = begin_tunnel(fd, &(struct cluster_keys){ .own = *key }, false);
@@ -106,9 +86,9 @@ pid_t tunnel_accept(int *fd, const struct cluster_keys *keys)
 {
 	char first[PSK_START_BYTES];
 
-	if (recv(*fd, first, sizeof first, MSG_PEEK | MSG_WAITALL) != sizeof first || !psk_starts_tls(first))
-		return 0;
-	return recv(*fd, first, sizeof first, 0) == sizeof first ? begin_tunnel(fd, keys, true) : -EPIPE;
+	if (recv(*fd, first, sizeof first, MSG_WAITALL) != sizeof first || !psk_starts_tls(first))
+		return -EPROTO;
+	return begin_tunnel(fd, keys, true);
 }
 
 void tunnel_end(const pid_t *pid)

@@ -19,10 +19,9 @@ struct tunnel_order {
 /* These two block.  They replace *fd by a socket with the same time limits, and return the process or a
  * negative errno.
  *
- * The client: does nothing and returns 0 if the tables of this node are below level 4.  -EACCES: the server
- * has another key. */
+ * The client.  -EACCES: the server has another key. */
 pid_t tunnel_connect(int *fd, const struct pmf_key *key);
-/* The server: does nothing and returns 0 unless the client starts TLS. */
+/* The server.  -EPROTO: the client does not start TLS. */
 pid_t tunnel_accept(int *fd, const struct cluster_keys *keys);
 /* Takes any result of those.  What the process has not sent yet is lost. */
 void tunnel_end(const pid_t *pid);

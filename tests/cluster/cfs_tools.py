@@ -114,7 +114,7 @@ def make_root(root):
 
 class FileSystem:
     def __init__(self, build, nodes=(1, 2), fstype='ext4', megabytes=400, block=4096, folder='/dev/shm', name='fs', daemons=None, options='',
-                 mkfs=(), level=5):
+                 mkfs=()):
         """daemons: the cfsd of another FileSystem, which then have both."""
         self.name, self.daemons, self.build, self.fstype, self.members, self.epoch = name, daemons, Path(build), fstype, list(nodes), 0
         self.folder = Path(tempfile.mkdtemp(prefix='cfs.', dir=folder))
@@ -128,7 +128,7 @@ class FileSystem:
                        capture_output=True)
         self.device = subprocess.run(['losetup', '--find', '--show', image], check=True, capture_output=True, text=True).stdout.strip()
         self.server = None
-        self.options, self.level = options, level
+        self.options = options
         self.proxied = False                    # connections of later servers go through self.proxy
         self.node = {}
         for node in nodes:
@@ -140,7 +140,7 @@ class FileSystem:
     def add_node(self, node):
         self.path(node).mkdir(exist_ok=True)
         self.node[node] = self.daemons[node] if self.daemons else Daemon(self.build / 'src/storage/cfs/cfsd', self.root, self.log)
-        self.node[node].say(op='mount', name=self.name, self=node, path=str(self.path(node)), options=self.options, level=self.level)
+        self.node[node].say(op='mount', name=self.name, self=node, path=str(self.path(node)), options=self.options)
 
     def tell_server(self, node):
         self.node[node].say(op='server', name=self.name, epoch=self.epoch, addresses=['127.0.0.1'], port=self.port)

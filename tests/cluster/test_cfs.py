@@ -5,6 +5,7 @@ cfs_tools.py plays clusterd.  The simulator (tests/sim-cfs) tests the decisions;
 import contextlib
 import errno
 import fcntl
+import hmac
 import mmap
 import os
 import signal
@@ -202,6 +203,16 @@ def test_a_hanging_server(fs, tmp_path):
 
 def test_the_port_is_in_the_range_for_firewalls(fs):
     assert 7500 <= fs.port <= 7699
+
+
+def test_a_node_without_tls_is_refused(fs):
+    """Its hello is the one that a node sends inside TLS, with the right key."""
+    hello = struct.pack('<32x64s4I2Q', fs.name.encode(), 3, 2, fs.epoch, 0, time.time_ns(), 0)
+    key = (fs.root / 'etc/corosync/authkey').read_bytes()
+    with socket.create_connection(('127.0.0.1', fs.port), 5) as server:
+        challenge = server.recv(32, socket.MSG_WAITALL)
+        server.sendall(hmac.digest(key, b'parhelion cfs node\0' + challenge + hello, 'sha256') + hello)
+        assert server.recv(1) == b''
 
 
 def test_strangers(fs):

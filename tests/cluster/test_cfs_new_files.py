@@ -95,7 +95,6 @@ def test_early_attributes_are_on_the_disk(fs, creator, how):
 @pytest.mark.parametrize("fs, change", [
     ({"options": "syncdir"}, "os.fchmod(fd, 0o640)"),
     ({"options": "syncdir"}, "os.write(fd, b'x')"),
-    ({"level": 2}, "os.fchmod(fd, 0o640)"),
     ({"megabytes": 32}, "os.write(fd, b'x')"),
     ({}, "os.fchmod(fd, 0o4755)"),
     ({}, "os.fchmod(fd, 0o2755)"),

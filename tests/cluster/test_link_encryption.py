@@ -1,4 +1,4 @@
-"""What a capture on the interconnect shows, before and after the commit to level 4.
+"""What a capture on the interconnect shows, and that no server takes a client without TLS.
 
 The tests build on each other.  node1 serves two file systems; node3 is in another site."""
 import pytest
@@ -9,18 +9,25 @@ from link_tools import CAPTURE, SIZE, START_TLS, TRANSFER, beside, capture, show
 from ssh_lab import set_up_ssh
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(300)]
-SETUP = """#!/bin/sh -e
-/usr/cluster/lib/sc/lab-setup
-/usr/cluster/lib/sc/ccradm changekey -k cluster.properties.level -v 3 infrastructure
+# Proves the right key as pmfadm does inside TLS, or begins a copy.  Prints whether the server has answered.
+WITHOUT_TLS = """import hmac, socket, sys
+server = socket.create_connection(("127.0.0.1", int(sys.argv[2])), 5)
+if sys.argv[1] == "pmfd":
+    key, question = open("/etc/corosync/authkey", "rb").read(), bytes(32 + 24 + 256)
+    signed = b"parhelion pmfd question" + bytes(1) + server.recv(32, socket.MSG_WAITALL) + question
+    server.sendall(hmac.digest(key, signed, "sha256") + question)
+else:
+    server.sendall(bytes(32))
+try:
+    print("answered" if server.recv(1) else "refused")
+except ConnectionResetError:
+    print("refused")
 """
 
 
 @pytest.fixture(scope="module")
-def cluster(make_cluster, tmp_path_factory):
-    setup = tmp_path_factory.mktemp("lab") / "setup"
-    setup.write_text(SETUP)
-    setup.chmod(0o755)
-    cluster = make_cluster(nodes=3, clients=0, takeover_ms=2000, setup=str(setup))
+def cluster(make_cluster):
+    cluster = make_cluster(nodes=3, clients=0, takeover_ms=2000)
     for name in ("first", "second"):
         cluster.lab.disk_add(name, "128M", kind="scsi")
     cluster.lab.sh("node1", """set -e; cldevice populate
@@ -39,14 +46,7 @@ def shows_tags(cluster):
     return b"telltale" in seen
 
 
-def test_level_3_has_no_tls(cluster):
-    assert shows_tags(cluster) and shows_files(cluster, "node3")
-    done = cluster.cmd("node1", *"cluster mount -o encryptlinks d2 /global/safe".split())
-    assert done.returncode and "scversions -c" in done.stderr
-
-
-def test_the_commit_encrypts_between_sites(cluster):
-    write_during(cluster, "scversions -c")
+def test_links_between_sites_are_encrypted(cluster):
     assert not shows_tags(cluster) and not shows_files(cluster, "node3")
     assert shows_files(cluster, "node2")
 
@@ -65,15 +65,30 @@ def test_the_option_encrypts_each_lane(cluster):
     assert done.returncode and "leave out encryptlinks" in done.stderr
 
 
-@pytest.mark.parametrize("option", ["", "--tls"])
-def test_the_copy_of_a_mariadb(cluster, option):
+def test_the_copy_of_a_mariadb(cluster):
     receiver = cluster.lab.popen("node1", TRANSFER, "", "3399", "/tmp/key", "/usr/bin/cmp", "/tmp/data")
 
     def send():
-        do(cluster, f"{TRANSFER} {option} 10.88.1.1 3399 /tmp/key /bin/cat /tmp/data", node="node2")
+        do(cluster, f"{TRANSFER} --tls 10.88.1.1 3399 /tmp/key /bin/cat /tmp/data", node="node2")
         assert receiver.wait(60) == 0
     seen = beside(cluster, "node2", CAPTURE, send)
-    assert len(seen) > SIZE and (b"telltale" in seen) == (not option)
+    assert len(seen) > SIZE and b"telltale" not in seen
+
+
+def try_without_tls(cluster, kind, port):
+    return cluster.lab.exec("node1", "/usr/bin/python3", "-c", WITHOUT_TLS, kind, str(port)).stdout.strip()
+
+
+def test_pmfd_refuses_a_client_without_tls(cluster):
+    assert try_without_tls(cluster, "pmfd", 6487) == "refused"
+
+
+def test_the_receiver_of_a_copy_refuses_a_sender_without_tls(cluster):
+    receiver = cluster.lab.popen("node1", TRANSFER, "", "3399", "/tmp/key", "/usr/bin/cmp", "/tmp/data")
+    until(lambda: cluster.lab.sh("node1", "ss -Hltn sport = 3399"), lambda: "no receiver")
+    assert try_without_tls(cluster, "copy", 3399) == "refused"
+    do(cluster, f"{TRANSFER} --tls 127.0.0.1 3399 /tmp/key /bin/cat /tmp/data", node="node1")
+    assert receiver.wait(60) == 0
 
 
 def test_a_rotation_breaks_no_link(cluster):

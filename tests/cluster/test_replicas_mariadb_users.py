@@ -113,13 +113,12 @@ def test_a_copy_without_room_for_two_shows_its_progress(db):
         instances(db, "online", [node])
 
 
-@pytest.mark.parametrize("option", ["", "--tls"])
-def test_only_a_node_with_the_key_can_send_a_copy(made, option):
-    said = made.lab.sh("node1", f"""cd /tmp; echo right >right; echo wrong >wrong
+def test_only_a_node_with_the_key_can_send_a_copy(made):
+    said = made.lab.sh("node1", """cd /tmp; echo right >right; echo wrong >wrong
         transfer=/usr/cluster/lib/rgm/types/replicas/mariadb_transfer
         $transfer "" 3399 right /bin/cat &
-        timeout 1 $transfer {option} 127.0.0.1 3399 wrong /bin/echo stranger
-        $transfer {option} 127.0.0.1 3399 right /bin/echo primary; wait""")
+        timeout 1 $transfer --tls 127.0.0.1 3399 wrong /bin/echo stranger
+        $transfer --tls 127.0.0.1 3399 right /bin/echo primary; wait""")
     assert said.strip() == "primary"
 
 
@@ -158,7 +157,7 @@ def cannot_connect(db, node):
         db.lab.sh(node, "nft delete table inet cut")
 
 
-@pytest.mark.parametrize("before", ["", "set gtid_domain_id = 0;"], ids=["own domain", "as under 0.2.0"])
+@pytest.mark.parametrize("before", ["", "set gtid_domain_id = 0;"], ids=["own domain", "domain of the primary"])
 def test_own_writes_do_not_raise_a_position(db, before):
     db.writer.stop()
     everywhere(db, "select @@gtid_binlog_pos", db.sql(db.primary, "select @@gtid_binlog_pos"))

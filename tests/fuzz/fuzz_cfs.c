@@ -1,11 +1,14 @@
 /* libFuzzer target: the server's side of a link of the cluster file system must survive any frames of a node
  * that has proved the key.  It passes on only messages within the limits, and only names without a slash. */
+#include <errno.h>
 #include <nettle/hmac.h>
 #include <sys/un.h>
 
 #include "base/digest.h"
+#include "base/psk.h"
 #include "storage/cfs/fileop.h"
 #include "storage/cfs/link.h"
+#include "storage/cfs/records.h"
 #include "stream_peer.h"
 
 #define VERSION 3
@@ -61,12 +64,47 @@ static void start_server(void)
 	assert(uv_listen((uv_stream_t *)&listener, 1, on_connection) == 0);
 }
 
+static struct arrival await_bytes(int fd)
+{
+	static char bytes[4096];
+	ssize_t n;
+
+	while ((n = recv(fd, bytes, sizeof bytes, 0)) < 0)
+		(void)uv_run(uv_default_loop(), UV_RUN_ONCE);
+	assert(n > 0);
+	return (struct arrival){ bytes, (size_t)n };
+}
+
+static void send_records(int fd, struct records *records)
+{
+	_cleanup_(buf_done) struct buf bytes = records_flush(records);
+
+	assert(!bytes.len || send(fd, bytes.s, bytes.len, 0) == (ssize_t)bytes.len);
+}
+
+static struct records *start_tls(int fd)
+{
+	struct records *records = records_new(&keys, false);
+	struct arrival arrival = { 0 };
+	int r;
+
+	assert(records && send(fd, psk_start_tls, PSK_START_BYTES, 0) == PSK_START_BYTES);
+	while ((r = records_handshake(records, &arrival)) == -EAGAIN) {
+		send_records(fd, records);
+		arrival = await_bytes(fd);
+	}
+	assert(r == 0);
+	return records;
+}
+
+/* With this version the frames follow outside TLS. */
 static void say_hello(int fd)
 {
 	static const char purpose[] = "parhelion cfs node";
 	struct link_hello hello = { .name = "fs", .version = VERSION, .node = 1 };
 	unsigned char challenge[PMF_PROOF_BYTES];
 	struct hmac_sha256_ctx hmac;
+	struct records *records;
 
 	while (recv(fd, challenge, sizeof challenge, 0) != sizeof challenge)
 		(void)uv_run(uv_default_loop(), UV_RUN_ONCE);
@@ -76,7 +114,10 @@ static void say_hello(int fd)
 	hmac_sha256_update(&hmac, sizeof hello - sizeof hello.proof,
 			   (const uint8_t *)&hello + sizeof hello.proof);
 	hmac_sha256_finish(&hmac, sizeof hello.proof, hello.proof);
-	assert(send(fd, &hello, sizeof hello, 0) == sizeof hello);
+	records = start_tls(fd);
+	records_write(records, &hello, sizeof hello);
+	send_records(fd, records);
+	records_free(records);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -6,7 +6,6 @@
 
 #include "api/lib/ask.h"
 #include "base/disk_names.h"
-#include "base/feature.h"
 #include "base/psk.h"
 #include "storage/cfs/ext4.h"
 #include "storage/cfs/options.h"
@@ -39,22 +38,6 @@ int check_mountable(const char *device, const char *fstype, const char *options,
 	int r = check_contents(device, fstype, err);
 
 	return r < 0 ? r : check_options(fstype, options, err);
-}
-
-int check_level(const char *options, struct err *err)
-{
-	_cleanup_shape_ const struct status_reply *status = NULL;
-	const struct cfs_options given = cfs_options_read(options, NULL);
-
-	if (!given.stripe && !given.encrypt)
-		return 0;
-	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
-		return -EIO;
-	if (given.encrypt && level_require(status->level, FEATURE_NODE_TLS, "the mount option encryptlinks", err) < 0)
-		return -EINVAL;
-	if (level_require(status->level, FEATURE_STRIPED_LINKS, NULL, err) < 0)
-		return -EINVAL;
-	return 0;
 }
 
 int check_cdrom(const char *device, struct err *err)

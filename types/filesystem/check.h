@@ -4,8 +4,6 @@
 
 /* -EINVAL: the type or an option is wrong, or there is no file system.  The contents are checked only if this node can read the device. */
 int check_mountable(const char *device, const char *fstype, const char *options, struct err *err);
-/* -EINVAL: a member could be of a release that does not know one of the options. */
-int check_level(const char *options, struct err *err);
 /* Whether the device is a CD-ROM drive with a disc. */
 int check_cdrom(const char *device, struct err *err);
 /* Whether the volume exists; 0 on all nodes but the primary of its device group.  A start that fails for a

@@ -142,8 +142,6 @@ static int validate(struct method *m, struct err *err)
 		r = m->create ? check_cdrom(device, err) : 0;
 	else if (r == 0)
 		r = check_device_group(device, &disks, err);
-	if (r == 0)
-		r = check_level(method_str(m, "MountOptions", ""), err);
 	if (r == 0 && is_device(m))
 		r = check_global_device(m, point, device, err);
 	if (r == 0 && m->create && is_device(m) && disks.n && !disk_name_in(device))
@@ -166,8 +164,7 @@ static bool runs(scds_handle_t h, scds_pmf_type_t type)
 	return scds_pmf_get_status(h, type, SCDS_PMF_SINGLE_INSTANCE, &status) == SCHA_ERR_NOERR && status == SCDS_PMF_MONITORED;
 }
 
-/* Tells the members where the server is.  Nodes without a path need the partitions for the names in /dev/global.  Release 0.1.0 reads `found`, so
- * its words are fixed; its cfsd gives no values. */
+/* Tells the members where the server is.  Nodes without a path need the partitions for the names in /dev/global. */
 static void publish_server(const struct method *m, const struct hub_answer *server)
 {
 	_cleanup_(strlist_done) struct strlist paths = { 0 };
@@ -180,7 +177,7 @@ static void publish_server(const struct method *m, const struct hub_answer *serv
 	FOR_ALL(path, paths)
 		buf_printf(&names, " %s", disk_name_in(path));
 	found = xasprintf("%s%s%s", server->text, is_device(m) ? ", partitions" : "", names.s ?: "");
-	if (values && is_device(m))
+	if (is_device(m))
 		ju_set_str(values, "partitions", names.s ? names.s + 1 : "");
 	method_publish(m, SCHA_RSSTATUS_OK, "Waiting for what the members hold.", found, values);
 }

@@ -1,9 +1,9 @@
-/* Life of a client (visitor): accepted -> gets a challenge -> sends its question -> the proof is valid: gets the answer, connection closed.
+/* Life of a client (visitor): accepted -> gets a challenge -> starts TLS -> sends its question -> the proof is valid: gets the answer, connection closed.
  *
- * A client without a valid proof gets no answer, and its connection stays open until the timeout.  So clients without the key cost pmfd at
- * most VISITORS_MAX connections and VISITORS_MAX checks of a proof in QUESTION_MS, however fast they connect.
+ * A client without TLS or without a valid proof gets no answer, and its connection stays open until the timeout.  So clients without the key
+ * cost pmfd at most VISITORS_MAX connections and VISITORS_MAX checks of a proof in QUESTION_MS, however fast they connect.
  *
- * A client that starts TLS gets a process for that (base/tunnel.h), within the same limits.  Question and answer then pass through it. */
+ * Each client gets a process for TLS (base/tunnel.h), within the same limits.  Question and answer then pass through it. */
 #include "node/pmfd/remote.h"
 
 #include <errno.h>
@@ -37,7 +37,6 @@ struct visitor {
 	struct remote      *remote;
 	uv_tcp_t            tcp;
 	uv_pipe_t           tunnel;
-	uv_stream_t        *stream;     /* one of these two */
 	uv_timer_t          limit;
 	int                 handles;
 	unsigned char       challenge[PMF_PROOF_BYTES], proof[PMF_PROOF_BYTES];
@@ -101,7 +100,7 @@ static void send_text(struct visitor *v)
 	parts[1] = uv_buf_init(v->text, (unsigned)strlen(v->text));
 	v->write.data = v;
 	(void)uv_timer_start(&v->limit, time_is_over, ANSWER_MS, 0);    /* cannot fail */
-	if (uv_write(&v->write, v->stream, parts, ARRAY_SIZE(parts), on_written) < 0)
+	if (uv_write(&v->write, (uv_stream_t *)&v->tunnel, parts, ARRAY_SIZE(parts), on_written) < 0)
 		visitor_close(v);
 }
 
@@ -158,7 +157,7 @@ static void answer_visitor(struct visitor *v)
 		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_secret, on_secret_read);    /* fails only without a callback */
 		return;
 	}
-	if (streq(owner, BUNDLE_QUESTION) && v->stream == (uv_stream_t *)&v->tunnel) {
+	if (streq(owner, BUNDLE_QUESTION)) {
 		v->handles++;
 		v->text = xcalloc(1, PMF_BUNDLE_MAX + 1);
 		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_bundle, on_bundle_read);
@@ -194,7 +193,7 @@ static void on_keys_read(uv_work_t *work, int status)
 static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
 {
 	struct visitor *v = handle->data;
-	size_t wanted = v->len < PSK_START_BYTES ? PSK_START_BYTES : sizeof v->question;
+	size_t wanted = handle == (uv_handle_t *)&v->tcp ? PSK_START_BYTES : sizeof v->question;
 
 	*ret = uv_buf_init((char *)&v->question + v->len, (unsigned)(wanted - v->len));
 }
@@ -211,9 +210,8 @@ static void start_tunnel(struct visitor *v)
 	if (own < 0 || uv_fileno((uv_handle_t *)&v->tcp, &connection) < 0 || uv_pipe_open(&v->tunnel, own) < 0)
 		return;
 	(void)TAKE_FD(own);
-	v->stream = (uv_stream_t *)&v->tunnel;
 	v->len = 0;
-	if (uv_read_start(v->stream, give_room, on_read) == 0)
+	if (uv_read_start((uv_stream_t *)&v->tunnel, give_room, on_read) == 0)
 		(void)spawn_helper(TUNNEL_PROGRAM, connection, other);
 }
 
@@ -229,20 +227,19 @@ static void on_tunnel_keys_read(uv_work_t *work, int status)
 static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 {
 	struct visitor *v = stream->data;
-	bool starts_tls;
+	bool is_opening = stream == (uv_stream_t *)&v->tcp;
 
 	if (n > 0)
 		v->len += (size_t)n;
-	starts_tls = stream == (uv_stream_t *)&v->tcp && v->len == PSK_START_BYTES && psk_starts_tls(&v->question);
-	if (n >= 0 && v->len < sizeof v->question && !starts_tls)
+	if (n >= 0 && v->len < (is_opening ? PSK_START_BYTES : sizeof v->question))
 		return;
 	(void)uv_read_stop(stream);             /* always succeeds */
-	if (n < 0)
+	if (n < 0 || (is_opening && !psk_starts_tls(&v->question)))
 		return;
 	v->handles++;
 	v->reading.data = v;
 	/* It fails only without a callback. */
-	(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_keys, starts_tls ? on_tunnel_keys_read : on_keys_read);
+	(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_keys, is_opening ? on_tunnel_keys_read : on_keys_read);
 }
 
 static void visitor_accept(struct remote *remote)
@@ -255,7 +252,6 @@ static void visitor_accept(struct remote *remote)
 	remote->visitors++;
 	v->remote = remote;
 	v->handles = 3;
-	v->stream = (uv_stream_t *)&v->tcp;
 	v->tcp.data = v->tunnel.data = v->limit.data = v;
 	r = uv_pipe_init(remote->pmf->loop, &v->tunnel, 0);
 	assert(r == 0);

@@ -150,15 +150,11 @@ static void configure(const json_t *json)
 		else
 			(void)mount_again(mount, fs->path);     /* -EBUSY: it is still mounted */
 		mount = find(fs->name);
-		if (!mount)
-			continue;
-		mount_set_level(mount, (uint32_t)config->level);
-		set_server(mount, fs);
+		if (mount)
+			set_server(mount, fs);
 	}
-	for (size_t i = 0; i < d.mounts; i++) {
-		mount_set_upgrading(d.mount[i], config->upgrading);
+	for (size_t i = 0; i < d.mounts; i++)
 		mount_park(d.mount[i], config->parked);
-	}
 }
 
 static void on_request(const json_t *json)
@@ -175,8 +171,6 @@ static void on_request(const json_t *json)
 		control_say(ju_pack("{s:s}", "event", "pong"));
 	} else if (streq(op, "mount")) {
 		add_mount(fs, request->self);
-		if (find(name))
-			mount_set_level(find(name), (uint32_t)request->level);
 	} else if (!mount) {
 		say("failed", name, "there is no file system of this name");
 	} else if (streq(op, "server")) {

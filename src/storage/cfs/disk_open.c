@@ -212,8 +212,7 @@ static int complete_change(struct disk *d, struct err *err)
 		bytes = cfs_bytes_new(&now, sizeof now);
 	if (fd >= 0 && answers_complete(d->answers, &s.intent, now.file, bytes))
 		r = disk_store_answers(d, s.intent.node);
-	if (r == -ENOSPC) /* release 0.1.0 has made a change without room for its answer; the intent still has
-			     it */
+	if (r == -ENOSPC) /* a stored change may lack room for its answer; the intent still has it */
 		r = 0;
 	if (fd >= 0)
 		close(fd);

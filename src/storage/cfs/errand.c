@@ -73,8 +73,7 @@ static void on_closed(void *owner, struct link *link, const char *why)
 		text = xasprintf("the connection to its server has ended meanwhile (%s): repeat the command",
 				 why);
 	else
-		text = xasprintf("its server does not take the request (%s): see clrs status %s, and whether "
-				 "scversions shows an older release on the primary",
+		text = xasprintf("its server does not take the request (%s): see clrs status %s",
 				 why, e->end.self.name);
 	if (e->done)
 		e->done(e->owner, -ECONNRESET, text);
@@ -93,15 +92,15 @@ static void try_next(struct errand *e)
 		link_connect(e->loop, (const struct sockaddr *)&e->address[e->tried++], &e->end, &events, e);
 }
 
-struct errand *errand_start(uv_loop_t *loop, struct cluster_keys *keys, enum link_tls tls,
-			    const struct cfsd_filesystem *fs, const char *job,
+struct errand *errand_start(uv_loop_t *loop, struct cluster_keys *keys, const struct cfsd_filesystem *fs,
+			    const char *job,
 			    void (*done)(void *owner, int error, const char *text), void *owner)
 {
 	struct errand *e = xcalloc(1, sizeof *e);
 	struct cfs_message request = { .kind = CFS_LOOK };
 
 	*e = (struct errand){
-		.loop = loop, .end = { .keys = keys, .tls = tls }, .done = done, .owner = owner
+		.loop = loop, .end = { .keys = keys, .tls = LINK_TLS_ALL }, .done = done, .owner = owner
 	};
 	e->addresses = errand_addresses(fs, e->address);
 	if (!e->addresses) {

@@ -37,7 +37,7 @@ static void read_init(struct mount *m, const struct fuse_in_header *header)
 {
 	const struct fuse_init_in *in = (const struct fuse_init_in *)(header + 1);
 	struct extensions *e = &m->extensions;
-	uint32_t offered = e->are_allowed && !m->options.direct && in->flags & FUSE_INIT_EXT ? in->flags2 : 0;
+	uint32_t offered = !m->options.direct && in->flags & FUSE_INIT_EXT ? in->flags2 : 0;
 
 	e->init = header->unique;
 	e->can_map = (CAP_MMAP != 0 || EDITS_INIT_REPLY) && offered & DIRECT_IO_ALLOW_MMAP;

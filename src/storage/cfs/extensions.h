@@ -11,7 +11,6 @@ struct fuse_session;
 struct mount;
 
 struct extensions {
-	bool are_allowed; /* every server knows claims and kept names */
 	bool can_map;	  /* Linux 6.6: programs can map a file that is open for writing */
 	bool can_expire;  /* Linux 6.5: extensions_expire() works */
 	uint64_t statx;	  /* not 0: the getattr that is being handled is the statx with this id */

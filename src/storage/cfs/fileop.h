@@ -42,7 +42,7 @@ enum file_action {
 	FILE_ROOT, FILE_LOOKUP, FILE_GET, FILE_READLINK, FILE_LIST, FILE_STATFS, FILE_GETXATTR, FILE_LISTXATTR,
 	/* CFS_CHANGE */
 	FILE_CREATE, FILE_LINK, FILE_UNLINK, FILE_RENAME, FILE_SET, FILE_SETXATTR, FILE_REMOVEXATTR,
-	/* Three looks and two changes.  A server of release 0.1.0 answers -EINVAL. */
+	/* Three looks and two changes. */
 	FILE_SEEK, FILE_BIRTH, FILE_TRIM, FILE_ALLOCATE, FILE_CREATE_UNNAMED,
 	FILE_ACTION_COUNT
 };
@@ -60,11 +60,11 @@ struct file_request {
 	uint32_t flags;                 /* FILE_SET: enum file_set.  FILE_UNLINK: AT_REMOVEDIR.  Others: as in the system call */
 	uint32_t mode, uid, gid;        /* the ids of the program; FILE_SET: the new owner */
 	uint32_t masked;                /* FILE_CREATE: the mode bits that the umask has cleared; a default ACL overrules the umask.
-					 * FILE_SETXATTR: S_ISGID clears that bit unless the file has `gid`; servers up to 0.3.0 ignore it */
+					 * FILE_SETXATTR: S_ISGID clears that bit unless the file has `gid` */
 	uint64_t device;
 	union {
 		uint64_t position;      /* FILE_LIST: where to go on */
-		uint64_t owner;         /* of a change: 1 + the user who must own the file; 0: any.  Servers before release 0.3.0 ignore it */
+		uint64_t owner;         /* of a change: 1 + the user who must own the file; 0: any */
 	};
 	struct file_time accessed, modified;
 	struct file_handle_wire handle, other;  /* the file or directory; the target directory, or the file for FILE_LINK */
@@ -76,7 +76,7 @@ struct file_request {
  * `detail`. */
 struct file_entry { struct file_handle_wire handle; struct file_attributes attributes; };
 
-/* The `detail` of the answer to FILE_CREATE.  A server before release 0.3.0 sends only `file`, and a stored answer has neither. */
+/* The `detail` of the answer to FILE_CREATE.  A stored answer lacks it. */
 struct file_created { struct file_attributes file, directory; };
 
 /* FILE_LIST: such entries one after the other. */

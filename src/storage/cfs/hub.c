@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "base/disk_names.h"
-#include "base/feature.h"
 #include "base/line_stream.h"
 #include "base/lines.h"
 #include "base/log.h"
@@ -116,9 +115,7 @@ static void on_errand_done(void *owner, int error, const char *text)
 
 static void begin_errand(struct caller *c, const struct cfsd_filesystem *fs)
 {
-	enum link_tls tls = level_has(hub.config->level, FEATURE_NODE_TLS) ? LINK_TLS_ALL : LINK_TLS_NONE;
-
-	c->errand = errand_start(c->pipe.loop, hub.keys, tls, fs, wait_names[c->wait], on_errand_done, c);
+	c->errand = errand_start(c->pipe.loop, hub.keys, fs, wait_names[c->wait], on_errand_done, c);
 	if (!c->errand)
 		answer(c, "error", "it has no server yet: try again when its group is online", NULL);
 }

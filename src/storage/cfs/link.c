@@ -33,7 +33,7 @@ struct link_frame {
 	uint8_t  keep, lock_type, lock_flock, lock_wait, sync_follows, delegate, early, is_open, is_unsure, unused[3];
 };
 
-/* A node begins with CHALLENGE, a server with OPENING: the first bytes of the node say whether a HANDSHAKE of TLS follows. */
+/* A node begins with CHALLENGE, a server with OPENING: it takes the first bytes of the node, which announce the HANDSHAKE of TLS. */
 enum state { CHALLENGE, OPENING, HANDSHAKE, HELLO, READY, CLOSED };
 
 struct link {
@@ -370,7 +370,7 @@ static void handle_hello(struct link *l)
 		link_close(l, "the other side does not have the key of this cluster");
 		return;
 	}
-	if (l->is_server && l->records && l->other.version == VERSION_TLS)
+	if (l->is_server && l->other.version == VERSION_TLS)
 		l->tls = LINK_TLS_ALL;
 	if (l->other.version != version_of(l)) {
 		refuse_version(l);
@@ -467,13 +467,10 @@ static void advance(struct link *l)
 {
 	const struct link_frame *f = &l->frame;
 
-	if ((l->state == CHALLENGE && l->tls) || (l->state == OPENING && psk_starts_tls(&l->other))) {
+	if (l->state == CHALLENGE || (l->state == OPENING && psk_starts_tls(&l->other))) {
 		begin_handshake(l);
-	} else if (l->state == CHALLENGE) {
-		begin_hello(l);
 	} else if (l->state == OPENING) {
-		l->state = HELLO;
-		l->want = sizeof l->other;
+		link_close(l, "the other side does not start TLS");
 	} else if (l->state == HELLO) {
 		handle_hello(l);
 	} else if (l->to == (char *)&l->frame && ((f->bytes != NOTHING && f->bytes > LINK_BYTES_MAX) ||
@@ -625,7 +622,7 @@ struct link *link_connect(uv_loop_t *loop, const struct sockaddr *address, struc
 void link_add_lane(struct link *l, size_t number, const struct sockaddr *address)
 {
 	assert(number < LINK_LANES_MAX);
-	if (l->lane[number] || !l->other.lanes)
+	if (l->lane[number])
 		return;
 	l->lane[number] = link_connect(l->tcp.loop, address, l->end, l->events, l->owner);
 	l->lane[number]->main = l;

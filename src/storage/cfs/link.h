@@ -5,7 +5,7 @@
  *     server   struct link_hello  the same, for the nonce of the node; or the connection ends
  *     both     frames             struct link_frame, then `bytes` and `detail`
  *
- * From level 4 on, the node starts TLS after the challenge (base/psk.h), and the hellos are inside it.  Their version says whether the frames
+ * The node starts TLS after the challenge (base/psk.h), and the hellos are inside it.  Their version says whether the frames
  * stay inside.  Messages arrive once and in order, also over several connections (stream.h).
  *
  * Striping: the node may add *lanes* to a link, which are connections to other addresses of the server.  Large messages take turns on the link
@@ -30,7 +30,7 @@ struct link_hello {
 	uint64_t received;                      /* the last message of the other side */
 };
 
-enum link_tls { LINK_TLS_NONE, LINK_TLS_HELLO, LINK_TLS_ALL };
+enum link_tls { LINK_TLS_HELLO, LINK_TLS_ALL };
 
 /* What a connection needs to know; the owner keeps it over several connections. */
 struct link_end {
@@ -58,7 +58,7 @@ struct link_events {
 struct link *link_accept(uv_stream_t *listener, struct cluster_keys *keys, const struct link_events *events, void *owner);
 /* The node's side. */
 struct link *link_connect(uv_loop_t *loop, const struct sockaddr *address, struct link_end *end, const struct link_events *events, void *owner);
-/* The node's side, after `ready`.  Does nothing while the lane with this number exists, or if the server knows no lanes. */
+/* The node's side, after `ready`.  Does nothing while the lane with this number exists. */
 void link_add_lane(struct link *link, size_t number, const struct sockaddr *address);
 void link_close(struct link *link, const char *why);
 /* Sends a message of the stream of its end.  One with `can_wait` may be held until the next one, at most for a second. */

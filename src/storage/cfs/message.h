@@ -45,7 +45,6 @@ enum cfs_kind {
 	CFS_CHECK,              /* is `bytes` at `offset` already?  Else -EAGAIN */
 	CFS_CHECK_SIZE,         /* does the file end at `offset`?  Else -EAGAIN */
 
-	/* From level 3 on. */
 	CFS_SET,                /* an early change of mode, owner or times.  Its node keeps it like a write; see "New files" in README.md */
 	CFS_KIND_COUNT
 };

@@ -8,7 +8,6 @@
 
 #include "base/buf.h"
 #include "base/clock.h"
-#include "base/feature.h"
 #include "base/log.h"
 #include "base/psk.h"
 #include "storage/cfs/operations.h"
@@ -153,7 +152,7 @@ static int mount_session(struct mount *m)
 		(void)umount2(m->path, MNT_DETACH);             /* its cfsd has died */
 	if (fuse_opt_add_arg(&args, "cfsd") < 0 || fuse_opt_add_arg(&args, options) < 0 || add_flags(m, &args) < 0)
 		return -ENOMEM;
-	m->extensions = (struct extensions){ .are_allowed = !m->is_upgrading };
+	m->extensions = (struct extensions){ 0 };
 	m->session = fuse_session_new(&args, &operations_table, sizeof operations_table, m);
 	fuse_opt_free_args(&args);
 	if (!m->session)
@@ -322,16 +321,12 @@ struct mount *mount_new(uv_loop_t *loop, struct cluster_keys *keys, const struct
 	return m;
 }
 
-void mount_set_upgrading(struct mount *m, bool is_upgrading) { m->is_upgrading = is_upgrading; }
-
-void mount_set_level(struct mount *m, uint32_t level) { m->level = level; }
-
 void mount_choose_tls(struct mount *m, bool is_local, bool is_exposed)
 {
-	bool has_tls = level_has(m->level, FEATURE_NODE_TLS), encrypted = m->end.tls == LINK_TLS_ALL;
-	bool encrypts = !is_local && (m->options.encrypt || (has_tls && is_exposed));
+	bool encrypted = m->end.tls == LINK_TLS_ALL;
+	bool encrypts = !is_local && (m->options.encrypt || is_exposed);
 
-	m->end.tls = encrypts ? LINK_TLS_ALL : has_tls ? LINK_TLS_HELLO : LINK_TLS_NONE;
+	m->end.tls = encrypts ? LINK_TLS_ALL : LINK_TLS_HELLO;
 	if (encrypts != encrypted && m->connecting)
 		link_close(m->connecting, encrypts ? "the next one is encrypted" : "the next one needs no encryption");
 }

@@ -23,11 +23,7 @@ int mount_again(struct mount *mount, const char *path);
 void mount_set_server(struct mount *mount, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n, size_t working);
 /* While this node is parked, other nodes may change any file.  So programs wait, and the kernel drops its copies. */
 void mount_park(struct mount *mount, bool parked);
-/* A server may be of release 0.1.0.  A mount that begins meanwhile does without what such a server does not know. */
-void mount_set_upgrading(struct mount *mount, bool is_upgrading);
-/* The level in force in the cluster.  From 3 on, every server that can follow knows early attributes. */
-void mount_set_level(struct mount *mount, uint32_t level);
-/* Where the server runs; call it after mount_set_level().  A connection whose data must be encrypted now, or no longer, is made anew. */
+/* Where the server runs.  A connection whose data must be encrypted now, or no longer, is made anew. */
 void mount_choose_tls(struct mount *mount, bool is_local, bool is_exposed);
 const char *mount_name(const struct mount *mount);
 /* -EBUSY: a program uses it. */

@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "storage/cfs/call.h"
 #include "storage/cfs/data_calls.h"
 #include "storage/cfs/fileop.h"
@@ -191,12 +190,7 @@ void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode,
 				  .mode = S_IFREG | mode };
 	struct call *call = create_call(req, parent, r, is_unnamed ? NULL : name, NULL);
 
-	if (is_unnamed && !call->mount->extensions.are_allowed) {
-		reply_error(call, &(struct cfs_message){ .error = -EOPNOTSUPP });
-		return;
-	}
-	call->create.delegate = !is_unnamed && level_has(call->mount->level, FEATURE_EARLY_ATTRIBUTES) &&
-				!call->mount->options.write_through;
+	call->create.delegate = !is_unnamed && !call->mount->options.write_through;
 	call->file = *fi;
 	call->file.flags |= is_unnamed ? O_TMPFILE : O_CREAT; /* not 0: reply_entry() replies to a create */
 	if (!(fi->flags & O_EXCL) && !is_unnamed)

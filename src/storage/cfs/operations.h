@@ -20,8 +20,6 @@ struct mount {
 	char      *path;
 	struct cfs_options options;
 	bool       retired;             /* see mount_retire() */
-	bool       is_upgrading;        /* see mount_set_upgrading() */
-	uint32_t   level;               /* see mount_set_level() */
 	bool       parked;              /* see mount_park() */
 	uint64_t  *stale;               /* node ids whose copies in the kernel are still to be dropped, because of that */
 	size_t     stale_count;

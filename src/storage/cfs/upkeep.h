@@ -1,7 +1,7 @@
 /* The server's side of "cluster grow" and "cluster trim".  errand.h is the other side.
  *
- * They come over a connection of their own, whose hello has the node UPKEEP_NODE; a server of 0.1.0 refuses
- * that.  It carries one CFS_LOOK with the name of the job in `bytes`, and one CFS_ANSWER with a sentence. */
+ * They come over a connection of their own, whose hello has the node UPKEEP_NODE.  It carries one
+ * CFS_LOOK with the name of the job in `bytes`, and one CFS_ANSWER with a sentence. */
 #pragma once
 #include "storage/cfs/disk.h"
 #include "storage/cfs/link.h"

@@ -1,6 +1,6 @@
 /* The protocol between a node that uses a tape drive and the node that has it.  Each open() has a TCP
- * connection.  Both sides prove that they have the key of corosync (base/pmf_wire.h).  From level 4 on,
- * all that follows the challenge is inside TLS (base/tunnel.h).
+ * connection.  Both sides prove that they have the key of corosync (base/pmf_wire.h).  All that follows
+ * the challenge is inside TLS (base/tunnel.h).
  *
  *     server   challenge
  *     client   struct pmf_question     its tag is "tape 1023n"

@@ -5,7 +5,6 @@
 #include <signal.h>
 #include <sys/wait.h>
 
-#include "base/feature.h"
 #include "base/log.h"
 #include "base/psk.h"
 #include "databases/engines/mariadb/store.h"
@@ -29,7 +28,7 @@ static pid_t spawn_transfer(struct instance *in, const char *host, const char *a
 	if (r < 0)
 		return r;
 	strlist_take(&argv, xasprintf("%s/mariadb_transfer", in->m->bin_dir));
-	if (*host && level_has(in->level, FEATURE_NODE_TLS))
+	if (*host)
 		strlist_add(&argv, "--tls");
 	strlist_add(&argv, host);
 	strlist_take(&argv, xasprintf("%d", in->port));
@@ -57,8 +56,8 @@ int maria_check_copy(struct instance *in, uint32_t primary, struct err *err)
 	r = r ?: maria_query(in, &maria.remote, "select is_used_lock('" MARIA_CAN_SEND "') as id", &row, err);
 	if (r == 0 && !maria_number(row, "id"))
 		return err_set(err, -ENOTSUP,
-			       "this node needs a new copy, which %s cannot send; install mariadb-backup and "
-			       "release 0.3.0 or later there, or switch to a node that has both",
+			       "this node needs a new copy, which %s cannot send; install mariadb-backup "
+			       "there, or switch to a node that has it",
 			       in->names[primary]);
 	return r;
 }

@@ -1,30 +1,20 @@
 /* Connects two nodes for a copy, and then runs a program on that connection.  It runs as the user of the
  * database.
  *
- *     mariadb_transfer [--tls] HOST PORT KEY_FILE PROGRAM...    connects; the program writes to its output
- *     mariadb_transfer         ""   PORT KEY_FILE PROGRAM...    listens; the program reads its input
+ *     mariadb_transfer --tls HOST PORT KEY_FILE PROGRAM...    connects; the program writes to its output
+ *     mariadb_transfer       ""   PORT KEY_FILE PROGRAM...    listens; the program reads its input
  *
- * Both prove that they have the key.  With --tls they do so by TLS (base/psk.h), and a child process encrypts
- * the data.  Without it they speak the protocol of level 3, which encrypts nothing:
- *
- *     sender:    nonce S
- *     receiver:  nonce R, HMAC-SHA256(key, "r" S R)
- *     sender:    HMAC-SHA256(key, "s" S R)
- */
+ * Both prove by TLS (base/psk.h) that they have the key, and a child process encrypts the data. */
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <nettle/hmac.h>
-#include <nettle/memops.h>
 #include <poll.h>
 #include <stdio.h>
-#include <sys/random.h>
 #include <sys/socket.h>
 
 #include "base/buf.h"
 #include "base/clock.h"
-#include "base/digest.h"
 #include "base/file.h"
 #include "base/tls.h"
 
@@ -35,13 +25,10 @@
 #define KEEPALIVE_S 3
 #define KEEPALIVES  4
 #define KEY_MAX	    256
-#define NONCE_BYTES PSK_START_BYTES
 
 struct meeting {
 	struct pmf_key key;
-	bool starts_tls;
-	struct tls *tls;		/* after its handshake */
-	uint8_t nonces[2][NONCE_BYTES]; /* of the sender, of the receiver */
+	struct tls *tls; /* after its handshake */
 };
 
 static void set_option(int fd, int level, int name, int value)
@@ -57,47 +44,6 @@ static void set_patience(int fd, int seconds)
 	(void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
 }
 
-static bool put(int fd, const uint8_t *bytes, size_t len)
-{
-	return send(fd, bytes, len, MSG_NOSIGNAL) == (ssize_t)len;
-}
-
-static bool get(int fd, uint8_t *bytes, size_t len)
-{
-	return recv(fd, bytes, len, MSG_WAITALL) == (ssize_t)len;
-}
-
-static bool put_nonce(int fd, uint8_t nonce[NONCE_BYTES])
-{
-	return getrandom(nonce, NONCE_BYTES, 0) == NONCE_BYTES && put(fd, nonce, NONCE_BYTES);
-}
-
-static void sign(const struct meeting *m, uint8_t role, uint8_t ret[SHA256_DIGEST_SIZE])
-{
-	struct hmac_sha256_ctx hmac;
-
-	hmac_sha256_set_key(&hmac, m->key.len, m->key.bytes);
-	hmac_sha256_update(&hmac, 1, &role);
-	hmac_sha256_update(&hmac, sizeof m->nonces, (const uint8_t *)m->nonces);
-	hmac_sha256_finish(&hmac, SHA256_DIGEST_SIZE, ret);
-}
-
-static bool put_proof(int fd, const struct meeting *m, uint8_t role)
-{
-	uint8_t proof[SHA256_DIGEST_SIZE];
-
-	sign(m, role, proof);
-	return put(fd, proof, sizeof proof);
-}
-
-static bool get_proof(int fd, const struct meeting *m, uint8_t role)
-{
-	uint8_t proof[SHA256_DIGEST_SIZE], right[SHA256_DIGEST_SIZE];
-
-	sign(m, role, right);
-	return get(fd, proof, sizeof proof) && memeql_sec(proof, right, sizeof proof);
-}
-
 static bool shake_hands(int fd, struct meeting *m, unsigned role)
 {
 	m->tls = tls_handshake(fd, &(struct psk_pair){ .own = psk_derive(&m->key, "copy") }, role);
@@ -106,20 +52,16 @@ static bool shake_hands(int fd, struct meeting *m, unsigned role)
 
 static bool greet_receiver(int fd, struct meeting *m)
 {
-	if (m->starts_tls)
-		return put(fd, (const uint8_t *)psk_start_tls, PSK_START_BYTES) &&
-		       shake_hands(fd, m, GNUTLS_CLIENT);
-	return put_nonce(fd, m->nonces[0]) && get(fd, m->nonces[1], NONCE_BYTES) && get_proof(fd, m, 'r') &&
-	       put_proof(fd, m, 's');
+	return send(fd, psk_start_tls, PSK_START_BYTES, MSG_NOSIGNAL) == PSK_START_BYTES &&
+	       shake_hands(fd, m, GNUTLS_CLIENT);
 }
 
 static bool greet_sender(int fd, struct meeting *m)
 {
-	if (!get(fd, m->nonces[0], NONCE_BYTES))
-		return false;
-	if (psk_starts_tls(m->nonces[0]))
-		return shake_hands(fd, m, GNUTLS_SERVER);
-	return put_nonce(fd, m->nonces[1]) && put_proof(fd, m, 'r') && get_proof(fd, m, 's');
+	char first[PSK_START_BYTES];
+
+	return recv(fd, first, sizeof first, MSG_WAITALL) == sizeof first && psk_starts_tls(first) &&
+	       shake_hands(fd, m, GNUTLS_SERVER);
 }
 
 /* These two return a connection to a node that has the key, or -1. */
@@ -228,8 +170,7 @@ static int run(struct meeting *m, const char *host, const char *port, char **pro
 	set_option(fd, IPPROTO_TCP, TCP_KEEPCNT, KEEPALIVES);
 	if (*host)
 		set_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, STALL_MS);
-	if (m->tls)
-		fd = fork_relay(m->tls);
+	fd = fork_relay(m->tls);
 	if (fd >= 0 && dup2(fd, *host ? STDOUT_FILENO : STDIN_FILENO) >= 0)
 		execv(program[0], program);
 	return err_set(err, -errno, "cannot run %s: %s", program[0], strerror(errno));
@@ -237,12 +178,13 @@ static int run(struct meeting *m, const char *host, const char *port, char **pro
 
 int main(int argc, char **argv)
 {
-	struct err err = { .text = "usage: mariadb_transfer [--tls] HOST PORT KEY_FILE PROGRAM..." };
-	struct meeting m = { .starts_tls = argc > 2 && streq(argv[1], "--tls") && *argv[2] };
+	struct err err = { .text = "usage: mariadb_transfer {--tls HOST | ''} PORT KEY_FILE PROGRAM..." };
+	bool sends = argc > 1 && streq(argv[1], "--tls");
+	struct meeting m = { 0 };
 
-	argc -= m.starts_tls;
-	argv += m.starts_tls;
-	if (argc > 4 && *argv[1] != '-' && read_key(argv[3], &m.key, &err) == 0)
+	argc -= sends;
+	argv += sends;
+	if (argc > 4 && sends == (*argv[1] != '\0') && read_key(argv[3], &m.key, &err) == 0)
 		(void)run(&m, argv[1], argv[2], argv + 4, &err);
 	tls_free(m.tls);
 	(void)fprintf(stderr, "error: %s\n", err.text);
