@@ -23,7 +23,7 @@ foreach room, names : {
     'converge_wanted', 'export_file', 'history', 'import', 'piecemeal', 'show_schema', 'submit', 'tables', 'xml_devices',
     'xml_export', 'xml_input', 'xml_tables'],
   'databases': ['database', 'database_backup', 'database_recover', 'database_settings', 'database_tls', 'database_verify', 'moment',
-    'database_change', 'database_commit', 'database_compare', 'database_connect', 'database_nodes', 'database_tool', 'database_create', 'database_restore',
+    'database_change', 'database_compare', 'database_connect', 'database_nodes', 'database_tool', 'database_create', 'database_restore',
     'operation', 'upgrade', 'upgrade_check', 'upgrade_status',
     'database_from_backups', 'database_peer', 'database_secret', 'database_slots', 'database_status', 'pooler'],
   'disks': ['automatic_groups', 'device_add', 'device_groups', 'disk_pair', 'disks', 'global_devices'],

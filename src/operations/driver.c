@@ -45,7 +45,7 @@ static int query_table(json_t **ret, struct err *err)
 int driver_look(struct operation_driver *d, struct err *err)
 {
 	_cleanup_json_ json_t *table = NULL, *config = NULL, *status = NULL;
-	int r = d->is_private ? 0 : query_table(&table, err);
+	int r = d->scene.only_prints ? 0 : query_table(&table, err);
 
 	r = r ?: query(METHOD("Config"), NULL, &config, err) ?: query(METHOD("Status"), NULL, &status, err);
 	if (r < 0)
@@ -152,7 +152,7 @@ int driver_act(struct operation_driver *d)
 		return check_stop(d, &effect);
 	if (effect.kind == OPERATION_PASS)
 		return pass(d, &effect);
-	if (effect.kind != OPERATION_WRITE || !d->is_private)
+	if (effect.kind != OPERATION_WRITE || !d->scene.only_prints)
 		return call(d, &effect);
 	operation_table_write(d->table, effect.request, d->operation->serial + 1, realtime_ms());
 	return 0;

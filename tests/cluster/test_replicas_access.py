@@ -118,17 +118,6 @@ def test_lines_continue_in_a_file_that_the_setting_names(db):
     assert not admits(db, db.primary)
 
 
-def test_they_do_not_continue_in_a_group_of_release_0_3(db):
-    for node in db.cluster.nodes():
-        write(db, node, "wri\\\nter\n", "/srv/banned")
-    db.lab.sh("node1", "cluster set -p compatibility=0.3.0")
-    try:
-        assert set_access(db, "host all @/srv/banned all reject").returncode == 0
-        assert admits(db, db.primary)
-    finally:
-        db.lab.sh("node1", "cluster set -p compatibility=0.4.0")
-
-
 @pytest.mark.parametrize("options", [[], ["--dry-run"]])
 @pytest.mark.parametrize("text, says", [
     (f"{REJECT}\nhost all all 10.0.0.0/33 md5", '"host all all 10.0.0.0/33 md5": invalid CIDR mask'),

@@ -160,7 +160,5 @@ def test_export_of_device_groups_can_be_read_again(command, tmp_path):
     ("/dev/nfs-dg/home", "nfs-dg-home"), ("/dev/md/nfs-dg", "md-nfs-dg"),
     ("/dev/drbd/by-res/nfs-dg/0", "drbd-nfs-dg-0")])
 def test_the_global_name_of_a_volume(device, name, command):
-    got, _ = command(f"cldevice share --dry-run {device}", {**STATUS, "level": 2})
+    got, _ = command(f"cldevice share --dry-run {device}", STATUS)
     assert f"MountPoint=/dev/global/.devices/{name} -p Device={device} " in got.stdout
-    got, requests = command(f"cldevice share {device}", {**STATUS, "level": 1})
-    assert got.returncode and "scversions -c" in got.stderr and requests == []

@@ -44,7 +44,7 @@ static bool read_rules(const char *property, struct rules *ret)
 {
 	_cleanup_free_ char *data_dir = scratch_path("data");
 	struct method method = { .resource = &(struct get_resource_reply){ 0 } };
-	const struct instance instance = { .m = &method, .data_dir = data_dir, .level = 4 };
+	const struct instance instance = { .m = &method, .data_dir = data_dir };
 	struct err err = { 0 };
 	size_t lines = 0;
 

@@ -84,8 +84,7 @@ static int prepare(const struct devices *d, struct err *err)
 	return r < 0 ? err_prefix(err, r, "DRBD resource %s does not start", d->name) : 0;
 }
 
-/* drbdadm prints a line for each volume.  A stale disk of the other node comes first.  cldevicegroup of release 0.1.0 reads it from this text,
- * so its words are fixed.  Caller frees. */
+/* drbdadm prints a line for each volume.  A stale disk of the other node comes first.  Caller frees. */
 static char *find_trouble(const struct devices *d, bool *ret_peer_stale)
 {
 	_cleanup_(strlist_done) struct strlist volumes = { 0 };

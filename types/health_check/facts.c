@@ -66,8 +66,6 @@ static void add_database(const struct get_resource_reply *instances, struct fact
 	facts->is_synchronous = facts->is_in_quorum &&
 				role->election.record.acks >= (int64_t)role->election.record.members.n &&
 				!strieq(property(instances, "Follows"), "TRUE");
-	if (instances->as_0_3)
-		facts->is_synchronous = facts->is_in_quorum;
 	facts->lag_bytes = report.lag_bytes.n;
 }
 

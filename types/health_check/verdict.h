@@ -12,7 +12,7 @@ struct facts {
 	bool is_replica;     /* it follows a primary, and is not sick */
 	bool serves_readers; /* the cluster would send it readers */
 	bool is_in_quorum;   /* commits may wait for it */
-	bool is_synchronous; /* each commit does; with the Compatibility 0.3.0, the same as is_in_quorum */
+	bool is_synchronous; /* each commit does */
 	uint64_t lag_bytes;
 };
 

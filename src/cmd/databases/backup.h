@@ -11,7 +11,7 @@
 /* ---- database_backup.c ---- */
 
 /* Fails unless the cluster has the level, and the database a place for backups. */
-int backup_need_place(const struct cmdline *line, const char *what, const struct objects *objects,
+int backup_need_place(const struct cmdline *line, const char *what,
 		      const struct database_view *db);
 /* Runs a step of the tool, or fails with its message.
  * *ret (may be NULL): its answer; caller decrefs. */
@@ -20,8 +20,8 @@ int backup_run_step(const struct cmdline *line, const char *what, const char *no
 int backup_need_writable(const struct cmdline *line, const char *what, const struct database_view *db);
 char *backup_time_text(int64_t seconds); /* in the local time zone; caller frees */
 /* For cluster database set.  *ret_key_file: the value of Backup_key_file, or NULL; caller frees. */
-int backup_prepare_set(const struct cmdline *line, const struct objects *objects, char **ret_key_file);
-int backup_add_passphrase(const struct cmdline *line, const struct objects *objects, struct strlist *words);
+int backup_prepare_set(const struct cmdline *line, char **ret_key_file);
+int backup_add_passphrase(const struct cmdline *line, struct strlist *words);
 void backup_add_to_json(const struct database_view *db, json_t *database);
 void backup_print_status(const struct database_view *db);
 int cluster_database_backup(const struct cmdline *line);

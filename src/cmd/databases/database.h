@@ -42,11 +42,10 @@ int database_check_service_removal(const struct cmdline *line, const struct obje
 char *database_describe_guests(const struct database_view *db);
 const struct engine_profile *database_engine(const struct database_view *db);
 /* Refuses unless a database of this engine can have a peer in this cluster. */
-int database_need_peers(const struct cmdline *line, const struct objects *objects,
-			const struct engine_profile *engine);
+int database_need_peers(const struct cmdline *line, const struct engine_profile *engine);
 void database_add_following(struct strlist *words, const char *hosts); /* the properties of a follower */
 /* Adds the properties for --peer-user and --peer-password-file. */
-int database_add_peer_login(const struct cmdline *line, const struct objects *objects,
+int database_add_peer_login(const struct cmdline *line,
 			    const struct engine_profile *engine, struct strlist *words);
 json_t *database_upgrade_json(const struct database_view *db); /* NULL: it has no upgrade; caller decrefs */
 /* [{client, for, string}], empty if the database has an address for writers; caller decrefs. */
@@ -66,8 +65,6 @@ int database_access(const struct cmdline *line, const struct engine_profile *eng
 /* The end of "cluster restore": shows the copies of each database that has no primary yet, or whose group is
  * one of new_groups.  Waits for its primary, or fails with the cure. */
 int databases_await_restored(const struct cmdline *line, const struct strlist *new_groups);
-/* Names each setting that stops applying when a cluster at level 2 is committed. */
-int databases_warn_of_commit(const struct cmdline *line);
 
 int cluster_database_add_node(const struct cmdline *line);
 int cluster_database_compare(const struct cmdline *line);

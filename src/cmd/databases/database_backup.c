@@ -33,16 +33,14 @@ static const char *place_of(const struct database_view *db)
 	return resource_prop(db->config, "Backup")->value;
 }
 
-int backup_need_place(const struct cmdline *line, const char *what, const struct objects *objects,
+int backup_need_place(const struct cmdline *line, const char *what,
 		      const struct database_view *db)
 {
 	_cleanup_free_ char *why = xasprintf(
 		"it has no backup repository; name one with cluster database set -p Backup=PLACE %s",
 		db->config->name);
 
-	return client_require(line, what, objects->status, FEATURE_BACKUPS)
-		       ?: *place_of(db) ? EXIT_OK
-					: command_failed(line, EXIT_STATE, what, why);
+	return *place_of(db) ? EXIT_OK : command_failed(line, EXIT_STATE, what, why);
 }
 
 int backup_need_writable(const struct cmdline *line, const char *what, const struct database_view *db)
@@ -161,7 +159,7 @@ int cluster_database_list_backups(const struct cmdline *line)
 	struct database_view db;
 	int r = database_read(line, "list the backups of", &objects, &db);
 
-	r = r ?: backup_need_place(line, what, &objects, &db) ?: read_list(line, what, &objects, &db, &list);
+	r = r ?: backup_need_place(line, what, &db) ?: read_list(line, what, &objects, &db, &list);
 	if (list && cmdline_has(line, OPT_JSON))
 		print_json(list->json);
 	else if (list)
@@ -179,7 +177,7 @@ int cluster_database_backup(const struct cmdline *line)
 	struct database_view db;
 	int r = database_read(line, "back up", &objects, &db);
 
-	r = r ?: backup_need_place(line, what, &objects, &db) ?: database_need_primary(line, "back up", &db);
+	r = r ?: backup_need_place(line, what, &db) ?: database_need_primary(line, "back up", &db);
 	r = r ?: backup_need_writable(line, what, &db) ?: read_list(line, what, &objects, &db, &list);
 	if (r != EXIT_OK)
 		return r;
@@ -204,9 +202,8 @@ int cluster_database_take_over(const struct cmdline *line)
 	_cleanup_json_ json_t *request = ju_pack("{ss}", "id", id);
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	struct database_view db;
-	int r = database_read(line, "back up", &objects, &db) ?: backup_need_place(line, what, &objects, &db);
+	int r = database_read(line, "back up", &objects, &db) ?: backup_need_place(line, what, &db);
 
-	r = r ?: client_require(line, what, objects.status, FEATURE_BACKUP_LEDGER);
 	r = r ?: database_need_primary(line, "back up", &db) ?: backup_need_writable(line, what, &db);
 	if (r != EXIT_OK)
 		return r;
@@ -226,21 +223,14 @@ int cluster_database_take_over(const struct cmdline *line)
 
 /* ---- set and status ---- */
 
-int backup_prepare_set(const struct cmdline *line, const struct objects *objects, char **ret_key_file)
+int backup_prepare_set(const struct cmdline *line, char **ret_key_file)
 {
 	const char *key = cmdline_get(line, OPT_BACKUP_KEY);
-	enum feature needed =
-		database_line_sets(line, "Backup_max_backlog=") ? FEATURE_BACKLOG_LIMIT : FEATURE_BACKUPS;
 
-	if (!key && !database_line_sets(line, "Backup"))
-		return EXIT_OK;
-	return client_require(line, "set up backups", objects->status, needed)
-		       ?: key
-			  ? database_store_secret(line, key, cmdline_has(line, OPT_ONLY_PRINT), ret_key_file)
-			  : EXIT_OK;
+	return key ? database_store_secret(line, key, cmdline_has(line, OPT_ONLY_PRINT), ret_key_file) : EXIT_OK;
 }
 
-int backup_add_passphrase(const struct cmdline *line, const struct objects *objects, struct strlist *words)
+int backup_add_passphrase(const struct cmdline *line, struct strlist *words)
 {
 	const char *file = cmdline_get(line, OPT_BACKUP_PASSPHRASE);
 	_cleanup_free_ char *path = NULL;
@@ -248,8 +238,7 @@ int backup_add_passphrase(const struct cmdline *line, const struct objects *obje
 
 	if (!file)
 		return EXIT_OK;
-	r = client_require(line, "encrypt the backups", objects->status, FEATURE_BACKUP_ENCRYPTION);
-	r = r ?: database_store_secret(line, file, cmdline_has(line, OPT_ONLY_PRINT), &path);
+	r = database_store_secret(line, file, cmdline_has(line, OPT_ONLY_PRINT), &path);
 	if (r != EXIT_OK)
 		return r;
 	command_note(line, "Keep this passphrase outside the cluster, too.  No export has it, and no backup "

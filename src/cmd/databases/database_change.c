@@ -70,11 +70,11 @@ int cluster_database_set(const struct cmdline *line)
 
 	r = r ?: pooler_check(line, &objects, database_engine(&db));
 	r = r ?: database_settings(line, &objects, db.config, &settings, &files);
-	r = r ?: backup_prepare_set(line, &objects, &backup_key);
+	r = r ?: backup_prepare_set(line, &backup_key);
 	r = r ?: database_access(line, database_engine(&db), &access);
 	step_words(&words, "clresource set");
-	r = r ?: database_add_peer_login(line, &objects, database_engine(&db), &words);
-	r = r ?: backup_add_passphrase(line, &objects, &words);
+	r = r ?: database_add_peer_login(line, database_engine(&db), &words);
+	r = r ?: backup_add_passphrase(line, &words);
 	if (r != EXIT_OK)
 		return r;
 	steps_begin(line);

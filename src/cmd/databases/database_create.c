@@ -1,7 +1,6 @@
 /* cluster database create and remove: run the commands that an administrator would use, and print them. */
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "cmd/common/client.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/common/view.h"
@@ -26,7 +25,6 @@ struct plan {
 	char *nodes, *settings, *setting_files, *access;
 	struct strlist secrets; /* options of clresource */
 	size_t node_count;
-	bool knows_sites; /* the types of the cluster have the property Wait_for */
 };
 
 static void plan_init(struct plan *p, const struct cmdline *line, const struct objects *objects)
@@ -116,10 +114,9 @@ static int check_backups(struct plan *p, const char *what)
 			return command_usage(line,
 					     "--from-backups names the source of the data and the place of "
 					     "the backups; leave out --adopt, --follow and -p Backup");
-		r = client_require(line, what, p->objects->status, FEATURE_STORED_PROPERTIES);
-		r = r ?: from_backups_check(line, what, p->name);
+		r = from_backups_check(line, what, p->name);
 	}
-	r = r ?: backup_prepare_set(line, p->objects, &key_file) ?: backup_add_passphrase(line, p->objects, &p->secrets);
+	r = r ?: backup_prepare_set(line, &key_file) ?: backup_add_passphrase(line, &p->secrets);
 	if (key_file)
 		step_property(&p->secrets, "Backup_key_file", key_file);
 	return r;
@@ -166,11 +163,10 @@ static int check_plan(struct plan *p, const struct objects *objects)
 		    address_check(hosts[i], runs_here && (i > 0 || !cmdline_has(p->line, OPT_ROUTED)), &err) <
 			    0)
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
-	p->knows_sites = level_has(objects->status->level, FEATURE_SITES);
 	r = pooler_check(p->line, objects, p->engine) ?: choose_nodes(p, objects->status, what);
 	r = r ?: database_settings(p->line, objects, &no_resource_config, &p->settings, &p->setting_files);
 	r = r ?: database_access(p->line, p->engine, &p->access);
-	return r ?: database_add_peer_login(p->line, objects, p->engine, &p->secrets) ?: check_backups(p, what);
+	return r ?: database_add_peer_login(p->line, p->engine, &p->secrets) ?: check_backups(p, what);
 }
 
 /* ---- the steps; each returns the exit code of its command ---- */
@@ -273,10 +269,9 @@ static int make_instances(struct plan *p)
 		database_add_following(&words, cmdline_get(line, OPT_PEER));
 	FOR_ALL(word, p->secrets)
 		strlist_add(&words, word);
-	if (p->knows_sites && !database_line_sets(line, "Wait_for="))
+	if (!database_line_sets(line, "Wait_for="))
 		step_property(&words, "Wait_for", "ENOUGH_REPLICAS");
-	if (level_has(p->objects->status->level, FEATURE_REPLICATION_TLS) &&
-	    !database_line_sets(line, "Replication_tls="))
+	if (!database_line_sets(line, "Replication_tls="))
 		database_add_default_tls(line, p->engine, p->settings, &words);
 	if (cmdline_has(line, OPT_EMPTY_UNLOGGED))
 		step_property(&words, "Empty_unlogged", "TRUE");
@@ -359,17 +354,6 @@ static void print_start(const struct plan *p)
 	step_print(p->line, reset, p->name);
 }
 
-/* The change is made, but an instance or the address of the readers has not started. */
-static void remove_again(const struct plan *p, const char *const *groups)
-{
-	_cleanup_(objects_done) struct objects objects = { 0 };
-
-	(void)puts("The database has not started, so its configuration is removed.  Data that exist stay.");
-	if (objects_read(p->line, &objects) != EXIT_OK ||
-	    steps_delete_groups(p->line, &objects, groups) != EXIT_OK)
-		command_note(p->line, "To remove the rest: cluster database remove %s", p->name);
-}
-
 /* The operation configures the database.  The check comes first, so that a refusal names its step. */
 static int hand_over_change(struct plan *p, struct create_facts *facts)
 {
@@ -381,18 +365,6 @@ static int hand_over_change(struct plan *p, struct create_facts *facts)
 	r = change_end(&trial, r);
 	if (r != EXIT_OK && !exit_is_hopeless(r))
 		(void)fputs("Nothing was changed.\n", stderr);
-	return r;
-}
-
-/* Before level 5 only a database that exists can have an operation.  Signals wait until that has begun. */
-static int make_change(struct plan *p, const char *const *groups)
-{
-	int r = collect_steps(p, p->objects);
-
-	client_finish_steps();
-	r = steps_end(p->line, r);
-	if (r != EXIT_OK && p->line->batch->changed && !exit_is_hopeless(r))
-		remove_again(p, groups);
 	return r;
 }
 
@@ -409,7 +381,7 @@ static int configure_and_start(struct plan *p, const struct cmdline *patient)
 	const char *groups[] = { cmdline_has(p->line, OPT_POOLER) ? p->pooler_group : "", p->group,
 				 p->instances_group,
 				 cmdline_has(p->line, OPT_READERS) ? p->readers_group : "", NULL };
-	bool has_started = false, is_whole = level_has(p->objects->status->level, FEATURE_WHOLE_OPERATIONS);
+	bool has_started = false;
 	bool is_from_backups = cmdline_has(p->line, OPT_FROM_BACKUPS);
 	struct create_facts facts = { .node = p->first,
 				      .title = p->engine->title,
@@ -418,9 +390,8 @@ static int configure_and_start(struct plan *p, const struct cmdline *patient)
 					 .facts = ORDER_FACTS(create_facts, &facts),
 					 .ret_is_final = &has_started };
 	_cleanup_(objects_done) struct objects now = { 0 };
-	int r = (is_whole ? hand_over_change(p, &facts) : make_change(p, groups))
-			?: objects_read(patient, &now);
-	bool may_exist = is_whole ? r == EXIT_OK : p->line->batch->changed;
+	int r = hand_over_change(p, &facts) ?: objects_read(patient, &now);
+	bool may_exist = r == EXIT_OK;
 
 	if (is_from_backups)
 		from_backups_add_facts(p->line, &facts);
@@ -431,15 +402,6 @@ static int configure_and_start(struct plan *p, const struct cmdline *patient)
 	}
 	json_decref(facts.change);
 	strlist_done(&facts.given);
-	if (r != EXIT_OK && p->line->batch->changed &&
-	    (exit_is_hopeless(r) ||
-	     (r == EXIT_TIMEOUT && !level_has(p->objects->status->level, FEATURE_OPERATIONS))))
-		command_note(p->line,
-			     "The database is configured.  If cluster operation list does not show it, wait "
-			     "until %s has the data, "
-			     "and run: clresourcegroup online -eM %s; clresource set -p First_node= -p "
-			     "Adopt=FALSE %s",
-			     p->first, p->group, p->name);
 	if (may_exist && !has_started && (r == EXIT_TIMEOUT || exit_is_hopeless(r)))
 		return EXIT_NUMBER + 1; /* as released */
 	return r;

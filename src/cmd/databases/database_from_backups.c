@@ -17,7 +17,7 @@ char *from_backups_place(const struct cmdline *line)
 	return xstrndup(place, len - (len > 1 && place[len - 1] == '/'));
 }
 
-/* Validate would make a repository of any directory.  One of release 0.3.0 has no list of names. */
+/* Validate would make a repository of any directory.  A repository without a ledger has no list of names. */
 int from_backups_check(const struct cmdline *line, const char *what, const char *name)
 {
 	_cleanup_free_ char *place = from_backups_place(line), *mark = xasprintf("%s/" MARK_FILE, place);

@@ -53,20 +53,20 @@ static struct instance_report holder(const struct turn *t)
 	return database_report(&t->db, t->db.primary);
 }
 
-int database_need_peers(const struct cmdline *line, const struct objects *objects,
+int database_need_peers(const struct cmdline *line,
 			const struct engine_profile *engine)
 {
 	if (engine->lacks.peer)
 		return command_failed(line, EXIT_INVALID, "use a peer", engine->lacks.peer);
-	return client_require(line, "use a peer", objects->status, FEATURE_DATABASE_PEERS);
+	return EXIT_OK;
 }
 
-int database_add_peer_login(const struct cmdline *line, const struct objects *objects,
+int database_add_peer_login(const struct cmdline *line,
 			    const struct engine_profile *engine, struct strlist *words)
 {
 	const char *file = cmdline_get(line, OPT_PEER_PASSWORD), *user = cmdline_get(line, OPT_PEER_USER);
 	_cleanup_free_ char *path = NULL;
-	int r = file || user || cmdline_has(line, OPT_PEER) ? database_need_peers(line, objects, engine)
+	int r = file || user || cmdline_has(line, OPT_PEER) ? database_need_peers(line, engine)
 							    : EXIT_OK;
 
 	if (r == EXIT_OK && file)
@@ -95,7 +95,7 @@ static int run_turn(const struct cmdline *given, const struct operation_kind *ki
 	const struct cmdline line = cmdline_without_deadline(given);
 	_cleanup_(turn_done) struct turn t = { &line, kind->verb, line.operands.v[0], .order.kind = kind };
 	int r = database_read(&line, t.verb, &t.objects, &t.db)
-			?: database_need_peers(&line, &t.objects, database_engine(&t.db));
+			?: database_need_peers(&line, database_engine(&t.db));
 
 	if (r != EXIT_OK)
 		return r;

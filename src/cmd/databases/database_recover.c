@@ -5,7 +5,6 @@
 #include <time.h>
 
 #include "base/clock.h"
-#include "base/feature.h"
 #include "base/json.h"
 #include "cmd/agents/template.h"
 #include "cmd/cluster/cluster.h"
@@ -301,12 +300,12 @@ static int print_plan(struct restore *p)
 	return EXIT_OK;
 }
 
-/* A stored restore in place has an id of its own on the nodes.  The others can be found again by their goal;
+/* A restore in place has an id of its own on the nodes.  One with --into can be found again by its goal;
  * but the end of the archive moves, so only a recovery to a time can be used again. */
 static int begin(struct restore *p)
 {
 	_cleanup_free_ char *id = xasprintf("%s%" PRId64, p->order.goal, p->line->run);
-	bool has_own_id = !p->into && level_has(p->objects.status->level, FEATURE_OPERATIONS);
+	bool has_own_id = !p->into;
 	int r = (p->into ? plan_new_database(p) : EXIT_OK) ?: print_plan(p);
 
 	if (r != EXIT_OK || cmdline_has(p->line, OPT_ONLY_PRINT))
@@ -352,8 +351,7 @@ static int tell_earlier_end(const struct restore *p)
 	return database_need_primary(p->line, "restore", &p->db);
 }
 
-/* Finds a restore that has no open record: that of release 0.3.0, of a lower level, or into a database that
- * has failed. */
+/* Finds a restore that has no open record, but whose file on a node is named by its goal. */
 static int find_interrupted(struct restore *p)
 {
 	const struct election_record *record = &p->db.role->election.record;
@@ -409,10 +407,8 @@ int cluster_database_recover(const struct cmdline *given)
 						     .what = xasprintf("restore database %s",
 								       line->operands.v[0]) };
 	int r = database_read(line, "restore", &p.objects, &p.db)
-			?: backup_need_place(line, p.what, &p.objects, &p.db);
+			?: backup_need_place(line, p.what, &p.db);
 
-	if (r == EXIT_OK && cmdline_has(line, OPT_BACKUP))
-		r = client_require(line, p.what, p.objects.status, FEATURE_CHOSEN_BACKUP);
 	r = r ?: read_time(&p) ?: backup_need_writable(line, p.what, &p.db);
 	if (r != EXIT_OK)
 		return r;

@@ -168,20 +168,19 @@ static int carry_out(const struct cmdline *line, const struct database_view *db,
 	return operation_preempts(line, db, order, &r) ? r : operation_run(line, db, order);
 }
 
-/* node: gets the first data; NULL: the nodes have copies.  The runner of an older release does not elect. */
+/* node: gets the first data; NULL: the nodes have copies. */
 static int begin(const struct cmdline *line, const struct database_view *db, const char *node)
 {
 	const struct restore_anew_facts facts = {
 		.node = node,
 		.is_new = !cmdline_has(line, OPT_ADOPT),
-		.elects = level_has(db->cluster->level, FEATURE_WHOLE_OPERATIONS),
+		.elects = true, /* a runner of 0.5.0 reads it */
 	};
 	const struct operation_order anew = { &operation_restore_anew, node,
 					      .facts = ORDER_FACTS(restore_anew_facts, &facts) };
-	const struct operation_order elect = { &operation_elect, .needs = FEATURE_WHOLE_OPERATIONS };
-	int r = carry_out(line, db, node ? &anew : &elect);
+	const struct operation_order elect = { &operation_elect };
 
-	return r != EXIT_OK || !node || facts.elects ? r : operation_run(line, db, &elect);
+	return carry_out(line, db, node ? &anew : &elect);
 }
 
 int cluster_database_restore(const struct cmdline *given)

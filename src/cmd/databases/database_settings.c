@@ -1,5 +1,4 @@
 /* The options -s, --secret-setting and -u.  A name is in Settings or in Setting_files, never in both. */
-#include "base/feature.h"
 #include "base/secret.h"
 #include "cmd/common/client.h"
 #include "cmd/databases/operation.h"
@@ -45,7 +44,7 @@ static int check_for_secrets(const struct cmdline *line, const struct objects *o
 	json_object_foreach(given, name, json) {
 		const char *value = json_string_value(json);
 
-		if (is_password(name, value) && level_has(objects->status->level, FEATURE_SECRET_SETTINGS) &&
+		if (is_password(name, value) &&
 		    !is_public_already(objects, name, value))
 			return err_set(
 				err, -1,
@@ -94,7 +93,7 @@ static int remove_named(const struct cmdline *line, const struct settings *given
 	return 0;
 }
 
-static int apply_given(const struct cmdline *line, const struct objects *objects,
+static int apply_given(const struct cmdline *line,
 		       const struct settings *given, const struct settings *all)
 {
 	const char *name;
@@ -106,12 +105,8 @@ static int apply_given(const struct cmdline *line, const struct objects *objects
 	}
 	json_object_foreach(given->files, name, value) {
 		_cleanup_free_ char *path = NULL;
-		int r = client_require(line, "keep a setting secret", objects->status,
-				       FEATURE_SECRET_SETTINGS);
+		int r = database_store_secret(line, json_string_value(value), cmdline_has(line, OPT_ONLY_PRINT), &path);
 
-		r = r
-			    ?: database_store_secret(line, json_string_value(value),
-						     cmdline_has(line, OPT_ONLY_PRINT), &path);
 		if (r != EXIT_OK)
 			return r;
 		command_note(line, "Keep the value of %s outside the cluster, too; no export has it", name);
@@ -136,7 +131,7 @@ int database_settings(const struct cmdline *line, const struct objects *objects,
 	if (r < 0 || read_given(line, &given, &err) < 0 || remove_named(line, &given, &all, &err) < 0 ||
 	    check_for_secrets(line, objects, given.open, &err) < 0)
 		return command_failed(line, EXIT_INVALID, "change the settings", err.text);
-	r = apply_given(line, objects, &given, &all);
+	r = apply_given(line, &given, &all);
 	if (r != EXIT_OK)
 		return r;
 	*ret = settings_format(all.open);

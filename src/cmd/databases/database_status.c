@@ -67,9 +67,9 @@ static void print_exposure(const struct database_view *db, const char *exposure)
 		(void)printf("%sMore synchronous standbys need more working replicas, one in another site.\n",
 			     database_engine(db)->lacks.several_acks ?: "");
 	else
-		(void)printf("To let commits wait for enough replicas: %scluster database set -p "
+		(void)printf("To let commits wait for enough replicas: cluster database set -p "
 			     "Wait_for=ENOUGH_REPLICAS %s\n",
-			     *waits ? "" : "scversions -c, then ", db->config->name);
+			     db->config->name);
 }
 
 static void print_database(const struct objects *objects, const struct database_view *db,

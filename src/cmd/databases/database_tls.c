@@ -1,7 +1,6 @@
 /* cluster database encrypt-replication, and what create and status do about TLS. */
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "cmd/common/client.h"
 #include "cmd/databases/operation.h"
 #include "cmd/groups/steps.h"
@@ -34,7 +33,7 @@ void database_print_tls(const struct database_view *db)
 	FOR_ALL(on, db->instances->nodes)
 		if (report_read(on->values).tls_unchecked)
 			buf_printf(&unchecked, "%s%s", unchecked.len ? ", " : "", on->node);
-	if (!level_has(db->cluster->level, FEATURE_REPLICATION_TLS) || db->instances->nodes.n < 2)
+	if (db->instances->nodes.n < 2)
 		return;
 	if (wanted(db) != TLS_REQUIRED)
 		(void)printf("Replication does not require TLS.  To change that: cluster database "
@@ -55,7 +54,6 @@ int cluster_database_encrypt_replication(const struct cmdline *line)
 	struct database_view db;
 	int r = database_read(line, verb, &objects, &db);
 
-	r = r ?: client_require(line, "encrypt the replication", objects.status, FEATURE_REPLICATION_TLS);
 	if (r != EXIT_OK)
 		return r;
 	if (!operation_preempts(line, &db, &order, &r)) {

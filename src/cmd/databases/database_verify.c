@@ -14,9 +14,9 @@ int cluster_database_verify(const struct cmdline *line)
 	struct operation_order order = { &operation_verify, .replaces = true,
 					 .facts = ORDER_FACTS(verify_facts, &facts) };
 	struct database_view db;
-	int r = database_read(line, "verify", &objects, &db) ?: backup_need_place(line, what, &objects, &db);
+	int r = database_read(line, "verify", &objects, &db) ?: backup_need_place(line, what, &db);
 
-	r = r ?: client_require(line, what, objects.status, FEATURE_BACKUP_LEDGER) ?: backup_need_writable(line, what, &db);
+	r = r ?: backup_need_writable(line, what, &db);
 	if (r == EXIT_OK && cmdline_has(line, 'n'))
 		r = database_named_node(line, "verify", &objects, &db, &facts.node);
 	if (r != EXIT_OK)

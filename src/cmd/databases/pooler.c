@@ -39,7 +39,7 @@ int pooler_check(const struct cmdline *line, const struct objects *objects,
 		return command_failed(line, EXIT_EXISTS, what, why);
 	if (cmdline_has(line, OPT_ONLY_PRINT) && address_check(host, false, &err) < 0)
 		return command_failed(line, EXIT_INVALID, what, err.text);
-	return client_require(line, what, objects->status, FEATURE_POOLER);
+	return EXIT_OK;
 }
 
 void pooler_add_property(const struct cmdline *line, struct strlist *words)

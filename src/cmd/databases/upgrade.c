@@ -145,7 +145,7 @@ static int begin(const struct upgrade_run *run, const struct operation_order *or
 	return carry_out(run, *order, &plan, false);
 }
 
-/* No operation is open: a command of a lower level has begun the upgrade, or its operation has failed. */
+/* The property Upgrade is set, but no operation is open: it has failed, or has left no record. */
 static int resume(const struct upgrade_run *run, const struct operation_order *order, int to)
 {
 	if (to != run->state.to)

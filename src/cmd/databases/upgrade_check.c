@@ -19,11 +19,6 @@ int upgrade_check_kind(const struct upgrade_run *run)
 {
 	if (database_engine(&run->db)->lacks.upgrade)
 		return upgrade_refuse(run, EXIT_TYPE, "%s", database_engine(&run->db)->lacks.upgrade);
-	if (resource_prop(run->db.config, "Upgrade") == &no_property)
-		return upgrade_refuse(
-			run, EXIT_STATE,
-			"the cluster still works at the level of an earlier release; commit its "
-			"upgrade first: scversions -c");
 	return EXIT_OK;
 }
 

@@ -190,7 +190,7 @@ static int remove_disks(const struct cmdline *line)
 	return each(line, "disk_remove", NULL, "remove disk", check_device_groups);
 }
 
-/* The setting is stored, because earlier releases have accepted it. */
+/* The setting is stored all the same, so that scripts and exports that have it work. */
 static int warn_of_nvme(const struct cmdline *line, const struct view *view, const struct strlist *disks)
 {
 	FOR_ALL(disk, view->status->disks)

@@ -4,7 +4,6 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "base/old_texts.h"
 #include "base/paths.h"
 #include "cmd/disks/automatic_groups.h"
 #include "cmd/disks/disk_pair.h"
@@ -61,7 +60,7 @@ static bool has_stale_peer(const struct group_status *group)
 	bool stale = streq(ju_str(rs->values, "peer_stale", ""), "TRUE");
 
 	FOR_ALL(node, rs->nodes)
-		if (primary && streq(node->node, primary) ? stale && streq(node->status, "DEGRADED") : old_peer_is_stale(node->message))
+		if (stale && primary && streq(node->node, primary) && streq(node->status, "DEGRADED"))
 			return true;
 	return false;
 }
@@ -213,8 +212,6 @@ static int plan_creation(const struct cmdline *line, struct view *view, const st
 		return command_usage(line, "--mount needs two empty disks: -t drbd -d NODE:DISK,NODE:DISK");
 	if (!pair && !change->has.Nodelist)
 		return command_usage(line, "give the nodes of the device group with -n");
-	if (change->has.Size && client_require(line, what, view->status, FEATURE_DATA_VOLUMES) != EXIT_OK)
-		return EXIT_STATE;
 	r = pair ? disk_pair_plan(line, view, change, plan, what) : EXIT_OK;
 	if (r == EXIT_OK && change->has.Copy_from)
 		r = disk_copy_plan(line, view, change, plan, what);

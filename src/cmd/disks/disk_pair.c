@@ -140,8 +140,6 @@ int disk_copy_plan(const struct cmdline *line, const struct view *view, const st
 		return command_usage(line, "--data needs an empty disk: -t rawdisk -d d1, or -t drbd -d NODE:DISK,NODE:DISK");
 	if (mount_point_check(point, NULL) < 0)
 		return command_usage(line, "--data takes the full path of a directory, such as /var/lib/app");
-	if (client_require(line, what, view->status, FEATURE_DATA_COPY) != EXIT_OK)
-		return EXIT_STATE;
 	strlist_split(&nodes, ju_str(plan, "Nodelist", ""), ",");
 	for (size_t i = 0; i < nodes.n; i++) {
 		const struct node_status *node = FIND(view->status->nodes, name, nodes.v[i]);

@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "base/disk_names.h"
-#include "base/feature.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "cmd/common/client.h"
@@ -135,13 +134,13 @@ static json_t *option_nodes(const struct cmdline *line)
 	return nodes.n ? ju_pack("{so}", "nodes", strings_json(&nodes)) : json_object();
 }
 
-/* All nodes of the disk are members, and none reports its size.  Level 1 cannot tell: release 0.1.0 reports no sizes. */
+/* All nodes of the disk are members, and none reports its size. */
 static bool is_gone(const struct view *view, const struct disk_status *disk)
 {
 	FOR_ALL(path, disk->paths)
 		if (path->has.size || !(FIND(view->status->nodes, name, path->node) ?: &no_node_status)->member)
 			return false;
-	return *disk->identity && level_has(view->status->level, FEATURE_DISK_DISCOVERY);
+	return *disk->identity;
 }
 
 int disks_check_clear(const struct cmdline *line, const struct view *view, const struct strlist *names)

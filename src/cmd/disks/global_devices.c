@@ -5,7 +5,6 @@
 #include <stdio.h>
 
 #include "base/disk_names.h"
-#include "base/feature.h"
 #include "base/program.h"
 #include "cmd/disks/disks.h"
 #include "cmd/groups/filesystem.h"
@@ -162,12 +161,8 @@ static int check_whole(const struct target *t)
 
 static int check_type(const struct target *t)
 {
-	struct err err = { 0 };
-
 	if (streq(t->type, "tape"))
 		return refuse(t, EXIT_STATE, "a tape drive needs no sharing; each node has it as " PATH_GLOBAL "/rmt/%s", t->disk + 1);
-	if (t->volume && level_require(t->objects.status->level, FEATURE_SHARED_VOLUMES, NULL, &err) < 0)
-		return refuse(t, EXIT_STATE, "%s", err.text);
 	return EXIT_OK;
 }
 

@@ -1,9 +1,7 @@
-/* Begins an operation.  Until the upgrade is committed the cluster may keep no record, so the command has one
- * of its own. */
+/* Begins an operation.  A dry run has a record of its own, and runs the steps in the command. */
 #include <stdio.h>
 
 #include "base/clock.h"
-#include "base/feature.h"
 #include "cmd/common/client.h"
 #include "cmd/config/submit.h"
 #include "cmd/operations/order.h"
@@ -111,8 +109,6 @@ int operation_carry_out(const struct cmdline *line, const struct operation_targe
 					     .message = cmdline_get(line, OPT_MESSAGE),
 					     .facts = facts };
 	const char *name = target->subject;
-	enum feature feature =
-		subject_of(name).sort == SUBJECT_SERVICE ? FEATURE_SERVICE_OPERATIONS : FEATURE_OPERATIONS;
 	_cleanup_json_ json_t *request =
 		operation_begin_request(order->kind, name, &work, operation_last(target->status, name));
 	_cleanup_(driver_done) struct operation_driver driver = { .scene.subject = name,
@@ -120,9 +116,7 @@ int operation_carry_out(const struct cmdline *line, const struct operation_targe
 	int r = EXIT_OK;
 
 	(void)fflush(stdout);
-	driver.is_private = driver.scene.only_prints || !level_has(target->status->level, feature) ||
-			    !level_has(target->status->level, order->needs);
-	if (driver.is_private)
+	if (only_prints)
 		driver.table = private_table(request);
 	else
 		r = begin(line, target, order, request, &driver);

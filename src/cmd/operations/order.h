@@ -1,7 +1,6 @@
 /* How a command begins an operation, and watches it.  src/operations has the steps.
  * Functions that return int: EXIT_OK, or the exit code after an error message. */
 #pragma once
-#include "base/feature.h"
 #include "cmd/common/options.h"
 #include "operations/driver.h"
 
@@ -19,8 +18,6 @@ struct operation_order {
 	const char *goal; /* equal in two commands that ask for the same; NULL: they all do */
 	bool replaces;	  /* an open operation of another kind or goal */
 	struct order_facts facts;
-	enum feature
-		needs; /* without it the command runs the steps, as it does before the subject has records */
 	bool *ret_is_final; /* it was seen past its point of no return; may be NULL */
 	json_t *first;	    /* a request with secrets, sent before operation_begin; may be NULL */
 	json_t **ret_facts; /* the final facts, if the operation has ended; caller decrefs.  May be NULL */
@@ -49,8 +46,7 @@ int operation_carry_out(const struct cmdline *line, const struct operation_targe
 
 /* ---- watch.c ---- */
 
-/* Prints what the operation of the driver's last look says, until it has ended.  It runs a private one, too.
- */
+/* Prints what the operation of the driver's last look says, until it has ended.  It runs a dry run, too. */
 int operation_watch(const struct cmdline *line, struct operation_driver *driver);
 int operation_look(const struct cmdline *line, struct operation_driver *driver);
 /* The user has been told that a restore has taken effect, or how a roll has ended.  So the same command may

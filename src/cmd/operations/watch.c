@@ -1,7 +1,6 @@
 /* Watches an operation: prints the lines of its record, and the status of the instances that it waits for. */
 #include <inttypes.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 
 #include "base/clock.h"
@@ -11,7 +10,6 @@
 
 #define PASSING_MS 3000	  /* a fault is printed when it has lasted so long */
 #define STALE_MS   60000  /* then this node will hardly hear of the end */
-#define HOLD_MS	   300000 /* signals wait at most so long for a private operation */
 
 struct watch {
 	const struct cmdline *line;
@@ -21,7 +19,6 @@ struct watch {
 	json_t *said;	/* the last progress of each node, and as "" that of the record */
 	json_t *faulted_ms;
 	int64_t current_ms;	    /* when the status was last current */
-	int64_t free_ms;	    /* when the command could last be ended */
 	int64_t serial, changed_ms; /* of the record */
 };
 
@@ -40,7 +37,7 @@ int operation_look(const struct cmdline *line, struct operation_driver *driver)
 	if (driver_look(driver, &err) == 0)
 		return EXIT_OK;
 	why = xasprintf("clusterd does not answer on this node (%s); on another one, %s", err.text,
-			driver->is_private ? "repeat the command" : "run cluster operation wait");
+			driver->scene.only_prints ? "repeat the command" : "run cluster operation wait");
 	return command_failed(line, EXIT_NO_DAEMON, "watch the operation", why);
 }
 
@@ -147,7 +144,7 @@ static int tell_end(const struct watch *w)
 	const struct operation_kind *kind = operation_kind_find(operation);
 	bool has_rounds = kind && kind->has_work_left;
 
-	if ((is_done || has_rounds) && !w->driver->is_private && *operation->untold &&
+	if ((is_done || has_rounds) && !w->driver->scene.only_prints && *operation->untold &&
 	    streq(operation->untold, work->goal))
 		operation_mark_told(w->line, operation);
 	if (is_done)
@@ -163,25 +160,6 @@ static int tell_end(const struct watch *w)
 
 /* ---- the loop ---- */
 
-/* Nobody would finish a private operation.  So Ctrl-C and a lost terminal wait while its clients do. */
-static bool hold_signals(struct watch *w, const struct operation_step *step)
-{
-	const struct operation_driver *d = w->driver;
-	bool holds = d->is_private && operation_is_open(d->operation) &&
-		     (step->stops_clients || streq(d->operation->state, OPERATION_UNDOING));
-	sigset_t polite;
-
-	w->free_ms = holds ? w->free_ms : d->scene.now_ms;
-	holds &= d->scene.now_ms - w->free_ms < HOLD_MS;
-	(void)sigemptyset(&polite);
-	(void)sigaddset(&polite, SIGINT);
-	(void)sigaddset(&polite, SIGTERM);
-	(void)sigaddset(&polite, SIGHUP);
-	(void)sigaddset(&polite, SIGPIPE);
-	(void)sigprocmask(holds ? SIG_BLOCK : SIG_UNBLOCK, &polite, NULL);
-	return holds;
-}
-
 static int check_patience(struct watch *w)
 {
 	const struct operation_driver *d = w->driver;
@@ -194,7 +172,7 @@ static int check_patience(struct watch *w)
 		return EXIT_OK;
 	return command_failed(
 		w->line, EXIT_TIMEOUT, w->what,
-		d->is_private ? "it is not done yet; repeat the command with a longer --deadline"
+		d->scene.only_prints ? "it is not done yet; repeat the command with a longer --deadline"
 			      : "it is not done yet; the cluster goes on, see cluster operation wait");
 }
 
@@ -225,12 +203,10 @@ int operation_watch(const struct cmdline *line, struct operation_driver *d)
 						 purpose_of(d),
 						 .said = json_object(),
 						 .faulted_ms = json_object(),
-						 .current_ms = d->scene.now_ms,
-						 .free_ms = d->scene.now_ms };
+						 .current_ms = d->scene.now_ms };
 
 	for (int64_t id = d->operation->id; d->operation->id == id;) {
 		const struct operation_step *step = operation_step_find(d->operation) ?: &unknown;
-		bool holds = hold_signals(&w, step);
 		int r;
 
 		print_lines(&w);
@@ -238,10 +214,10 @@ int operation_watch(const struct cmdline *line, struct operation_driver *d)
 			return tell_end(&w);
 		if (!d->scene.only_prints && streq(d->operation->state, OPERATION_RUNNING))
 			print_progress(&w, step);
-		r = holds ? EXIT_OK : check_patience(&w);
+		r = check_patience(&w);
 		if (r != EXIT_OK)
 			return r;
-		(void)poll(NULL, 0, d->is_private ? driver_act(d) : pause_ms(&w));
+		(void)poll(NULL, 0, d->scene.only_prints ? driver_act(d) : pause_ms(&w));
 		r = operation_look(line, d);
 		if (r != EXIT_OK)
 			return r;

@@ -1,7 +1,6 @@
 /* The ledger: small files of JSON in PLACE/parhelion/DATABASE, which backup_ledger reads and writes. */
 #include <errno.h>
 
-#include "base/feature.h"
 #include "base/plain.h"
 #include "databases/backups/backup.h"
 
@@ -65,7 +64,7 @@ int ledger_write(struct repository *repo, const char *name, json_t *json, struct
 int ledger_read_trials(struct repository *repo, struct backups *backups, struct err *err)
 {
 	_cleanup_json_ json_t *json = NULL;
-	int r = level_has(repo->in->level, FEATURE_BACKUP_LEDGER) && backups->n
+	int r = backups->n
 			? ledger_read(repo, "trials", &json, err)
 			: 0;
 	const struct backup *full = NULL;

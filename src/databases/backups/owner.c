@@ -4,7 +4,6 @@
 #include <sys/random.h>
 
 #include "api/lib/ask.h"
-#include "base/feature.h"
 #include "base/plain.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/operation_table.h"
@@ -27,10 +26,7 @@ int owner_load_identity(struct repository *repo, bool creates, struct err *err)
 	_cleanup_free_ char *name = NULL;
 	uint64_t bits[2];
 
-	instance_load_level(repo->in);
-	if (!repo->in->level)
-		return err_set(err, -EIO, "the cluster does not tell its level");
-	if (!level_has(repo->in->level, FEATURE_BACKUP_LEDGER) || read_identity(repo) || !creates)
+	if (read_identity(repo) || !creates)
 		return 0;
 	if (getrandom(bits, sizeof bits, 0) != sizeof bits)
 		abort();
@@ -46,9 +42,7 @@ int owner_read(struct repository *repo, struct owner *ret, struct err *err)
 	_cleanup_json_ json_t *json = NULL;
 	int r;
 
-	*ret = (struct owner){ .is_us = true };
-	if (!level_has(repo->in->level, FEATURE_BACKUP_LEDGER))
-		return 0;
+	*ret = (struct owner){ 0 };
 	r = ledger_read(repo, "owner", &json, err);
 	ret->is_us = streq(ju_str(json, "identity", "-"), repo->identity);
 	ret->is_offered = ju_bool(json, "offered", !json);

@@ -6,7 +6,6 @@
 #include <sys/random.h>
 #include <sys/stat.h>
 
-#include "base/feature.h"
 #include "base/file.h"
 #include "base/scan.h"
 #include "base/secret_store.h"
@@ -163,7 +162,7 @@ int place_refuse_strangers(struct instance *in, const struct backups *backups, s
 {
 	struct data_facts facts = { 0 };
 	bool is_new = in->m->create && *method_str(in->m, "First_node", "") &&
-		      (backup_is_active(in) || !level_has(in->level, FEATURE_BACKUP_LEDGER));
+		      backup_is_active(in);
 
 	if (!backups->n || in->db->inspect(in, &facts, NULL) < 0 ||
 	    (!*facts.identity && (!is_new || method_bool(in->m, "Adopt", false))))

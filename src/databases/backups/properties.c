@@ -4,7 +4,6 @@
 #include <gnutls/crypto.h>
 #include <nettle/pbkdf2.h>
 
-#include "base/feature.h"
 #include "databases/backups/backup.h"
 
 #define FILE_NAME  "properties"
@@ -82,7 +81,7 @@ int properties_store(struct repository *repo, json_t **stored, struct err *err)
 	for (size_t i = 0; i < ARRAY_SIZE(kept); i++)
 		if (method_str(repo->in->m, kept[i], NULL))
 			ju_set_str(present, kept[i], method_str(repo->in->m, kept[i], ""));
-	if (!level_has(repo->in->level, FEATURE_STORED_PROPERTIES) || json_equal(present, *stored))
+	if (json_equal(present, *stored))
 		return 0;
 	file = repo->passphrase ? seal(repo->passphrase, present) : ju_pack("{sO}", "plain", present);
 	if (!file)

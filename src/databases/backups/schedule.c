@@ -5,7 +5,6 @@
 #include <poll.h>
 
 #include "base/clock.h"
-#include "base/feature.h"
 #include "base/log.h"
 #include "databases/backups/backup.h"
 
@@ -107,11 +106,9 @@ static void close_archive(struct schedule *s)
 	json_decref(TAKE_PTR(s->properties));
 }
 
-/* The commit of an upgrade gives the cluster its identity. */
 static int prepare_repository(struct schedule *s, struct err *err)
 {
-	instance_load_level(s->in);
-	if (s->repo.config && (*s->repo.identity || !level_has(s->in->level, FEATURE_BACKUP_LEDGER)))
+	if (s->repo.config && *s->repo.identity)
 		return 0;
 	close_archive(s);
 	repository_done(&s->repo);
@@ -345,8 +342,7 @@ static void write_report(const struct schedule *s)
 			 "backup_at", (json_int_t)s->trials.good_at);
 	ju_set_int(report, "restored_at", s->trials.proved.trial.at);
 	ju_set_int(report, "restore_seconds", s->trials.proved.trial.seconds);
-	ju_set_str(report, "untried",
-		   !level_has(s->in->level, FEATURE_BACKUP_LEDGER) ? "" : s->trials.untried);
+	ju_set_str(report, "untried", s->trials.untried);
 	run_file_write(s->in, "archive", "report", report);
 }
 

@@ -1,7 +1,6 @@
 /* The primary begins the operation "verify" after each full backup, and reports the verdicts. */
 #include "api/lib/ask.h"
 #include "base/clock.h"
-#include "base/feature.h"
 #include "base/slow_timer.h"
 #include "databases/backups/backup.h"
 #include "operations/databases/kinds.h"
@@ -73,7 +72,7 @@ void trials_begin_if_due(struct trials *t, const struct instance *in)
 	bool was_skipped = t->judged.trial.verdict == VERDICT_SKIPPED, is_same;
 	struct database_view db;
 
-	if (!is_due(t) || !level_has(in->level, FEATURE_BACKUP_LEDGER) || monotonic_ms() < t->look_ms)
+	if (!is_due(t) || monotonic_ms() < t->look_ms)
 		return;
 	t->look_ms = next_look_ms();
 	if (driver_look(&last, NULL) < 0 ||

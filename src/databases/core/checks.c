@@ -50,8 +50,7 @@ static void describe_scene(const struct keeper *k, struct slot_scene *scene)
 {
 	*scene = (struct slot_scene){
 		.primary = is_promoted(k),
-		.may_follow = k->view.slots_may_follow &&
-			      !k->stance.follows_peer, /* the slots of a peer stay there */
+		.may_follow = !k->stance.follows_peer, /* the slots of a peer stay there */
 		.upstream = k->replica.look.streaming ? k->replica.node : 0,
 		.others = k->view.nodes & ~node_bit(k->setup.self),
 	};

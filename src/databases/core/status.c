@@ -61,7 +61,7 @@ static void report_primary(const struct keeper *k, struct instance_report *repor
 	report->role = INSTANCE_PRIMARY;
 	report->serves = READERS_LAST;
 	report->protected = yes_or_no(holder_is_protected(k));
-	/* With an obstacle there is no takeover, and nodes of 0.2.0 take only 16 values. */
+	/* With an obstacle there is no takeover. */
 	report->always_waits = k->view.durability == DURABILITY_ALWAYS && report->ready != SAID_NO;
 	report->timeline = FIGURE(k->holder.major);
 	if (waited->record.acks && waited->database.acks)

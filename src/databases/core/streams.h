@@ -7,7 +7,7 @@
 /* What the cluster knows at one look. */
 struct slot_scene {
 	bool primary;
-	bool may_follow;	 /* the upgrade is committed, so every keeper copies slots */
+	bool may_follow;	 /* the keepers copy slots: the database follows no peer */
 	uint32_t upstream;	 /* the node that this replica gets the log from now; 0: none */
 	bool upstream_has_slots; /* by its values */
 	nodeset others;		 /* the other instances */

@@ -15,7 +15,7 @@ static nodeset bit_of(uint32_t id)
 	return id ? node_bit(id) : 0;
 }
 
-/* A type of an older level lacks some properties. */
+/* Some properties belong to one engine only. */
 static const char *text(const struct get_resource_reply *resource, const char *name)
 {
 	return (FIND(resource->properties, name, name) ?: &no_property)->value;
@@ -38,7 +38,6 @@ static void read_properties(struct instances_view *view, const struct get_resour
 	view->wait_for = strieq(wait_for, "OWN_SITE")	       ? WAIT_FOR_OWN_SITE
 			 : strieq(wait_for, "ENOUGH_REPLICAS") ? WAIT_FOR_ENOUGH_REPLICAS
 							       : WAIT_FOR_ONE_REPLICA;
-	view->slots_may_follow = *wait_for; /* both come with level 3 */
 	view->replica_timeout_ms = (int64_t)number(rs, "Replica_timeout") * 1000;
 	view->max_loss = number(rs, "Max_loss") << 20;
 	view->max_reader_lag = number(rs, "Max_reader_lag") << 20;

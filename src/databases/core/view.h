@@ -10,7 +10,6 @@ struct instances_view {
 	int64_t generation; /* of the properties */
 	enum durability durability;
 	enum wait_for wait_for;
-	bool slots_may_follow;
 	int64_t replica_timeout_ms;
 	uint64_t max_loss, max_reader_lag; /* bytes */
 	bool has_first, adopts;

@@ -26,7 +26,6 @@ struct engine_profile {
 	struct {
 		const char *name, *value, *work;
 	} idle;
-	bool (*setting_loses_commits)(const char *name); /* and release 0.2.0 accepted it; may be NULL */
 	/* The name of a setting that rules out TLS for replication; NULL: there is none. */
 	const char *(*tls_obstacle)(json_t *settings);
 	bool tls_needs_restart;

@@ -33,7 +33,6 @@ struct instance {
 	gid_t gid;
 	int port;
 	uint32_t self;
-	uint32_t level; /* of the cluster; 0: unknown */
 	nodeset beside; /* the other nodes of its site */
 	char *names[PEER + 1], *private_names[NODE_ID_MAX + 1];
 	struct peer peer;
@@ -167,9 +166,6 @@ void instance_done(struct instance *in);
 int instance_derive(const struct instance *in, const char *what, char ret[static DERIVED_BYTES],
 		    struct err *err);
 int instance_derive_secret(struct instance *in, struct err *err);
-void instance_load_level(struct instance *in);
-/* The upgrade from 0.2.0 is not committed, so stored input means what it meant to that release. */
-bool instance_has_old_defaults(const struct instance *in);
 int instance_load_nodes(struct instance *in, struct err *err);
 uint32_t instance_node(const struct instance *in, const char *name);   /* 0: unknown */
 char *instance_host(const struct instance *in, uint32_t node);	       /* for replication; caller frees */

@@ -11,7 +11,6 @@
 
 #include "api/lib/ask.h"
 #include "base/digest.h"
-#include "base/feature.h"
 #include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/pmf_wire.h"
@@ -74,21 +73,6 @@ int instance_load_nodes(struct instance *in, struct err *err)
 	return 0;
 }
 
-/* A level never falls, so one that has all features is not read again. */
-void instance_load_level(struct instance *in)
-{
-	_cleanup_shape_ const struct get_table_reply *table = NULL;
-
-	if (!level_has_all(in->level) && ASK_READ("GetTable", ju_pack("{ss}", "table", "infrastructure"),
-						  get_table_reply, &table, NULL) == SCHA_ERR_NOERR)
-		in->level = infra_cluster_number(table->data, CLUSTER_LEVEL);
-}
-
-bool instance_has_old_defaults(const struct instance *in)
-{
-	return level_has(in->level, FEATURE_ELECTIONS) && !level_has(in->level, FEATURE_DATABASE_DEFAULTS);
-}
-
 int instance_init(struct instance *in, struct method *m, const struct database *db, struct err *err)
 {
 	const struct passwd *user;
@@ -109,7 +93,6 @@ int instance_init(struct instance *in, struct method *m, const struct database *
 			       in->user);
 	in->uid = user->pw_uid;
 	in->gid = user->pw_gid;
-	instance_load_level(in);
 	return instance_load_nodes(in, err) ?: instance_derive_secret(in, err);
 }
 

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "base/secret.h"
 #include "base/secret_store.h"
 #include "databases/instance/database.h"
@@ -57,8 +56,6 @@ static int validate_file(const struct instance *in, const char *name, const json
 	_cleanup_free_ char *value = NULL;
 	struct err why = { 0 };
 
-	if (in->level && level_require(in->level, FEATURE_SECRET_SETTINGS, NULL, err) < 0)
-		return -ENOTSUP;
 	if (!secret_store_has_path(json_string_value(path)))
 		return err_set(err, -EINVAL,
 			       "Setting_files takes only files of " SECRET_STORE

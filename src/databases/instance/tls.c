@@ -1,7 +1,6 @@
 /* The property Replication_tls.  All servers must offer TLS before any replica insists on it. */
 #include <errno.h>
 
-#include "base/feature.h"
 #include "databases/instance/database.h"
 
 enum tls_state instance_tls(const struct instance *in)
@@ -29,8 +28,6 @@ int instance_validate_tls(const struct instance *in, const char *obstacle, struc
 {
 	if (instance_tls(in) == TLS_OFF)
 		return 0;
-	if (in->level && level_require(in->level, FEATURE_REPLICATION_TLS, NULL, err) < 0)
-		return -ENOTSUP;
 	if (obstacle)
 		return err_set(err, -EINVAL,
 			       "replication by TLS does not work with this value of %s; remove that setting, "

@@ -185,7 +185,6 @@ static int configure(struct shell *s, struct err *err)
 
 	if (s->pulse.primary && s->nodes_are_due && !keeper_hurries(s->keeper, monotonic_ms()))
 		s->nodes_are_due = instance_load_nodes(in, NULL) < 0; /* their sites may have changed */
-	instance_load_level(in);
 	peer_load_password(in);
 	(void)instance_derive_secret(in, NULL); /* the key may have been rotated */
 	server_limit_log(in);

@@ -7,7 +7,6 @@
 
 #include "api/dsdl/pmf_client.h"
 #include "base/clock.h"
-#include "base/feature.h"
 #include "base/log.h"
 #include "base/portable.h"
 #include "databases/instance/memory.h"
@@ -50,8 +49,7 @@ static struct node_facts find_facts(struct shell *s)
 		.streams = in->streams,
 		.needs_restart = in->needs_restart,
 		.is_asking = s->asker != 0,
-		.can_sound_peer = in->db->sound_peer && level_has(in->level, FEATURE_PEER_SOUNDING) &&
-				  peer_is_cluster(in),
+		.can_sound_peer = in->db->sound_peer && peer_is_cluster(in),
 		.rested_until_ms = s->rest.ended_ms,
 	};
 }

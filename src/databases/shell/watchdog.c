@@ -138,8 +138,7 @@ static void replace(struct watchdog *w, const char *why, const char *threads, bo
 static struct health_config config_of(const struct method *m)
 {
 	int64_t timeout_ms = method_int(m, "Probe_timeout", 0) * 1000;
-	bool is_fixed =
-		method_has_chosen(m, "Probe_timeout") || !health_policy_for(true, m->resource->level)->judges;
+	bool is_fixed = method_has_chosen(m, "Probe_timeout");
 
 	return (struct health_config){ &policy_of_evidence,
 				       PROBE_REQUEST,

@@ -12,21 +12,14 @@
 int gate_cover(const struct cover_request *request, struct err *err)
 {
 	_cleanup_(gate_page_closep) struct gate_page *page = NULL;
-	int r = gate_page_open(true, &page, err);
+	int r = gate_page_open(false, &page, err);
 
 	if (r < 0)
 		return r == -ENOENT ? 0 : r;
-	if (page->freezers_max)
-		return vl_call_sync(path_state(PATH_PMFD_SOCK), "org.parhelion.Pmf.Cover",
-				    ju_pack("{ss,ss*,ss*,ss*}", "name", request->name, "cgroup",
-					    request->cgroup, "network", request->network, "why_not",
-					    request->why_not),
-				    ANSWER_MS, NULL, NULL, err);
-	/* The old daemons know no other gap that stays set. */
-	gate_page_set_gap(
-		page, GATE_GAP_KERNEL,
-		"the daemons of release 0.2.0 cannot freeze units and containers; reboot this node");
-	return 0;
+	return vl_call_sync(path_state(PATH_PMFD_SOCK), "org.parhelion.Pmf.Cover",
+			    ju_pack("{ss,ss*,ss*,ss*}", "name", request->name, "cgroup", request->cgroup,
+				    "network", request->network, "why_not", request->why_not),
+			    ANSWER_MS, NULL, NULL, err);
 }
 
 /* If this fails, the cgroup stays covered, which is safe. */
@@ -34,7 +27,7 @@ void gate_uncover(const char *name)
 {
 	_cleanup_(gate_page_closep) struct gate_page *page = NULL;
 
-	if (gate_page_open(false, &page, NULL) == 0 && page->freezers_max)
+	if (gate_page_open(false, &page, NULL) == 0)
 		(void)vl_call_sync(path_state(PATH_PMFD_SOCK), "org.parhelion.Pmf.Uncover",
 				   ju_pack("{ss}", "name", name), ANSWER_MS, NULL, NULL, NULL);
 }

@@ -52,7 +52,7 @@ int gate_page_open(bool writable, struct gate_page **ret, struct err *err)
 	fd = open(PAGE_FILE, (writable ? O_RDWR : O_RDONLY) | O_CLOEXEC);
 	if (fd < 0 || fstat(fd, &st) < 0)
 		return err_set(err, -errno, "cannot open " PAGE_FILE ": %s", strerror(errno));
-	if ((size_t)st.st_size < offsetof(struct gate_page, freezers_max))
+	if ((size_t)st.st_size < sizeof(struct gate_page))
 		return err_set(err, -EBADMSG, PAGE_FILE " is too short");
 	return map_page(fd, writable, ret, err);
 }

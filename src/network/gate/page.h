@@ -34,8 +34,7 @@ struct gate_page {
 		_Atomic bool is_set;
 		char why[GATE_WHY_MAX];
 	} gap[GATE_GAP_COUNT];
-	/* The file of release 0.2.0 ends here, and what follows reads as 0. */
-	uint32_t freezers_max; /* how many cgroups failfastd can freeze; 0: one */
+	uint32_t freezers_max; /* how many cgroups failfastd can freeze */
 	uint32_t syn_id[SYN_OBJECT_COUNT];
 };
 

@@ -200,7 +200,7 @@ static int use_link(struct nl_sock *socket, const struct net *net, const struct 
 
 		if (peer->link != (int)link)
 			continue;
-		if (tunnel && (!want->has_old_nodes || is_behind_router(own, next.via))) {
+		if (tunnel) {
 			next = (struct next_hop) { tunnel, next.via, true };
 			r = tunnel_add_peer(socket, tunnel, next.via);
 		}

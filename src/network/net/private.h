@@ -32,7 +32,6 @@ struct private_net {
 	char     name[64];
 	uint32_t on_link[LINKS_MAX];
 	uint32_t cluster_id;
-	bool     has_old_nodes;         /* a node may be of release 0.2.0, which has no tunnels */
 	bool     has_public_link;       /* the nodes stay members without a private link */
 	size_t   n;
 	struct private_peer peer[PRIVATE_PEERS_MAX];

@@ -45,7 +45,7 @@ size_t tunnel_ping_round(struct tunnel_ping *ping, const struct private_net *net
 		read_answers(ping, net);
 	for (size_t i = 0; i < net->n; i++) {
 		const struct private_peer *peer = &net->peer[i];
-		bool is_expected = peer->link >= 0 && (routed >> peer->link & 1) && !net->has_old_nodes;
+		bool is_expected = peer->link >= 0 && (routed >> peer->link & 1);
 
 		ping->unanswered[i] =
 			is_expected && send_ping(ping->fd, peer->host) ? ping->unanswered[i] + 1 : 0;

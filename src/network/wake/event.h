@@ -14,7 +14,7 @@ enum hint_kind {
 	HINT_CLOSED = 2, /* it has ended, and the client knows that */
 	HINT_ORPHAN = 3, /* it has ended, and the client may not know that */
 	HINT_WOKEN = 4,	 /* the client has got all segments that wake it */
-	HINT_HELD = 5,	 /* the node has dropped the SYN of the client; release 0.3.0 ignores it */
+	HINT_HELD = 5,	 /* the node has dropped the SYN of the client */
 };
 
 struct hint {

@@ -4,7 +4,6 @@
 
 #include <inttypes.h>
 
-#include "base/feature.h"
 #include "operations/runner.h"
 
 struct removal {
@@ -84,11 +83,6 @@ static char *check_group(const struct removal *m, const char *name, char *rest, 
 		return xasprintf("device group %s needs that node; delete it first", name);
 	if (!*nodes)
 		return xasprintf("resource group %s has no other node; delete it first", name);
-	if (!level_has(m->status->level, FEATURE_PLAN_DROPS) &&
-	    strlist_has(&m->status->open_change.groups, name))
-		return xasprintf("%s is changing resource group %s; try again when that has ended, "
-				 "and see cluster status",
-				 m->status->open_change.by, name);
 	return NULL;
 }
 
@@ -152,9 +146,7 @@ static enum step_result set_nodelist(struct runner *r, const char *group, char *
 		return STEP_DONE;
 	if (!*nodes)
 		return runner_fail(r, SCHA_ERR_STATE, "group %s has no other node; delete it first", group);
-	request = ju_pack("{ss,ss,s{ss}}", "op", "group_change", "rg", group, "props", "Nodelist", nodes);
-	if (level_has(status_machine(status, status->self)->highest_level, FEATURE_EMERGENCY_REQUESTS))
-		ju_set_bool(request, "force", true);
+	request = ju_pack("{ss,ss,s{ss},sb}", "op", "group_change", "rg", group, "props", "Nodelist", nodes, "force", true);
 	return runner_request(r, request, NULL);
 }
 

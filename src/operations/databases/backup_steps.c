@@ -1,7 +1,6 @@
 /* Steps that ask the archiver of a node for a task (src/databases/backups/task.c).  Pure. */
 #include <inttypes.h>
 
-#include "base/feature.h"
 #include "operations/databases/steps.h"
 
 #define PROGRESS_MS 10000 /* each news is a commit */
@@ -68,8 +67,7 @@ enum step_result backup_offer(struct runner *r)
 
 	FOR_ALL(on, r->db.instances->nodes)
 		node = node ?: database_has_member(&r->db, on->node) ? on->node : NULL;
-	if (!*database_value(&r->db, "Backup") || !level_has(r->db.cluster->level, FEATURE_BACKUP_LEDGER) ||
-	    r->scene->only_prints)
+	if (!*database_value(&r->db, "Backup") || r->scene->only_prints)
 		return STEP_DONE;
 	return runner_await(r, node)
 		       ?: runner_only_warn(r, runner_tool(r,

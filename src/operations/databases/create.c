@@ -55,7 +55,7 @@ enum step_result create_configure(struct runner *r)
 	bool exists = *r->db.role_config->name;
 	enum step_result result = STEP_DONE;
 
-	if (!facts->change)
+	if (!facts->change) /* a stored record of a database that its command has configured */
 		return exists ? STEP_DONE : runner_fail(r, SCHA_ERR_RSRC, "the database was removed");
 	if (exists && !facts->is_sent)
 		return runner_fail(r, SCHA_ERR_STATE, "another command has made it meanwhile");
@@ -92,11 +92,9 @@ enum step_result create_remove_groups(struct runner *r)
 	return result;
 }
 
-/* Release 0.4.0 does not know the first step.  With the undo of the second one, its record does not name it.
- */
 static const struct operation_step steps[] = {
 	{ "configure", "configuring the database", NULL, create_configure, create_remove_groups },
-	{ "data", "making the data", create_was_elected, make_data, create_remove_groups, SHOWS_NODE },
+	{ "data", "making the data", create_was_elected, make_data, NULL, SHOWS_NODE },
 	{ "start", "starting the primary", NULL, create_start, .insists = true },
 	{ "settle", "ending the set-up", NULL, create_end_adoption, .is_final = true, .insists = true },
 	{ "replicas", "waiting for the replicas", NULL, await_protection, NULL, SHOWS_REPLICAS },
@@ -155,17 +153,12 @@ static enum step_result name_first_node(struct runner *r)
 			  true);
 }
 
-static bool leaves_election_to_command(const struct runner *r)
-{
-	return !RUNNER_FACTS(r, restore_anew_facts)->elects;
-}
-
 static const struct operation_step anew_steps[] = {
 	{ "first", "checking the nodes", has_first_node, name_first_node, create_end_adoption },
 	{ "data", "making the data", create_was_elected, await_data, NULL, SHOWS_NODE },
 	{ "settle", "ending the set-up", NULL, create_end_adoption, .is_final = true, .insists = true },
-	{ "close", "ending the election", leaves_election_to_command, end_election },
-	{ "elect", "electing a primary", leaves_election_to_command, begin_election },
+	{ "close", "ending the election", NULL, end_election },
+	{ "elect", "electing a primary", NULL, begin_election },
 	{ 0 },
 };
 

@@ -150,7 +150,6 @@ static const char *next_to_delete(const struct runner *r, const struct group_con
 	return r->scene->subject;
 }
 
-/* By single requests, which each level has. */
 enum step_result group_delete(struct runner *r, const char *name)
 {
 	const struct group_config *group = database_group_config(&r->db, name);

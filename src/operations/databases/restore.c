@@ -1,7 +1,6 @@
 /* The operations "restore" and "restore-into".  Pure.  One node recovers a backup while the database runs.
  * Only then are its data exchanged, or given to a new database.  src/databases/backups/restore.c does the
  * work on the nodes. */
-#include "base/feature.h"
 #include "operations/databases/steps.h"
 
 #define OVERTAKEN "the database has had too many elections meanwhile; run the command again"
@@ -172,7 +171,7 @@ static enum step_result stop(struct runner *r)
 
 	if (result)
 		return result;
-	if (!term || !level_has(r->db.cluster->level, FEATURE_OPERATIONS))
+	if (!term)
 		facts(r)->term = term;
 	else if (term >= facts(r)->term)
 		return runner_fail(r, SCHA_ERR_STATE, OVERTAKEN);

@@ -262,16 +262,3 @@ enum step_result edits_take_back(struct runner *r)
 	}
 	return STEP_DONE;
 }
-
-enum step_result edits_restart(struct runner *r)
-{
-	const struct change_facts *f = facts(r);
-	struct part_result stop, start;
-	enum step_result result = send(r, f->disable, 0, &stop)
-					  ?: send(r, f->enable, runner_undoes(r) ? 0 : f->limit_ms, &start);
-
-	if (result == STEP_DONE && (stop.code || start.code))
-		return runner_fail(r, stop.code ?: start.code, "%s",
-				   stop.code ? stop.message : start.message);
-	return result;
-}

@@ -91,8 +91,6 @@ enum step_result restart_on(struct runner *r, const char *node)
 			: ju_pack("{ss,ss,ss}", "op", "resource_restart", "rs", r->resource, "node", node);
 	bool moves = text_after(on->state, "PENDING_") && !streq(on->state, "PENDING_ONLINE_BLOCKED");
 
-	if (f->disable)
-		return edits_restart(r);
 	if (!runner_has_answer(r, request)) {
 		if (runner_lasts(r, "moves", moves && f->limit_ms, f->limit_ms))
 			return runner_fail(r, SCHA_ERR_TIMEOUT, "the time is over");

@@ -43,7 +43,6 @@ bool instance_is_untouched(const struct runner *r, const char *node);
 /* ---- edits.c ---- */
 
 step_fn edits_make, edits_take_back;
-step_fn edits_restart; /* disables and enables it */
 
 /* ---- files.c ---- */
 

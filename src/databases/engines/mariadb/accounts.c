@@ -17,9 +17,7 @@
 #define IS_UNLOCKED   "ifnull(json_extract(priv, '$.account_locked'), 'false') <> 'true'"
 
 #define ACK_RIGHTS "replication slave, connection admin"
-/* A replica of release 0.2.0 needs most of these for its dump. */
-#define REPLICATION_RIGHTS \
-	"select, show view, trigger, event, reload, binlog monitor, binlog admin, " ACK_RIGHTS
+#define REPLICATION_RIGHTS "select, binlog monitor, binlog admin, " ACK_RIGHTS
 
 enum { ACCOUNT_NAME, ACCOUNT_IS_RIGHT };
 

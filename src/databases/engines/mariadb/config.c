@@ -89,8 +89,7 @@ static bool is_stored(const struct instance *in, const char *spelled, const json
 	return json_equal(json_object_get(before, spelled), value);
 }
 
-/* Stored settings may have a reserved name with dashes.  Those that lose commits apply only until the upgrade
- * is committed: a replica without its filter may need a new copy, and a primary of 0.2.0 sends none. */
+/* Stored settings may have a reserved name with dashes.  Those that lose commits are left out. */
 static int list_options(const struct instance *in, bool validates, struct strlist *ret, struct err *err)
 {
 	_cleanup_json_ json_t *settings = NULL;
@@ -107,23 +106,27 @@ static int list_options(const struct instance *in, bool validates, struct strlis
 			return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", spelled);
 		if (validates && (loses_commits || maria_is_reserved(name)))
 			(void)printf("caution: the cluster sets %s itself; leave it out\n", spelled);
-		if (!loses_commits || instance_has_old_defaults(in))
+		if (!loses_commits)
 			strlist_take(ret, xasprintf("%s=%s", spelled, json_string_value(value)));
 	}
 	return r;
 }
 
-void maria_note_lossy_setting(const struct instance *in)
+void maria_check_settings(const struct instance *in, struct findings *ret)
 {
 	_cleanup_json_ json_t *settings = NULL;
 	const char *spelled;
 	json_t *value;
 
-	*maria.lossy_setting = '\0';
-	(void)instance_settings(in, &settings, NULL); /* Validate has seen them */
+	(void)settings_parse(method_str(in->m, "Settings", ""), &settings, NULL); /* Validate has seen them */
 	json_object_foreach(settings, spelled, value)
-		if (instance_has_old_defaults(in) && settings_mariadb_loses_commits(spelled))
-			text_printf(maria.lossy_setting, sizeof maria.lossy_setting, "%s", spelled);
+		if (settings_mariadb_loses_commits(spelled)) {
+			finding_add(ret->problem,
+				    "the setting %.60s is ignored, and replicas may lack rows; remove it, and "
+				    "recopy each replica",
+				    spelled);
+			return;
+		}
 }
 
 void maria_setting_dirs(const struct instance *in, struct strlist *dirs)
@@ -148,7 +151,7 @@ bool maria_runs_events(const struct instance *in)
 	const char *value;
 
 	(void)maria_settings(in, &settings, NULL);
-	value = ju_str(settings, "event_scheduler", instance_has_old_defaults(in) ? "OFF" : "ON");
+	value = ju_str(settings, "event_scheduler", "ON");
 	return strieq(value, "ON") || streq(value, "1");
 }
 

@@ -95,8 +95,6 @@ int maria_refuse_filters(struct instance *in, MYSQL_RES *status, struct err *err
 	};
 	_cleanup_free_ char *mark = NULL;
 
-	if (*maria.lossy_setting) /* a new copy would get the same filter */
-		return 0;
 	for (size_t i = 0; i < ARRAY_SIZE(filters) && maria.receives; i++) {
 		if (!*maria_text(status, filters[i]))
 			continue;

@@ -40,30 +40,13 @@ void maria_mirror_events(struct instance *in)
 	}
 }
 
-/* At level 2 events are off by default, as in release 0.2.0.  Release 0.3.0 ran events at that level, so its
- * users must learn that their events have stopped. */
-static int check_waiting_events(struct instance *in, struct findings *ret, struct err *err)
-{
-	_cleanup_json_ json_t *settings = NULL;
-	_cleanup_rows_ MYSQL_RES *row = NULL;
-	int r;
-
-	if (maria_settings(in, &settings, NULL) < 0 || json_object_get(settings, "event_scheduler"))
-		return 0;
-	r = maria_ask(in, "select 1 from mysql.event where status = 'ENABLED' limit 1", &row, err);
-	if (r == 0 && mysql_num_rows(row))
-		finding_add(ret->problem,
-			    "scheduled events do not run until the upgrade is committed; run scversions -c");
-	return r;
-}
-
 int maria_check_events(struct instance *in, struct findings *ret, struct err *err)
 {
 	static const char sql[] =
 		"select count(*) as n, min(concat(db, '.', name collate utf8mb3_bin)) as name"
 		" from mysql.event where status = 'SLAVESIDE_DISABLED'";
 	_cleanup_rows_ MYSQL_RES *row = NULL;
-	int r = maria_runs_events(in) ? maria_ask(in, sql, &row, err) : check_waiting_events(in, ret, err);
+	int r = maria_runs_events(in) ? maria_ask(in, sql, &row, err) : 0;
 
 	if (row && maria_number(row, "n"))
 		finding_add(ret->problem,

@@ -46,7 +46,7 @@ struct log_position maria_parse_position(const char *gtids)
 	return position;
 }
 
-/* Under release 0.2.0 a replica wrote into the domain of the primary, and a session can still ask for that.
+/* A session on a replica can write into the domain of the primary, by setting gtid_domain_id.
  * If the applier has brought the present term, it has also brought all that the primary wrote after it. */
 char *gtid_from_primary(const char *logged, const char *applied)
 {

@@ -201,11 +201,8 @@ int maria_maintain(struct instance *in, bool primary, struct findings *ret, stru
 	}
 	if (!maria_has_backup(in))
 		finding_add(ret->problem, "this node cannot send or get a new copy; install mariadb-backup");
-	if (*maria.lossy_setting)
-		finding_add(ret->problem,
-			    "with %s, replicas may lack rows; after scversions -c, remove the setting, "
-			    "and recopy each replica",
-			    maria.lossy_setting);
+	if (primary)
+		maria_check_settings(in, ret);
 	if (maria.own)
 		(void)maria_connect_own(in, &maria.side, MARIA_ANSWER_MS, NULL); /* while there is room */
 	return r == 0 || r == -EBUSY ? 0 : err_set(err, r, "%s", why.text);

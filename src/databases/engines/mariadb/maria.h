@@ -45,8 +45,6 @@ extern struct maria {
 	bool crash_damage;  /* that is why the data may differ */
 	int64_t damaged_ms; /* since when an account or a table of the cluster is wrong */
 
-	char lossy_setting[64]; /* the server runs with this setting, which loses commits; "": none */
-
 	struct {
 		bool is_on, is_users; /* the server has started with TLS; with the certificate of the user */
 		bool must_reload;     /* a certificate is new */
@@ -136,7 +134,7 @@ int maria_settings(const struct instance *in, json_t **ret,
 int maria_add_settings(const struct instance *in, bool validates, struct buf *text, struct err *err);
 void maria_setting_dirs(const struct instance *in, struct strlist *dirs); /* for data outside data_dir */
 bool maria_runs_events(const struct instance *in);			  /* as the primary */
-void maria_note_lossy_setting(const struct instance *in);		  /* at the start of the server */
+void maria_check_settings(const struct instance *in, struct findings *ret);
 bool maria_is_reserved(const char *name);
 int maria_write_settings(const struct instance *in, struct err *err);
 bool maria_settings_differ(const struct instance *in); /* from those that were written */

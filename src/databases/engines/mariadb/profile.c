@@ -53,7 +53,6 @@ const struct engine_profile mariadb_profile = {
 	.lacks.fractions_of_seconds = "The binlog has whole seconds, so the time is rounded down",
 	.lacks.several_acks = "A MariaDB commit waits for one replica at most.  ",
 	.idle = { "event_scheduler", "OFF", "events" },
-	.setting_loses_commits = settings_mariadb_loses_commits,
 	.tls_obstacle = tls_obstacle,
 	.tls_needs_restart = true,
 	.tls_unchecked_cause =

@@ -163,7 +163,6 @@ pid_t maria_start(struct instance *in, bool failed, struct err *err)
 	strlist_take(&argv, maria_program(in, "mariadbd"));
 	strlist_take(&argv, xasprintf("--defaults-file=%s/my.cnf", in->run_dir));
 	maria_add_fixed_settings(in, &argv);
-	maria_note_lossy_setting(in);
 	in->needs_restart = false;
 	r = maria_add_tls_settings(in, &argv, err) ?: choose_access(in, &argv, err);
 	return r ?: instance_spawn(in, (const char *const *)argv.v, NULL, SIGKILL, err);

@@ -3,6 +3,6 @@
 
 /* MariaDB reads "loose-a-b" as a_b.  Caller frees. */
 char *settings_mariadb_name(const char *spelled);
-/* Can this setting keep commits from a replica, as a replication filter does?  Release 0.2.0 accepted such
- * names if they were spelled with dashes. */
+/* Can this setting keep commits from a replica, as a replication filter does?  Stored settings may have such
+ * names, spelled with dashes. */
 bool settings_mariadb_loses_commits(const char *spelled);

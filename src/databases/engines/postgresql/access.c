@@ -64,16 +64,6 @@ static void save_good(const struct instance *in, const char *rules)
 		log_warn("%s", err.text);
 }
 
-/* Release 0.2.0 takes a missing pg_hba.conf for an empty one, so the networks of Clients get in. */
-static void inherit_empty_rules(const struct instance *in)
-{
-	_cleanup_free_ char *path = xasprintf("%s/pg_hba.conf", in->data_dir);
-
-	if (!known.good && instance_has_old_defaults(in) && !*method_str(in->m, "Access_rules", "") &&
-	    pg_data_version(in) && access(path, F_OK) < 0 && errno == ENOENT)
-		save_good(in, "");
-}
-
 /* ---- the file ---- */
 
 static char *with_clients(const struct instance *in, const char *rules)
@@ -112,7 +102,6 @@ static void choose_for_start(const struct instance *in)
 	_cleanup_(rules_done) struct rules wanted = { 0 };
 
 	load_good(in);
-	inherit_empty_rules(in);
 	if (rules_read_wanted(in, &wanted, NULL) < 0 || is_same(wanted.bare.s, known.good) ||
 	    is_same(wanted.bare.s, known.refused)) {
 		remember(&known.in_force, known.good);

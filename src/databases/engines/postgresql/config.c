@@ -201,7 +201,7 @@ int pg_write_settings(struct instance *in, bool for_job, struct err *err)
 
 	buf_puts(&text, "# Written by the cluster.  To change a setting: cluster database set\n"
 			"wal_keep_size = 1GB\nwal_sender_timeout = 10s\nwal_receiver_timeout = 10s\n");
-	if (pg.upstream && !pg.slots.copies && !instance_has_old_defaults(in))
+	if (pg.upstream && !pg.slots.copies)
 		buf_puts(&text, "max_slot_wal_keep_size = 1GB\n"); /* for slots that have stayed here */
 	r = peer_add_defaults(in, &text, err);
 	pg_add_line(&text, "include_if_exists", theirs);

@@ -105,7 +105,6 @@ void fitness_add_setting(struct buf *text)
 
 /* ---- the primary ---- */
 
-/* A server of release 0.3.0 lacks the setting. */
 char *fitness_ask(struct instance *in, PGconn **leader)
 {
 	_cleanup_free_ char *question = xasprintf(QUESTION "%" PRId64 ":%d", realtime_ms(), getpid());
@@ -129,7 +128,7 @@ char *fitness_ask(struct instance *in, PGconn **leader)
 		if (*PQgetvalue(row, 0, 2) == 't')
 			return xstrdup(
 				"its WAL replay is far behind; end long queries there, and try again later");
-		answer = *PQgetvalue(row, 0, 0) ? text_after(PQgetvalue(row, 0, 0), question) : "";
+		answer = text_after(PQgetvalue(row, 0, 0), question);
 		if (answer)
 			return xstrdup(answer + (*answer == ' '));
 	}

@@ -122,7 +122,7 @@ static int tend_pgbouncer(struct supervisor *s, struct err *err)
 	return pgbouncer_size_pools(s->b, err) ?: watch_certificate(s, err);
 }
 
-/* A primary of release 0.4.0 does not make the user of the probe. */
+/* The primary makes the user of the probe only after it has learnt of the pooler. */
 static void step_probe(struct supervisor *s)
 {
 	if (is_serving(s) && s->session.access && FIND(s->session.access->users, name, POOLER_PROBE_USER))

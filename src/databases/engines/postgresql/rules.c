@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <sys/stat.h>
 
-#include "base/feature.h"
 #include "base/file.h"
 #include "databases/engines/postgresql/hba.h"
 #include "databases/engines/postgresql/wal.h"
@@ -189,10 +188,7 @@ int rules_read_wanted(const struct instance *in, struct rules *ret, struct err *
 	_cleanup_free_ char *text = hba_from_property(method_str(in->m, "Access_rules", "")),
 			    *path = xasprintf("%s/pg_hba.conf", in->data_dir);
 	AS_USER(in);
-	/* In release 0.3.0, the files that Access_rules names had no continuation lines. */
-	bool continues = level_has(in->level, FEATURE_CONTINUED_RULES) && !in->m->resource->as_0_3 &&
-			 continues_lines(in);
-	const struct source property = { .path = path, .is_property = true, .continues = continues };
+	const struct source property = { .path = path, .is_property = true, .continues = continues_lines(in) };
 
 	return *text ? add_text(&property, text, ret, err) : rules_read_file(in, path, ret, err);
 }

@@ -69,7 +69,7 @@ struct look {
 static const char *why_it_stays(const struct look *l, const struct slot *slot)
 {
 	if (!l->scene->may_follow)
-		return "slots follow only after scversions -c";
+		return "slots follow only after the promotion";
 	if (!slot_is_logical(slot))
 		return NULL;
 	if (l->own->version < SLOT_SYNC_VERSION)
@@ -134,7 +134,7 @@ static void publish(const struct look *l, json_t *list, int64_t at_ms)
 {
 	_cleanup_json_ json_t *file = ju_pack("{sI,sO}", "at_ms", (json_int_t)at_ms, "slots", list);
 	_cleanup_free_ char *text = ju_dump(file);
-	bool any = l->scene->may_follow && json_array_size(list); /* older nodes take fewer values */
+	bool any = l->scene->may_follow && json_array_size(list);
 	uint64_t unsafe = 0, kept = 0;
 	const json_t *one;
 	size_t i;
