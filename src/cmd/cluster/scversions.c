@@ -1,13 +1,11 @@
 /* scversions: whether an upgrade can be committed, and the commit. */
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "base/json.h"
 #include "cmd/cmd.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
-#include "cmd/databases/database.h"
 #include "observe/events/status.h"
 
 static int read_status(const struct cmdline *line, const char *what, struct view *view)
@@ -16,11 +14,6 @@ static int read_status(const struct cmdline *line, const char *what, struct view
 
 	if (r != EXIT_OK)
 		return r;
-	if (!view->status->has.level)
-		return command_failed(
-			line, EXIT_STATE, what,
-			"this node still runs release 0.1.0; reboot it, or use a node that runs the "
-			"new release");
 	return *view->status->waiting_for ? client_need_current(line, what, view->status) : EXIT_OK;
 }
 
@@ -82,14 +75,6 @@ static void print_verdict(const struct status_reply *status)
 		(void)printf("Upgrade commit is needed.\n");
 }
 
-static int warn_of_commit(const struct cmdline *line, const struct status_reply *status)
-{
-	bool has_old_defaults = level_has(status->level, FEATURE_ELECTIONS) &&
-				!level_has(status->level, FEATURE_DATABASE_DEFAULTS);
-
-	return has_old_defaults ? databases_warn_of_commit(line) : EXIT_OK;
-}
-
 static int show_versions(const struct cmdline *line)
 {
 	_cleanup_(view_done) struct view view = { 0 };
@@ -104,7 +89,7 @@ static int show_versions(const struct cmdline *line)
 	print_verdict(view.status);
 	if (cmdline_has(line, 'v'))
 		print_nodes(view.status);
-	return warn_of_commit(line, view.status);
+	return EXIT_OK;
 }
 
 static int commit_versions(const struct cmdline *line)
@@ -126,8 +111,7 @@ static int commit_versions(const struct cmdline *line)
 
 		return command_failed(line, EXIT_STATE, what, why);
 	}
-	r = warn_of_commit(line, view.status)
-		    ?: request_run(line, ju_pack("{ss}", "op", "level_commit"), "%s", what);
+	r = request_run(line, ju_pack("{ss}", "op", "level_commit"), "%s", what);
 	if (r == EXIT_OK)
 		(void)printf("The upgrade is committed. No node can go back.\n");
 	return r;

@@ -1,5 +1,4 @@
 /* clnode remove -F, clnode clear -F: checks all nodes, and begins the operation that removes them. */
-#include "base/feature.h"
 #include "base/json.h"
 #include "cmd/common/client.h"
 #include "cmd/config/tables.h"
@@ -48,8 +47,7 @@ static int carry_out(const struct cmdline *line, const char *what, const struct 
 	_cleanup_free_ char *why = node_removal_obstacle(view->config, view->status, facts);
 	const struct operation_target target = { view->status, subject, names };
 	const struct operation_order order = { &operation_node_removal, names, .replaces = true,
-					       .facts = ORDER_FACTS(node_removal_facts, facts),
-					       .needs = FEATURE_WHOLE_OPERATIONS };
+					       .facts = ORDER_FACTS(node_removal_facts, facts) };
 	int r;
 
 	if (why)

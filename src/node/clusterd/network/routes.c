@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/log.h"
 #include "network/net/tunnel.h"
@@ -71,7 +70,6 @@ static void want_private(struct private_net *want, const json_t *table, const st
 	read_links(table, self, want->on_link);
 	want->cluster_id = (uint32_t)strtoul(infra_cluster(table, CLUSTER_ID), NULL, 16);
 	want->has_public_link = infra_link_is_public(table, PUBLIC_LINK);
-	want->has_old_nodes = !level_has(infra_cluster_number(table, CLUSTER_LEVEL), FEATURE_TUNNELS);
 	for (uint32_t id = nodeset_next(links->peers, 0); id; id = nodeset_next(links->peers, id)) {
 		struct private_peer *peer = &want->peer[want->n++];
 		int link = choose_link(links, table, used, id);
