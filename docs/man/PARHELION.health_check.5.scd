@@ -27,7 +27,6 @@ The status is 200 if the node has a lease, and has the role that the path names.
 */sync*, */read-only-sync*
 	The same, but only a replica that each commit waits for. If commits wait for any one of two replicas, neither passes.
 	Such a replica has received each commit, but may not have replayed it yet.
-	If the group of the instances has the Compatibility 0.3.0, each replica passes that passes */quorum*.
 
 */standby-leader*
 	The node of a standby cluster that streams from the peer. It also passes */leader* and */read-only*.

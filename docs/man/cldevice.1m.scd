@@ -15,8 +15,7 @@ _/dev/did/dsk/d4s2_.
 
 A new disk gets its device id by itself, about a second after it appears. It is *unclaimed* then: the cluster does not fence, monitor or export it, because it
 may belong to another cluster. *populate* claims disks. So does a command that puts a disk to use: *share*, *cluster mount*, *clquorum add*, and
-*cldevicegroup* for the types rawdisk and md. The disk stays claimed if that command fails later. Until *scversions -c* has committed an upgrade from release
-0.1.0, only *populate* gives device ids.
+*cldevicegroup* for the types rawdisk and md. The disk stays claimed if that command fails later.
 
 An unclaimed disk that is gone is not listed, but its name stays reserved. It gets another name if *add*, *rename* or a quorum device takes its name.
 
@@ -105,7 +104,7 @@ _d4s2_ is the whole disk. It stays so until *partx -u* has run on the primary; f
 Do not swap to them.
 
 A volume of a device group is shared by its path, and without partitions. _/dev/vg1/data_ gets the name _vg1-data_ in _/dev/global/dsk_, _/dev/md/mirror_ gets
-_md-mirror_, and _/dev/drbd/by-res/r0/0_ gets _drbd-r0-0_. After an upgrade from release 0.1.0, run *scversions -c* first.
+_md-mirror_, and _/dev/drbd/by-res/r0/0_ gets _drbd-r0-0_.
 
 The usual path of a shared LVM volume or md array works on the other members, too: there it is a link to the global device. On the primary it is the volume itself, so a
 program that uses it there needs O_DIRECT, and prevents a switch. *mount* accepts that path on every node; mount an ordinary file system on one node at a time.
@@ -118,7 +117,7 @@ the disc.
 *list -v* shows each drive with its node. On another node, _/dev/global/rmt/1023_ and _1023n_ are regular files that only root can open. While a program has
 the drive, others get EBUSY. Each read or write is one record of at most 512 KiB; a larger write gets EINVAL.
 The ioctls MTIOCTOP, MTIOCGET and MTIOCPOS work. Use *mt-st*: the *mt* of GNU cpio accepts only character devices. The data crosses the
-interconnect inside TLS, unless an upgrade from release 0.3.0 or earlier is not committed yet.
+interconnect inside TLS.
 
 *close* waits until the records are on the tape, and reports errors. The last file mark and the rewind follow a moment later. Their errors go to the system
 log of the node with the drive, and a program on that node may find the drive busy meanwhile. Programs on other nodes wait for the drive, so a script
@@ -141,7 +140,7 @@ _scsi2_
 	While both nodes are members, it has no reservation. Otherwise the member reserves it, after a reset if the other node has done so. A reset or a reboot
 	of the holder ends the reservation; a member renews it every 2 s. *status* shows the nodes that the disk lets in as its keys.
 
-	To change between SCSI-2 and SCSI-3, set _nofencing_ first. After an upgrade from release 0.1.0, run *scversions -c* first.
+	To change between SCSI-2 and SCSI-3, set _nofencing_ first.
 
 _nofencing_
 	Do not fence the disk. The keys of this cluster are removed from it. If a node was just lost, that waits for its heartbeat\_timeout.

@@ -61,18 +61,18 @@ no such line on that node.
 	or *close*(2). And if the writing node dies, the data on its way is lost: about 4 MiB at most. *close*(2) waits until the primary has it.
 
 	The same holds for the mode, owner and times of a file from its creation to its last close, unless it has a setuid or setgid bit. They reach the disk
-	after about a second, at *fsync*(2), and before another node sees them. As on a local disk, a crash can leave a file with its final times and without its data. Until an upgrade from 0.2.0 or earlier is committed, they always wait.
+	after about a second, at *fsync*(2), and before another node sees them. As on a local disk, a crash can leave a file with its final times and without its data.
 
 	Writes always wait with O_APPEND, O_DIRECT, O_SYNC and *-o sync*. They also wait once a write has found less than 64 MiB free.
 
 *-o stripelinks*
 	With ext4, xfs and btrfs: each member connects to the primary over all links of the interconnect that work, and messages with 4 KiB of data or more take
 	turns on them. So one program can use the bandwidth of all links. Use it only with links of the same speed, because the slowest one sets the pace. The loss
-	of any link makes all members pause. After an upgrade from release 0.1.0, run *scversions -c* first.
+	of any link makes all members pause.
 
 *-o encryptlinks*
 	With ext4, xfs and btrfs: TLS encrypts all data between the members and the primary. Without the option it does so only for members in another
-	site. The key is derived from the key of the cluster. After an upgrade from release 0.3.0 or earlier, both need *scversions -c* first.
+	site. The key is derived from the key of the cluster.
 
 *-o logging*, *noatime*
 	Always in force with ext4, xfs and btrfs. _ro_ is refused for these types. Other options go to the file system on the device.
