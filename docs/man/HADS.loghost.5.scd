@@ -16,6 +16,8 @@ A file system whose line names a device to check is first checked with *fsck*(8)
 A process that still uses a file system when the logical host stops gets SIGTERM, and SIGKILL after 10 s. The log says which process that was. The file
 system is also unmounted in containers that have mounted it.
 
+ext2, ext3 and ext4 become read-only at an error, as *SUNW.HAStoragePlus*(5) describes.
+
 A fault monitor reads from the disks and file systems. After an I/O error, or without an answer, the logical host moves to a node that can read the
 disks. If there is none, the status is Faulted. A file system that was unmounted or has become read-only restarts the logical host, Retry_count
 times in Retry_interval; then it moves. A cluster that is upgraded from release 0.1.0 has the monitor after *scversions -c*.

@@ -39,6 +39,9 @@ It notices at once when a file system is unmounted by hand. Every Thorough_probe
 mounted, or has become read-only after errors, the resource group is restarted on its node, at most Retry_count times within Retry_interval, then it fails
 over. If a disk reports an error, or does not answer within IOTimeout, the group fails over at once.
 
+ext2, ext3 and ext4 are mounted with _errors=remount-ro_, so that they stop writing at their first error. To choose otherwise, give an option _errors=_
+in the line of the file system, or run *tune2fs -e panic*. *tune2fs -e continue* is the default of *mkfs*, and does not count as a choice.
+
 # PROPERTIES
 
 After each property, the parentheses show its default and when you can change it.

@@ -77,6 +77,9 @@ no such line on that node.
 *-o logging*, *noatime*
 	Always in force with ext4, xfs and btrfs. _ro_ is refused for these types. Other options go to the file system on the device.
 
+*-o errors=remount-ro*
+	The default with ext4, unless the superblock says _panic_: the file system stops writing at its first error. _errors=continue_ lets it go on.
+
 *-o log*, *largefiles*, *intr*, *xattr*, *dfratime*, *nodfratime*
 	Options of Solaris that ask for what ext4, xfs and btrfs do here anyway.
 

@@ -205,6 +205,14 @@ def test_the_port_is_in_the_range_for_firewalls(fs):
     assert 7500 <= fs.port <= 7699
 
 
+@pytest.mark.parametrize('fs, wanted', [
+    ({'mkfs': ('-e', 'continue')}, 'errors=remount-ro'),
+    ({'options': 'errors=continue'}, 'errors=continue')], indirect=['fs'])
+def test_what_the_disk_does_at_an_error(fs, wanted):
+    with open(f'/proc/fs/ext4/{os.path.basename(fs.device)}/options') as options:
+        assert wanted in options.read().split()
+
+
 def test_a_node_without_tls_is_refused(fs):
     """Its hello is the one that a node sends inside TLS, with the right key."""
     hello = struct.pack('<32x64s4I2Q', fs.name.encode(), 3, 2, fs.epoch, 0, time.time_ns(), 0)

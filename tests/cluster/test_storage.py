@@ -151,6 +151,12 @@ def test_live_change(cluster):
     do(cluster, "clrg switch -n node1 files")
 
 
+def test_it_is_mounted_to_turn_read_only_at_an_error(cluster):
+    """mkfs has left errors=continue in the superblock."""
+    assert "Continue" in cluster.lab.sh("node1", "dumpe2fs -h /shared/d1 | grep behavior")
+    assert "errors=remount-ro" in cluster.lab.sh("node1", "findmnt -no OPTIONS /data")
+
+
 def test_busy(cluster):
     """A process that ignores SIGTERM is killed.  A loop device cannot be killed: the group stays, and its status says why."""
     cluster.lab.spawn("node1", "sh", "-c", "cd /data; trap '' TERM; exec sleep 1000")

@@ -18,6 +18,7 @@
 #include "storage/cfs/ext4.h"
 #include "storage/cfs/options.h"
 #include "storage/mount/mountinfo.h"
+#include "storage/mount/on_error.h"
 
 #define ANSWERS_XATTR "trusted.parhelion.answers"
 #define VERSION_XATTR "trusted.parhelion.version" /* of these attributes, as text; missing: 1 */
@@ -46,7 +47,7 @@ static void leave_mounts(const struct disk_setting *s)
 static int mount_device(const struct disk_setting *s, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist rest = { 0 };
-	_cleanup_free_ char *data = NULL;
+	_cleanup_free_ char *given = NULL, *data = NULL;
 	struct err unsafe = { 0 };
 	unsigned long flags = MS_NOATIME | (cfs_options_read(s->options, &rest).flags &
 					    ~(unsigned long)MS_RDONLY); /* the server writes its epoch */
@@ -54,7 +55,8 @@ static int mount_device(const struct disk_setting *s, struct err *err)
 	/* The tree log of btrfs writes the changes of one file before older ones of others. */
 	if (streq(s->fstype, "btrfs"))
 		strlist_add(&rest, "notreelog");
-	data = strlist_join(&rest, ",");
+	given = strlist_join(&rest, ",");
+	data = fs_options_on_error(s->fstype, s->device, given);
 	/* A private mount ends with this process, however it dies. */
 	if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0)
 		return err_set(err, -errno, "cannot make a private mount: %s", strerror(errno));

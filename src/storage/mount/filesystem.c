@@ -12,7 +12,9 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/program.h"
+#include "storage/mount/disk.h"
 #include "storage/mount/namespaces.h"
+#include "storage/mount/on_error.h"
 
 #define LOOK_AGAIN_MS 1000      /* a new mount is reported at once, a server that answers again is not */
 #define FSCK_REPAIRED 1         /* exit codes of fsck up to this one mean that the file system is good */
@@ -63,9 +65,17 @@ static int check_nothing_below(const struct mountinfo *info, const char *point, 
 	return 0;
 }
 
+static int run_mount(const struct mount_line *line, struct err *err)
+{
+	const char *given = line->options ? line->options : "rw";
+	_cleanup_free_ char *path = mount_line_has_disk(line) ? disk_path(line->device) : NULL;
+	_cleanup_free_ char *options = path ? fs_options_on_error(line->type, path, given) : xstrdup(given);
+
+	return program_do((const char *[]) { "mount", "-t", line->type, "-o", options, line->device, line->point, NULL }, NULL, err);
+}
+
 int fs_mount(const struct mount_line *line, const char *check, struct err *err)
 {
-	const char *const mount[] = { "mount", "-t", line->type, "-o", line->options ? line->options : "rw", line->device, line->point, NULL };
 	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
 	int r = mountinfo_load(0, &info);
 
@@ -82,7 +92,7 @@ int fs_mount(const struct mount_line *line, const char *check, struct err *err)
 	if (r == 0)
 		r = !check ? run_fsck(line, err) : *check ? run_check(line, check, err) : 0;
 	if (r == 0)
-		r = program_do(mount, NULL, err);
+		r = run_mount(line, err);
 	if (r < 0)
 		return err_prefix(err, r, "cannot mount %s on %s", line->device, line->point);
 	log_info("%s is mounted on %s", line->device, line->point);

@@ -1,4 +1,4 @@
-foreach name : ['table', 'mountinfo', 'program', 'unmount', 'watch']
+foreach name : ['table', 'mountinfo', 'on_error', 'program', 'unmount', 'watch']
   test('mount_' + name, executable('test_mount_' + name, 'test_' + name + '.c', include_directories: inc, dependencies: [mount_dep, cmocka, dependency('threads')]),
     suite: ['unit', 'mount'], timeout: 120)
 endforeach
