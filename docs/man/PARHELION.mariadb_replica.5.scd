@@ -44,7 +44,8 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 	create* sets: one in another site, while there is one. OWN_SITE: one in the site of the primary, while there is one.
 
 *Replication_tls*
-	OFF, the default of the type. OFFERED: the servers offer TLS. REQUIRED: replication uses only TLS. *cluster database create* and *encrypt-replication* set the last one.
+	OFF. OFFERED: the servers offer TLS. REQUIRED: replication uses only TLS; *cluster database create* and *encrypt-replication* set it.
+	AUTO, the default of the type: each server offers TLS if it can, and the cluster sets REQUIRED when all of them do.
 
 *Setting_files*
 	Secret settings, each with the file of its value, as name=file;name=file. *cluster database set --secret-setting* edits them.

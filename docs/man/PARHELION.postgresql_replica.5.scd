@@ -99,7 +99,8 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	Default: empty; then the pg_hba.conf in the data directory of each node counts.
 
 *Replication_tls*
-	OFF, the default of the type. OFFERED: the servers offer TLS. REQUIRED: replication uses only TLS. *cluster database create* and *encrypt-replication* set the last one.
+	OFF. OFFERED: the servers offer TLS. REQUIRED: replication uses only TLS; *cluster database create* and *encrypt-replication* set it.
+	AUTO, the default of the type: each server offers TLS if it can, and the cluster sets REQUIRED when all of them do.
 
 *Setting_files*
 	Secret settings, each with the file of its value, as name=file;name=file. *cluster database set --secret-setting* edits them.

@@ -97,11 +97,12 @@ enum keeper_action_kind {
 	DO_WRITE_RECORD,    /* set, term, base, end_ms.  -ETIMEDOUT: the call stays open */
 	DO_AWAIT_RECORD,    /* end_ms: waits for the answer to that call again */
 	DO_PUBLISH,	    /* level, text, report */
-	/* These three go on in the background, because the cluster answers only after the methods have ended.
+	/* These four go on in the background, because the cluster answers only after the methods have ended.
 	 */
 	DO_MOVE_ROLE, /* text, in_place */
 	DO_RESTART_ROLE,
 	DO_TAKE_HANDOVER, /* promotion: ends the following, and restarts the role */
+	DO_REQUIRE_TLS,
 
 	DO_INSPECT,	   /* -> data */
 	DO_SAVE_MEMORY,	   /* memory */
@@ -200,3 +201,4 @@ json_t *keeper_record_request(const struct keeper_setup *setup, const struct kee
 json_t *keeper_status_request(const struct keeper_setup *setup, const char *group,
 			      const struct keeper_action *action);
 json_t *keeper_handover_request(const struct keeper_setup *setup, const struct keeper_action *action);
+json_t *keeper_tls_request(const struct keeper_setup *setup);

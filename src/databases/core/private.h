@@ -123,6 +123,7 @@ struct holder {
 	uint64_t had[NODE_ID_MAX + 1];
 	int64_t good_ms[NODE_ID_MAX + 1], dropped_ms[NODE_ID_MAX + 1];
 	int64_t ask_after_ms; /* for an election */
+	int64_t tls_after_ms, tls_pause_ms; /* until it may ask for Replication_tls=REQUIRED again */
 	uint64_t major, peer_major;
 	bool refuses_writes;
 	/* Of a standby leader: */
@@ -258,6 +259,9 @@ bool holder_record_covers(const struct keeper *k, uint64_t minor);
 /* role.c */
 duty role_check_elected, role_take, role_give_up, role_watch;
 bool role_may_ask(struct keeper *k); /* for an election; after true it is false for a while */
+
+/* tls.c */
+duty tls_require_if_offered;
 
 /* peer.c */
 duty peer_adopt_direction, peer_watch, peer_sound_first, peer_supersede, leader_begin, leader_tend,

@@ -203,6 +203,11 @@ enum tls_state tls_state_of_property(const char *value)
 	return strieq(value, "REQUIRED") ? TLS_REQUIRED : strieq(value, "OFFERED") ? TLS_OFFERED : TLS_OFF;
 }
 
+bool tls_is_auto(const char *value)
+{
+	return strieq(value, "AUTO");
+}
+
 bool report_has_copy(const struct instance_report *report)
 {
 	return *report->copy && !streq(report->copy, COPY_NONE) && !streq(report->copy, COPY_UNKNOWN);

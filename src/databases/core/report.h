@@ -120,5 +120,6 @@ const char *instance_role_name(enum instance_role role);
 const char *archive_state_name(enum archive_state state);
 enum archive_state archive_state_of(const char *name);
 const char *backup_task_name(enum backup_task task);
-enum tls_state tls_state_of_property(const char *value);
+enum tls_state tls_state_of_property(const char *value); /* AUTO promises nothing, so it is TLS_OFF */
+bool tls_is_auto(const char *value);
 bool report_has_copy(const struct instance_report *report);

@@ -26,3 +26,9 @@ json_t *keeper_handover_request(const struct keeper_setup *setup, const struct k
 		       "the peer has handed over", "ext", "Promotion", promotion, "Follows", "FALSE",
 		       "Handover", "", "Ticket", "0");
 }
+
+json_t *keeper_tls_request(const struct keeper_setup *setup)
+{
+	return ju_pack("{ss,ss,ss,s{ss}}", "op", "resource_change", "rs", setup->name, "message",
+		       "all servers offer TLS", "ext", "Replication_tls", "REQUIRED");
+}

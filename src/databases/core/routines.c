@@ -93,6 +93,7 @@ static const struct routine_row tick[] = {
 	{ server_keep_running },
 	{ tend },
 	{ checks_notice_risks },
+	{ tls_require_if_offered },
 	{ checks_pulse },
 	{ publish, ALWAYS },
 	{ 0 },

@@ -41,6 +41,7 @@ static void read_properties(struct instances_view *view, const struct get_resour
 	view->replica_timeout_ms = (int64_t)number(rs, "Replica_timeout") * 1000;
 	view->max_loss = number(rs, "Max_loss") << 20;
 	view->max_reader_lag = number(rs, "Max_reader_lag") << 20;
+	view->tls_is_auto = tls_is_auto(text(rs, "Replication_tls"));
 	view->has_first = *text(rs, "First_node");
 	view->first = id_of(names, text(rs, "First_node"));
 	view->adopts = strieq(text(rs, "Adopt"), "TRUE");

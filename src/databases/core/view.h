@@ -12,6 +12,7 @@ struct instances_view {
 	enum wait_for wait_for;
 	int64_t replica_timeout_ms;
 	uint64_t max_loss, max_reader_lag; /* bytes */
+	bool tls_is_auto;
 	bool has_first, adopts;
 	uint32_t first; /* the node that brings the data */
 	bool follows, has_peer, encrypts;

@@ -49,6 +49,7 @@ struct instance {
 	bool is_superseded; /* a primary that must not write */
 	char copy_problem[FINDING_BYTES]; /* for the status, also while no server runs */
 	bool needs_restart;
+	bool offers_tls; /* with Replication_tls=AUTO; only the keeper finds that out */
 	bool to_promote; /* the server is started only to be promoted */
 };
 
@@ -85,6 +86,8 @@ struct database {
 	const struct backup_engine *backups; /* backup/backup.h */
 	const struct session_ender *sessions;
 	int (*validate)(struct instance *in, struct err *err);
+	/* False: the settings rule TLS out, or the server would not start with it. */
+	bool (*can_offer_tls)(const struct instance *in);
 	int (*peer_tool)(struct instance *in, struct err *err); /* NULL: it cannot have a peer */
 	/* Returns the major position of a primary of the peer that has this database, and names it in
 	 * names[PEER]; 0: none has answered until end_ms.  The next call goes on. */
@@ -217,6 +220,8 @@ void instance_hide_secrets(const struct instance *in, char **text);
 /* ---- tls.c ---- */
 
 enum tls_state instance_tls(const struct instance *in); /* what the property asks for */
+void instance_choose_tls(struct instance *in);		/* sets offers_tls */
+bool instance_tls_is_unset(const struct instance *in);	/* the property has the default of the type */
 struct instance_report instance_report_of(const struct instance *in, uint32_t node); /* as published */
 /* obstacle: a setting with which the engine cannot have TLS, or NULL. */
 int instance_validate_tls(const struct instance *in, const char *obstacle, struct err *err);

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/paths.h"
 #include "base/scan.h"
+#include "base/log.h"
 #include "databases/instance/memory.h"
 #include "databases/instance/upgrade.h"
 #include "databases/shell/role.h"
@@ -87,6 +88,22 @@ static int write_record(struct shell *s, const struct keeper_action *a, struct e
 	return await_record(s, a->end_ms, err);
 }
 
+/* A child asks, because the answer comes after Validate has run on all nodes.  Returns that child, or 0. */
+static pid_t ask_to_require_tls(const struct shell *s)
+{
+	struct err err = { 0 };
+	pid_t child = fork();
+
+	if (child)
+		return MAX(child, 0);
+	closefrom(STDERR_FILENO + 1);
+	if (ask_cluster(ASK_CLUSTER("Request"),
+			ju_pack("{so,ss}", "request", keeper_tls_request(&s->setup), "cmd", "require TLS for replication"),
+			ASK_CONTROL_MS, NULL, &err) != SCHA_ERR_NOERR)
+		log_warn("all servers offer TLS, but Replication_tls cannot be set to REQUIRED: %s", err.text);
+	_exit(0);
+}
+
 static int act_on_cluster(struct shell *s, const struct keeper_action *a, struct keeper_event *e)
 {
 	switch (a->what) {
@@ -110,6 +127,9 @@ static int act_on_cluster(struct shell *s, const struct keeper_action *a, struct
 		return 0;
 	case DO_TAKE_HANDOVER:
 		s->asker = role_ask_to_restart(s->role, keeper_handover_request(&s->setup, a));
+		return 0;
+	case DO_REQUIRE_TLS:
+		s->tls_asker = s->tls_asker ?: ask_to_require_tls(s);
 		return 0;
 	default:
 		abort();
@@ -185,6 +205,7 @@ static int configure(struct shell *s, struct err *err)
 
 	if (s->pulse.primary && s->nodes_are_due && !keeper_hurries(s->keeper, monotonic_ms()))
 		s->nodes_are_due = instance_load_nodes(in, NULL) < 0; /* their sites may have changed */
+	instance_choose_tls(in);
 	peer_load_password(in);
 	(void)instance_derive_secret(in, NULL); /* the key may have been rotated */
 	server_limit_log(in);
@@ -201,6 +222,7 @@ static int act_on_server(struct shell *s, const struct keeper_action *a, struct 
 		e->yes = in->db->start_loses && in->db->start_loses(in);
 		return 0;
 	case DO_START:
+		instance_choose_tls(in);
 		in->to_promote = a->to_promote;
 		r = server_start(in, a->failed, &e->err);
 		in->to_promote = false;

@@ -42,6 +42,8 @@ static struct node_facts find_facts(struct shell *s)
 
 	if (s->asker && waitpid(s->asker, NULL, WNOHANG) != 0)
 		s->asker = 0;
+	if (s->tls_asker && waitpid(s->tls_asker, NULL, WNOHANG) != 0)
+		s->tls_asker = 0;
 	return (struct node_facts){
 		.server = in->server,
 		.memory = in->memory,

@@ -138,7 +138,6 @@ static enum step_result declare_off(struct runner *r)
 /* rest: is taken.  An empty Nodelist would mean all nodes. */
 static enum step_result set_nodelist(struct runner *r, const char *group, char *rest)
 {
-	const struct status_reply *status = r->scene->status;
 	_cleanup_free_ char *nodes = rest;
 	json_t *request;
 

@@ -13,6 +13,7 @@ int main(int argc, char **argv)
 		.backups = &maria_backups,
 		.sessions = &maria_sessions,
 		.validate = maria_validate,
+		.can_offer_tls = maria_can_offer_tls,
 		.inspect = maria_inspect,
 		.begin_job = maria_begin_job,
 		.copied_percent = maria_copied_percent,

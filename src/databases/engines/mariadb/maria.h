@@ -149,6 +149,7 @@ int maria_set_transport(const struct instance *in, MYSQL *conn, enum transport t
 char *maria_transport_sql(const struct instance *in, enum transport transport);
 char *maria_transport_lines(const struct instance *in, enum transport transport);
 const char *maria_required_issuer(const struct instance *in); /* of the certificate of a replica; "": none */
+bool maria_can_offer_tls(const struct instance *in);
 int maria_add_tls_settings(struct instance *in, struct strlist *argv, struct err *err); /* at the start */
 void maria_watch_certificate(struct instance *in, struct findings *ret);
 void maria_maintain_tls(struct instance *in, struct findings *ret);

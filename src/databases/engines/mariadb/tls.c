@@ -130,12 +130,28 @@ const char *maria_required_issuer(const struct instance *in)
 	return instance_tls(in) == TLS_REQUIRED ? "/CN=" AUTHORITY_NAME : "";
 }
 
+bool maria_can_offer_tls(const struct instance *in)
+{
+	_cleanup_json_ json_t *settings = NULL;
+	_cleanup_free_ char *authorities = NULL;
+
+	return maria_settings(in, &settings, NULL) == 0 && !mariadb_profile.tls_obstacle(settings) &&
+	       read_user_authorities(in, &authorities, NULL) == 0;
+}
+
+/* In the type of release 0.5.0 the default is OFF.  It becomes AUTO at the upgrade commit, which must not
+ * need a restart of the server. */
+static bool starts_with_tls(const struct instance *in)
+{
+	return instance_tls(in) != TLS_OFF || (instance_tls_is_unset(in) && maria_can_offer_tls(in));
+}
+
 int maria_add_tls_settings(struct instance *in, struct strlist *argv, struct err *err)
 {
 	_cleanup_json_ json_t *settings = NULL;
 	int r;
 
-	maria.tls.is_on = instance_tls(in) != TLS_OFF;
+	maria.tls.is_on = starts_with_tls(in);
 	if (!maria.tls.is_on)
 		return 0;
 	r = write_files(in, err) ?: maria_settings(in, &settings, err);

@@ -17,6 +17,7 @@ int main(int argc, char **argv)
 		.backups = &pg_backups,
 		.sessions = &pg_sessions,
 		.validate = pg_validate,
+		.can_offer_tls = pg_can_offer_tls,
 		.peer_tool = peer_tool_run,
 		.sound_peer = peer_sound,
 		.refuse_writes = pg_refuse_writes,

@@ -139,6 +139,7 @@ void pg_check_access(struct instance *in, struct findings *ret);
 const char *pg_tls_options(const struct instance *in, enum tls_state state); /* the end of a conninfo */
 const char *pg_tls_rule_type(const struct instance *in);		     /* in pg_hba.conf */
 bool pg_line_ends_tls(const struct instance *in, const char *line);	     /* of postgresql.auto.conf */
+bool pg_can_offer_tls(const struct instance *in);
 int pg_add_tls_settings(const struct instance *in, struct buf *text, struct err *err);
 /* Makes a file with a certificate and its key, unless it exists.  *ret_path is always set; caller frees. */
 int pg_own_certificate(const struct instance *in, char **ret_path, struct err *err);

@@ -8,6 +8,7 @@
 #include "databases/core/settings.h"
 #include "databases/engines/postgresql/conf_file.h"
 #include "databases/engines/postgresql/peer.h"
+#include "databases/engines/postgresql/trial.h"
 #include "databases/engines/profile.h"
 
 /* Files in ~/.postgresql are meant for other servers. */
@@ -31,14 +32,39 @@ const char *pg_tls_rule_type(const struct instance *in)
 	return instance_tls(in) == TLS_REQUIRED ? "hostssl" : "host";
 }
 
+/* With AUTO the choice of the user stays. */
 bool pg_line_ends_tls(const struct instance *in, const char *line)
 {
 	_cleanup_free_ char *value = conf_line_value(line, "ssl");
 
-	return instance_tls(in) != TLS_OFF && value && settings_is_off(value);
+	return instance_tls(in) != TLS_OFF && !in->offers_tls && value && settings_is_off(value);
 }
 
-/* Neither Settings nor ALTER SYSTEM can turn it off. */
+/* A program is asked only once. */
+static bool is_built_with_tls(const struct instance *in)
+{
+	static const char *const options[] = { "-D", "/", "--config_file=/dev/null", "--ssl=on", NULL };
+	static char *asked;
+	static bool answer;
+	_cleanup_free_ char *program = pg_program(in, "postgres"), *value = NULL;
+
+	if (!asked || !streq(asked, program)) {
+		answer = trial_setting(in, options, "ssl", &value, NULL) == 0;
+		free(asked);
+		asked = TAKE_PTR(program);
+	}
+	return answer;
+}
+
+bool pg_can_offer_tls(const struct instance *in)
+{
+	_cleanup_json_ json_t *settings = NULL;
+
+	return instance_settings(in, &settings, NULL) == 0 && !postgresql_profile.tls_obstacle(settings) &&
+	       is_built_with_tls(in);
+}
+
+/* Neither Settings nor ALTER SYSTEM can turn it off, unless the property is AUTO. */
 static bool user_has_tls(const struct instance *in)
 {
 	_cleanup_free_ char *file = xasprintf("%s/postgresql.conf", in->data_dir);
