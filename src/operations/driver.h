@@ -5,7 +5,7 @@
 
 struct operation_driver {
 	struct operation_scene scene; /* the caller sets subject and only_prints */
-	json_t *table; /* with only_prints it is not the cluster's: the caller has made it */
+	json_t *table;		      /* with only_prints it is not the cluster's: the caller has made it */
 	struct operation_memory memory;
 	/* As of the last look: */
 	const struct operation_status *operation;

@@ -141,8 +141,7 @@ static int carry_out(const struct converge *c, json_t **ret_facts)
 					   .differing = differing,
 					   .outcome = outcome };
 	const struct operation_order order = { c->exact ? &operation_apply : &operation_restore_export,
-					       .facts = ORDER_FACTS(apply_facts, &facts),
-					       .first = first,
+					       .facts = ORDER_FACTS(apply_facts, &facts), .first = first,
 					       .ret_facts = ret_facts };
 
 	line.count[OPT_DEADLINE] = 1; /* also the default one ends the watching */

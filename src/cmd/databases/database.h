@@ -45,8 +45,8 @@ const struct engine_profile *database_engine(const struct database_view *db);
 int database_need_peers(const struct cmdline *line, const struct engine_profile *engine);
 void database_add_following(struct strlist *words, const char *hosts); /* the properties of a follower */
 /* Adds the properties for --peer-user and --peer-password-file. */
-int database_add_peer_login(const struct cmdline *line,
-			    const struct engine_profile *engine, struct strlist *words);
+int database_add_peer_login(const struct cmdline *line, const struct engine_profile *engine,
+			    struct strlist *words);
 json_t *database_upgrade_json(const struct database_view *db); /* NULL: it has no upgrade; caller decrefs */
 /* [{client, for, string}], empty if the database has an address for writers; caller decrefs. */
 json_t *database_connection_strings(const struct objects *objects, const struct database_view *db);

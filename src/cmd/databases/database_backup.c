@@ -33,8 +33,7 @@ static const char *place_of(const struct database_view *db)
 	return resource_prop(db->config, "Backup")->value;
 }
 
-int backup_need_place(const struct cmdline *line, const char *what,
-		      const struct database_view *db)
+int backup_need_place(const struct cmdline *line, const char *what, const struct database_view *db)
 {
 	_cleanup_free_ char *why = xasprintf(
 		"it has no backup repository; name one with cluster database set -p Backup=PLACE %s",
@@ -227,7 +226,8 @@ int backup_prepare_set(const struct cmdline *line, char **ret_key_file)
 {
 	const char *key = cmdline_get(line, OPT_BACKUP_KEY);
 
-	return key ? database_store_secret(line, key, cmdline_has(line, OPT_ONLY_PRINT), ret_key_file) : EXIT_OK;
+	return key ? database_store_secret(line, key, cmdline_has(line, OPT_ONLY_PRINT), ret_key_file)
+		   : EXIT_OK;
 }
 
 int backup_add_passphrase(const struct cmdline *line, struct strlist *words)

@@ -53,21 +53,19 @@ static struct instance_report holder(const struct turn *t)
 	return database_report(&t->db, t->db.primary);
 }
 
-int database_need_peers(const struct cmdline *line,
-			const struct engine_profile *engine)
+int database_need_peers(const struct cmdline *line, const struct engine_profile *engine)
 {
 	if (engine->lacks.peer)
 		return command_failed(line, EXIT_INVALID, "use a peer", engine->lacks.peer);
 	return EXIT_OK;
 }
 
-int database_add_peer_login(const struct cmdline *line,
-			    const struct engine_profile *engine, struct strlist *words)
+int database_add_peer_login(const struct cmdline *line, const struct engine_profile *engine,
+			    struct strlist *words)
 {
 	const char *file = cmdline_get(line, OPT_PEER_PASSWORD), *user = cmdline_get(line, OPT_PEER_USER);
 	_cleanup_free_ char *path = NULL;
-	int r = file || user || cmdline_has(line, OPT_PEER) ? database_need_peers(line, engine)
-							    : EXIT_OK;
+	int r = file || user || cmdline_has(line, OPT_PEER) ? database_need_peers(line, engine) : EXIT_OK;
 
 	if (r == EXIT_OK && file)
 		r = database_store_secret(line, file, cmdline_has(line, OPT_SHOW_ONLY), &path);

@@ -406,8 +406,7 @@ int cluster_database_recover(const struct cmdline *given)
 						     .into = cmdline_get(line, OPT_INTO),
 						     .what = xasprintf("restore database %s",
 								       line->operands.v[0]) };
-	int r = database_read(line, "restore", &p.objects, &p.db)
-			?: backup_need_place(line, p.what, &p.db);
+	int r = database_read(line, "restore", &p.objects, &p.db) ?: backup_need_place(line, p.what, &p.db);
 
 	r = r ?: read_time(&p) ?: backup_need_writable(line, p.what, &p.db);
 	if (r != EXIT_OK)

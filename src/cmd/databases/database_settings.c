@@ -44,8 +44,7 @@ static int check_for_secrets(const struct cmdline *line, const struct objects *o
 	json_object_foreach(given, name, json) {
 		const char *value = json_string_value(json);
 
-		if (is_password(name, value) &&
-		    !is_public_already(objects, name, value))
+		if (is_password(name, value) && !is_public_already(objects, name, value))
 			return err_set(
 				err, -1,
 				"every user of a node could read the password in %1$s; write the value "
@@ -93,8 +92,7 @@ static int remove_named(const struct cmdline *line, const struct settings *given
 	return 0;
 }
 
-static int apply_given(const struct cmdline *line,
-		       const struct settings *given, const struct settings *all)
+static int apply_given(const struct cmdline *line, const struct settings *given, const struct settings *all)
 {
 	const char *name;
 	json_t *value;
@@ -105,7 +103,8 @@ static int apply_given(const struct cmdline *line,
 	}
 	json_object_foreach(given->files, name, value) {
 		_cleanup_free_ char *path = NULL;
-		int r = database_store_secret(line, json_string_value(value), cmdline_has(line, OPT_ONLY_PRINT), &path);
+		int r = database_store_secret(line, json_string_value(value),
+					      cmdline_has(line, OPT_ONLY_PRINT), &path);
 
 		if (r != EXIT_OK)
 			return r;

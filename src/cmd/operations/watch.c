@@ -8,8 +8,8 @@
 #include "cmd/operations/order.h"
 #include "operations/databases/kinds.h"
 
-#define PASSING_MS 3000	  /* a fault is printed when it has lasted so long */
-#define STALE_MS   60000  /* then this node will hardly hear of the end */
+#define PASSING_MS 3000	 /* a fault is printed when it has lasted so long */
+#define STALE_MS   60000 /* then this node will hardly hear of the end */
 
 struct watch {
 	const struct cmdline *line;
@@ -173,7 +173,7 @@ static int check_patience(struct watch *w)
 	return command_failed(
 		w->line, EXIT_TIMEOUT, w->what,
 		d->scene.only_prints ? "it is not done yet; repeat the command with a longer --deadline"
-			      : "it is not done yet; the cluster goes on, see cluster operation wait");
+				     : "it is not done yet; the cluster goes on, see cluster operation wait");
 }
 
 static int pause_ms(struct watch *w)

@@ -64,9 +64,7 @@ int ledger_write(struct repository *repo, const char *name, json_t *json, struct
 int ledger_read_trials(struct repository *repo, struct backups *backups, struct err *err)
 {
 	_cleanup_json_ json_t *json = NULL;
-	int r = backups->n
-			? ledger_read(repo, "trials", &json, err)
-			: 0;
+	int r = backups->n ? ledger_read(repo, "trials", &json, err) : 0;
 	const struct backup *full = NULL;
 
 	for (struct backup *b = backups->v; b < backups->v + backups->n; b++) {

@@ -161,8 +161,7 @@ int place_make_mark(const struct repository *repo, struct err *err)
 int place_refuse_strangers(struct instance *in, const struct backups *backups, struct err *err)
 {
 	struct data_facts facts = { 0 };
-	bool is_new = in->m->create && *method_str(in->m, "First_node", "") &&
-		      backup_is_active(in);
+	bool is_new = in->m->create && *method_str(in->m, "First_node", "") && backup_is_active(in);
 
 	if (!backups->n || in->db->inspect(in, &facts, NULL) < 0 ||
 	    (!*facts.identity && (!is_new || method_bool(in->m, "Adopt", false))))

@@ -122,7 +122,7 @@ struct holder {
 	struct replicas look;
 	uint64_t had[NODE_ID_MAX + 1];
 	int64_t good_ms[NODE_ID_MAX + 1], dropped_ms[NODE_ID_MAX + 1];
-	int64_t ask_after_ms; /* for an election */
+	int64_t ask_after_ms;		    /* for an election */
 	int64_t tls_after_ms, tls_pause_ms; /* until it may ask for Replication_tls=REQUIRED again */
 	uint64_t major, peer_major;
 	bool refuses_writes;

@@ -21,7 +21,8 @@ bool instance_tls_is_unset(const struct instance *in)
 	_cleanup_free_ char *name = xasprintf("rgm_rg_%s", in->m->resource->group);
 	_cleanup_shape_ const struct get_table_reply *table = NULL;
 
-	return ASK_READ("GetTable", ju_pack("{ss}", "table", name), get_table_reply, &table, NULL) == SCHA_ERR_NOERR &&
+	return ASK_READ("GetTable", ju_pack("{ss}", "table", name), get_table_reply, &table, NULL) ==
+		       SCHA_ERR_NOERR &&
 	       !ju_strf(table->data, NULL, "rs.%s.ext.Replication_tls", in->m->rs);
 }
 

@@ -4,9 +4,9 @@
 
 #include "api/lib/ask.h"
 #include "base/clock.h"
+#include "base/log.h"
 #include "base/paths.h"
 #include "base/scan.h"
-#include "base/log.h"
 #include "databases/instance/memory.h"
 #include "databases/instance/upgrade.h"
 #include "databases/shell/role.h"
@@ -98,9 +98,11 @@ static pid_t ask_to_require_tls(const struct shell *s)
 		return MAX(child, 0);
 	closefrom(STDERR_FILENO + 1);
 	if (ask_cluster(ASK_CLUSTER("Request"),
-			ju_pack("{so,ss}", "request", keeper_tls_request(&s->setup), "cmd", "require TLS for replication"),
+			ju_pack("{so,ss}", "request", keeper_tls_request(&s->setup), "cmd",
+				"require TLS for replication"),
 			ASK_CONTROL_MS, NULL, &err) != SCHA_ERR_NOERR)
-		log_warn("all servers offer TLS, but Replication_tls cannot be set to REQUIRED: %s", err.text);
+		log_warn("all servers offer TLS, but Replication_tls cannot be set to REQUIRED: %s",
+			 err.text);
 	_exit(0);
 }
 

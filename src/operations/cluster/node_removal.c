@@ -145,7 +145,8 @@ static enum step_result set_nodelist(struct runner *r, const char *group, char *
 		return STEP_DONE;
 	if (!*nodes)
 		return runner_fail(r, SCHA_ERR_STATE, "group %s has no other node; delete it first", group);
-	request = ju_pack("{ss,ss,s{ss},sb}", "op", "group_change", "rg", group, "props", "Nodelist", nodes, "force", true);
+	request = ju_pack("{ss,ss,s{ss},sb}", "op", "group_change", "rg", group, "props", "Nodelist", nodes,
+			  "force", true);
 	return runner_request(r, request, NULL);
 }
 

@@ -73,8 +73,8 @@ static void on_closed(void *owner, struct link *link, const char *why)
 		text = xasprintf("the connection to its server has ended meanwhile (%s): repeat the command",
 				 why);
 	else
-		text = xasprintf("its server does not take the request (%s): see clrs status %s",
-				 why, e->end.self.name);
+		text = xasprintf("its server does not take the request (%s): see clrs status %s", why,
+				 e->end.self.name);
 	if (e->done)
 		e->done(e->owner, -ECONNRESET, text);
 	stream_done(&e->end.stream);
@@ -93,8 +93,8 @@ static void try_next(struct errand *e)
 }
 
 struct errand *errand_start(uv_loop_t *loop, struct cluster_keys *keys, const struct cfsd_filesystem *fs,
-			    const char *job,
-			    void (*done)(void *owner, int error, const char *text), void *owner)
+			    const char *job, void (*done)(void *owner, int error, const char *text),
+			    void *owner)
 {
 	struct errand *e = xcalloc(1, sizeof *e);
 	struct cfs_message request = { .kind = CFS_LOOK };

@@ -12,7 +12,7 @@ struct errand;
 /* job: "grow" or "trim".  `done` runs once, in the loop; the errand is gone then.  error: 0 or -errno.
  * NULL: the file system has never had a server. */
 struct errand *errand_start(uv_loop_t *loop, struct cluster_keys *keys, const struct cfsd_filesystem *fs,
-			    const char *job,
-			    void (*done)(void *owner, int error, const char *text), void *owner);
+			    const char *job, void (*done)(void *owner, int error, const char *text),
+			    void *owner);
 /* `done` is not called any more.  A job that has begun goes on. */
 void errand_cancel(struct errand *errand);

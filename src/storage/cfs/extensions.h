@@ -11,10 +11,10 @@ struct fuse_session;
 struct mount;
 
 struct extensions {
-	bool can_map;	  /* Linux 6.6: programs can map a file that is open for writing */
-	bool can_expire;  /* Linux 6.5: extensions_expire() works */
-	uint64_t statx;	  /* not 0: the getattr that is being handled is the statx with this id */
-	uint64_t init;	  /* the id of the first request, until its reply */
+	bool can_map;	 /* Linux 6.6: programs can map a file that is open for writing */
+	bool can_expire; /* Linux 6.5: extensions_expire() works */
+	uint64_t statx;	 /* not 0: the getattr that is being handled is the statx with this id */
+	uint64_t init;	 /* the id of the first request, until its reply */
 };
 
 /* After the mount.  The user data of the session must be a struct mount. */

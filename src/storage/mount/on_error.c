@@ -33,7 +33,8 @@ static bool superblock_has_choice(const char *path)
 	struct superblock super;
 
 	if (fd < 0 || posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED) != 0 ||
-	    pread(fd, &super, sizeof super, SUPERBLOCK_AT) != sizeof super || le16toh(super.magic) != EXT4_SUPER_MAGIC)
+	    pread(fd, &super, sizeof super, SUPERBLOCK_AT) != sizeof super ||
+	    le16toh(super.magic) != EXT4_SUPER_MAGIC)
 		return false;
 	options = xstrndup(super.mount_options, strnlen(super.mount_options, sizeof super.mount_options));
 	return le16toh(super.errors) == ERRORS_PANIC || has_choice(options);

@@ -46,7 +46,8 @@ static void test_options(void **state)
 		got = fs_options_on_error(rows[i].type, path, rows[i].given);
 		assert_int_equal(unlink(path), 0);
 		if (r < 0 || !streq(got, rows[i].want))
-			fail_msg("%s, as %s with \"%s\": %s", rows[i].make, rows[i].type, rows[i].given, r < 0 ? err.text : got);
+			fail_msg("%s, as %s with \"%s\": %s", rows[i].make, rows[i].type, rows[i].given,
+				 r < 0 ? err.text : got);
 	}
 }
 

@@ -16,7 +16,7 @@
 #define ACCESS	      "cast(json_value(priv, '$.access') as unsigned)"
 #define IS_UNLOCKED   "ifnull(json_extract(priv, '$.account_locked'), 'false') <> 'true'"
 
-#define ACK_RIGHTS "replication slave, connection admin"
+#define ACK_RIGHTS	   "replication slave, connection admin"
 #define REPLICATION_RIGHTS "select, binlog monitor, binlog admin, " ACK_RIGHTS
 
 enum { ACCOUNT_NAME, ACCOUNT_IS_RIGHT };

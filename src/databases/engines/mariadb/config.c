@@ -121,10 +121,11 @@ void maria_check_settings(const struct instance *in, struct findings *ret)
 	(void)settings_parse(method_str(in->m, "Settings", ""), &settings, NULL); /* Validate has seen them */
 	json_object_foreach(settings, spelled, value)
 		if (settings_mariadb_loses_commits(spelled)) {
-			finding_add(ret->problem,
-				    "the setting %.60s is ignored, and replicas may lack rows; remove it, and "
-				    "recopy each replica",
-				    spelled);
+			finding_add(
+				ret->problem,
+				"the setting %.60s is ignored, and replicas may lack rows; remove it, and "
+				"recopy each replica",
+				spelled);
 			return;
 		}
 }

@@ -188,7 +188,9 @@ int rules_read_wanted(const struct instance *in, struct rules *ret, struct err *
 	_cleanup_free_ char *text = hba_from_property(method_str(in->m, "Access_rules", "")),
 			    *path = xasprintf("%s/pg_hba.conf", in->data_dir);
 	AS_USER(in);
-	const struct source property = { .path = path, .is_property = true, .continues = continues_lines(in) };
+	const struct source property = { .path = path,
+					 .is_property = true,
+					 .continues = continues_lines(in) };
 
 	return *text ? add_text(&property, text, ret, err) : rules_read_file(in, path, ret, err);
 }
