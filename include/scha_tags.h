@@ -116,7 +116,6 @@
 #define SCHA_HOT_STANDBY                              "HOT_STANDBY"
 #define SCHA_COMPARED_FILES                           "COMPARED_FILES"
 #define SCHA_EXCLUDED_FILES                           "EXCLUDED_FILES"
-#define SCHA_COMPATIBILITY                            "COMPATIBILITY"
 #define SCHA_RG_SLM_CPU_SHARES                        "RG_SLM_CPU_SHARES"
 #define SCHA_RG_SLM_PSET_MIN                          "RG_SLM_PSET_MIN"
 #define SCHA_FAILBACK                                 "FAILBACK"

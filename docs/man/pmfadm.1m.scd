@@ -83,7 +83,7 @@ If a command ran for less than 5 seconds, pmfd waits before the restart: 1, 2, 4
 	If a process ends within a second, its orphans may count as level 1 or 2 although they are deeper.
 
 *--all-levels*
-	With *-s*: also signal the processes below the level of *-C*. If the tag belongs to a group with the Compatibility 0.3.0, every signal reaches them.
+	With *-s*: also signal the processes below the level of *-C*.
 
 *-w* _timeout_
 	Wait this number of seconds until the processes have ended; -1: without limit. Without *-w*, *-s* and *-k* do not wait.

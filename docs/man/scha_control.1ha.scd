@@ -42,7 +42,7 @@ or offline. No method runs.
 @more -R@
 The request is made for this resource. Its Failover\_mode decides which actions are allowed. LOG\_ONLY refuses all restarts and giveovers. With
 RESTART\_ONLY the resource can be restarted up to Retry\_count times. While failed probes do not count because global storage fails over
-(*rg_properties*(5)), a monitored resource gets SCHA\_ERR\_RECONF for a restart, a giveover and their checks, except with the Compatibility 0.3.0.
+(*rg_properties*(5)), a monitored resource gets SCHA\_ERR\_RECONF for a restart, a giveover and their checks.
 @options scha_control@
 # EXAMPLES
 

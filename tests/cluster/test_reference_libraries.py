@@ -9,7 +9,6 @@ from test_pmf import until
 
 pytestmark = pytest.mark.long
 NUMBERS = itertools.count()
-OLD = "-p Compatibility=0.3.0"
 RETRIES = "{ PROPERTY = Retry_count; DEFAULT = 2; } { PROPERTY = Retry_interval; DEFAULT = 300; }"
 SERVER = "echo $$ >pid; trap 'touch clean; exit' TERM; touch ready; while :; do sleep 0.1; done"
 HEAD = """#!/bin/sh
@@ -32,14 +31,14 @@ def lab(make_cluster):
 class Agent:
     """A resource $N that is online on node1.  Scripts with names in capitals are its methods."""
 
-    def __init__(self, lab, rtr="", options="", group="", **scripts):
+    def __init__(self, lab, rtr="", options="", **scripts):
         self.lab, self.name = lab, f"a{next(NUMBERS)}"
         scripts = {"START": "", "STOP": "", **scripts}
         lab.sh("node1", f"mkdir /opt/{self.name}")
         for name, text in scripts.items():
             self.sh(f"cat >{name}; chmod +x {name}", input=f"{HEAD.format(self.name)}{text}\n")
         methods = "".join(f"{name} = {name};\n" for name in scripts if name.isupper())
-        self.sh(f"cat >rtr; clrt register -f $PWD/rtr $N; clrg create -n node1 {group} $N-rg;"
+        self.sh(f"cat >rtr; clrt register -f $PWD/rtr $N; clrg create -n node1 $N-rg;"
                 f"clrs create -g $N-rg -t $N {options} $N; clrg online -M $N-rg",
                 input=f"RESOURCE_TYPE = {self.name}; RT_BASEDIR = /opt/{self.name};\n{methods}{rtr}\n")
 
@@ -149,7 +148,6 @@ def test_storage_without_file_systems_does_not_count(lab):
     weak = "-p Resource_dependencies_weak=raw"
     agent = Agent(lab, options=weak, START="calls hasp >said")
     assert agent.sh("cat said") == "0"
-    assert start_says(lab, "calls hasp", options=weak, group=OLD) == ["1"]      # SCDS_HASP_ERR_CONFIG
     agent.sh(f"clrs create -d -g $N-rg -t gds {weak} -p Network_aware=FALSE -p Start_command=/bin/true user")
 
 
@@ -271,38 +269,9 @@ def test_exit_1_of_pmfadm_is_about_the_tag(lab):
     assert start_says(lab, script) == ["255", "0", "1", "1"]
 
 
-# ---- a group that behaves as in release 0.3.0 ----
-
-def test_an_old_group_gets_the_old_answers(lab):
-    script = ("get NUM_RG_RESTARTS; get RESOURCE_STATE_NODE node2; get MONITORED_SWITCH; calls all_is_null;"
-              "pmfadm -c $N /none; echo $?; calls 'lose_daemons,wait 1'")
-    assert start_says(lab, script, group=OLD) == ["error 15", "error 11", "ENABLED", "0", "1", "0", "18"]
-
-
-def test_an_old_group_gets_the_old_actions(lab):
-    agent = Agent(lab, RETRIES, group=OLD)
-    agent.sh("scha_resource_setstatus -R $N -G $N-rg -s DEGRADED; calls 'action 60'")
-    assert agent.sh("get STATUS").startswith("DEGRADED")
-    assert agent.sh("clrg suspend $N-rg; calls 'action 100'") == "18"
-
-
-def test_svc_wait_of_an_old_group_leaves_other_programs(lab):
-    assert start_says(lab, 'calls "other -1 $PWD/helper,wait 3"; cat runs', RETRIES, group=OLD,
-                      helper="echo run >>runs; mkdir once || exec sleep 999") == ["0", "0", "run"]
-
-
-@pytest.mark.parametrize("group, level", [("", "2"), (OLD, "1")])
-def test_the_shell_uses_up_a_level_only_in_an_old_group(lab, group, level):
-    agent = Agent(lab, group=group, START='calls "svc 1 cd $PWD && sleep 999"')
-    assert agent.sh("pmfadm -l $N-rg,$N,0.svc | grep children").split()[-1] == level
-
-
-@pytest.mark.parametrize("stop", ["calls 'stop 0'", "pmfadm -k $N-rg,$N,0.svc TERM"], ids=["stop", "kill"])
-def test_signals_reach_all_levels_of_an_old_group(lab, stop):
-    agent = Agent(lab, group=OLD, START='calls "svc 0 $PWD/parent"', server=SERVER, parent="./server & wait")
-    agent.wait_until("[ -e ready ]")
-    agent.sh(stop)
-    until(lambda: agent.holds("[ -e clean ]"))
+def test_the_shell_does_not_use_up_a_level(lab):
+    agent = Agent(lab, START='calls "svc 1 cd $PWD && sleep 999"')
+    assert agent.sh("pmfadm -l $N-rg,$N,0.svc | grep children").split()[-1] == "2"
 
 
 # ---- SUNW.gds, paths and options ----

@@ -172,33 +172,6 @@ def test_a_status_of_a_stop_method_stays(cluster, method):
     assert status("a") == status("b")
 
 
-def test_a_group_as_in_release_0_3(cluster):
-    start(cluster, "-S -n node1,node2 -p Compatibility=0.3.0 g", "a")
-    control(cluster, "RESOURCE_RESTART")
-    control(cluster, "GIVEOVER", CHECKS)
-    assert restarts(cluster) == 1
-    control(cluster, "IGNORE_FAILED_START", STATE)
-    do(cluster, "scha_resource_setstatus -R a -G g -s FAULTED")
-    assert state(cluster) == "ONLINE"
-    (cluster.shared / "a.Stop").write_text("scha_resource_setstatus -R $rs -G $rg -s FAULTED -m dirty")
-    do(cluster, "clrg offline g")
-    assert do(cluster, "scha_resource_get -O STATUS -R a").split() == ["OFFLINE"]
-
-
-def test_no_resource_of_an_old_group_may_go_back(cluster):
-    start(cluster, "-n node1,node2 -p Compatibility=0.3.0 g", "a", "b")
-    control(cluster, "GIVEOVER")
-    control(cluster, "GIVEOVER", CHECKS, rs="b", node="node2")
-
-
-def test_a_delegated_giveover_does_not_check_an_old_group(cluster):
-    start(cluster, "target", "b")
-    start(cluster, "-p RG_affinities=+++target -p Compatibility=0.3.0 g", "a")
-    (cluster.shared / "a.Monitor_check").write_text("false")
-    control(cluster, "GIVEOVER")
-    assert state(cluster, "node2") == "ONLINE"
-
-
 def test_validate_gets_the_values_that_are_in_effect(cluster):
     def arguments():
         return set((cluster.shared / "a.node1").read_text().split())

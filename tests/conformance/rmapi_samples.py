@@ -40,7 +40,7 @@ GROUP = {
     "properties": {
         "RG_description": "the web", "Pathprefix": "/global/web", "RG_project_name": "default", "RG_slm_type": "manual",
         "RG_slm_pset_type": "weak", "Preemption_mode": "No_cost", "Takeover_after": "Lease", "Site": "north", "Max_patience": "500",
-        "Drain_timeout": "7", "Compared_files": "/etc/web,/etc/key", "Excluded_files": "/etc/web/own", "Compatibility": "0.4.0",
+        "Drain_timeout": "7", "Compared_files": "/etc/web,/etc/key", "Excluded_files": "/etc/web/own",
         "Hot_standby": "TRUE", "Nodelist": "alpha,beta", "RG_dependencies": "db-rg",
         "RG_affinities": "++db-rg,-test-rg", "Global_resources_used": "*", "Load_factors": "mem@20", "Maximum_primaries": "2",
         "Desired_primaries": "1", "Pingpong_interval": "3600", "Priority": "500", "RG_slm_CPU_SHARES": "7", "RG_slm_pset_min": "50",

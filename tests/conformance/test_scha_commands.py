@@ -112,7 +112,6 @@ OUTPUT = [
     (f"scha_resourcegroup_get -O HOT_STANDBY {RG}", "", "TRUE\n"),
     (f"scha_resourcegroup_get -O COMPARED_FILES {RG}", "", "/etc/web\n/etc/key\n"),
     (f"scha_resourcegroup_get -O EXCLUDED_FILES {RG}", "", "/etc/web/own\n"),
-    (f"scha_resourcegroup_get -O COMPATIBILITY {RG}", "", "0.4.0\n"),
     (f"scha_resourcegroup_get -O NODELIST {RG}", "", "alpha\nbeta\n"),
     (f"scha_resourcegroup_get -O RESOURCE_LIST {RG}", "", "web\nweb-ip\n"),
     (f"scha_resourcegroup_get -O RG_DEPENDENCIES {RG}", "", "db-rg\n"),

@@ -36,7 +36,7 @@ scha_err_t scds_failover_rg(scds_handle_t handle)      { return control(handle, 
 static scha_err_t ask_rgm(struct scds *s, const char *tag, const char *what)
 {
 	struct err err = { 0 };
-	bool may_fail_over = streq(tag, SCHA_RESOURCE_RESTART) && !scds_is_shipped(s) && !scds_is_as_0_3(s);
+	bool may_fail_over = streq(tag, SCHA_RESOURCE_RESTART) && !scds_is_shipped(s);
 	scha_err_t e = may_fail_over ? act_restart_or_fail_over(s->m.rg, s->m.rs, &err) : act_control(tag, s->m.rg, s->m.rs, NULL, &err);
 
 	if (e != SCHA_ERR_NOERR)
@@ -151,7 +151,7 @@ static scha_err_t act(struct scds *s, int status, struct tree *tree)
 	outage_note(&s->m, action != FM_NOTHING);
 	if (status == 0 && is_inspected(s))
 		inspect_and_report(s);
-	else if (status == 0 || (action == FM_NOTHING && !scds_is_shipped(s) && !scds_is_as_0_3(s)))
+	else if (status == 0 || (action == FM_NOTHING && !scds_is_shipped(s)))
 		status_send(&s->status, &s->m, SCHA_RSSTATUS_OK, "Service is online.");
 	if (status != 0)
 		log_notice("Probe status %d; action: %s.", status, fm_action_names[action]);
@@ -218,12 +218,10 @@ scha_err_t scds_act_on_result(struct scds *s, int probe_status)
 scha_err_t scds_fm_action(scds_handle_t handle, int probe_status, long elapsed_milliseconds)
 {
 	struct scds *s = scds_of(handle);
-	scha_err_t e;
 
 	if (!s)
 		return SCHA_ERR_INVAL;
-	e = scds_act_on_result(s, probe_status);
-	return e == SCHA_ERR_NOERR || scds_is_as_0_3(s) ? e : SCHA_ERR_FAIL;
+	return scds_act_on_result(s, probe_status) == SCHA_ERR_NOERR ? SCHA_ERR_NOERR : SCHA_ERR_FAIL;
 }
 
 /* ---- waiting ---- */
@@ -289,11 +287,9 @@ static scha_err_t wait_and_respawn(struct scds *s, time_t timeout)
 {
 	struct tree *tree;
 	struct err err = { 0 };
-	int r;
 
 	for (int64_t respawn_ms = RESPAWN_MS;; respawn_ms = MIN(respawn_ms * 2, (int64_t)RESPAWN_MAX_MS)) {
-		r = scds_is_as_0_3(s) ? trees_refresh(s, &err) : trees_refresh_with_others(s, &err);
-		if (r < 0)
+		if (trees_refresh_with_others(s, &err) < 0)
 			break;
 		tree = trees_dead(s);
 		if (!tree)
@@ -308,12 +304,11 @@ static scha_err_t wait_and_respawn(struct scds *s, time_t timeout)
 			return SCHA_ERR_FAIL;
 		}
 		(void)poll(NULL, 0, (int)respawn_ms);
-		r = tree_start_again(tree, &err);
-		if (r < 0)
+		if (tree_start_again(tree, &err) < 0)
 			break;
 	}
 	log_err("%s", err.text);
-	return scds_is_as_0_3(s) ? scds_code(r) : SCHA_ERR_STATE;
+	return SCHA_ERR_STATE;
 }
 
 scha_err_t scds_svc_wait(scds_handle_t handle, time_t timeout)

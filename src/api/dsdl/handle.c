@@ -27,11 +27,6 @@ bool scds_is_shipped(const struct scds *s)
 	return text_after(s->values[PROP_rt_rt_basedir].p ?: "", PREFIX_LIB "/rgm/types/") != NULL;
 }
 
-bool scds_is_as_0_3(const struct scds *s)
-{
-	return s->replies.group->as_0_3;
-}
-
 scha_err_t scds_code(int r)
 {
 	switch (r) {

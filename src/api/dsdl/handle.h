@@ -33,8 +33,6 @@ struct scds {
 struct scds *scds_of(scds_handle_t handle);
 /* Does the type come with Parhelion?  Such types keep some behaviour that the manual of Sun Cluster does not give to other agents. */
 bool         scds_is_shipped(const struct scds *s);
-/* Did the group have the Compatibility 0.3.0 when the handle was opened? */
-bool         scds_is_as_0_3(const struct scds *s);
 /* scds_fm_action(), but a refused restart gives SCHA_ERR_INTERNAL, so that SCHA_ERR_FAIL means a refused failover. */
 scha_err_t   scds_act_on_result(struct scds *s, int probe_status);
 /* Moves the service, as far as Failover_mode allows.  If no other node can take it, restarts it. */

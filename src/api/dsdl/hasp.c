@@ -34,7 +34,7 @@ static scds_hasp_status_t status_of(const struct scds *s, const struct get_resou
 static bool storage_counts(const struct scds *s, const struct get_resource_reply *resource)
 {
 	return *optag_property(resource, "FilesystemMountPoints")->value || *optag_property(resource, "Zpools")->value ||
-	       scds_is_as_0_3(s) || (scds_is_shipped(s) && status_of(s, resource) >= SCDS_HASP_ONLINE_NOT_LOCAL);
+	       (scds_is_shipped(s) && status_of(s, resource) >= SCDS_HASP_ONLINE_NOT_LOCAL);
 }
 
 /* Combines the status of two resources.  The lower value wins, except that NO_RESOURCE always loses. */

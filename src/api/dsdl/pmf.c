@@ -40,7 +40,7 @@ static scha_err_t told(int r, const char *tag, const struct err *err)
 /* Level 0 is the program, not the shell that starts it.  So a single program replaces the shell, and a shell that stays adds a level. */
 static void set_shell_command(const struct scds *s, json_t *spec, const char *command, int level)
 {
-	bool shell_counts = level >= 0 && level < INT16_MAX && !text_has_word(command, " \t\n;&|", "exec") && !scds_is_as_0_3(s);
+	bool shell_counts = level >= 0 && level < INT16_MAX && !text_has_word(command, " \t\n;&|", "exec");
 	bool is_single = command_is_one_program(command);
 	_cleanup_free_ char *line = xasprintf("%s%s", shell_counts && is_single ? "exec " : "", command);
 

@@ -58,7 +58,7 @@ static void fill(struct scds *s, enum prop_id id)
 	}
 	s->values[id] = rows[id].none;
 	if (value)                              /* NULL: the type does not declare the property */
-		(void)optag_convert(out, value, &s->replies, &s->results, &s->values[id]);
+		(void)optag_convert(out, value, &s->results, &s->values[id]);
 }
 
 void props_fill(struct scds *s)
@@ -105,7 +105,7 @@ static scha_err_t convert(const struct scds *s, const json_t *value, scha_prop_t
 	ret->value.prop_type = type;
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
 		if (types[i].type == type)
-			return optag_convert(types[i].out, value, &s->replies, &ret->results, &ret->value.val);
+			return optag_convert(types[i].out, value, &ret->results, &ret->value.val);
 	return SCHA_ERR_INVAL;
 }
 

@@ -249,12 +249,10 @@ static json_t *extension_on(struct optag_query *q, const char *node)
 static json_t *extension(struct optag_query *q)      { return extension_on(q, q->of.resource->self); }
 static json_t *extension_node(struct optag_query *q) { return on_node(q, q->name)->json ? extension_on(q, q->name) : fail(q, SCHA_ERR_NODE); }
 
-static bool counts_as_unmonitored(const struct get_resource_reply *resource) { return resource->no_monitor && !resource->as_0_3; }
-
 /* The switch of the node, if it has its own; else the switch of the resource. */
 static json_t *switch_of(struct optag_query *q, const struct resource_instance *on)
 {
-	if (counts_as_unmonitored(q->of.resource) && streq(q->key, "monitored"))
+	if (q->of.resource->no_monitor && streq(q->key, "monitored"))
 		return json_false();
 	return json_incref(json_object_get(on->json, q->key)) ?: field(q);
 }
@@ -278,7 +276,7 @@ static json_t *network_resources(struct optag_query *q)
 /* The RGM calls a resource without a monitor ONLINE, because nothing is missing.  Agents expect ONLINE_NOT_MONITORED. */
 static json_t *state_on(const struct optag_query *q, const struct resource_instance *on)
 {
-	if (counts_as_unmonitored(q->of.resource) && streq(on->state, "ONLINE"))
+	if (q->of.resource->no_monitor && streq(on->state, "ONLINE"))
 		return ju_string("ONLINE_NOT_MONITORED");
 	return ju_string(on->has.state ? on->state : "OFFLINE");
 }
@@ -287,7 +285,7 @@ static json_t *status_on(const struct resource_instance *on) { return json_incre
 
 static bool names_node(const struct optag_query *q)
 {
-	const struct get_cluster_reply *cluster = q->of.cluster && !q->of.resource->as_0_3 ? q->of.cluster : &no_get_cluster_reply;
+	const struct get_cluster_reply *cluster = q->of.cluster ?: &no_get_cluster_reply;
 
 	return on_node(q, q->name)->json || FIND(cluster->nodes, name, q->name) || FIND(cluster->containers, name, q->name);
 }
@@ -309,7 +307,7 @@ static json_t *state_node(struct optag_query *q)
 static json_t *restarts_of(struct optag_query *q, const struct resource_instance *on)
 {
 	if (!optag_property(q->of.resource, "Retry_interval")->json)
-		return fail(q, q->of.resource->as_0_3 ? SCHA_ERR_PROP : SCHA_ERR_RT);
+		return fail(q, SCHA_ERR_RT);
 	return json_integer(ju_int(on->json, q->key, 0));
 }
 
@@ -468,7 +466,6 @@ static const struct optag table[] = {
 	GPROP("HOT_STANDBY", BOOLEAN, "Hot_standby"),
 	GPROP("COMPARED_FILES", STRARRAY, "Compared_files"),
 	GPROP("EXCLUDED_FILES", STRARRAY, "Excluded_files"),
-	GPROP("COMPATIBILITY", STRING, "Compatibility"),
 	GPROP("NODELIST", STRARRAY, "Nodelist"),
 	{ "RESOURCE_LIST", GROUP, .out = OPTAG_STRARRAY, .value = field, .key = "resources" },
 	GPROP("RG_DEPENDENCIES", STRARRAY, "RG_dependencies"),

@@ -78,4 +78,4 @@ struct result;
 void *result_alloc(struct result **results, size_t size);
 void results_free(struct result *results);
 /* Converts value to its C type and writes it to out.  SCHA_ERR_INTERNAL: the value does not match the type in the table. */
-scha_err_t optag_convert(enum optag_out type, const json_t *value, const struct optag_replies *of, struct result **results, void *out);
+scha_err_t optag_convert(enum optag_out type, const json_t *value, struct result **results, void *out);

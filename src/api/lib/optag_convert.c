@@ -148,13 +148,13 @@ static bool strings_of(const json_t *value, struct strlist *ret)
 	return json_is_array(value);
 }
 
-static scha_str_array_t *keep_array(struct result **results, const struct strlist *list, bool as_0_3)
+static scha_str_array_t *keep_array(struct result **results, const struct strlist *list)
 {
 	scha_str_array_t *array = result_alloc(results, sizeof *array);
 
 	if (list->n == 1 && streq(list->v[0], "*")) {
 		array->is_ALL_value = B_TRUE;
-		array->str_array = as_0_3 ? result_alloc(results, sizeof(char *)) : NULL;
+		array->str_array = NULL;
 		return array;
 	}
 	array->str_array = result_alloc(results, (list->n + 1) * sizeof(char *));
@@ -164,11 +164,11 @@ static scha_str_array_t *keep_array(struct result **results, const struct strlis
 	return array;
 }
 
-static scha_str_array_t *array_of(const json_t *value, bool as_0_3, struct result **results)
+static scha_str_array_t *array_of(const json_t *value, struct result **results)
 {
 	_cleanup_(strlist_done) struct strlist list = { 0 };
 
-	return strings_of(value, &list) ? keep_array(results, &list, as_0_3) : NULL;
+	return strings_of(value, &list) ? keep_array(results, &list) : NULL;
 }
 
 static scha_uint_array_t *numbers_of(const json_t *value, struct result **results)
@@ -202,7 +202,7 @@ static scha_status_value_t *status_of(const json_t *value, struct result **resul
 	return status;
 }
 
-static scha_extprop_value_t *extension_of(const json_t *json, bool as_0_3, struct result **results)
+static scha_extprop_value_t *extension_of(const json_t *json, struct result **results)
 {
 	scha_extprop_value_t *ext = result_alloc(results, sizeof *ext);
 	_cleanup_shape_ const struct property *prop = property_read(json);
@@ -222,7 +222,7 @@ static scha_extprop_value_t *extension_of(const json_t *json, bool as_0_3, struc
 		case SCHA_PTYPE_BOOLEAN:
 			return boolean_of(value, &ext->val.val_boolean) ? ext : NULL;
 		case SCHA_PTYPE_STRINGARRAY:
-			ext->val.val_strarray = array_of(value, as_0_3, results);
+			ext->val.val_strarray = array_of(value, results);
 			return ext->val.val_strarray ? ext : NULL;
 		default:                        /* also for ENUM: val_enum and val_str have the same type and place */
 			ext->val.val_str = keep_string(results, prop->value);
@@ -257,9 +257,8 @@ static scha_err_t put_pointer(void *pointer, void *out)
 	return SCHA_ERR_NOERR;
 }
 
-scha_err_t optag_convert(enum optag_out type, const json_t *value, const struct optag_replies *of, struct result **results, void *out)
+scha_err_t optag_convert(enum optag_out type, const json_t *value, struct result **results, void *out)
 {
-	bool as_0_3 = (of->resource && of->resource->as_0_3) || (of->group && of->group->as_0_3);
 	boolean_t b;
 	long long n;
 
@@ -282,13 +281,13 @@ scha_err_t optag_convert(enum optag_out type, const json_t *value, const struct 
 		*(boolean_t *)out = b;
 		return SCHA_ERR_NOERR;
 	case OPTAG_STRARRAY:
-		return put_pointer(array_of(value, as_0_3, results), out);
+		return put_pointer(array_of(value, results), out);
 	case OPTAG_UINTARRAY:
 		return put_pointer(numbers_of(value, results), out);
 	case OPTAG_STATUS:
 		return put_pointer(status_of(value, results), out);
 	case OPTAG_EXTPROP:
-		return put_pointer(extension_of(value, as_0_3, results), out);
+		return put_pointer(extension_of(value, results), out);
 	default:
 		return convert_keyword(type, value, out);
 	}

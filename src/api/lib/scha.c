@@ -192,7 +192,7 @@ static scha_err_t get_locked(struct handle *h, const struct optag *tag, struct o
 	if (cluster)
 		q->of.cluster = cluster;
 	value = optag_value(tag, q);
-	e = value ? optag_convert(tag->out, value, &q->of, &h->results, out) : q->error;
+	e = value ? optag_convert(tag->out, value, &h->results, out) : q->error;
 	json_decref(value);
 	return e == SCHA_ERR_NOERR && h->changed ? SCHA_ERR_SEQID : e;
 }

@@ -54,7 +54,7 @@ static bool is_put_off(const char *tag, const char *rgname, const char *rname, c
 		return false;
 	params = with_zone(ju_pack("{so,so}", "resource", ju_string(rname), "group", ju_string(rgname)), zone);
 	return ASK_READ("GetResource", params, get_resource_reply, &rs, NULL) == SCHA_ERR_NOERR &&
-	       rs->awaits_storage && rs->monitored && !rs->no_monitor && !rs->as_0_3;
+	       rs->awaits_storage && rs->monitored && !rs->no_monitor;
 }
 
 scha_err_t act_control_of_agent(const char *tag, const char *rgname, const char *rname, const char *zone, struct err *err)

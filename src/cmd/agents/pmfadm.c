@@ -118,11 +118,9 @@ static int call(const struct pmfadm_options *o, const char *method, json_t *para
 		*ret = reply;
 		return EXIT_OK;
 	}
-	_cleanup_shape_ const struct pmf_failed_error *failed = pmf_failed_error_read(reply);
-
 	json_decref(reply);
 	(void)fprintf(stderr, "pmfadm: %s\n", err.text);
-	return failed->as_0_3 ? EXIT_REFUSED : exit_code(r, error);
+	return exit_code(r, error);
 }
 
 static json_t *strings(char *const *v)

@@ -11,7 +11,6 @@
 #include "base/json.h"
 #include "cmd/common/client.h"
 #include "cmd/nodes/quorum_type.h"
-#include "core/rgm/compatibility.h"
 #include "observe/events/timer_warning.h"
 
 int view_read_table(const struct cmdline *line, struct view *view)
@@ -80,15 +79,6 @@ static void add_upgrade_notice(const struct view *view, struct strlist *ret)
 		strlist_take(ret, xasprintf("The nodes run different releases: %s", list.s));
 	else if (upgrade.highest > upgrade.level && !upgrade.waits_for)
 		strlist_add(ret, "All nodes are upgraded, but the cluster keeps the old level until scversions -c");
-}
-
-const char *view_compatibility_note(const struct view *view)
-{
-	if (!streq(view->status->compatibility, COMPATIBILITY_UNKNOWN) || !view->status->groups.n)
-		return NULL;
-	return "Some groups may be older than release 0.4.0. It changed /sync, RESOURCE_STATE, RG_STATE and the signals for child processes, "
-	       "and began to compare files. For the old behaviour, run clrg set -p Compatibility=0.3.0 GROUP. "
-	       "To end this note, run cluster set -p compatibility=0.4.0";
 }
 
 void view_notices(const struct view *view, struct strlist *ret)

@@ -18,8 +18,6 @@ void view_done(struct view *view);
 void view_notes(const struct cmdline *line, const struct view *view);
 /* Appends reminders of states that an administrator has set, such as standby. */
 void view_notices(const struct view *view, struct strlist *ret);
-/* What may have changed for groups whose release is not known; NULL: nothing. */
-const char *view_compatibility_note(const struct view *view);
 
 /* Adds "force" to a request group_change or resource_change, so that no agent can refuse it; returns the request.  A clusterd of release 0.2.0 or
  * older does not know that. */

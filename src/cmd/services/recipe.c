@@ -6,7 +6,6 @@
 #include "cmd/agents/template.h"
 #include "cmd/config/tables.h"
 #include "cmd/services/service.h"
-#include "core/rgm/compatibility.h"
 
 #define ROUNDS 3 /* a property that is given may change the defaults of others */
 
@@ -160,7 +159,6 @@ static json_t *new_group(const struct search *s, const struct planned *item)
 		ju_set_str(table, "rg.prop.Maximum_primaries", count);
 		ju_set_str(table, "rg.prop.Desired_primaries", count);
 	}
-	group_mark_release(table, COMPATIBILITY_0_4, ju_obj(s->tables, INFRASTRUCTURE));
 	return table;
 }
 

@@ -68,7 +68,7 @@ static void add_standbys(const struct tables_change *t)
 {
 	static const char *const inherited[] = { "Nodelist",	  "Failback",	  "Auto_start_on_new_cluster",
 						 "Drain_timeout", "Site",	  "Max_patience",
-						 "Priority",	  "Compatibility" };
+						 "Priority" };
 	_cleanup_free_ char *count = xasprintf("%zu", node_count(t->c)),
 			    *affinity = xasprintf("++%s", t->c->service->group);
 

@@ -10,7 +10,6 @@
 #include "cmd/jobs/job.h"
 #include "cmd/services/order.h"
 #include "core/ops/service_state.h"
-#include "core/rgm/compatibility.h"
 #include "observe/events/status.h"
 
 #define OPT_FORCE 'F'
@@ -307,19 +306,6 @@ static bool runs(const struct resource_status *service)
 	return false;
 }
 
-static int need_files(const struct sync *s, const struct group_config *group)
-{
-	_cleanup_free_ char *why = xasprintf(
-		"its group behaves as in release 0.3.0, so its files may differ on purpose; name the files "
-		"to copy with cluster service set --files, or run clrg set -p Compatibility=0.4.0 %s",
-		group->name);
-
-	if (!streq(group_prop(group, COMPATIBILITY), COMPATIBILITY_0_3) ||
-	    *group_prop(group, "Compared_files"))
-		return EXIT_OK;
-	return command_failed(s->line, EXIT_STATE, s->what, why);
-}
-
 void service_review_files(const struct cmdline *line)
 {
 	_cleanup_free_ char *what = xasprintf("read the files of service %s", line->operands.v[0]),
@@ -372,7 +358,7 @@ int cluster_service_sync(const struct cmdline *line)
 	reload.facts.front = service_front(&objects, s.service);
 	reload.facts.is_alone = !service_companion(&objects, s.service);
 	last = last_bundle(line, s.service->group);
-	r = need_files(&s, group_config(&objects, s.service->group)) ?: find_nodes(&s, &objects)
+	r = find_nodes(&s, &objects)
 		    ?: order(&s, &s.self, "pack", cmdline_has(line, OPT_FORCE) ? "force" : "", take_id);
 	if (r != EXIT_OK)
 		return r;

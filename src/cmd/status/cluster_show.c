@@ -213,8 +213,6 @@ static void print_status(const struct cmdline *line, const struct view *view, co
 		if (chosen[i])
 			kinds[i].status(view, cmdline_has(line, 'v'));
 	view_notes(line, view);
-	if (view_compatibility_note(view))
-		command_note(line, "%s", view_compatibility_note(view));
 	if (panic)
 		command_note(line, "%s", panic);
 }

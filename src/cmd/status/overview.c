@@ -316,8 +316,6 @@ void overview_write(struct buf *out, const struct screen *screen, const struct v
 	FOR_ALL(problem, *problems)
 		add_problem(out, screen, problem);
 	view_notices(view, &notes);
-	if (view_compatibility_note(view))
-		strlist_add(&notes, view_compatibility_note(view));
 	if (panic)
 		strlist_add(&notes, panic);
 	FOR_ALL(note, notes)

@@ -32,7 +32,6 @@ struct pmf {
 	uv_signal_t child;
 	struct stale_owner *remains;        /* calls of Remains that wait */
 	struct parking *parking;        /* of parking.c; NULL: this node cannot park */
-	json_t     *as_0_3;             /* {owner: true}, for those whose last run had this parameter */
 	json_t     *dead;               /* tags of methods that died and were not restarted: {"of": ..., and the fields of Status} */
 	json_t     *outputs;            /* name of a tag that is gone -> its last output */
 	size_t      tag_count, run_count, linger_count;

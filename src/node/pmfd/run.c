@@ -425,8 +425,6 @@ void pmf_call_run(struct vl_call *call, json_t *json, void *ctx)
 	run->name = xstrdup(params->has.name ? params->name : argv.v[0]);
 	run->id = params->has.id ? xstrdup(params->id) : NULL;
 	run->of = params->has.of ? xstrdup(params->of) : NULL;
-	if (run->of)
-		owner_set_as_0_3(pmf, run->of, params->as_0_3);
 	r = run_start(run, &spawn, params->timeout_ms, params->project);
 	if (r < 0) {
 		say_unstarted(call, run, -r);

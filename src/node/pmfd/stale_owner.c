@@ -39,15 +39,6 @@ bool stale_owner_of_ok(const char *of)
 	return *of && *of != '.' && strlen(of) <= REMAINS_OF_MAX && !strchr(of, '/') && !strchr(of, '\n');
 }
 
-void owner_set_as_0_3(struct pmf *pmf, const char *of, bool as_0_3)
-{
-	pmf->as_0_3 = pmf->as_0_3 ?: json_object();
-	if (as_0_3)
-		ju_set_bool(pmf->as_0_3, of, true);
-	else
-		json_object_del(pmf->as_0_3, of);
-}
-
 json_t *process_json(pid_t pid)
 {
 	char comm[32], name[32];

@@ -13,5 +13,3 @@ bool stale_owner_of_ok(const char *of);
 char *stale_owner_owner(const struct pmf *pmf, pid_t pid);
 /* Call it when a tag is gone: a search for leftover processes may be done now. */
 void stale_owner_changed(struct pmf *pmf);
-/* For the tags that the owner creates from now on; see the parameter of Run. */
-void owner_set_as_0_3(struct pmf *pmf, const char *of, bool as_0_3);

@@ -445,7 +445,7 @@ static void obey(struct super *s)
 		start_action(s);
 		break;
 	case SUPER_SIGNAL:
-		if (s->spec.level != SUPER_ALL_LEVELS && !s->spec.signals_all) {
+		if (s->spec.level != SUPER_ALL_LEVELS) {
 			signal_monitored(s, order.signal);
 			break;
 		}

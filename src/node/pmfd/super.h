@@ -20,7 +20,6 @@ struct super_spec {                     /* borrowed; the fork copies it */
 	gid_t          gid;
 	const struct caller *caller;    /* limits of the process that started the tag; they apply to every start */
 	int            level;           /* fork depth that is monitored; SUPER_ALL_LEVELS */
-	bool           signals_all;     /* signals also reach the processes below the level */
 	int            out_fd;          /* output of the command; -1: the supervisor reads it and keeps only the end */
 	bool           journal;         /* output goes to the journal instead */
 	const char    *output_of;       /* what the supervisor reads goes to the log of this resource, too; NULL: to none */

@@ -111,7 +111,7 @@ void tag_order(struct tag *tag, enum super_order_type type, int signal)
 		log_err("cannot send an order to supervisor %d of tag %s: %s", (int)tag->super_pid, tag->name, strerror(errno));
 }
 
-/* There is no order for this, because the supervisor may be one of an older release.  A command that is just being started gets the signal
+/* There is no order for this, because the supervisor may be one of the last release.  A command that is just being started gets the signal
  * only from its supervisor. */
 void tag_signal_all(struct tag *tag, int signal)
 {
@@ -137,14 +137,14 @@ void tag_keep(const struct tag *tag)
 
 	for (uint32_t i = 0; i < tag->retry.noted; i++)
 		ju_push(notes, json_integer((json_int_t)tag->retry.notes_ms[i]));
-	keep_write(tag->id, ju_pack("{s:s, s:s?, s:o, s:o, s:s?, s:i, s:I, s:I, s:s, s:i, s:s, s:b, s:b, s:I, s:i, s:i, s:o, s:i, s:i, s:b}",
+	keep_write(tag->id, ju_pack("{s:s, s:s?, s:o, s:o, s:s?, s:i, s:I, s:I, s:s, s:i, s:s, s:b, s:b, s:I, s:i, s:i, s:o, s:i, s:i}",
 				    "tag", tag->name, "of", tag->of, "argv", strings_json(&tag->argv), "env", strings_json(&tag->shown_env),
 				    "action", tag->action, "level", tag->level, "owner", (json_int_t)tag->owner, "gid", (json_int_t)tag->gid,
 				    "tree", tag->tree.name, "super", (int)tag->super_pid, "state", tag_state_names[tag->state],
 				    "stopping", tag->stopping, "was_running", tag->was_running,
 				    "started_ms", (json_int_t)tag->started_ms, "retries", tag->retry.retries,
 				    "period", tag->retry.period_min, "notes", notes, "beyond", (int)tag->retry.beyond,
-				    "delay_s", (int)tag->retry.delay_s, "as_0_3", tag->as_0_3));
+				    "delay_s", (int)tag->retry.delay_s));
 }
 
 void tag_start(struct tag *tag)
@@ -222,7 +222,7 @@ static void tag_failed(struct tag *tag, const struct super_event *event)
 	_cleanup_free_ char *why = xasprintf("%s %.900s: %s", spawn_step_text(event->step), tag->argv.v[0], strerror(event->error));
 
 	if (call)
-		vl_error(call, PMF_ERROR("Failed"), ju_pack("{so,so*}", "message", ju_string(why), "as_0_3", tag->as_0_3 ? json_true() : NULL));
+		vl_error(call, PMF_ERROR("Failed"), ju_pack("{so}", "message", ju_string(why)));
 	else
 		log_err("tag %s: %s %s: %s", tag->name, spawn_step_text(event->step), tag->argv.v[0],
 			strerror(event->error));
@@ -359,7 +359,7 @@ int tag_fork(struct tag *tag, const char *project)
 	struct super_spec spec = {
 		.tag = tag->name, .argv = tag->argv.v, .envp = tag->env.v, .action = tag->action, .cwd = tag->cwd,
 		.umask = tag->umask, .set_ids = tag->pmf->set_ids, .uid = tag->owner, .gid = tag->gid,
-		.caller = &tag->caller, .level = tag->level, .signals_all = tag->as_0_3, .out_fd = tag->pmf->out_fd,
+		.caller = &tag->caller, .level = tag->level, .out_fd = tag->pmf->out_fd,
 		.journal = tag->pmf->journal, .output_of = text_ends_with(tag->name, ".mon") ? NULL : tag->of,
 	};
 	int r;

@@ -20,7 +20,6 @@ struct tag {
 	char *name, *action, *cwd;
 	struct strlist argv, env, shown_env; /* shown_env: the variables given with -e or -E */
 	int level;
-	bool as_0_3; /* of its owner, when it was created */
 	uid_t owner;
 	gid_t gid;
 	mode_t umask;

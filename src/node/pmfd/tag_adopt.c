@@ -56,9 +56,6 @@ static void tag_adopt(struct pmf *pmf, const char *id, json_t *json)
 	(void)pmf_strings(json, "argv", &tag->argv); /* written by tag_keep() */
 	(void)pmf_strings(json, "env", &tag->shown_env);
 	tag->level = state->has.level ? (int)state->level : SUPER_ALL_LEVELS;
-	tag->as_0_3 = state->as_0_3;
-	if (tag->of && tag->as_0_3)
-		owner_set_as_0_3(pmf, tag->of, true);
 	tag->owner = (uid_t)state->owner;
 	tag->gid = (gid_t)state->gid;
 	tag->state = state_of(state->state);

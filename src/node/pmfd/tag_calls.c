@@ -231,7 +231,6 @@ void pmf_call_start(struct vl_call *call, json_t *json, void *ctx)
 	tag->owner = peer->uid;
 	tag->gid = peer->gid;
 	tag->of = stale_owner_owner(pmf, peer->pid);
-	tag->as_0_3 = tag->of && json_object_get(pmf->as_0_3, tag->of);
 	retry_init(&tag->retry, retries, period);
 	tag_environment(tag, params);
 	if (caller_read(peer->pid, peer->uid, &tag->caller, &err) < 0) {
@@ -316,7 +315,7 @@ static bool needs_wakening(int sig)
 
 static void send_stop_signal(struct tag *tag, int sig, bool all_levels)
 {
-	if (all_levels && !tag->as_0_3) /* the supervisor of such a tag always signals all levels */
+	if (all_levels)
 		tag_signal_all(tag, sig);
 	else
 		tag_order(tag, SUPER_SIGNAL, sig);

@@ -13,7 +13,7 @@ import { badge, loaded, output, section, table } from '../parts/widgets.js';
 
 const SERVER = 'quorum_server';
 const SETTINGS = ['fencing_policy', 'fencing_action', 'global_fencing', 'takeover_time', 'heartbeat_timeout', 'restrict_output',
-  'max_patience', 'machines_pause', 'compatibility'];
+  'max_patience', 'machines_pause'];
 
 function headline({ nodes }) {
   const absent = nodes.filter((node) => !node.member).map((node) => node.name);
