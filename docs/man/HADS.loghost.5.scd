@@ -20,7 +20,7 @@ ext2, ext3 and ext4 become read-only at an error, as *SUNW.HAStoragePlus*(5) des
 
 A fault monitor reads from the disks and file systems. After an I/O error, or without an answer, the logical host moves to a node that can read the
 disks. If there is none, the status is Faulted. A file system that was unmounted or has become read-only restarts the logical host, Retry_count
-times in Retry_interval; then it moves. A cluster that is upgraded from release 0.1.0 has the monitor after *scversions -c*.
+times in Retry_interval; then it moves.
 
 Each node keeps a copy of the mount table in _/etc/opt/SUNWcluster/conf/hanfs/vfstab.NAME_, for services that read it. Do not edit the copy: the cluster
 writes it again.
@@ -34,7 +34,7 @@ After each property, the parentheses show its default and when you can change it
 *Disk_groups* (empty; when disabled)
 	The disks of the logical host: names of device groups, or full paths of block devices or disk images. The first has the administrative file system,
 	_/NAME_. A disk can belong to one logical host only. A device group is the _disk set_ of 2.x: it moves with the logical host, and is on the node before
-	the file systems are mounted. A cluster that is upgraded from release 0.1.0 accepts device groups after *scversions -c*.
+	the file systems are mounted.
 
 *Mount_table* (empty; anytime)
 	The file systems, as lines of vfstab or fstab, separated by ";". On the node where the logical host is, a change mounts new file systems and unmounts

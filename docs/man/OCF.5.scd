@@ -51,7 +51,7 @@ says so and has a default of that type; otherwise it is a string.
 
 The agent does not get an optional parameter that you have not set, because agents compute their defaults themselves. If you set a parameter to its default
 value, the cluster adds its name to the list *Pass_defaults*, and the agent gets it. To undo that, remove the name. In a file for *cluster apply*, write the list
-yourself. A type that release 0.1.0 has registered has no such list, and passes no default; register it again.
+yourself.
 
 A name that is taken or not valid gets the prefix ocf\_: type is *ocf_type*, and stop_timeout is *ocf_stop_timeout*.
 
@@ -101,7 +101,7 @@ action. The action notify also gets notify_type and notify_operation.
 
 # PROMOTABLE CLONES
 
-The type of an agent that has the action promote has further properties. A type that release 0.1.0 has registered lacks them; register it again.
+The type of an agent that has the action promote has further properties. If a registered type lacks them, register it again.
 
 *Promoted_by*
 	The name of a resource of the type *OCF.promoted*. It makes this resource a promotable clone. The group must be scalable, with at most 32 instances.

@@ -13,7 +13,7 @@ Stop sends SIGTERM to a run, and SIGKILL after 5 s. That run counts as interrupt
 
 The status message has the last and the next run. After a failed or interrupted run the status is DEGRADED, until a run succeeds. So it is while a run of more than ten minutes holds up the next one. The group does not move for that.
 
-*cluster job add* makes this resource. An upgrade from 0.3.0 must be committed.
+*cluster job add* makes this resource.
 
 # PROPERTIES
 

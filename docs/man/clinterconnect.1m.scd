@@ -17,7 +17,7 @@ _switch2_ is the second private network. It needs no definition of its own. With
 
 Applications use a network only while all nodes have an enabled adapter on it. All changes take effect while the cluster runs.
 
-One more link may be on the public network: _node1:eth0,public_. It is listed as _switch8_, and needs level 5. Its adapters stay public adapters. It carries
+One more link may be on the public network: _node1:eth0,public_. It is listed as _switch8_. Its adapters stay public adapters. It carries
 the heartbeats, the messages of corosync, and encrypted connections. Private host names and scalable services never use it. It does not replace the last
 private network. While the cluster has only one link, *status* and *show* print the command that adds it.
 

@@ -76,7 +76,7 @@ A fence agent without a *plug* gets the new name, so run *fence-test* afterwards
 @more set-address@
 The node must be stopped, and all others must be members. Run the command on a member, and then on the node itself, which starts from its own copy of the
 configuration. The command does not change the adapter. Where the cluster software does not run, it changes only the copy of that machine; so while the whole
-cluster is down, run it on each node. On a member it needs *scversions -c* after an upgrade.
+cluster is down, run it on each node.
 @more set@
 *site* names the nodes that may fail together, such as a rack or an availability zone; an empty value removes it. A group fails over inside its site
 first, instances spread over the sites, and *cluster check* says what the loss of each site would cost.
@@ -96,8 +96,8 @@ An agent that cuts a node off its storage, and whose action *on* is marked _auto
 node gets no groups.
 
 Every user can read these properties, so they hold no password. *fence.*_LEVEL_*.passwd=*_PASSWORD_ writes the password to a file in
-_/etc/cluster/secrets_ that only root can read, and sets *fence.*_LEVEL_*.passwd\_file* to its path. The other nodes fetch the file; copy it yourself to a
-node that runs release 0.1.0. You can also write the password into the first line of such a file on every node, and set *passwd\_file* yourself. In both
+_/etc/cluster/secrets_ that only root can read, and sets *fence.*_LEVEL_*.passwd\_file* to its path. The other nodes fetch the file.
+You can also write the password into the first line of such a file on every node, and set *passwd\_file* yourself. In both
 cases the agent gets the option *passwd*. The same holds for tokens and other secrets, unless the agent has an option such as *token\_file* itself.
 Blanks and # in that line belong to the password; a byte order mark and the line end do not.
 

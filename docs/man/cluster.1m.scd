@@ -32,7 +32,7 @@ If the storage is disabled, the group is not started, or a group that exists alr
 steps. Apply a copy of the file without the lines that name the resource, and run *clresourcegroup online -eM*. Then export again, add those lines, and apply
 that file.
 
-Types, groups and resources change together or not at all; below level 3, one table after the other. Votes, quorum devices,
+Types, groups and resources change together or not at all. Votes, quorum devices,
 shared disks, global\_fencing, node names and takeover\_time cannot be changed this way. The message names the right command. The id of the cluster and the
 reservation keys of the nodes always stay; a note says if the file has another id.
 
@@ -45,21 +45,19 @@ online. It names those that do not start. Groups that others have changed meanwh
 
 If *--exact* or *restore* changes more than types, groups and resources, it is the operation *cluster.apply*. That goes on without this command, also after
 the loss of a node; see *operation wait*. A new president first waits up to 30 s for missing nodes.
-A further *--exact* or *restore* waits for its end. Until an upgrade from 0.4.0 is committed, the command takes
-the steps itself; after an interruption, run it again.
+A further *--exact* or *restore* waits for its end.
 
 *--exact* does not change nodes, addresses of the interconnect, votes, the level, or where groups run. It refuses a file with other nodes or addresses.
 Passwords stay as they are. A file without the table infrastructure changes only types, groups and resources. XML must be an export of the whole
 cluster; that of *clresourcegroup export* or *cluster export -t* is refused.
 
-Unless the cluster's compatibility is 0.3.0, *--exact* ends no maintenance: a node stays on standby, a group suspended, and a device group or a quorum device disabled. A note names each one, and the
+*--exact* ends no maintenance: a node stays on standby, a group suspended, and a device group or a quorum device disabled. A note names each one, and the
 command that ends it. A file that was exported during maintenance begins it again.
 @more availability@
 _NAME_ is a service, a database, or a group that has neither; it may have been removed. The percentage is the time in which it served, divided by
 that time and the time lost. Planned interruptions count as lost. Unknown time counts as neither.
 
 All members have the same record, for 400 days. A node that is no member shows the time since it left as unknown.
-An upgrade from 0.4.0 must be committed; the record begins then.
 @more create@
 With *--nodes*, run the command once, on one of the machines or on another one with the same release. It logs in to each other machine by *ssh*(1), with
 your keys and your configuration; a user other than root needs *sudo*(8) without a password there. If you run the command by sudo, it logs in with your own
@@ -132,7 +130,7 @@ another way or is not needed. "Left out" has what is lost. If anything is left o
 The command only adds: it refuses a group or a resource that exists already. If a step is refused, it undoes the steps before. It starts nothing: the groups
 are unmanaged, and it prints the commands that bring them online. *--dry-run* also works without a cluster; on a cluster it runs the Validate methods.
 @more job add@
-Creates the group _JOB_-rg with a *PARHELION.job*(5), and brings it online. An upgrade from 0.3.0 must be committed. *--dry-run* checks the steps as that of *service add* does.
+Creates the group _JOB_-rg with a *PARHELION.job*(5), and brings it online. *--dry-run* checks the steps as that of *service add* does.
 
 With *--with* the group gets the affinity ++ to the group of that resource, or of the primary of that database, and the job gets an offline-restart dependency on that resource. So it follows them, and never moves them.
 See /usr/share/doc/parhelion/jobs.md.
@@ -144,7 +142,7 @@ As *service log*. The lines of the scheduler begin with two dashes.
 Removes the group of the job. A new job with its name knows nothing of its runs. Refuses if that group has other resources.
 @more job run@
 The run starts within 5 s, on the node of the job, and goes on without this command. It does not replace a run of the schedule. Refused while the job is offline or runs.
-The command has no time limit unless *--deadline* is given. The exit code is 0 only if the run succeeds. It needs level 5, as *--time-limit* does.
+The command has no time limit unless *--deadline* is given. The exit code is 0 only if the run succeeds.
 @more report@
 The archive has the state, the configuration, the history, the journal and the logs of this node. It includes another node if *ssh* logs in there
 without a password, as root or as a user with *sudo*(8) without a password. Under sudo, the user who ran it logs in; if that fails, root does. The command reports which nodes are missing. Passwords and keys are left out, but check the archive before you send it to
@@ -157,7 +155,7 @@ command and without *--reboot* it only moves the groups, which restarts every se
 The command runs as root in /, with no input and no time limit. Its output is in _/var/cluster/roll/output_ on that node, which only root can read. It must exit
 with 0, and must not reboot the node or stop the cluster software. Every user can read its words. A roll runs it at most once on a node.
 
-The roll is an operation with the name *cluster.roll*, and goes on without this command; see *operation wait*. It needs root or the group cluster-admin, and level 4.
+The roll is an operation with the name *cluster.roll*, and goes on without this command; see *operation wait*. It needs root or the group cluster-admin.
 It stops at the first failure, with the exit code 9, and says how it leaves the node. These are failures, too: a node that is absent for 30 minutes, and a group or a
 replica that stays faulted for 60 s, or that is not well for 10 s in a row before its last unchanged node has its turn. A standby that an administrator has set stays; if that node is down, it is left out.
 
@@ -168,7 +166,7 @@ Run it on a member. It logs in to the other members as *create* does. They first
 seconds refuse the old one. The passwords for the replication of databases, the secrets of DRBD pairs, and the authority and the token of the manager change with it.
 
 If the command is interrupted, the cluster goes on, and the same command finishes that rotation. *cluster status* shows a rotation that has stood still for 30
-seconds. A node that *--force* has left out needs *clnode copy-key*. After an upgrade the command needs *scversions -c*.
+seconds. A node that *--force* has left out needs *clnode copy-key*.
 @more check@
 It asks whether each managed group would start on each of its nodes: it runs Validate there, and compares the nodes. *list-checks* lists the checks. It also
 runs by itself after a node has joined, and once a day. A node that is not fit comes last in the placement of that group. *clresourcegroup switch* refuses it, and
@@ -216,8 +214,7 @@ of an address names the same adapter on all nodes, the new node gets that, too. 
 Moves the primary and the address of the readers away, stops the instance, waits until no commit depends on it, and removes the node from the groups. The node may be down.
 A primary and a replica must remain. This is an operation; see *operation wait*.
 @more database recopy@
-Shows the progress, and returns when the node is a replica again. If it is the only replica and Durability is ALWAYS, this needs *--force*. An upgrade from 0.2.0
-must be committed.
+Shows the progress, and returns when the node is a replica again. If it is the only replica and Durability is ALWAYS, this needs *--force*.
 @more database upgrade@
 For PostgreSQL. *--to* checks each node, and changes nothing if one fails. Then the primary converts its data by *pg_upgrade*, while clients wait. One replica keeps its old
 data until *--confirm*. *--back* returns to them; it loses all commits since the upgrade, so it asks. If Bin_dir is set, *--to* needs *--bin-dir*.
@@ -250,8 +247,7 @@ A change of a table's definition waits while that table is read; so do writers o
 The exit code is 0 if all is equal, 1 if a table differs, and 9 if something was not compared. With *--json*, _result_ is _equal_, _different_ or _incomplete_. The lists
 _differences_ and _not\_compared_ have _why_, and _table_, _database_ and _node_ where they apply.
 
-*--deadline* is the time for each batch of tables; a very large table needs more than the default. The command needs root or the group cluster-admin, and an upgrade
-from 0.2.0 must be committed.
+*--deadline* is the time for each batch of tables; a very large table needs more than the default. The command needs root or the group cluster-admin.
 @more database follow@
 For the old side after a disaster. Refuses unless the peer is a primary of the same database on a later timeline. Commits that only this side has are taken back;
 their WAL is kept. Asks first. This is an operation; see *operation wait*.
@@ -262,7 +258,7 @@ Says what is known about the peer and about the loss, and asks. It does not stop
 @more database slots@
 A slot is _safe_ if each node that may win the next election has a usable copy of it, _syncing_ until then, _stays_ if it cannot follow the primary, and _lost_ if the server
 has removed what it needs. Physical slots follow the primary; logical ones do from PostgreSQL 17 on, if they were made with failover = true. The command needs root or the
-group cluster-admin, and an upgrade from 0.2.0 must be committed.
+group cluster-admin.
 @more database log@
 Shows at most the last 60 kB of /var/cluster/logs/_DATABASE_.log. A log may have statements with data, so this needs root or the group cluster-admin.
 @more database create@
@@ -278,13 +274,13 @@ Without *--address* it prints the connection strings for the clients, and so doe
 *--pooler* is as for *database set*.
 @more database set@
 *--pooler* creates _DATABASE_-pooler-rg with a *PARHELION.pooler*(5) on port 6432 of _HOST_. Its clients keep their connections when the primary moves. It needs PostgreSQL, the
-package pgbouncer on each node, and a committed upgrade from 0.3.0. See /usr/share/doc/parhelion/databases-clients.md.
+package pgbouncer on each node. See /usr/share/doc/parhelion/databases-clients.md.
 
 *--access* replaces the pg\_hba.conf of all nodes by the rules in _FILE_. The server of each node checks settings and rules first, also with *--dry-run*.
 
 Every user can read the values of *-s*. *--secret-setting* keeps a value out of the configuration, and so out of exports. Only root may be able to read its _FILE_. A dry run stores no secret.
 @more database encrypt-replication@
-Lets all servers offer TLS, and then require it for replication. PostgreSQL only reloads; MariaDB restarts as with *database restart*. An upgrade from 0.3.0 must be committed.
+Lets all servers offer TLS, and then require it for replication. PostgreSQL only reloads; MariaDB restarts as with *database restart*.
 This is an operation; see *operation wait*. See /usr/share/doc/parhelion/databases-clients.md.
 @more database restart@
 Restarts the replicas one by one. Then one of them becomes the primary. The primary restarts on its own node instead if no replica is ready, or if that keeps
@@ -299,7 +295,7 @@ A database, a service or a node has one operation at a time.
 For *roll*, give *cluster.roll* in the place of the database; for *apply --exact* and *restore*, give *cluster.apply*.
 
 This prints the output of the last operation from its beginning, and exits with its code. The output needs root or the group cluster-admin.
-Until an upgrade from 0.3.0 is committed (for a service, from 0.4.0), each command carries out its steps itself; after an interruption, run it again. See /usr/share/doc/parhelion/databases.md.
+See /usr/share/doc/parhelion/databases.md.
 @more operation cancel@
 Returns when the operation is undone. After *--force* the database may be down; *database status* says what is left to do.
 
@@ -321,7 +317,7 @@ and depends on its address.
 *--data* adds _SERVICE_-fs of the type *SUNW.HAStoragePlus*(5). Without *--disk* or *--size*, the directory must be on a cluster file system, have a line in /etc/fstab, or have a device group
 already. With one of them, the command first checks all that does not need the data, and then makes the device group _SERVICE_-data (*cldevicegroup*(1m)). That stays
 if a later step is refused. The command refuses a program that still runs in the directory, and a copy that is older than the files on this node. A dry run does not check the disk.
-*--size* makes a DRBD pair from free space of two nodes. Several directories share one file system. Both need level 5, at which the owners of the files must have the same ids on all nodes.
+*--size* makes a DRBD pair from free space of two nodes. Several directories share one file system. The owners of the files must have the same ids on all nodes.
 
 Without *--address*, clients use the addresses of the nodes. With *--port* or *--health-port* the group then gets a *PARHELION.public\_network*(5), which moves
 it away from a node without network. *--health-port* creates _SERVICE_-health-rg with a *PARHELION.health\_check*(5) for load balancers. *--routed* and
@@ -330,7 +326,7 @@ it away from a node without network. *--health-port* creates _SERVICE_-health-rg
 *--dry-run* prints the steps, and runs them in a simulation of the cluster. It refuses names, nodes, types and properties with the message and the exit code of
 the real run. If the service may run on this node, it also looks for the program and for the subnet of the address here. Then the Validate
 methods run on each machine, and find a wrong configuration file or a missing program. They see the planned objects through *scha\_resource\_get* and its
-relatives, but not through other commands. Validate is left out for containers, for users without the role admin, and until an upgrade from 0.1.0 is committed.
+relatives, but not through other commands. Validate is left out for containers, and for users without the role admin.
 A dry run starts nothing, so it does not notice that a machine outside the cluster uses the address.
 @more service log@
 _SERVICE_ may be any resource. Each member sends at most 60 kB: from the files that *pmfd*(1m) keeps, or for a unit from the journal. Times are local. The
@@ -343,14 +339,14 @@ Its groups are removed with all resources; a device group stays. A start that is
 For a replicated database, use *database remove*.
 @more service restart@
 Restarts its group, with draining. If the group has other services, only its resource restarts, with those of the group that depend on it. If it has a port or a probe,
-new clients of the whole group wait meanwhile. Until an upgrade from 0.4.0 is committed, that resource is disabled and enabled, without draining.
+new clients of the whole group wait meanwhile.
 With a hot standby it restarts a standby first, watches it for 10 s, and stops there if that fails.
 @more service set@
 Each option replaces the whole setting, so *--port* and *--files* list the old values, too. Only *--data* adds to the directories that the service has.
 *--size* grows a volume that it has made, while the service runs. A new command, container, user, directory or environment file restarts the service.
 For another address, for *--data*, or for a property that is tunable only when disabled, the service is disabled meanwhile. Everything else leaves it running.
-To take an address or the data away, or to change the type, remove the service and add it again. Needs level 4.
-*--hot-standby* and *--no-hot-standby* take no other option, and need level 5; see /usr/share/doc/parhelion/hot-standby.md.
+To take an address or the data away, or to change the type, remove the service and add it again.
+*--hot-standby* and *--no-hot-standby* take no other option; see /usr/share/doc/parhelion/hot-standby.md.
 
 A change that restarts the service, or changes its probe or ports, is an operation. It watches a service that was well for 10 s, and goes back if that fails; see /usr/share/doc/parhelion/services.md.
 @more service stop@
@@ -360,7 +356,7 @@ Enables its resource, and brings its group online if that is offline. Other serv
 @more service sync@
 Copies the compared files of its group with content, mode, owner, links, ACLs and extended attributes, and removes those that this node lacks.
 Without *--force* it undoes no change that another node has made since the last common version. Each node keeps what was replaced below
-/var/cluster/files, also after *service remove*. _SERVICE_ may be any resource. The limits are 4 MiB and 2000 files. Needs level 4.
+/var/cluster/files, also after *service remove*. _SERVICE_ may be any resource. The limits are 4 MiB and 2000 files.
 With *--reload* it watches the service as *service set* does.
 @more show@
 Shows the cluster, its nodes, quorum devices, shared disks and resource types, and the resource groups with their resources.
@@ -373,7 +369,7 @@ Asks for confirmation, unless *-y* is given. Does the same as *scshutdown*(1m).
 
 Nothing is changed in the cluster. The output first shows which side has quorum: the certain votes of each side, and the effect of a quorum device. If two
 sides could take the device, the side whose loss would cost more tries first. A group that cannot run on the other side counts most. Then the groups that
-would move count: a primary, or a group that would wait for *heartbeat_timeout*, as four. A group that runs on both sides does not count. On a tie, and below level 5,
+would move count: a primary, or a group that would wait for *heartbeat_timeout*, as four. A group that runs on both sides does not count. On a tie,
 the side with more nodes that run services is first. A side without a public network is always last. Nodes without quorum stop their services. Then follow the decisions with their reasons,
 the methods and the states, step by step, with the time since the event. The end shows where each group is, how long it was interrupted, and the total.
 A group also counts as interrupted while a cluster file system that it names has no server. Its applications are assumed to need the files for their start.
@@ -445,7 +441,7 @@ or auto: yes for 30 days after a pause. *timers* shows the effect of both.
 With calm\_ring=enabled, the default, the token timeout of corosync is a second longer than *timers* shows, and missing beats end a ring. With disabled, the
 token does; an idle node then needs more processor time.
 
-restrict\_output is enabled (in new clusters) or disabled (in clusters from release 0.1.0, until you set it after *scversions -c*). If it is enabled, users
+restrict\_output is enabled (the default) or disabled. If it is enabled, users
 without a role see a fixed text in the place of the output of methods and applications, and of the status message of a faulted or degraded resource. Root and the
 members of cluster-read, cluster-operate and cluster-admin have a role; in a container only root has one.
 @options cluster@
@@ -515,8 +511,8 @@ promotable *clone*, *master*
 	as many answers as keep the score of the rule at its best. If no node gets that many, the group keeps running.
 
 *rsc_ticket*
-	Is left out. With *--partial*, its resources and their followers are disabled. Release 0.3.0 has made a group _TICKET_-ticket-rg instead. That keeps working,
-	but each command that brings all groups online grants the ticket, so the status warns of it.
+	Is left out. With *--partial*, its resources and their followers are disabled. The status warns of a group _TICKET_-ticket-rg that stands for a ticket,
+	because each command that brings all groups online grants it.
 
 *tag*, *template*
 	A constraint on one holds for each of its resources.

@@ -83,12 +83,6 @@ disk can be written, and then joins again. Commands on it say so.
 |  the state of this node differs from the president's
 :  RGM: The state of this node differs from the president's (digest A here, B on node N); aborting.
 :  a bug: report it with the journals of both nodes
-|  below level 5: an epoch of the membership cannot be stored
-:  CMM: Cannot make epoch N durable: WHY; aborting.
-:  the disk of /var
-|  below level 5: a table cannot be stored after all members have voted for it
-:  CCR: Cannot write table NAME: WHY; aborting.
-:  the disk of /etc
 |  a Stop method failed, and Failover\_mode is HARD. This happens only once for a group within Pingpong\_interval, and only if the other nodes have quorum
 :  RGM: METHOD of resource NAME in group NAME failed and Failover\_mode is HARD; aborting this node.
 :  the log of the method

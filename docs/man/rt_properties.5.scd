@@ -24,7 +24,7 @@ Without _nothing_ or _only_ the cluster watches what they do to the kernel. See 
 A line #$tools names further programs of the type, which an administrator may run on its nodes by the request resource\_tool. The tool _log_ of the type
 _db_ is the program db\_log in RT\_basedir. It gets the arguments of a method, and -x Input=_TEXT_.
 
-A resource whose type has the method Position starts only on a node that wins an election; see *scha_election_get*(3ha). Such a type needs level 2.
+A resource whose type has the method Position starts only on a node that wins an election; see *scha_election_get*(3ha).
 
 If an Update method fails, the change stays, and the command reports the failure. Fini can still read the properties of a deleted resource.
 

@@ -20,8 +20,8 @@ Upper or lower case; ONLINE means OK.
 Bytes that are not valid UTF-8 become question marks.
 @more -v@
 The values are for programs: *cluster status --json* shows them as "values" of the resource. A resource has one set of values for all nodes. Those of
-one call replace all earlier ones; a call without *-v* keeps them. At most 64 values (32 in release 0.3.0, 16 before), with names of up to 32 bytes and values of up to 256. Nodes that
-run release 0.1.0 do not keep them. In a scalable group each instance also keeps its own set until it is offline. An instance with *serves=no* gets no
+one call replace all earlier ones; a call without *-v* keeps them. At most 64 values, with names of up to 32 bytes and values of up to 256.
+In a scalable group each instance also keeps its own set until it is offline. An instance with *serves=no* gets no
 clients of a shared address, and one with *serves=last* only while no other takes them. The cluster acts on the values of addresses, storage,
 replicated databases and OCF resources, so only root and the group cluster-admin may set those.
 @options scha_resource_setstatus@

@@ -19,8 +19,6 @@ not needed.
 the resource types that come with Parhelion get their new methods and properties. A commit cannot be undone. If none is needed, the command
 says so and succeeds.
 
-Both forms warn of each setting of a database that stops applying after the commit, such as a replication filter of MariaDB.
-
 With *--json* the answer is in the members *commit_needed* and *commit_possible*.
 
 # OPTIONS

@@ -15,8 +15,7 @@ letters, digits and the characters "-\_.@". The type can have one resource, in a
 	Warn about a unit that cannot park, and about a StateDirectory= that does not move.
 
 *Init*, *Boot*
-	Write the files below on each node of the group, and reload systemd, so that a failover does not wait for that. They need level 5; before that,
-	the first Start on a node does it.
+	Write the files below on each node of the group, and reload systemd, so that a failover does not wait for that.
 
 *Start*
 	Starts the unit and waits for the end of the job. The unit must then be active, so a unit of the type oneshot needs RemainAfterExit=yes.
@@ -84,7 +83,6 @@ the unit, as after *env -i su*. The cluster does not see these.
 
 *Probe_command*, *Probe_timeout* (30), *Thorough_probe_interval* (60), *Outage_limit* (0), *Port_list*, *Local_files*
 	As for *SUNW.gds*(5), but the command runs as root. Without a command the probe connects to each TCP port; without ports it does nothing.
-	A type that release 0.2.0 or an earlier one has registered has no probes, and one of 0.3.0 no Outage_limit, until *cluster service add* uses it.
 	Only work in the cgroup of the unit counts as progress of a start.
 
 # FILES

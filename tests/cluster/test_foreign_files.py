@@ -44,7 +44,7 @@ def test_files_of_a_node(make_cluster):
 
     def at_next_level(table):
         generation, _, body = table.split(b"\n", 2)
-        body = body.replace(b"properties.level\t5", b"properties.level\t6")
+        body = body.replace(b"properties.level\t%d" % level, b"properties.level\t%d" % (level + 1))
         checksum = hashlib.md5(generation + b"\n" + body).hexdigest().encode()
         return generation + b"\nccr_checksum\t" + checksum + b"\n" + body
 
@@ -60,10 +60,11 @@ def test_files_of_a_node(make_cluster):
     lab.reboot("node1")
     cluster.wait_members()
 
+    level = cluster.status()["level"]
     lab.sh("node1", "touch /etc/cluster/off")
     boot_with(TABLE, at_next_level)
     done = cluster.cmd("node1", "/usr/cluster/lib/sc/clusterd", "-n")
-    assert done.returncode == 1 and "the configuration has level 6" in done.stderr
+    assert done.returncode == 1 and f"the configuration has level {level + 1}" in done.stderr
 
 
 def test_state_of_the_quorum_server(tmp_path):

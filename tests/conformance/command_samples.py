@@ -4,8 +4,8 @@ STATUS = {
     "cluster": "demo", "self": "alpha", "president": "alpha", "epoch": 5, "ready": True, "waiting_for": "",
     "takeover_time_ms": 640, "quorum": {"possible": 2, "needed": 2, "present": 1},
     "nodes": [
-        {"name": "alpha", "id": 1, "state": "UP", "member": True, "reachable": True, "votes": 1},
-        {"name": "beta", "id": 2, "state": "LOST", "member": False, "reachable": False, "votes": 1},
+        {"name": "alpha", "id": 1, "state": "UP", "member": True, "reachable": True, "votes": 1, "default_votes": 1, "votes_present": 1},
+        {"name": "beta", "id": 2, "state": "LOST", "member": False, "reachable": False, "votes": 1, "default_votes": 1, "votes_present": 0},
     ],
     "groups": [
         {"name": "nfs-rg", "managed": True, "admin_offline": False, "why": "switched by root@alpha",
@@ -30,8 +30,14 @@ MORE_STATUS = {
              {"node": "beta", "group": "ipmp1", "status": "Online", "adapter": "eth1", "adapter_status": "Standby"}],
 }
 
-NOT_MEMBER = {**STATUS, "president": "", "epoch": 0, "ready": False,
-              "waiting_for": "Cluster doesn't have operational quorum yet; waiting for quorum (1 of 2 votes present, 2 needed)",
+
+def outside(why):
+    """The members of a Status on a node that is not a member."""
+    return {"ready": False, "waiting_for": why, "stale": {"code": "outside", "what": why, "cure": "ask a member"}}
+
+
+NOT_MEMBER = {**STATUS, "president": "", "epoch": 0,
+              **outside("Cluster doesn't have operational quorum yet; waiting for quorum (1 of 2 votes present, 2 needed)"),
               "nodes": [{**n, "member": False, "state": "DOWN"} for n in STATUS["nodes"]], "groups": []}
 
 

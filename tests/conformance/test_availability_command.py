@@ -64,7 +64,6 @@ def test_since(options, seconds, root, run):
 
 @pytest.mark.parametrize("answers, words, text", [
     ({}, ("--since", "3w"), "--since takes"), ({}, ("--since", "99999999d"), "--since takes"),
-    ({"Status": {**STATUS, "level": 4}}, (), "scversions -c"),
     ({"Availability": {"until": UNTIL, "services": []}}, ("shup",), "no service of that name")])
 def test_refusals(answers, words, text, root, run):
     with ClusterdDouble(root, ANSWERS | answers):

@@ -4,6 +4,7 @@ import subprocess
 
 import pytest
 from clusterd_double import ClusterdDouble
+from command_samples import outside
 from hads_samples import ANSWERS, CONFIG, STATUS
 from test_commands import BUILD, SOURCE, golden, root, run, words  # noqa: F401
 
@@ -194,7 +195,7 @@ def test_refusals(line, code, text, root, run):  # noqa: F811
 
 
 def test_a_node_that_is_no_member(root, run):  # noqa: F811
-    status = {**copy.deepcopy(STATUS), "ready": False, "waiting_for": "quorum"}
+    status = {**copy.deepcopy(STATUS), **outside("quorum")}
     with ClusterdDouble(root, {**ANSWERS, "Status": status}):
         got = run("hareg")
     assert got.returncode == NO_CLUSTER and "not a member of the cluster: quorum" in got.stderr

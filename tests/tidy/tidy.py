@@ -149,7 +149,7 @@ WAITING = {name: 'a daemon waits for events, not for time' for name in ['sleep',
 NO_SLEEP = ['src/' + layer + '/' for layer in LAYERS if layer != 'cmd']
 
 # Only these files may compare levels of the cluster.  All others ask for a feature (base/feature.h).
-NEGOTIATES = ['src/base/feature.c', 'src/observe/web/page/core/features.js', 'src/core/cmm/greeting.c', 'src/core/cmm/cmm.c']
+NEGOTIATES = ['src/base/feature.c', 'src/core/cmm/greeting.c', 'src/core/cmm/cmm.c']
 # Here a level is something else: of a log, of detail, of fence devices, of folders or of processes.
 OTHER_LEVELS = ['src/api/dsdl/', 'src/base/log.c', 'src/cmd/agents/pmfadm', 'src/cmd/groups/scrgadm_print.c', 'src/cmd/nodes/fence_test.c',
                 'src/cmd/agents/scds_syslog.c', 'src/node/clusterd/leftovers.c', 'src/node/fence/', 'src/node/footprint/witness.bpf.c',

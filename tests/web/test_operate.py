@@ -9,7 +9,7 @@ from harbour import do
 pytestmark = pytest.mark.long
 
 NODES = 3
-LAB_VARIABLES = {"LAB_LEVEL": "1"}
+LAB_VARIABLES = {"LAB_LEVEL": "5"}
 PASSWORD = "s3same"
 FENCE_AGENT = f"""#!/bin/sh
 input=$(cat)
@@ -45,7 +45,7 @@ def test_update_a_machine_and_commit(cluster, page, inspect):
     inspect("upgrade")
     page.click("Commit the upgrade")
     run_it(page)
-    assert cluster.status()["level"] == 5
+    assert cluster.status()["level"] == 6
     page.wait(lambda: "Commit the upgrade" not in page.text("main"), "the end of the upgrade")
     page.go("groups/web-rg")
     page.click("Remaster")

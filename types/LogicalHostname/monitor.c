@@ -213,16 +213,12 @@ static int read_networks(struct guard *g, struct err *err)
 	json_t *reply = NULL;
 	int r;
 
-	while (g->cluster && (r = vl_conn_recv(g->cluster, 0, &reply, NULL, NULL, err)) != -ETIMEDOUT) {
-		if (r < 0 && r != -EREMOTEIO)
+	while ((r = vl_conn_recv(g->cluster, 0, &reply, NULL, NULL, err)) != -ETIMEDOUT) {
+		if (r < 0)
 			return r;
 		shape_free(g->networks);
 		g->networks = public_networks_reply_read(reply);
 		json_decref(TAKE_PTR(reply));
-		if (r == -EREMOTEIO) {          /* an older clusterd, during an upgrade */
-			vl_conn_close(g->cluster);
-			g->cluster = NULL;
-		}
 	}
 	return 0;
 }
@@ -266,8 +262,7 @@ static void try_other_node(struct guard *g)
 	if (!g->unrouted_ms || now - g->unrouted_ms < UNROUTED_MS)
 		return;
 	g->unrouted_ms = now;
-	if (route_may_move())
-		(void)act_control(SCHA_GIVEOVER, g->m->rg, g->m->rs, NULL, NULL);       /* the status has the fault */
+	(void)act_control(SCHA_GIVEOVER, g->m->rg, g->m->rs, NULL, NULL);       /* the status has the fault */
 }
 
 static void look_at_routes(struct guard *g)

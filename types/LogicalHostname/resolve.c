@@ -214,16 +214,5 @@ int lh_check_unique(const struct method *m, const struct lh_addresses *wanted, s
 		return err_prefix(err, -EIO, "cannot compare with other resources");
 	FOR_ALL(host, config->hosts)
 		r = r ?: check_host(m, host, wanted, err);
-	FOR_ALL(group, config->groups)          /* the clusterd of 0.2.0 answers with these */
-		FOR_ALL(rs, group->resources) {
-			const struct type_config *type = FIND(config->types, name, rs->type) ?: &no_type_config;
-			const struct property *list = FIND(rs->properties, name, "HostnameList");
-			_cleanup_(strlist_done) struct strlist hosts = { 0 };
-
-			strlist_split(&hosts, list && (type->is_logical_hostname || type->is_shared_address) ? list->value : "", ",");
-			FOR_ALL(host, hosts)
-				r = r ?: check_host(m, &(struct address_host) { .host = host, .resource = rs->name, .group = group->name },
-						    wanted, err);
-		}
 	return r;
 }

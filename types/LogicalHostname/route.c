@@ -3,7 +3,6 @@
 #include <errno.h>
 
 #include "api/lib/ask.h"
-#include "base/feature.h"
 #include "base/log.h"
 #include "base/program.h"
 #include "base/scan.h"
@@ -129,14 +128,6 @@ static void note_success(struct route_watch *watch, struct method *m, const stru
 	ju_set_str(values, WORKED_VALUE, "yes");
 	if (watch->has_worked)
 		method_publish(m, SCHA_RSSTATUS_OK, here->message, NULL, values);
-}
-
-bool route_may_move(void)
-{
-	_cleanup_shape_ const struct status_reply *status = NULL;
-
-	return ASK_READ("Status", NULL, status_reply, &status, NULL) == SCHA_ERR_NOERR &&
-	       level_has(status->level, FEATURE_LOST_ROUTE);
 }
 
 void route_note_default(struct route_watch *watch, const struct lh_record *record)

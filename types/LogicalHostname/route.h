@@ -38,5 +38,3 @@ int route_watch_init(struct route_watch *watch, struct method *m, const struct l
 void route_note_default(struct route_watch *watch, const struct lh_record *record);
 /* For the monitor, while the node has the addresses: repairs their routes, and tests them, if that is due. */
 void route_check(struct route_watch *watch, struct method *m, const struct lh_record *record);
-/* False: the level of the cluster is too low to keep a group without routes from moving for ever. */
-bool route_may_move(void);

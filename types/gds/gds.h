@@ -34,7 +34,6 @@ int  gds_check_user(scds_handle_t h);
 int  gds_check_program(scds_handle_t h, const char *property, const char *line);
 /* The same for Probe_command.  Always false for a resource that has only Sun's properties. */
 bool gds_cannot_run(scds_handle_t h, const char *line);
-void gds_print_same(scds_handle_t h);           /* for Validate */
 
 /* ---- methods ---- */
 

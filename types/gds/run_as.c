@@ -105,16 +105,3 @@ bool gds_cannot_run(scds_handle_t h, const char *line)
 		return run_check(h, command);
 	return gds_number(h, "Outage_limit", 0) && gds_check_program(h, "Probe_command", line);
 }
-
-/* The cluster compares these lines between nodes.  An older release ignores the properties and prints none,
- * so the change is refused. */
-void gds_print_same(scds_handle_t h)
-{
-	for (size_t i = 0; i < sizeof properties / sizeof properties[0]; i++) {
-		char *value = gds_command(h, properties[i]);
-
-		if (*value)
-			(void)printf("same: SUNW.gds knows the property %s\n", properties[i]);
-		free(value);
-	}
-}

@@ -170,7 +170,5 @@ int gds_validate(scds_handle_t h)
 	bool files_here;
 	int rc = check_all(h, &files_here);
 
-	if (!rc)
-		gds_print_same(h);
 	return rc || !files_here ? rc : run_validate_command(h);
 }

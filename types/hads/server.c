@@ -4,40 +4,17 @@
  *     nginx_start_net  logical hosts that this node masters  those that it does not master  time limit
  *     nginx_probe -R RESOURCE -G LOGICAL_HOST -T TYPE
  *
- * Registrations by 0.4.0 and earlier have no fm_start and fm_stop.  So start_net and stop_net also start and
- * stop the fault monitor, and all releases can run all registrations. */
+ * The registrations have no fm_start and fm_stop: start_net and stop_net also start and stop the fault
+ * monitor. */
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 
 #include "api/dsdl/handle.h"
-#include "api/dsdl/pmf_client.h"
 #include "api/hads/hads.h"
 #include "hads/supplied.h"
 
 #define FIRST_ANSWER_MS 10000 /* start_net waits this long; a longer recovery goes on afterwards */
-
-/* ---- a server that 0.4.0 has started, before the packages were upgraded ---- */
-
-static const char *old_tag(struct supplied *s)
-{
-	return agent_text(&s->agent, "%s-%s", s->service, s->host);
-}
-
-static bool has_old_server(struct supplied *s)
-{
-	return pmf_query(old_tag(s), NULL) == 1;
-}
-
-static int stop_old_server(struct supplied *s, struct err *err)
-{
-	int signal =
-		s->agent.server == &postgresql_server ? SIGINT : SIGTERM; /* its TERM waits for clients */
-	int tenth_ms = scds_get_rs_stop_timeout(s->agent.h) * 100;
-	int r = pmf_stop(old_tag(s), signal, 8 * tenth_ms, err);
-
-	return r == -ETIMEDOUT ? pmf_stop(old_tag(s), SIGKILL, tenth_ms, err) : r;
-}
 
 /* ---- the methods, for one logical host ---- */
 
@@ -49,7 +26,7 @@ static int start(struct supplied *s, struct err *err)
 	struct err why = { 0 };
 	int r;
 
-	if (agent_tag_runs(a, SCDS_PMF_TYPE_MON) || has_old_server(s))
+	if (agent_tag_runs(a, SCDS_PMF_TYPE_MON))
 		return 0;
 	if (!supplied_is_used(s)) {
 		agent_set_status(a, SCHA_RSSTATUS_OFFLINE,
@@ -82,8 +59,6 @@ static int stop(struct supplied *s, struct err *err)
 {
 	struct agent *a = &s->agent;
 
-	if (has_old_server(s))
-		return stop_old_server(s, err);
 	if (!agent_tag_runs(a, SCDS_PMF_TYPE_MON) && !agent_server_runs(a) && !supplied_is_used(s))
 		return 0; /* as on the nodes that do not have its file systems */
 	if (scds_pmf_stop(a->h, SCDS_PMF_TYPE_MON, 0, SIGKILL, scds_get_rs_stop_timeout(a->h)) !=
@@ -98,7 +73,7 @@ static int check(struct supplied *s, struct err *err)
 	struct agent *a = &s->agent;
 	int64_t end_ms = agent_now_ms() + scds_get_ext_probe_timeout(a->h) * INT64_C(1000);
 
-	if (!supplied_is_used(s) || has_old_server(s))
+	if (!supplied_is_used(s))
 		return 0;
 	return agent_load_addresses(a, err) ?: probe_server(a, end_ms, err) < HEALTH_SILENT ? 0 : -EIO;
 }

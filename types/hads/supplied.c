@@ -176,7 +176,7 @@ int supplied_open(struct supplied *ret, const char *service, const char *host, c
 		return r;
 	ret->directory = agent_text(a, "%s/%s", scds_get_rg_pathprefix(a->h), service);
 	services[i].describe(ret, &argv);
-	/* A registration by 0.4.0 has neither of these two properties. */
+	/* Until the upgrade commit, a stored registration may lack these two properties. */
 	give(ret, &argv, "-r", "Retry_count", "4");
 	give(ret, &argv, "-r", "Thorough_probe_interval", "10");
 	if (streq(method, "probe"))

@@ -13,7 +13,6 @@
 #include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/probe.h"
 #include "HAStoragePlus/tags.h"
-#include "base/feature.h"
 #include "base/file.h"
 #include "base/program.h"
 #include "api/hads/hads.h"
@@ -67,7 +66,6 @@ static void add_disks(const char *disk_groups, const struct mount_table *table, 
 			strlist_add(ret, table->v[i].device);
 }
 
-/* A node of the last release would not move the device group with the logical host. */
 static int check_disk_set(const char *name, struct err *err)
 {
 	_cleanup_shape_ const struct status_reply *status = NULL;
@@ -76,8 +74,6 @@ static int check_disk_set(const char *name, struct err *err)
 		return -EIO;
 	if (!FIND(status->device_groups, name, name))
 		return err_set(err, -ENOENT, "there is no device group %s", name);
-	if (level_require(status->level, FEATURE_LOGHOST_DEVICES, NULL, err) < 0)
-		return -ENOTSUP;
 	return 0;
 }
 

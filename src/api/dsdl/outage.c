@@ -32,9 +32,9 @@ bool outage_is_limited(const struct method *m)
 
 const struct health_policy *outage_policy(const struct method *m)
 {
-	if (m->resource->has.standby && outage_is_limited(m))
-		return &policy_of_standbys;
-	return health_policy_for(outage_is_limited(m), m->resource->level);
+	if (!outage_is_limited(m))
+		return &policy_of_sun;
+	return m->resource->has.standby ? &policy_of_standbys : &policy_of_evidence;
 }
 
 int64_t outage_decision_ms(const struct method *m)
@@ -42,12 +42,9 @@ int64_t outage_decision_ms(const struct method *m)
 	return limit_ms(m) - limit_ms(m) / STOP_SHARE;
 }
 
-/* A new resource does not know the level of the cluster. */
 static int64_t probe_time_s(const struct method *m, const char *name, int64_t automatic_s)
 {
-	return (m->create || outage_policy(m)->judges) && !method_has_chosen(m, name)
-		       ? automatic_s
-		       : method_int(m, name, 0);
+	return outage_is_limited(m) && !method_has_chosen(m, name) ? automatic_s : method_int(m, name, 0);
 }
 
 /* automatic_s: counts for a time that the judge chooses. */

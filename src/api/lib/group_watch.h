@@ -11,8 +11,7 @@ struct group_watch {
 };
 
 /* False: since the last call neither the configuration nor the state of the groups has changed.  Ask after
- * this call, not before it.  Always true while clusterd tells nothing, as that of 0.2.0.  other may be NULL.
- */
+ * this call, not before it.  Always true while clusterd tells nothing.  other may be NULL. */
 bool group_watch_changed(struct group_watch *watch, const char *group, const char *other);
 /* For poll(2): readable after a change.  -1: clusterd tells nothing, so the caller must ask in turns. */
 int group_watch_fd(const struct group_watch *watch);

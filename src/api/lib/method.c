@@ -356,7 +356,7 @@ void method_publish(const struct method *m, scha_rsstatus_t status, const char *
 				  "msg", text, "found", found, "values", values);
 	scha_err_t e = ask_cluster(ASK_CLUSTER("Request"), ju_pack("{so}", "request", request), ASK_TIMEOUT_MS, NULL, NULL);
 
-	if (e == SCHA_ERR_INVAL && values)      /* they are too long, or the clusterd of 0.1.0 still runs during an upgrade */
+	if (e == SCHA_ERR_INVAL && values)      /* they are too long */
 		method_publish(m, status, text, found, NULL);
 	else if (e != SCHA_ERR_NOERR)
 		log_warn("the status of resource %s was not set: %s", m->rs, scha_strerror(e));

@@ -36,7 +36,7 @@ void optag_replies_done(struct optag_replies *replies)
 	shape_free(replies->type);
 }
 
-/* A member of the answer.  An older daemon may not send it; then the tag counts as unknown. */
+/* A member of the answer.  Without it the tag counts as unknown. */
 static json_t *field(struct optag_query *q)
 {
 	return json_incref(json_object_get(q->reply, q->key)) ?: fail(q, SCHA_ERR_TAG);
@@ -149,13 +149,10 @@ static json_t *all_limits(struct optag_query *q)
 	_cleanup_list_ struct node_limit_list limits = { 0 };
 	json_t *names;
 
-	FOR_ALL(node, q->of.cluster->nodes) {
-		if (!node->has.loadlimits)
-			return fail(q, SCHA_ERR_TAG);
+	FOR_ALL(node, q->of.cluster->nodes)
 		FOR_ALL(limit, node->loadlimits)
 			if (!limit_find(&limits, limit->name))
 				LIST_ADD(limits, limit);
-	}
 	names = json_array();
 	FOR_ALL(limit, limits)
 		ju_push(names, ju_string(limit->name));
@@ -166,19 +163,18 @@ static json_t *all_limits(struct optag_query *q)
 static json_t *limit_of_nodes(struct optag_query *q, json_t *(*text)(const char *node, long long soft, long long hard))
 {
 	json_t *list = json_array();
-	bool known = false, told = true;
+	bool known = false;
 
 	FOR_ALL(node, q->of.cluster->nodes) {
 		const struct node_limit *limit = limit_find(&node->loadlimits, q->name) ?: &no_node_limit;
 
 		known |= limit->json != NULL;
-		told &= node->has.loadlimits;
 		ju_push(list, text(node->name, limit->soft, limit->has.hard ? limit->hard : -1));
 	}
 	if (known)
 		return list;
 	json_decref(list);
-	return fail(q, told ? SCHA_ERR_PROP : SCHA_ERR_TAG);
+	return fail(q, SCHA_ERR_PROP);
 }
 
 static json_t *hard_text(const char *node, long long soft, long long hard) { return json_sprintf("%s=%lld", node, hard); }
@@ -296,11 +292,7 @@ static json_t *status_node(struct optag_query *q)  { return names_node(q) ? stat
 
 static json_t *state_node(struct optag_query *q)
 {
-	const struct resource_instance *on = on_node(q, q->name);
-
-	if (on->json && !on->has.state)
-		return fail(q, SCHA_ERR_TAG);
-	return names_node(q) ? state_on(q, on) : fail(q, SCHA_ERR_NODE);
+	return names_node(q) ? state_on(q, on_node(q, q->name)) : fail(q, SCHA_ERR_NODE);
 }
 
 /* Restarts are counted over Retry_interval; a type without it does not count. */
@@ -344,7 +336,7 @@ static json_t *rg_state_node(struct optag_query *q)
 {
 	const struct group_on_node *on = FIND(q->of.group->nodes, node, q->name) ?: &no_group_on_node;
 
-	return on->has.state ? rg_state_of(q->of.group, on) : fail(q, on->json ? SCHA_ERR_TAG : SCHA_ERR_NODE);
+	return on->has.state ? rg_state_of(q->of.group, on) : fail(q, SCHA_ERR_NODE);
 }
 
 /* ---- type ---- */

@@ -68,11 +68,8 @@ scha_err_t act_control_of_agent(const char *tag, const char *rgname, const char 
 
 scha_err_t act_restart_or_fail_over(const char *rgname, const char *rname, struct err *err)
 {
-	scha_err_t e = request(NULL, ju_pack("{s:s, s:s, s:o, s:o, s:b}", "op", "control", "tag", SCHA_RESOURCE_RESTART,
-					     "rg", ju_string(rgname), "rs", ju_string(rname), "fail_over", true), ASK_CONTROL_MS, err);
-
-	/* Below level 4, clusterd refuses fail_over, so ask for a plain restart. */
-	return e == SCHA_ERR_INVAL ? act_control(SCHA_RESOURCE_RESTART, rgname, rname, NULL, err) : e;
+	return request(NULL, ju_pack("{s:s, s:s, s:o, s:o, s:b}", "op", "control", "tag", SCHA_RESOURCE_RESTART,
+				     "rg", ju_string(rgname), "rs", ju_string(rname), "fail_over", true), ASK_CONTROL_MS, err);
 }
 
 scha_err_t act_setstatus(const char *rname, const char *rgname, const char *zone, scha_rsstatus_t status,

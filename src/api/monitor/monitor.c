@@ -154,13 +154,6 @@ static int64_t probe_and_judge(struct monitor *m, bool is_urgent)
 
 /* ---- the loop ---- */
 
-static void choose_policy(struct monitor *m)
-{
-	m->policy = outage_policy(&m->s->m);
-	if (m->policy->judges)
-		judge_init(&m->judge, m->service);
-}
-
 static int64_t step(struct monitor *m, enum wake wake)
 {
 	if (wake == WAKE_ENDED || wake == WAKE_REFUSED) {
@@ -171,8 +164,6 @@ static int64_t step(struct monitor *m, enum wake wake)
 		rest(m, wake == WAKE_REFUSED);
 		return m->rest_until_ms;
 	}
-	if (m->policy == &policy_of_0_4 && scds_reload(m->s, NULL) == SCHA_ERR_NOERR)
-		choose_policy(m); /* the upgrade may have been committed */
 	if (m->policy->judges)
 		return probe_and_judge(m, wake == WAKE_PROBE);
 	probe_and_count(m);
@@ -188,7 +179,9 @@ int monitor_loop(const struct monitored *service, struct err *err)
 
 	m.s->has_loop = true;
 	m.s->status.served_ms = clock_ms();
-	choose_policy(&m);
+	m.policy = outage_policy(&m.s->m);
+	if (m.policy->judges)
+		judge_init(&m.judge, service);
 	standby_plumb(&m.s->m); /* the service may have got its standby while it ran */
 	outage_note_hang(&m.s->m, false);
 	if (service->is_well && !m.judge.has_reported) {

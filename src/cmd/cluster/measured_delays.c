@@ -14,7 +14,7 @@ static struct worst_delay lease_slack(const struct node_delays *report, const st
 	};
 }
 
-/* A node that is down, or has an older release, has only its name. */
+/* A node that is down has only its name. */
 static json_t *node_json(const struct status_reply *status, const char *name, const struct cmm_timers *timers)
 {
 	const struct node_delays *report = FIND(status->delays, node, name);

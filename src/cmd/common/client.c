@@ -140,11 +140,11 @@ static void remember_stale(json_t *reply)
 {
 	_cleanup_json_ json_t *head = json_copy(reply);
 	_cleanup_shape_ const struct status_reply *status = NULL;
-	_cleanup_shape_ const struct stale *stale = NULL;
+	const struct stale *stale;
 
 	json_object_del(head, "groups");        /* there may be thousands */
 	status = status_reply_read(head);
-	stale = status_stale(status);
+	stale = &status->stale;
 	client_forget_stale();
 	if (reason_kind(stale->code) == REASON_OUTSIDE)
 		stale_hint = xasprintf("This node (%s) is not a member of the cluster and may show old data - %s", status->self, stale->what);
@@ -170,7 +170,7 @@ int client_require(const struct cmdline *line, const char *what, const struct st
 
 int client_need_current(const struct cmdline *line, const char *what, const struct status_reply *status)
 {
-	_cleanup_shape_ const struct stale *stale = status_stale(status);
+	const struct stale *stale = &status->stale;
 	bool outside = reason_kind(stale->code) == REASON_OUTSIDE;
 	_cleanup_free_ char *why = outside ? xasprintf("this node is not a member of the cluster: %s", stale->what)
 					   : xasprintf("%s; %s", stale->what, stale->cure);
@@ -499,7 +499,7 @@ static bool are_steps(const struct requests *requests)
 }
 
 /* False: the cluster has refused them as a whole, and nothing has changed.  A command goes on after an operand that fails, so each is sent by
- * itself then.  That also serves a cluster whose upgrade is not committed. */
+ * itself then. */
 static bool run_as_one(const struct cmdline *line, struct requests *requests, int *ret_code)
 {
 	_cleanup_(requests_done) struct requests whole = { 0 };

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <time.h>
 
-#include "base/feature.h"
 #include "base/impairment.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
@@ -148,13 +147,6 @@ void view_notes(const struct cmdline *line, const struct view *view)
 		command_note(line, "%s", notice);
 }
 
-json_t *as_emergency(const struct status_reply *status, json_t *request)
-{
-	if (level_has(status_machine(status, status->self)->highest_level, FEATURE_EMERGENCY_REQUESTS))
-		ju_set_bool(request, "force", true);
-	return request;
-}
-
 static bool is_id(const char *text, int64_t id)
 {
 	_cleanup_free_ char *number = xasprintf("%" PRId64, id);
@@ -250,12 +242,6 @@ char *names_joined(const void *items, size_t name_offset, const char *sep)
 
 /* ---- nodes and devices in words ---- */
 
-int64_t node_votes_present(const struct node_status *node)
-{
-	/* The votes of a node count as soon as it is heard; it is online when it is a member. */
-	return node->has.votes_present ? node->votes_present : node->reachable ? node->votes : 0;
-}
-
 const char *node_status(const struct node_status *node) { return node->member ? "Online" : "Offline"; }
 
 static void add_last_time(struct buf *b, int64_t wall_ms)
@@ -273,7 +259,7 @@ char *node_story(const struct node_status *node)
 	buf_printf(&b, "node ID %" PRId64 ", %s", node->id, node->state);
 	if (node->incarnation)
 		buf_printf(&b, ", incarnation %" PRId64, node->incarnation);
-	if (node->has.default_votes && node->default_votes != node->votes)
+	if (node->default_votes != node->votes)
 		buf_printf(&b, ", %" PRId64 " votes of %" PRId64 " by default", node->votes, node->default_votes);
 	if (*node->fenced)
 		buf_printf(&b, "; fenced: %s", node->fenced);
@@ -297,7 +283,7 @@ char *device_story(const struct device_status *device)
 	buf_printf(&b, ", %s, %s; ports: %s; keys: %s; last access: ", device->enabled ? "enabled" : "disabled",
 		   device->held ? "held" : "not held", *ports ? ports : "none", *keys ? keys : "none");
 	add_last_time(&b, device->proved_ms);
-	if (device->has.default_votes && device->default_votes != device->votes)
+	if (device->default_votes != device->votes)
 		buf_printf(&b, "; %" PRId64 " votes of %" PRId64 " by default", device->votes, device->default_votes);
 	if (*device->message)
 		buf_printf(&b, "; %s", device->message);

@@ -19,10 +19,6 @@ void view_notes(const struct cmdline *line, const struct view *view);
 /* Appends reminders of states that an administrator has set, such as standby. */
 void view_notices(const struct view *view, struct strlist *ret);
 
-/* Adds "force" to a request group_change or resource_change, so that no agent can refuse it; returns the request.  A clusterd of release 0.2.0 or
- * older does not know that. */
-json_t *as_emergency(const struct status_reply *status, json_t *request);
-
 /* A machine or a container by its name, or a machine by its id.  name is NULL if there is none. */
 struct any_node { const char *name, *state; bool member; };
 struct any_node status_find_node(const struct status_reply *status, const char *name);
@@ -46,8 +42,6 @@ const void **view_pick(const struct cmdline *line, const void *items, size_t nam
 int   view_pick_names(const struct cmdline *line, const void *items, size_t name_offset, const char *kind, struct strlist *ret);
 char *names_joined(const void *items, size_t name_offset, const char *sep);
 
-/* Votes that count now, also from an older clusterd that does not report them. */
-int64_t node_votes_present(const struct node_status *node);
 const char *node_status(const struct node_status *node);                /* "Online", "Offline" */
 /* One line of details for -v; caller frees. */
 char *node_story(const struct node_status *node);

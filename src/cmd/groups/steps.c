@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "cmd/cmd.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/groups/removal.h"
@@ -132,6 +131,5 @@ void steps_collect_deletion(const struct cmdline *line, const struct objects *ob
 
 void step_drain(struct strlist *words, const struct objects *objects)
 {
-	if (level_has(objects->status->level, FEATURE_DRAIN))
-		step_property(words, "Drain_timeout", USUAL_DRAIN_S);
+	step_property(words, "Drain_timeout", USUAL_DRAIN_S);
 }

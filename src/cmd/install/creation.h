@@ -20,7 +20,7 @@ void creation_undo(struct creation *c);
 void creation_finish(const struct creation *c, struct strlist *notes);
 
 /* Reads the infrastructure table of this machine, and the one with which it became a node.  Caller decrefs.
- * *ret_table NULL: the machine is not a node.  *ret_initial NULL: release 0.1.0 made it one. */
+ * *ret_table NULL: the machine is not a node.  *ret_initial NULL: it has no such file. */
 int creation_read_tables(json_t **ret_table, json_t **ret_initial, struct err *err);
 
 #define CREATION_CLEAN_UP "delete /etc/cluster, /etc/corosync/authkey and /var/cluster"

@@ -73,7 +73,7 @@ void difference_of_tables(const json_t *asked, const json_t *present, bool with_
 		if (with_id || fields[i].field != CLUSTER_ID)
 			compare(fields[i].what, infra_cluster(asked, fields[i].field),
 				infra_cluster(present, fields[i].field), ret);
-	/* A default is no wish: release 0.1.0 had another takeover_time, and no heartbeat_timeout. */
+	/* A default is no wish: the cluster may have been created with other defaults. */
 	if (takeover_ms != TAKEOVER_TIME_DEFAULT_MS ||
 	    infra_cluster_number(present, CLUSTER_TAKEOVER_MS) != TAKEOVER_TIME_WARY_MS)
 		compare("takeover_time_ms", infra_cluster(asked, CLUSTER_TAKEOVER_MS),

@@ -179,6 +179,7 @@ static int open_as(struct remote *remote, const char *host, const struct passwd 
 	_cleanup_close_ int errors = memfd_create("errors", MFD_CLOEXEC);
 	_cleanup_shape_ const struct serve_greeting *greeting = NULL;
 	_cleanup_json_ json_t *json = NULL;
+	const char *protocol;
 	int pair[2], r;
 
 	if (errors < 0 || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0)
@@ -202,9 +203,10 @@ static int open_as(struct remote *remote, const char *host, const struct passwd 
 		return fail_to_wait(r, err);
 	}
 	greeting = serve_greeting_read(json);
+	protocol = greeting->has.release ? greeting->release : greeting->parhelion;
 	text_printf(remote->release, sizeof remote->release, "%s",
-		    greeting->has.release ? greeting->release : greeting->parhelion);
-	return streq(greeting->parhelion, SERVE_PROTOCOL) ? 0 : remote_check_release(remote, err);
+		    greeting->has.version ? greeting->version : protocol);
+	return streq(protocol, SERVE_PROTOCOL) ? 0 : remote_check_release(remote, err);
 }
 
 int remote_check_release(const struct remote *remote, struct err *err)

@@ -7,9 +7,9 @@
 #include "base/err.h"
 #include "base/shapes/install.h"
 
-/* The protocol version in the greeting.  Release 0.3.0 compares it with its own number, so a new value
- * makes rotate-key and copy-key fail during an upgrade. */
-#define SERVE_PROTOCOL "0.3.0"
+/* The name of the protocol: the oldest release that speaks it.  A new value makes rotate-key and copy-key
+ * fail during an upgrade. */
+#define SERVE_PROTOCOL "0.5.0"
 
 struct remote {
 	pid_t pid;  /* 0: closed */

@@ -150,7 +150,6 @@ static int choose_nodes(struct rotation *r)
 	const struct status_reply *status = r->view.status;
 	int code = client_need_current(line, r->rollout.what, status);
 
-	code = code ?: client_require(line, r->rollout.what, status, FEATURE_KEY_ROTATION);
 	if (code != EXIT_OK)
 		return code;
 	FOR_ALL(node, status->nodes) {

@@ -417,7 +417,7 @@ int cluster_create_serve(const struct cmdline *line)
 	catch_signals();
 	s.heard = json_object();
 	(void)printf("\n"); /* a login script may have left a line open */
-	say(ju_pack("{ss, ss}", "parhelion", SERVE_PROTOCOL, "release", PARHELION_VERSION));
+	say(ju_pack("{ss, ss}", "parhelion", SERVE_PROTOCOL, "version", PARHELION_VERSION));
 	while (read_request(&s, &request, &room))
 		answer(&s, request);
 	if (!s.kept)

@@ -72,20 +72,6 @@ int job_records_read(const struct cmdline *line, const struct get_table_reply **
 				     ju_pack("{ss}", "table", SERVICE_TABLE), get_table_reply, ret);
 }
 
-/* A new job must not inherit the runs of an earlier one with its name.  The commit that makes the job sees to
- * that, but not under a president of 0.4.0. */
-static int forget_runs(const struct cmdline *line, const struct objects *objects, const char *name)
-{
-	_cleanup_shape_ const struct get_table_reply *table = NULL;
-	bool is_needless =
-		cmdline_has(line, OPT_SHOW_ONLY) || level_has(objects->status->level, FEATURE_JOB_CONTROL);
-	int r = is_needless ? EXIT_OK : job_records_read(line, &table);
-
-	if (!table || !*ju_strf(table->data, "", JOB_KEY "%s", name))
-		return r;
-	return request_run(line, ju_pack("{ss}", "op", "service_forget"), "forget the runs of job %s", name);
-}
-
 /* ---- add and set ---- */
 
 /* -1: it is no time. */
@@ -99,13 +85,6 @@ static int limit_seconds(const struct cmdline *line)
 	int factor = strlen(unit) <= 1 ? units[(unsigned char)*unit] : 0, n;
 
 	return factor && number_parse(digits, 0, INT32_MAX / factor, &n) == 0 ? n * factor : -1;
-}
-
-static int check_level(const struct cmdline *line, const char *what, const struct objects *objects)
-{
-	return client_require(line, what, objects->status,
-			      cmdline_has(line, OPT_TIME_LIMIT) ? FEATURE_JOB_CONTROL
-								: FEATURE_SERVICE_STATE);
 }
 
 static int check_options(const struct cmdline *line, const char *what)
@@ -235,9 +214,7 @@ int cluster_job_add(const struct cmdline *line)
 	int r = check_options(line, what) ?: objects_read(line, &objects);
 
 	r = r ?: client_need_current(line, what, objects.status);
-	r = r ?: check_level(line, what, &objects);
 	r = r ?: check_names(line, &objects, group, what);
-	r = r ?: forget_runs(line, &objects, name);
 	return r ?: run_steps(line, &objects, group);
 }
 
@@ -247,7 +224,7 @@ int cluster_job_set(const struct cmdline *line)
 	_cleanup_free_ char *what = xasprintf("change job %s", name);
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(strlist_done) struct strlist words = { 0 };
-	int r = check_options(line, what) ?: job_read(line, what, &objects) ?: check_level(line, what, &objects);
+	int r = check_options(line, what) ?: job_read(line, what, &objects);
 	size_t before;
 
 	if (r != EXIT_OK)

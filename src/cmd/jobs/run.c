@@ -65,8 +65,7 @@ int cluster_job_run(const struct cmdline *given)
 	_cleanup_free_ char *what = xasprintf("run job %s", name);
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	json_int_t due_ms = realtime_ms() | 1; /* never a whole minute */
-	int r = job_read(line, what, &objects)
-			?: client_require(line, what, objects.status, FEATURE_JOB_CONTROL);
+	int r = job_read(line, what, &objects);
 
 	if (r != EXIT_OK)
 		return r;

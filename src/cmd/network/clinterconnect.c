@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "base/buf.h"
-#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "cmd/network/cable.h"
@@ -63,7 +62,7 @@ static void suggest_public_link(const struct cmdline *line, const struct view *v
 
 	for (size_t link = 0; link < LINKS_MAX; link++)
 		links += infra_link_complete(view->table, link);
-	if (links != 1 || view->status->nodes.n < 2 || !level_has((uint32_t)view->status->level, FEATURE_PUBLIC_LINK))
+	if (links != 1 || view->status->nodes.n < 2)
 		return;
 	FOR_ALL(node, view->status->nodes) {
 		const struct adapter_status *public = FIND(view->status->ipmp, node, node->name);

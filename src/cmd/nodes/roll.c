@@ -134,7 +134,7 @@ int cluster_roll(const struct cmdline *given)
 		return command_usage(&line, "The command has more than %d bytes; put it into a script",
 				     COMMAND_BYTES);
 	r = view_read(&line, false, &view) ?: client_need_current(&line, ROLL_WHAT, view.status)
-		?: client_require(&line, ROLL_WHAT, view.status, FEATURE_ROLL) ?: operation_look(&line, &driver);
+		?: operation_look(&line, &driver);
 	if (r != EXIT_OK)
 		return r;
 	if (operation_is_open(driver.operation))

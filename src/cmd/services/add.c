@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
@@ -46,7 +45,7 @@ static int check_dry_run(const struct cmdline *line, const char *self, const cha
 static int check_no_guest(const struct cmdline *line, const struct objects *objects, const struct service *s, const char *what)
 {
 	FOR_ALL(rs, group_config(objects, s->group)->resources)
-		if (resource_is_service(objects, rs) && !streq(rs->name, s->name)) {
+		if (resource_is_service(rs) && !streq(rs->name, s->name)) {
 			_cleanup_free_ char *why = xasprintf("%s runs with it; first run: cluster service remove %s", rs->name, rs->name);
 
 			return command_failed(line, EXIT_STATE, what, why);
@@ -64,8 +63,6 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 	if (client_need_current(line, what, objects->status) != EXIT_OK)
 		return EXIT_NOT_MEMBER;
 	r = service_needs_check(line, objects, what);
-	if (r == EXIT_OK && cmdline_has(line, OPT_STANDBY))
-		r = client_require(line, what, objects->status, FEATURE_HOT_STANDBY);
 	if (r != EXIT_OK)
 		return r;
 	if (cmdline_has(line, OPT_STANDBY) && cmdline_has(line, OPT_PROBE))
@@ -107,7 +104,7 @@ static int find_host(const struct cmdline *line, const struct objects *objects, 
 					     option_find(line->command, own[i])->name);
 	if (cmdline_has(line, OPT_WITH))
 		r = service_find(line, what, objects, cmdline_get(line, OPT_WITH), &s->host);
-	else if (!adding && service_has_joined(objects, resource_config(objects, s->name)))
+	else if (!adding && service_has_joined(resource_config(objects, s->name)))
 		s->host = resource_config(objects, s->name);
 	if (r == EXIT_OK && s->host)
 		s->group = s->host->group;

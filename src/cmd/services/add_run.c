@@ -123,8 +123,8 @@ int service_add_run(const struct cmdline *line, const struct objects *objects, s
 	if (order_meets_open(line, &order, &code))
 		return code;
 	s->only_logs = is_on_trial(line, s);
-	code = service_program_check(line, objects, type) ?: service_data_plan(line, objects, &s->data);
-	code = code ?: service_container_check(line) ?: s->host ? EXIT_OK : service_forget_sync(line, objects, s->group);
+	code = service_program_check(line, type) ?: service_data_plan(line, objects, &s->data);
+	code = code ?: service_container_check(line) ?: s->host ? EXIT_OK : service_forget_sync(line, s->group);
 	code = code ?: service_refresh_type(line, objects, type);
 	if (code)
 		return code;

@@ -1,6 +1,5 @@
 /* The edge of plan.c: reads the choice from the command line and the facts from the cluster, and runs a plan
  * as commands. */
-#include "base/feature.h"
 #include "cmd/groups/client_steps.h"
 #include "cmd/groups/steps.h"
 #include "cmd/services/service.h"
@@ -87,9 +86,7 @@ struct service_facts service_facts_read(const struct objects *objects, const str
 				       .device_group = data->device_group,
 				       .directories_on =
 					       data->device_group && data->further.n ? data->directory : NULL,
-				       .data_nodes = data->nodes,
-				       .can_drain = level_has(objects->status->level, FEATURE_DRAIN),
-				       .has_judge = level_has(objects->status->level, FEATURE_HEALTH) };
+				       .data_nodes = data->nodes };
 
 	if (beside) {
 		const struct resource_config *address = service_address(objects, beside);

@@ -120,12 +120,9 @@ static int read_directories(const struct cmdline *line, struct strlist *list)
 	return list->n ? EXIT_OK : command_usage(line, "--data needs a directory");
 }
 
-static int check_further(const struct cmdline *line, const struct objects *objects, const char *what,
-			 const struct service_data *data)
+static int check_further(const struct cmdline *line, const char *what, const struct service_data *data)
 {
-	int r = data->further.n || data->size_mib
-			? client_require(line, what, objects->status, FEATURE_DATA_VOLUMES)
-			: EXIT_OK;
+	int r = EXIT_OK;
 
 	FOR_ALL(directory, data->further)
 		r = r ?: service_check_before_copy(line, what, directory);
@@ -281,7 +278,7 @@ int service_data_plan(const struct cmdline *line, const struct objects *objects,
 		return EXIT_USAGE;
 	group = device_group_at(objects, ret->directory);
 	if (group)
-		return use_device_group(line, group, what, ret) ?: check_further(line, objects, what, ret);
+		return use_device_group(line, group, what, ret) ?: check_further(line, what, ret);
 	FOR_ALL(directory, ret->further)
 		if (!maker && !is_in_fstab(directory))
 			return ask_for_disk(line, objects, directory);
@@ -290,7 +287,7 @@ int service_data_plan(const struct cmdline *line, const struct objects *objects,
 	ret->device_group = xasprintf("%s-data", line->operands.v[0]);
 	if (cmdline_has(line, OPT_SIZE) && plan_size(line, objects, ret) != EXIT_OK)
 		return EXIT_USAGE;
-	return check_unit_stopped(line, what) ?: service_check_before_copy(line, what, ret->directory) ?: check_further(line, objects, what, ret);
+	return check_unit_stopped(line, what) ?: service_check_before_copy(line, what, ret->directory) ?: check_further(line, what, ret);
 }
 
 int service_data_check_nodes(const struct cmdline *line, const struct objects *objects, const char *what,
@@ -343,7 +340,7 @@ int service_data_plan_more(const struct cmdline *line, const struct objects *obj
 	ret->point = strlist_join(&list, ",");
 	ret->nodes = xstrdup(device_group_property(group, "Nodelist"));
 	ret->device_group = xstrdup(group->name);
-	return check_further(line, objects, what, ret);
+	return check_further(line, what, ret);
 }
 
 int step_device_group(const struct cmdline *line, const struct service_data *data)

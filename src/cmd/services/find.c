@@ -1,51 +1,28 @@
 /* Finds services and their parts in the reply of Config. */
-#include "base/feature.h"
-#include "base/json.h"
 #include "base/type_name.h"
 #include "cmd/databases/database.h"
 #include "cmd/services/service.h"
 
-/* The daemon of an earlier release does not name the services. */
-static struct service_member by_convention(const struct objects *objects, const struct resource_config *of)
-{
-	_cleanup_json_ json_t *table = json_object();
-
-	FOR_ALL(rs, group_config(objects, of->group)->resources) {
-		ju_set_strf(table, rs->type, "rs.%s.type", rs->name);
-		ju_set_strf(table, resource_prop(rs, "Role")->value, "rs.%s.ext.Role", rs->name);
-		ju_set_strf(table, resource_prop(rs, "R_description")->value, "rs.%s.prop.R_description",
-			    rs->name);
-	}
-	return service_member_of(of->group, table, of->name);
-}
-
 /* service NULL: of any service. */
-static bool is_part(const struct objects *objects, const struct resource_config *rs, const char *service,
-		    enum service_part part)
+static bool is_part(const struct resource_config *rs, const char *service, enum service_part part)
 {
-	_cleanup_(service_member_done) struct service_member old = { PART_NONE };
-
-	if (rs->has.service || level_has(objects->status->level, FEATURE_SERVICE_PARTS))
-		return service_part_find(rs->service_part) == part &&
-		       (!service || streq(rs->service, service));
-	old = by_convention(objects, rs);
-	return old.part == part && (!service || streq(old.service, service));
+	return service_part_find(rs->service_part) == part && (!service || streq(rs->service, service));
 }
 
-bool service_has_joined(const struct objects *objects, const struct resource_config *resource)
+bool service_has_joined(const struct resource_config *resource)
 {
-	return is_part(objects, resource, NULL, PART_JOINED);
+	return is_part(resource, NULL, PART_JOINED);
 }
 
-bool resource_is_service(const struct objects *objects, const struct resource_config *resource)
+bool resource_is_service(const struct resource_config *resource)
 {
-	return is_part(objects, resource, NULL, PART_PROGRAM) || service_has_joined(objects, resource);
+	return is_part(resource, NULL, PART_PROGRAM) || service_has_joined(resource);
 }
 
 const char *service_companion(const struct objects *objects, const struct resource_config *service)
 {
 	FOR_ALL(rs, group_config(objects, service->group)->resources)
-		if (!streq(rs->name, service->name) && resource_is_service(objects, rs))
+		if (!streq(rs->name, service->name) && resource_is_service(rs))
 			return rs->name;
 	return NULL;
 }
@@ -54,7 +31,7 @@ const struct resource_config *service_in_group(const struct objects *objects, co
 					       enum service_part part)
 {
 	FOR_ALL(rs, group_config(objects, group)->resources)
-		if (is_part(objects, rs, NULL, part))
+		if (is_part(rs, NULL, part))
 			return rs;
 	return &no_resource_config;
 }
@@ -66,11 +43,11 @@ const struct resource_config *service_part(const struct objects *objects, const 
 	_cleanup_free_ char *name = service_part_name(service, part);
 	const struct resource_config *usual = resource_config(objects, name);
 
-	if (is_part(objects, usual, service, part))
+	if (is_part(usual, service, part))
 		return usual;
 	FOR_ALL(group, objects->config->groups)
 		FOR_ALL(rs, group->resources)
-			if (rs->has.service && is_part(objects, rs, service, part))
+			if (is_part(rs, service, part))
 				return rs;
 	return part != PART_PROGRAM && !usual->has.service_part ? usual : &no_resource_config;
 }
@@ -80,7 +57,7 @@ const struct resource_config *service_address(const struct objects *objects,
 {
 	const struct resource_config *host = service_in_group(objects, service->group, PART_PROGRAM);
 
-	if (!service_has_joined(objects, service))
+	if (!service_has_joined(service))
 		return service_part(objects, service->name, PART_ADDRESS);
 	return host->json ? service_part(objects, host->name, PART_ADDRESS)
 			  : service_in_group(objects, service->group, PART_ADDRESS);
@@ -109,7 +86,7 @@ int service_find(const struct cmdline *line, const char *what, const struct obje
 	struct database_view db;
 
 	*ret = resource_config(objects, name);
-	if (resource_is_service(objects, *ret))
+	if (resource_is_service(*ret))
 		return EXIT_OK;
 	why = database_find(objects, name, &db)
 		      ? xasprintf("%s is a replicated database; use cluster database", name)

@@ -1,6 +1,5 @@
 /* What the health of a service needs from the cluster: a type with Outage_limit, and the targets of --needs.
  */
-#include "base/feature.h"
 #include "base/json.h"
 #include "base/type_name.h"
 #include "cmd/common/client.h"
@@ -34,15 +33,14 @@ static bool would_declare_limit(const char *type)
 	       rt_param_find(rt, "Outage_limit");
 }
 
-/* A type that was registered from a user's file, or by an earlier release, may lack the property. */
+/* A user's file may lack the property, and so may a stored type until the upgrade commit. */
 bool service_can_limit_outage(const struct cmdline *line, const struct objects *objects, const char *given)
 {
 	_cleanup_free_ char *type = type_name_canonical(given);
 	const struct type_config *registered = registered_type(objects, type);
 	_cleanup_shape_ const struct get_type_reply *declared = NULL;
 
-	if (!level_has(objects->status->level, FEATURE_OUTAGE_LIMIT) ||
-	    service_sets_property(line, OCF_PROMOTED_BY))
+	if (service_sets_property(line, OCF_PROMOTED_BY))
 		return false;
 	if (!registered)
 		return would_declare_limit(type);
@@ -55,14 +53,12 @@ bool service_can_limit_outage(const struct cmdline *line, const struct objects *
 int service_refresh_type(const struct cmdline *line, const struct objects *objects, const char *type)
 {
 	const struct type_config *registered = registered_type(objects, type);
-	enum feature feature =
-		type_name_after(type, VENDOR_SYSTEMD) ? FEATURE_SERVICE_OPTIONS : FEATURE_HEALTH;
 	_cleanup_free_ char *table = NULL;
 	_cleanup_json_ json_t *data = NULL;
 
 	if (!foreign_is_type(type) || !registered || *registered->path ||
-	    !level_has(objects->status->level, feature) || cmdline_has(line, OPT_SHOW_ONLY) ||
-	    (feature == FEATURE_HEALTH && service_can_limit_outage(line, objects, type)) ||
+	    cmdline_has(line, OPT_SHOW_ONLY) ||
+	    (!type_name_after(type, VENDOR_SYSTEMD) && service_can_limit_outage(line, objects, type)) ||
 	    rtr_table(type, &table, &data, &(struct err){ 0 }) < 0)
 		return EXIT_OK;
 	return request_run(line, ju_pack("{ss,ss}", "op", "type_refresh", "rtr", ju_str(data, "rtr", "")),
@@ -80,8 +76,6 @@ int service_needs_check(const struct cmdline *line, const struct objects *object
 
 	FOR_ALL(list, line->values[OPT_NEEDS])
 		strlist_split_list(&names, list);
-	if (names.n)
-		r = client_require(line, what, objects->status, FEATURE_HEALTH);
 	for (size_t i = 0; i < names.n && r == EXIT_OK; i++) {
 		_cleanup_free_ char *why =
 			xasprintf("--needs: there is no database or service \"%s\"", names.v[i]);

@@ -149,7 +149,7 @@ static int show(const struct cmdline *line, void (*print)(const struct service_l
 		return r;
 	FOR_ALL(group, objects.config->groups)
 		FOR_ALL(rs, group->resources)
-			if (resource_is_service(&objects, rs) &&
+			if (resource_is_service(rs) &&
 			    (!line->operands.n || strlist_has(&line->operands, rs->name)))
 				ju_push(services, describe(&objects, rs));
 	listed = service_listing_list_read(services);

@@ -1,5 +1,4 @@
 /* cluster service move, restart, stop and start. */
-#include "base/feature.h"
 #include "cmd/common/client.h"
 #include "cmd/groups/steps.h"
 #include "cmd/services/order.h"
@@ -74,8 +73,7 @@ static int restart(const struct cmdline *line, const char *what, const struct ob
 	}
 	if (!service_companion(objects, service))
 		return run_command(line, "clresourcegroup restart", service->group);
-	if (cmdline_has(line, OPT_SHOW_ONLY) || masters.n > 1 ||
-	    !level_has(objects->status->level, FEATURE_SERVICE_OPERATIONS)) {
+	if (cmdline_has(line, OPT_SHOW_ONLY) || masters.n > 1) {
 		order_restart(line, &order, service);
 		return order_run(line, &order);
 	}
@@ -101,7 +99,7 @@ static int refuse_if_needed(const struct cmdline *line, const char *what, const 
 
 	FOR_ALL(group, objects->config->groups)
 		FOR_ALL(user, group->resources)
-			if (user->enabled && resource_is_service(objects, user) && needs(user, service))
+			if (user->enabled && resource_is_service(user) && needs(user, service))
 				strlist_add(&users, user->name);
 	if (!users.n || !service->enabled)
 		return EXIT_OK;

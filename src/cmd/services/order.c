@@ -2,8 +2,6 @@
 
 #include <stdio.h>
 
-#include "base/dependency.h"
-#include "base/feature.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/groups/steps.h"
 #include "cmd/operations/order.h"
@@ -11,8 +9,6 @@
 void service_order_done(struct service_order *order)
 {
 	json_decref(TAKE_PTR(order->facts.edits));
-	json_decref(TAKE_PTR(order->facts.disable));
-	json_decref(TAKE_PTR(order->facts.enable));
 }
 
 /* ---- collecting ---- */
@@ -57,15 +53,17 @@ int order_checked_batch(const struct cmdline *line, struct service_order *order,
 	return r;
 }
 
-/* Prints the command, too. */
-static json_t *switch_request(const struct cmdline *line, const struct objects *objects,
-			      const struct strlist *names, bool enables)
+void order_switch_resources(const struct cmdline *line, struct service_order *order,
+			    const struct strlist *names, bool enables)
 {
 	_cleanup_free_ char *list = strlist_join(names, " ");
-	json_t *steps = json_array();
+	json_t *steps;
 
+	if (!names->n)
+		return;
 	step_print(line, enables ? "clresource enable" : "clresource disable", list);
-	FOR_ALL(group, objects->config->groups) {
+	steps = json_array();
+	FOR_ALL(group, order->objects->config->groups) {
 		_cleanup_(strlist_done) struct strlist own = { 0 };
 
 		FOR_ALL(rs, group->resources)
@@ -76,53 +74,17 @@ static json_t *switch_request(const struct cmdline *line, const struct objects *
 					       .op = enables ? "resource_enable" : "resource_disable",
 					       .names = own }));
 	}
-	return ju_pack("{ss,so}", "op", "config_change", "steps", steps);
+	order_request(order, ju_pack("{ss,so}", "op", "config_change", "steps", steps), enables);
 }
 
-void order_switch_resources(const struct cmdline *line, struct service_order *order,
-			    const struct strlist *names, bool enables)
-{
-	if (names->n)
-		order_request(order, switch_request(line, order->objects, names, enables), enables);
-}
-
-/* The resources that the cluster would not leave enabled without those in `names`. */
-static void add_dependents(const struct objects *objects, struct strlist *names)
-{
-	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
-
-	for (size_t i = 0; i < names->n; i++)
-		FOR_ALL(rs, all) {
-			_cleanup_(strlist_done) struct strlist needed = { 0 };
-
-			dependency_names(resource_prop(rs, "Resource_dependencies")->value, &needed);
-			dependency_names(resource_prop(rs, "Resource_dependencies_restart")->value, &needed);
-			if (rs->enabled && strlist_has(&needed, names->v[i]) && !strlist_has(names, rs->name))
-				strlist_add(names, rs->name);
-		}
-}
-
-/* Before the upgrade is committed, the cluster cannot restart a single resource. */
 void order_restart(const struct cmdline *line, struct service_order *order,
 		   const struct resource_config *service)
 {
-	_cleanup_(strlist_done) struct strlist names = { 0 };
-
 	order->facts.restarts = true;
-	if (order->facts.front) {
+	if (order->facts.is_alone && !order->facts.front)
+		step_print(line, "clresourcegroup restart", service->group);
+	else
 		step_print(line, "cluster service restart", service->name);
-		return;
-	}
-	if (order->facts.is_alone || level_has(order->objects->status->level, FEATURE_SERVICE_OPERATIONS)) {
-		step_print(line,
-			   order->facts.is_alone ? "clresourcegroup restart" : "cluster service restart",
-			   order->facts.is_alone ? service->group : service->name);
-		return;
-	}
-	strlist_add(&names, service->name);
-	add_dependents(order->objects, &names);
-	order->facts.disable = switch_request(line, order->objects, &names, false);
-	order->facts.enable = switch_request(line, order->objects, &names, true);
 }
 
 void order_watch(const struct cmdline *line, struct service_order *order, bool is_program)

@@ -237,7 +237,7 @@ static void plan_new(const struct service_choice *choice, const struct service_f
 	group = add_group(plan, name, choice->is_scalable || choice->has_standbys, nodes);
 	if (is_shared)
 		plan_property(&group->properties, "RG_dependencies", address_group);
-	if (has_clients && facts->can_drain)
+	if (has_clients)
 		plan_property(&group->properties, "Drain_timeout", USUAL_DRAIN_S);
 	add_files(choice, "=", group);
 	if (choice->has_standbys)

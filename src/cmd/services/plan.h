@@ -37,7 +37,6 @@ struct service_facts {
 	const char *data_nodes;			 /* that have its disks; NULL: all */
 	bool lacks_data;			 /* leave out all that needs the data directory */
 	bool only_logs;				 /* create the program with Failover_mode=LOG_ONLY */
-	bool can_drain, has_judge;		 /* the cluster has the level for it */
 	bool can_limit_outage;			 /* the type has Outage_limit */
 };
 

@@ -130,15 +130,14 @@ static void add_commands(const struct service_choice *choice, const char *absent
 
 /* ---- how its health is judged ---- */
 
-/* The types with a probe of their own that release 0.4.0 gives a limit, and those that log each probe or
- * start a process for it. */
+/* The types with a probe of their own.  minds_probes: it logs each probe, or starts a process for it. */
 static const struct server {
 	const char *type;
-	bool has_limit_of_0_4, is_database, minds_probes;
-} servers[] = { { "PARHELION.nginx:1", true },
-		{ "PARHELION.samba:1", true, false, true },
-		{ "PARHELION.mariadb:1", true, true, true },
-		{ "PARHELION.postgresql:1", true, true, true },
+	bool is_database, minds_probes;
+} servers[] = { { "PARHELION.nginx:1" },
+		{ "PARHELION.samba:1", .minds_probes = true },
+		{ "PARHELION.mariadb:1", .is_database = true, .minds_probes = true },
+		{ "PARHELION.postgresql:1", .is_database = true, .minds_probes = true },
 		{ NULL } };
 
 static const struct server *server_of(const char *type)
@@ -164,11 +163,9 @@ static void add_health(const struct service_choice *choice, const struct service
 	_cleanup_free_ char *canonical = type_name_canonical(type);
 	const struct server *server = server_of(canonical);
 	bool is_probed = *(choice->probe ?: "");
-	bool is_limited = (facts->has_judge || is_probed || server->has_limit_of_0_4) &&
-			  facts->can_limit_outage && !service_choice_sets(choice, OCF_PROMOTED_BY);
-	bool is_judged =
-		facts->has_judge && is_limited && !strlist_has_nocase(&choice->properties, "Outage_limit=0");
-	bool is_quick = !is_judged && (is_probed || (is_limited && server->has_limit_of_0_4));
+	bool is_limited = facts->can_limit_outage && !service_choice_sets(choice, OCF_PROMOTED_BY);
+	bool is_judged = is_limited && !strlist_has_nocase(&choice->properties, "Outage_limit=0");
+	bool is_quick = !is_judged && (is_probed || (is_limited && server->type));
 
 	if (is_quick || (is_limited && server->minds_probes))
 		add_default(choice, properties, "Thorough_probe_interval", PROBE_S);

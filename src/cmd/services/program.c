@@ -1,7 +1,5 @@
 /* Checks --run, --user, --dir, --env-file, --probe and --reload. */
-#include "base/feature.h"
 #include "base/type_name.h"
-#include "cmd/common/client.h"
 #include "cmd/services/service.h"
 
 static bool has_login(const char *url)
@@ -11,18 +9,12 @@ static bool has_login(const char *url)
 	return memchr(host, '@', strcspn(host, "/?#"));
 }
 
-int service_program_check(const struct cmdline *line, const struct objects *objects, const char *type)
+int service_program_check(const struct cmdline *line, const char *type)
 {
 	static const char options[] = { OPT_USER, OPT_DIR, OPT_ENV_FILE, OPT_PROBE, OPT_RELOAD, OPT_DATA };
-	static const char newer[] = { OPT_FILES, OPT_EXCLUDE };
 	const char *probe = cmdline_get(line, OPT_PROBE);
 	bool is_change = line->form->run == cluster_service_set;
 
-	for (size_t i = 0; i < ARRAY_SIZE(newer); i++)
-		if (cmdline_has(line, newer[i]) &&
-		    client_require(line, "compare the files of a service", objects->status,
-				   FEATURE_COMPARED_FILES) != EXIT_OK)
-			return EXIT_STATE;
 	if (probe && (is_change ? !type_fits(type, "SUNW.gds") : cmdline_has(line, 't')) &&
 	    !type_name_after(type, VENDOR_SYSTEMD))
 		return command_usage(
@@ -36,13 +28,9 @@ int service_program_check(const struct cmdline *line, const struct objects *obje
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
 		const char *value = cmdline_get(line, options[i]);
 		_cleanup_free_ char *name = option_name(option_find(line->command, options[i]));
-		_cleanup_free_ char *what =
-			xasprintf("add a service with --%s", option_find(line->command, options[i])->name);
 
 		if (value && !value[strspn(value, " \t")] && !is_change)
 			return command_usage(line, "the argument of %s is empty", name);
-		if (value && client_require(line, what, objects->status, FEATURE_SERVICE_OPTIONS) != EXIT_OK)
-			return EXIT_STATE;
 	}
 	return EXIT_OK;
 }

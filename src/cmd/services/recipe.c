@@ -1,7 +1,6 @@
 /* Finds the commands "cluster service add" that make a group again.  It guesses the choice from the tables,
  * and accepts the guess only if its plan gives the same groups. */
 #include "api/dsdl/url_probe.h"
-#include "base/feature.h"
 #include "base/json.h"
 #include "cmd/agents/template.h"
 #include "cmd/config/tables.h"
@@ -273,8 +272,7 @@ static bool add_service(struct search *s, const struct resource_config *rs,
 	if (*ports)
 		g.choice.ports = keep(&g, short_ports(ports, service_address(s->objects, rs)->json));
 	g.facts = service_facts_read(s->objects, &g.choice, host, &data);
-	g.facts.can_limit_outage = level_has(s->objects->status->level, FEATURE_OUTAGE_LIMIT) &&
-				   resource_prop(rs, "Outage_limit")->json;
+	g.facts.can_limit_outage = resource_prop(rs, "Outage_limit")->json;
 	made = service_choice_fault(&g.choice) ? NULL : tables_of_guess(s, &g);
 	for (int round = 0; made && round < ROUNDS; round++) {
 		correct(s, rs, made, &g);
@@ -307,7 +305,7 @@ char *service_recipe(const struct objects *objects, const json_t *tables, const 
 		    add_service(&s, program, NULL, prefix, &text);
 
 	FOR_ALL(rs, group_config(objects, group)->resources)
-		if (fits && service_has_joined(objects, rs))
+		if (fits && service_has_joined(rs))
 			fits = add_service(&s, rs, program, prefix, &text);
 	fits = fits && has_made_the_same(&s);
 	json_decref(s.made);

@@ -41,8 +41,8 @@ int service_try_checks(const struct cmdline *line, const char *what, const struc
 
 /* ---- find.c.  What is not found is an empty record ---- */
 
-bool resource_is_service(const struct objects *objects, const struct resource_config *resource);
-bool service_has_joined(const struct objects *objects, const struct resource_config *resource);
+bool resource_is_service(const struct resource_config *resource);
+bool service_has_joined(const struct resource_config *resource);
 const struct resource_config *service_part(const struct objects *objects, const char *service,
 					   enum service_part part);
 const struct resource_config *service_in_group(const struct objects *objects, const char *group,
@@ -67,7 +67,7 @@ int service_container_check(const struct cmdline *line);
 /* ---- sync.c: the options --files and --exclude ---- */
 
 /* A new group must not get the files of an earlier one with its name. */
-int service_forget_sync(const struct cmdline *line, const struct objects *objects, const char *group);
+int service_forget_sync(const struct cmdline *line, const char *group);
 /* After --files, --exclude or --container: names what is not compared, and exclusions without a match. */
 void service_review_files(const struct cmdline *line);
 
@@ -81,7 +81,7 @@ int service_check_copy(const struct cmdline *line, const char *what, const char 
 /* ---- program.c: how the program is run and checked ---- */
 
 /* EXIT_OK, or the exit code after an error message. */
-int service_program_check(const struct cmdline *line, const struct objects *objects, const char *type);
+int service_program_check(const struct cmdline *line, const char *type);
 /* plan_port_list() of --port. */
 char *service_port_list(const struct cmdline *line, bool has_address);
 /* Has the user given -p NAME=...? */
@@ -90,7 +90,7 @@ bool service_sets_property(const struct cmdline *line, const char *name);
 /* ---- health.c: how its health is judged ---- */
 
 bool service_can_limit_outage(const struct cmdline *line, const struct objects *objects, const char *given);
-/* Gives the type of a unit or an OCF agent the properties that an earlier release has not declared. */
+/* Gives the stored type of a unit or an OCF agent the properties that it lacks until the upgrade commit. */
 int service_refresh_type(const struct cmdline *line, const struct objects *objects, const char *type);
 /* EXIT_OK, or the exit code after an error message. */
 int service_needs_check(const struct cmdline *line, const struct objects *objects, const char *what);

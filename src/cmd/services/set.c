@@ -140,7 +140,7 @@ int service_set_steps(const struct cmdline *line, const struct service_change *c
 static const char *obstacle(const struct cmdline *line, const struct service_change *c)
 {
 	const struct group_config *group = group_config(c->objects, c->service->group);
-	bool is_plain = !service_has_joined(c->objects, c->service);
+	bool is_plain = !service_has_joined(c->service);
 	bool copies = cmdline_has(line, OPT_DATA) &&
 		      (cmdline_has(line, OPT_DISK) || cmdline_has(line, OPT_SIZE) || c->storage->json);
 	_cleanup_(strlist_done) struct strlist masters = { 0 };
@@ -190,9 +190,9 @@ static int check(const struct cmdline *line, const char *what, const struct serv
 	why = obstacle(line, c);
 	if (why)
 		return command_failed(line, EXIT_STATE, what, why);
-	return client_options_check(line) ?: client_require(line, what, c->objects->status, FEATURE_SERVICE_SET)
+	return client_options_check(line)
 	       ?: service_needs_check(line, c->objects, what)
-	       ?: service_program_check(line, c->objects, c->service->type) ?: service_container_check(line);
+	       ?: service_program_check(line, c->service->type) ?: service_container_check(line);
 }
 
 /* The lists of files belong to the group. */

@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "api/dsdl/url_probe.h"
-#include "base/feature.h"
 #include "cmd/config/submit.h"
 #include "cmd/config/tables.h"
 #include "cmd/services/order.h"
@@ -54,7 +53,7 @@ static void set_dependency(const struct tables_change *t, const struct resource_
 static void set_dependencies(const struct tables_change *t, bool are_needed)
 {
 	FOR_ALL(rs, group_config(t->c->objects, t->c->service->group)->resources)
-		if (resource_is_service(t->c->objects, rs))
+		if (resource_is_service(rs))
 			set_dependency(t, rs, are_needed);
 }
 
@@ -190,16 +189,14 @@ int service_set_standby(const struct cmdline *line, const char *what, const stru
 		(void)puts("It has these settings already.");
 		return EXIT_OK;
 	}
-	if (service_has_joined(c->objects, c->service))
+	if (service_has_joined(c->service))
 		why = "it shares the group of another service; run the command for that one";
 	if (!adds && group_config(c->objects, front)->resources.n > 1)
 		why = "the group of its address has other resources; first delete them";
 	if (group_status(c->objects, c->service->group)->suspended)
 		why = "no hot standby starts or stops while its group is suspended; first run clrg resume";
-	r = why ? command_failed(line, EXIT_STATE, what, why)
-		: client_require(line, what, c->objects->status, FEATURE_HOT_STANDBY);
-	if (r != EXIT_OK)
-		return r;
+	if (why)
+		return command_failed(line, EXIT_STATE, what, why);
 	if (adds)
 		service_warn_of_probe(line, resource_prop(c->service, "Probe_command")->value,
 				      resource_prop(c->address, "HostnameList")->value);

@@ -1,7 +1,6 @@
 /* cluster service sync.  src/node/files/README.md has its steps. */
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "base/json.h"
 #include "base/plain.h"
 #include "cmd/cluster/cluster.h"
@@ -23,12 +22,11 @@ static char *last_bundle(const struct cmdline *line, const char *group)
 	return xstrdup(synced_bundle(table ? table->data : NULL, group));
 }
 
-int service_forget_sync(const struct cmdline *line, const struct objects *objects, const char *group)
+int service_forget_sync(const struct cmdline *line, const char *group)
 {
-	_cleanup_free_ char *last =
-		level_has(objects->status->level, FEATURE_SERVICE_STATE) ? last_bundle(line, group) : NULL;
+	_cleanup_free_ char *last = last_bundle(line, group);
 
-	if (!last || !*last || cmdline_has(line, OPT_SHOW_ONLY))
+	if (!*last || cmdline_has(line, OPT_SHOW_ONLY))
 		return EXIT_OK;
 	return request_run(line, ju_pack("{ss}", "op", "service_forget"),
 			   "forget the files of the earlier group %s", group);
@@ -152,7 +150,7 @@ static int find_nodes(struct sync *s, const struct objects *objects)
 }
 
 /* Prints what these nodes do not compare or copy, and adds the exclusions that match there.  False: a node
- * has not told, for example because it runs release 0.4.0. */
+ * has not told. */
 static bool show_notes(const struct sync *s, const struct strlist *nodes, struct strlist *ret_matched)
 {
 	_cleanup_shape_ const struct request_reply *reply = NULL;
@@ -340,8 +338,7 @@ int cluster_service_sync(const struct cmdline *line)
 	_cleanup_(service_order_done) struct service_order reload = { &operation_service_sync, &objects,
 								      line->operands.v[0] };
 	bool is_suspect;
-	int r = objects_read(line, &objects) ?: client_need_current(line, what, objects.status)
-		?: client_require(line, what, objects.status, FEATURE_SERVICE_STATE);
+	int r = objects_read(line, &objects) ?: client_need_current(line, what, objects.status);
 
 	if (r != EXIT_OK)
 		return r;

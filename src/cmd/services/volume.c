@@ -5,7 +5,6 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
-#include "base/feature.h"
 #include "cmd/common/props.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/groups/resource_tool.h"
@@ -89,8 +88,7 @@ static char *members_of(const struct objects *objects, const char *nodes)
 json_t *volume_check_request(const struct objects *objects, const struct service_data *data,
 			     const char *nodes)
 {
-	_cleanup_free_ char *input =
-		level_has(objects->status->level, FEATURE_DATA_VOLUMES) ? check_input(data) : NULL;
+	_cleanup_free_ char *input = check_input(data);
 	_cleanup_free_ char *members = members_of(objects, nodes);
 
 	return input ? tool_request(data, input, members) : NULL;

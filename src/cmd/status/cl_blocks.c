@@ -126,7 +126,7 @@ static void quorum_by_node(const struct node_status_list *nodes)
 
 	cl_subtitle("Quorum Votes by Node");
 	FOR_ALL(node, *nodes)
-		add_votes(&table, node->name, node_votes_present(node), node->votes, node_status(node));
+		add_votes(&table, node->name, node->votes_present, node->votes, node_status(node));
 	cl_table_print(&table);
 }
 
@@ -136,7 +136,7 @@ static void quorum_by_device(const struct device_status_list *devices, bool verb
 
 	cl_subtitle("Quorum Votes by Device");
 	FOR_ALL(device, *devices)
-		add_votes(&table, device->name, device->votes_present, device->votes, device->has.status ? device->status : "Offline");
+		add_votes(&table, device->name, device->votes_present, device->votes, device->status);
 	cl_table_print(&table);
 	for (size_t i = 0; verbose && i < devices->n; i++) {
 		_cleanup_free_ char *story = device_story(devices->v[i]);

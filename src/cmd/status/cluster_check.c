@@ -2,7 +2,6 @@
  * guarantee? */
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "base/plain.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
@@ -93,9 +92,6 @@ static int check_groups(const struct cmdline *line, const struct choice *c, cons
 		command_note(line, "The groups are not checked, because this node is not a member");
 	else if (!status_is_current(status))
 		command_note(line, "The groups are not checked, because this node has lost contact");
-	else if (!level_has(status->level, FEATURE_GROUP_CHECKS))
-		command_note(line,
-			     "The groups are not checked until the upgrade is committed (scversions -c)");
 	else
 		r = request_if_allowed(line, ju_pack("{ss}", "op", "cluster_check"), "check the groups");
 	if (r != EXIT_PERMISSION)

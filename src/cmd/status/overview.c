@@ -116,7 +116,7 @@ static void add_nodes(struct buf *out, const struct view *view, bool colour)
 	if (view->status->quorum.devices.n)
 		buf_printf(out, "\nQuorum devices\n");
 	FOR_ALL(v, view->status->quorum.devices) {
-		bool online = streq(v->status, "Online"), enabled = v->enabled || !v->has.enabled;
+		bool online = streq(v->status, "Online"), enabled = v->enabled;
 
 		add_row(out, v->name, colour, online ? GREEN : enabled ? RED : YELLOW, online ? "online" : enabled ? "offline" : "disabled",
 			  v->held ? "held" : "");

@@ -89,7 +89,7 @@ static void print_quorum_devices(const struct showing *view)
 		if (view->node && !strlist_has(&device->nodes, view->node))
 			continue;
 		print_votes("Device votes:", *device->path ? device->path : device->name, device->votes_present, device->votes,
-			    device->has.status ? device->status : "Offline");
+			    device->status);
 		if (view->verbose)
 			print_more(device_story(device));
 	}
@@ -110,7 +110,7 @@ static void print_quorum(const struct showing *view)
 	FOR_ALL(node, view->status->nodes) {
 		if (!shown(view, node->name))
 			continue;
-		print_votes("Node votes:", node->name, node_votes_present(node), node->votes, node_status(node));
+		print_votes("Node votes:", node->name, node->votes_present, node->votes, node_status(node));
 		if (view->verbose)
 			print_more(node_story(node));
 	}

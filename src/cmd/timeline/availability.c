@@ -139,7 +139,6 @@ int cluster_availability(const struct cmdline *line)
 	static const char what[] = "show the availability";
 	const char *since = cmdline_get(line, '3') ?: "30d",
 		   *name = line->operands.n ? line->operands.v[0] : NULL;
-	_cleanup_shape_ const struct status_reply *status = NULL;
 	_cleanup_shape_ const struct availability_reply *reply = NULL;
 	_cleanup_json_ json_t *report = NULL;
 	struct availability_params params = { .name = name, .spans = true };
@@ -148,12 +147,7 @@ int cluster_availability(const struct cmdline *line)
 
 	if (since_parse(since, &params.since_ms) < 0)
 		return command_usage(line, "--since takes " SINCE_FORMS ", not \"%s\"", since);
-	r = CLIENT_READ(line, what, "Status", NULL, status_reply, &status);
-	if (r == EXIT_OK)
-		r = client_require(line, what, status, FEATURE_AVAILABILITY);
-	if (r == EXIT_OK)
-		r = CLIENT_READ(line, what, "Availability", availability_params_json(&params),
-				availability_reply, &reply);
+	r = CLIENT_READ(line, what, "Availability", availability_params_json(&params), availability_reply, &reply);
 	if (r != EXIT_OK)
 		return r;
 	if (name && !reply->services.n)

@@ -194,7 +194,7 @@ int cluster_timeline(const struct cmdline *line)
 	r = CLIENT_READ(line, "read the state of the cluster", "Status", NULL, status_reply, &status);
 	if (r == EXIT_OK)
 		r = CLIENT_READ(line, "read the journal", "Journal", ju_pack("{sI}", "since_ms", (json_int_t)since_ms), journal_reply, &journal);
-	if (r == EXIT_OK && (at || is_short) && level_has(status->level, FEATURE_AVAILABILITY))
+	if (r == EXIT_OK && (at || is_short))
 		r = CLIENT_READ(line, "read the record of availability", "Availability",
 				availability_params_json(&(struct availability_params) { .since_ms = since_ms, .spans = true }),
 				availability_reply, &record);

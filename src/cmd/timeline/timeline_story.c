@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/old_texts.h"
 #include "base/type_name.h"
 #include "cmd/common/view.h"
 #include "core/ccr/ccr.h"

@@ -87,17 +87,12 @@ bool unit_start_stalls(struct unit *unit, struct scds *s)
 	return cgroup && outage_start_stalls(&s->m, cgroup, &s->progress);
 }
 
-/* The cluster compares the line "same:" between nodes.  An older release ignores Probe_command and prints
- * none, so the change is refused. */
 int unit_check_probe(const struct scds *s, struct err *err)
 {
 	const char *command = method_str(&s->m, "Probe_command", "");
 	char program[SCDS_CMD_SIZE];
 
-	if (!*command)
-		return 0;
-	(void)printf("same: the type of a unit knows the property Probe_command\n");
-	if (scds_check_command(command, program, sizeof program) != SCHA_ERR_NOERR)
+	if (*command && scds_check_command(command, program, sizeof program) != SCHA_ERR_NOERR)
 		return err_set(err, -ENOENT, "Probe_command: %s cannot be executed on this node", program);
 	return 0;
 }

@@ -4,7 +4,7 @@
 #include "api/dsdl/inspect.h"
 #include "compat/foreign/unit.h"
 
-/* False for a type that a release before 0.3.0 has registered. */
+/* Until the upgrade commit, a stored type may lack the properties of the probes. */
 bool unit_has_probes(const struct scds *s);
 /* Runs Probe_command; without one, connects to each port.  Returns the result for scds_fm_action(), and
  * unless that is 0 the reason in why; its code is -ETIMEDOUT if the time was over. */

@@ -1,5 +1,5 @@
 /* Compresses large messages.  Corosync needs several times as long to carry a byte as zlib to remove it.
- * Pure.  A packed message, from level 3 on:
+ * Pure.  A packed message:
  *
  *   0     1                       5
  *   +-----+-----------------------+----------------

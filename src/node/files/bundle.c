@@ -17,7 +17,7 @@
 
 #define VERSION		1
 #define ID_DIGITS	16	     /* behind a "b" */
-#define WITH_ATTRIBUTES "attributes" /* the second line of the file `installed` */
+#define WITH_ATTRIBUTES "attributes" /* line 2 of the file `installed`; the last release reads it */
 #define SILENCE_S	2
 #define UNUSED_S	3600
 
@@ -48,14 +48,6 @@ char *store_installed(const char *group)
 
 	SCAN_LINE(id, sizeof id, PATH_FILES "/%s/installed", group);
 	return xstrdup(bundle_id_is_valid(id) ? id : "");
-}
-
-bool store_has_attributes(const char *group)
-{
-	FOR_LINES(line, PATH_FILES "/%s/installed", group)
-		if (streq(line, WITH_ATTRIBUTES))
-			return true;
-	return false;
 }
 
 int store_set_installed(const char *group, const char *id, struct err *err)

@@ -8,8 +8,6 @@ char *store_path(const char *group, const char *name); /* caller frees */
 int store_lock(const char *group, struct err *err);
 /* "": none.  Caller frees. */
 char *store_installed(const char *group);
-/* False: release 0.4.0 has installed it, and so has dropped its attributes. */
-bool store_has_attributes(const char *group);
 /* Notes the bundle as installed, and removes the one before. */
 int store_set_installed(const char *group, const char *id, struct err *err);
 /* Removes bundles that are an hour old, and neither installed nor in the table.  That is SERVICE_TABLE. */

@@ -65,7 +65,7 @@ static bool covers(const struct file_bundle *bundle, const char *path)
 	return false;
 }
 
-/* The aspects that the bundle would change.  One of release 0.4.0 says nothing about attributes. */
+/* The aspects that the bundle would change.  An entry without attributes says nothing about them. */
 static unsigned wanted_aspects(const struct comparison *c, const char *path)
 {
 	_cleanup_shape_ const struct file_entry *wanted = tree_entry(c->wanted->entries, path);
@@ -127,19 +127,6 @@ void changed_paths(const struct comparison *c, struct strlist *ret, struct strli
 		if (wanted_aspects(c, path))
 			strlist_add(!c->wanted->force && is_changed_only_here(c, path) ? ret_staying : ret,
 				    path);
-}
-
-void stripped_paths(const struct comparison *c, struct strlist *ret)
-{
-	_cleanup_(strlist_done) struct strlist paths = { 0 };
-
-	paths_of_both(c->present, c->wanted->entries, &paths);
-	FOR_ALL(path, paths) {
-		_cleanup_shape_ const struct file_entry *is = tree_entry(c->present, path);
-
-		if (wanted_aspects(c, path) == ASPECT_ATTRIBUTES && !json_object_size(is->attributes))
-			strlist_add(ret, path);
-	}
 }
 
 const char *change_text(const struct comparison *c, const char *path)

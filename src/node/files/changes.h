@@ -14,8 +14,6 @@ int comparison_read(struct comparison *c, struct err *err);
 /* Lists the paths that differ, parents first.  Unless the bundle is forced, paths that only this node has
  * changed go to ret_staying.  All other paths go to ret.  Caller frees the lists. */
 void changed_paths(const struct comparison *c, struct strlist *ret, struct strlist *ret_staying);
-/* Those that only lack the attributes of the bundle, parents first. */
-void stripped_paths(const struct comparison *c, struct strlist *ret);
 /* "is added", "gets another content" ... */
 const char *change_text(const struct comparison *c, const char *path);
 /* Before a sync: must its user decide about this path? */

@@ -152,7 +152,7 @@ static int keep_versions(struct work *w, const char *group, char **ret_kept)
 /* ---- the new versions ---- */
 
 /* In this order: a new owner removes capabilities, and the mode without its ACL would open the file to its
- * group.  With a bundle of release 0.4.0 the file keeps its attributes. */
+ * group.  If the entry has no attributes, the file keeps its own. */
 static int set_attributes(struct work *w, int fd, const struct step *s)
 {
 	const struct timespec mtime = { s->wanted->mtime / 1000,

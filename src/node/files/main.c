@@ -75,7 +75,7 @@ static int digest(const char *group, const char *unused, struct err *err)
 		return r;
 	json_object_foreach(t.digests, subject, value)
 		observe(subject, json_string_value(value));
-	return t.group->files.details ? observe_history(&t, err) : 0;
+	return observe_history(&t, err);
 }
 
 /* Prints FileNotes. */
@@ -216,20 +216,6 @@ static int check_is_newest(const char *group, const char *id, struct err *err)
 	return streq(newest, id) ? 0 : err_set(err, -ECANCELED, "a later sync has replaced this one");
 }
 
-/* Else the attributes that release 0.4.0 has dropped would pass for an edit, which the next sync spreads. */
-static int restore_attributes(const char *group, const char *installed, struct err *err)
-{
-	_cleanup_(comparison_done) struct comparison c = { .wanted = bundle_read(group, installed) };
-	_cleanup_(strlist_done) struct strlist paths = { 0 };
-	_cleanup_free_ char *kept = NULL;
-	int r = c.wanted ? comparison_read(&c, err) : -ENOENT;
-
-	if (r < 0)
-		return r;
-	stripped_paths(&c, &paths);
-	return install_paths(group, &c, &paths, &kept, err) ?: store_set_installed(group, installed, err);
-}
-
 /* -ECANCELED: a repetition would change nothing. */
 static int install(const char *group, const char *id, struct err *err)
 {
@@ -239,8 +225,6 @@ static int install(const char *group, const char *id, struct err *err)
 	_cleanup_(strlist_done) struct strlist paths = { 0 }, staying = { 0 };
 	int r;
 
-	if (lock >= 0 && *installed && !store_has_attributes(group))
-		(void)restore_attributes(group, installed, NULL); /* else the check shows the difference */
 	if (lock < 0 || streq(installed, id))
 		return MIN(lock, 0);
 	r = check_is_newest(group, id, err) ?: compare(group, id, &c, &paths, &staying, err);

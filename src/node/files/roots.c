@@ -80,7 +80,7 @@ static int add_root(struct group_tree *t, const char *given, const struct pmf_ke
 	if (real)
 		strlist_add(&t->roots, real);
 	if (key) {
-		_cleanup_free_ char *digest = tree_digest(own, key, t->group->files.details);
+		_cleanup_free_ char *digest = tree_digest(own, key, true);
 
 		ju_set_str(t->digests, root, digest);
 	}
@@ -179,10 +179,6 @@ static void note_entry(struct group_tree *t, const char *path)
 	if (real && !json_object_get(t->tree, real) && !path_is_installed(real) &&
 	    !path_is_in(real, "/dev") && !tree_excludes(&t->excluded, real))
 		omissions_add(&t->omissions, path, "is a link whose target is neither compared nor copied");
-	if (!t->group->files.details && json_object_size(entry->attributes))
-		omissions_add(
-			&t->omissions, path,
-			"has an ACL or another extended attribute, which a node with release 0.4.0 drops");
 }
 
 void group_tree_notes(struct group_tree *t, struct strlist *ret)

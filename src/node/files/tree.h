@@ -38,5 +38,5 @@ enum aspect {
 
 /* The aspects in which the path differs; all, if only one tree has it.  The time does not count. */
 unsigned tree_difference(const json_t *a, const json_t *b, const char *path);
-/* "KEY_ID:HASH"; caller frees.  Without the attributes it is the digest of release 0.4.0. */
+/* "KEY_ID:HASH"; caller frees. */
 char *tree_digest(const json_t *tree, const struct pmf_key *key, bool with_attributes);

@@ -32,7 +32,6 @@ struct guard {
 	uv_poll_t connection;
 	uv_timer_t look;
 	uint64_t renewed_ns;
-	bool has_raised_priority;
 	unsigned unread_looks; /* in a row, at which failfastd had not read our last message */
 };
 
@@ -90,12 +89,11 @@ static const char *back_end(void)
 
 /* pmfd competes with all processes of the services.  With an equal share, a busy node would starve it past
  * its lease.  Its children get the usual priority.  A priority set by the administrator stays. */
-static bool raise_priority(void)
+static void raise_priority(void)
 {
-	return getpriority(PRIO_PROCESS, 0) == 0 &&
-	       (sched_getscheduler(0) & ~SCHED_RESET_ON_FORK) == SCHED_OTHER &&
-	       sched_setscheduler(0, SCHED_OTHER | SCHED_RESET_ON_FORK, &(struct sched_param){ 0 }) == 0 &&
-	       setpriority(PRIO_PROCESS, 0, PRIO_MIN) == 0;
+	if (getpriority(PRIO_PROCESS, 0) == 0 && (sched_getscheduler(0) & ~SCHED_RESET_ON_FORK) == SCHED_OTHER &&
+	    sched_setscheduler(0, SCHED_OTHER | SCHED_RESET_ON_FORK, &(struct sched_param){ 0 }) == 0)
+		(void)setpriority(PRIO_PROCESS, 0, PRIO_MIN); /* pmfd works without it */
 }
 
 int guard_begin(struct pmf *pmf, bool restarted, struct err *err)
@@ -120,7 +118,7 @@ int guard_begin(struct pmf *pmf, bool restarted, struct err *err)
 	g = pmf->guard = xcalloc(1, sizeof *g);
 	g->pmf = pmf;
 	g->shown = shown;
-	g->has_raised_priority = raise_priority();
+	raise_priority();
 	g->connection.data = g->look.data = g;
 	r = uv_poll_init(pmf->loop, &g->connection, pmf->failfast_fd);
 	assert(r == 0);
@@ -135,8 +133,6 @@ void guard_end(struct pmf *pmf)
 {
 	int r = pmf->guard ? failfast_goodbye(pmf->failfast_fd) : 0;
 
-	if (pmf->guard && pmf->guard->has_raised_priority)
-		(void)setpriority(PRIO_PROCESS, 0, 0); /* the next pmfd may be of an older release */
 	if (r == 0)
 		return;
 	panic_if_in_cluster(r == -ETIMEDOUT ? HANGS : DIED);

@@ -103,7 +103,7 @@ static _printf_(3, 4) void add_event(json_t *events, struct event e, const char 
 
 static void add_node_facts(json_t *facts, const struct node_status *node)
 {
-	bool silent = streq(node->state, "UP") && node->has.reachable && !node->reachable;
+	bool silent = streq(node->state, "UP") && !node->reachable;
 	const char *state = silent ? "SILENT" : node->overdue ? "OVERDUE" : node->state, *name = node->name;
 	const struct wording *w = wording(node_words, state);
 
@@ -142,7 +142,7 @@ static void add_hardware_facts(json_t *facts, const struct status_reply *head, j
 	}
 	FOR_ALL(device, head->quorum.devices)
 		add_part_fact(facts, EVENT("quorum_device", NULL, .name = device->name, .why = device->message,
-					   .to = device->enabled || !device->has.enabled ? device->status : "Disabled"), "quorum device");
+					   .to = device->enabled ? device->status : "Disabled"), "quorum device");
 	FOR_ALL(disk, head->disks)
 		FOR_ALL(path, disk->paths)
 			if (!streq(path->status, "Unknown"))
@@ -411,8 +411,7 @@ static bool follow_restart(const struct changes *c, struct memory *m, const stru
 /* The reason at the end does not tell: it may be the command of the person who has mended the fault. */
 static void note_resource_failure(struct interruption *gap, const struct group_status *group)
 {
-	_cleanup_shape_ const struct reason *reason = gap->node && !gap->cause ? group_reason(group) : NULL;
-	const char *fault = reason ? reason_row(reason->code)->fault : NULL;
+	const char *fault = gap->node && !gap->cause ? reason_row(group->reason.code)->fault : NULL;
 
 	if (fault && streq(fault, "resource_failure"))
 		gap->cause = fault;

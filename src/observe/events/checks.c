@@ -87,8 +87,7 @@ static void check_watchdog(json_t *found, const struct status_reply *status, con
 		    "This node has no contact with the cluster.", xstrdup("Run the check on a member."));
 	else if (!node->has.watchdog_s)
 		add(found, "watchdog", node, xasprintf("The watchdog of %s was not checked", name),
-		    "The node does not answer, or runs an older release.",
-		    xasprintf("Start or upgrade %s.", name));
+		    "The node does not answer.", xasprintf("Start %s.", name));
 	else if (watchdog_s == 0)
 		add(found, "watchdog", node, xasprintf("%s has no watchdog", name), NOT_GUARANTEED,
 		    xasprintf("Give %s a /dev/watchdog and boot it; if it has one, see the log of failfastd. "

@@ -46,14 +46,10 @@ static const struct group_status *group_of(const struct status_reply *status, co
 
 static json_t *unchecked(const struct subject *s, const struct resource_on_node *on)
 {
-	enum said ready = report_read(on->values).ready;
-
-	if (ready == SAID_YES)
+	if (report_read(on->values).ready == SAID_YES)
 		return NULL;
-	return answer("unknown", "It is not known whether a replica would take over if %s failed now: %s %s.",
-		      s->primary->node, on->node,
-		      ready ? "has not been checked in the last seconds"
-			    : "runs a release that makes no checks");
+	return answer("unknown", "It is not known whether a replica would take over if %s failed now: %s has not been "
+		"checked in the last seconds.", s->primary->node, on->node);
 }
 
 /* The election needs the answers of the members of the record, and any of them may have the most log. */
@@ -102,7 +98,7 @@ static json_t *in_the_way(const struct subject *s)
 		return answer("waits",
 			      "If %s failed now, the database would wait for it. Only it has %s of the log.",
 			      node, streq(loss, "0") || streq(loss, "-") ? "the end" : loss);
-	if (status_quorum_needs(s->status, status_machine(s->status, node)))
+	if (status_machine(s->status, node)->needed_for_quorum)
 		return answer("waits",
 			      "If %s failed now, the database would wait for it: the other nodes would have "
 			      "no quorum.",
@@ -118,11 +114,8 @@ static json_t *in_the_way(const struct subject *s)
 	return found;
 }
 
-/* With an older clusterd, the record is the best guess. */
 static bool commits_would_wait(const struct subject *s)
 {
-	if (!s->told->has.vital_nodes)
-		return s->report.always_waits && s->role->election.record.members.n < 2;
 	return FIND(s->told->vital_nodes, code, reason_rows[REASON_LAST_REPLICA].code);
 }
 

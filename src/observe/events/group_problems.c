@@ -1,5 +1,4 @@
 /* The problems of a group and its resources.  Pure. */
-#include "base/feature.h"
 #include "base/type_name.h"
 #include "core/health/health.h"
 #include "core/ops/operation_table.h"
@@ -197,7 +196,7 @@ static const char *complaint_of_start(const struct group_status *group, const ch
 	return NULL;
 }
 
-/* Release 0.3.0 has imported a ticket of Pacemaker as such a group. */
+/* A group that stands for a ticket of Pacemaker: the ticket is granted while the group is online. */
 static bool is_ticket(const struct group_status *group)
 {
 	return group->resources.n == 1 && strstr(group->resources.v[0]->name, "-ticket") &&
@@ -238,10 +237,8 @@ static const char *list_stopping(struct search *s, const struct group_status *gr
 
 static bool is_about_to_run(const struct search *s, const struct group_status *group)
 {
-	_cleanup_shape_ const struct reason *reason = group_reason(group);
-
 	return FIND(group->nodes, state, "PENDING_ONLINE") ||
-	       (group_is_wanted(group) && !group_primaries(s->status, group) && !reason->has.offline);
+	       (group_is_wanted(group) && !group_primaries(s->status, group) && !group->reason.has.offline);
 }
 
 /* True: the group waits only for groups that start, and so needs no action. */
@@ -307,8 +304,7 @@ static void add_failed_start(struct search *s, const struct reason *reason, stru
 	_cleanup_free_ char *own = reason_sentence(
 		REASON_START_FAILED, FIELDS(.resource = reason->resource, .node = reason->node));
 	const char *cause = reason->has.resource ? own : reason->cause;
-	bool retries = level_has(s->status->level, FEATURE_START_RETRY) &&
-		       reason_kind(reason->code) == REASON_START_FAILED;
+	bool retries = reason_kind(reason->code) == REASON_START_FAILED;
 
 	FOR_ALL(on, s->told->nodes)
 		if (on->failed_starts)
@@ -325,7 +321,7 @@ static void add_failed_start(struct search *s, const struct reason *reason, stru
 /* The group should run, and is offline everywhere. */
 static void check_offline(struct search *s, const struct group_status *group)
 {
-	_cleanup_shape_ const struct reason *reason = group_reason(group);
+	const struct reason *reason = &group->reason;
 	enum reason_kind kind = reason_kind(reason->code);
 	bool failed = reason_kind(reason->offline) == REASON_GIVEN_UP &&
 		      (kind == REASON_START_FAILED || kind == REASON_FOLLOWER_FAILED);
@@ -399,7 +395,7 @@ static void check_takeover(struct search *s, const struct group_status *group)
 			here = on->node;
 		} else if (verdict->has.no_takeover) {
 			reasons = join(s, reasons, text(s, "Not %s: %s.", on->node, verdict->no_takeover));
-			cured = cured->cure ? cured : &reason_rows[no_takeover_or_old(verdict)];
+			cured = cured->cure ? cured : &reason_rows[reason_kind(verdict->no_takeover_code)];
 		} else if (status_machine(s->status, on->node)->member) {
 			return;
 		}

@@ -235,7 +235,7 @@ static void add_quorum(struct page *p, const struct quorum_status *quorum)
 	}
 	SAMPLE(p, HA_VOTES, (double)quorum->possible, "type", "highest_expected");
 	FOR_ALL(device, quorum->devices)
-		if (device->enabled || !device->has.enabled)
+		if (device->enabled)
 			SAMPLE(p, DEVICE_UP, streq(device->status, "Online"), "device", device->name);
 }
 

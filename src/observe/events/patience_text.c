@@ -36,7 +36,6 @@ char *patience_advice(const struct status_reply *status)
 		return NULL;
 	return xasprintf(
 		"A node that pauses for %g s loses its groups. To wait as long as their takeover would "
-		"cost: %scluster set -p max_patience=%u",
-		(double)status->takeover_time_ms / 1000, status->has.patience ? "" : "scversions -c, then ",
-		MAX_PATIENCE_DEFAULT_MS);
+		"cost: cluster set -p max_patience=%u",
+		(double)status->takeover_time_ms / 1000, MAX_PATIENCE_DEFAULT_MS);
 }

@@ -1,7 +1,6 @@
 #include "observe/events/problems.h"
 
 #include "base/expiry.h"
-#include "base/feature.h"
 #include "base/fence_agent.h"
 #include "base/impairment.h"
 #include "core/ops/operation_table.h"
@@ -79,7 +78,7 @@ static void check_operation(struct search *s, const struct operation_status *one
 static const char *quorum_warning(const struct search *s)
 {
 	FOR_ALL(node, s->status->nodes)
-		if (status_quorum_needs(s->status, node))
+		if (node->needed_for_quorum)
 			return "If another node fails, the cluster loses its quorum and stops.";
 	return "";
 }
@@ -319,12 +318,12 @@ static void check_quorum(struct search *s)
 	const struct quorum_status *quorum = &s->status->quorum;
 
 	FOR_ALL(device, quorum->devices)
-		if ((device->enabled || !device->has.enabled) && !streq(device->status, "Online"))
+		if (device->enabled && !streq(device->status, "Online"))
 			add(s, RISK, (struct draft) { text(s, "Quorum device %s is offline", device->name),
 							"If a node fails now, the votes of the device may be missing, and the cluster may stop.",
 							"Repair the device or its connection. The cluster then uses it again by itself.",
 							device->message });
-		else if ((device->enabled || !device->has.enabled) && device->failing.n)
+		else if (device->enabled && device->failing.n)
 			add(s, RISK, (struct draft) { text(s, "%s cannot use quorum device %s", listing(s, &device->failing),
 							     device->name), "If another node fails or is stopped now, the cluster may stop.",
 							"Repair the connection to the device. clquorum status on that node has the error." });
@@ -450,8 +449,6 @@ static bool is_full_system_disk(const struct node_status *node, const char *path
 	return false;
 }
 
-static const char *last_choice(const struct search *s) { return level_has((uint32_t)s->status->level, FEATURE_IMPAIRMENTS) ? LAST_CHOICE : ""; }
-
 static void check_impairments(struct search *s, const struct node_status *node)
 {
 	FOR_ALL(found, node->impairments) {
@@ -461,7 +458,7 @@ static void check_impairments(struct search *s, const struct node_status *node)
 
 		if (kind && node->member && !is_full_system_disk(node, found->subject))
 			add(s, RISK, (struct draft) { text(s, "%s %s", node->name, words->state),
-						      join(s, join(s, cause, words->effect), last_choice(s)), words->cure, found->error,
+						      join(s, join(s, cause, words->effect), LAST_CHOICE), words->cure, found->error,
 						      .node = node->name });
 	}
 }
@@ -489,7 +486,7 @@ static void check_space(struct search *s, const struct node_status *node)
 				       : text(s, "Resource %s of %s needs it.", low->resource, low->group);
 
 		if (is_full_system_disk(node, low->path))
-			need = join(s, need, last_choice(s));
+			need = join(s, need, LAST_CHOICE);
 		if (node->member)
 			add(s, low->full && !own ? DOWN : RISK,
 			    (struct draft) { text(s, "%s on %s %s", low->path, node->name, state), join(s, left, need),
@@ -544,7 +541,7 @@ static json_t *search_end(struct search *s)
 
 json_t *problems_of_outsider(const struct status_reply *status, const char *why)
 {
-	_cleanup_shape_ const struct stale *stale = status_stale(status);
+	const struct stale *stale = &status->stale;
 	enum reason_kind kind = reason_kind(stale->code);
 	struct search s = { status };
 	const char *self = status->self;
@@ -588,7 +585,7 @@ json_t *problems_of_outsider(const struct status_reply *status, const char *why)
 
 json_t *problems_find(const struct status_reply *status, const json_t *explain)
 {
-	_cleanup_shape_ const struct stale *stale = status_stale(status);
+	const struct stale *stale = &status->stale;
 	struct search s = { status, explain };
 
 	if (stale->json)

@@ -114,7 +114,7 @@ static void assemble_unknown(struct replica *r)
 
 const struct mirror_state *replica_state(struct replica *r)
 {
-	_cleanup_shape_ const struct stale *stale = status_stale(r->incomplete ? &no_status_reply : r->head);
+	const struct stale *stale = r->incomplete ? &no_stale : &r->head->stale;
 	const char *why = r->incomplete ?: stale->what;
 	_cleanup_shape_ const struct status_reply *status = NULL;
 	_cleanup_json_ json_t *state = NULL;

@@ -1,21 +1,6 @@
 #include "observe/events/status.h"
 
-static enum reason_kind stale_of_old(const struct status_reply *status)
-{
-	if (*status->waiting_for)
-		return REASON_OUTSIDE;
-	return status->has.ready && !status->ready ? REASON_HAS_LEFT : status->parked ? REASON_PARKED : REASON_NONE;
-}
-
-bool status_is_current(const struct status_reply *status) { return !status->has.stale && !stale_of_old(status); }
-
-const struct stale *status_stale(const struct status_reply *status)
-{
-	enum reason_kind old = status->has.stale ? REASON_NONE : stale_of_old(status);
-	_cleanup_json_ json_t *json = old ? reason_wait(old, FIELDS(.detail = status->waiting_for)) : json_incref(status->stale.json);
-
-	return stale_read(json);
-}
+bool status_is_current(const struct status_reply *status) { return !status->has.stale; }
 
 const struct node_status *status_machine(const struct status_reply *status, const char *name)
 {
@@ -68,14 +53,7 @@ unsigned group_primaries(const struct status_reply *status, const struct group_s
 	return n;
 }
 
-const struct reason *group_reason(const struct group_status *group) { return reason_read_or_old(group->reason.json, group->why); }
-
-enum reason_kind group_why_offline(const struct group_status *group)
-{
-	_cleanup_shape_ const struct reason *reason = group_reason(group);
-
-	return reason_kind(reason->offline);
-}
+enum reason_kind group_why_offline(const struct group_status *group) { return reason_kind(group->reason.offline); }
 
 bool group_is_given_up(const struct group_status *group) { return group_is_wanted(group) && group_why_offline(group); }
 
@@ -89,18 +67,6 @@ bool status_needs_quorum_device(const struct status_reply *status)
 	const struct quorum_status *quorum = &status->quorum;
 
 	return status->nodes.n == 2 && !quorum->devices.n && quorum->possible == quorum->needed && !quorum->installmode;
-}
-
-/* An older clusterd does not say it.  The estimate then counts on no device that has a fault. */
-bool status_quorum_needs(const struct status_reply *status, const struct node_status *node)
-{
-	int64_t left = status->quorum.present - node->votes;
-
-	if (node->has.needed_for_quorum || !node->member)
-		return node->needed_for_quorum;
-	FOR_ALL(device, status->quorum.devices)
-		left -= device->failing.n || !streq(device->status, "Online") ? device->votes_present : 0;
-	return left < status->quorum.needed;
 }
 
 bool status_nodes_park(const struct status_reply *status) { return status->heartbeat_timeout_ms > status->takeover_time_ms; }

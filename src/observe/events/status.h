@@ -1,10 +1,8 @@
 /* Questions about a reply of Status that the modules of this folder share.  Pure.  Results are borrowed. */
 #pragma once
-#include "base/old_texts.h"
+#include "base/reason.h"
 #include "base/serving.h"
 
-/* Why the state is not current; code is "" if it is.  It also works for an older clusterd.  The caller calls shape_free(). */
-const struct stale *status_stale(const struct status_reply *status);
 bool status_is_current(const struct status_reply *status);
 
 /* name: of a machine, of a container on it ("node1:web") or of an adapter ("node1:priv0").  no_node_status: unknown. */
@@ -13,7 +11,6 @@ const struct node_status *status_machine(const struct status_reply *status, cons
 const struct node_status_list *status_all_nodes(const struct status_reply *status);
 bool path_joins_members(const struct status_reply *status, const struct path_status *path);
 bool status_needs_quorum_device(const struct status_reply *status);     /* one of two nodes has no majority */
-bool status_quorum_needs(const struct status_reply *status, const struct node_status *node);    /* its loss would stop the cluster */
 bool status_nodes_park(const struct status_reply *status);              /* heartbeat_timeout exceeds takeover_time */
 
 struct upgrade {
@@ -31,7 +28,6 @@ bool resource_runs_on(const struct resource_on_node *on);
 /* What the monitor of a service that runs has seen on this node: "replaced" or "local_files" (api/dsdl/inspect.h).  NULL: nothing. */
 const char *resource_finding(const struct resource_status *resource, const struct resource_on_node *on, const char *name);
 unsigned group_primaries(const struct status_reply *status, const struct group_status *group);  /* number of nodes where it runs */
-const struct reason *group_reason(const struct group_status *group);    /* also of an older clusterd; the caller calls shape_free() */
 enum reason_kind group_why_offline(const struct group_status *group);
 bool group_is_given_up(const struct group_status *group);               /* it is wanted, and stays offline */
 bool group_is_wanted(const struct group_status *group);                 /* managed, and not switched off */

@@ -1,7 +1,6 @@
 #include "observe/events/takeover.h"
 
 #include "base/buf.h"
-#include "base/feature.h"
 #include "base/plain.h"
 #include "observe/events/patience_text.h"
 #include "observe/events/status.h"
@@ -26,8 +25,7 @@ static const struct {
 
 static char *parking_command(const struct status_reply *status)
 {
-	return xasprintf("%scluster set -p heartbeat_timeout=%lld",
-			 !level_has(status->level, FEATURE_PARKING) ? "scversions -c, then " : "",
+	return xasprintf("cluster set -p heartbeat_timeout=%lld",
 			 (long long)MAX(2 * status->takeover_time_ms, (int64_t)HEARTBEAT_ADVISED_MS));
 }
 

@@ -13,7 +13,6 @@
 		(char **)(const char *[]){ __VA_ARGS__, NULL },                  \
 			sizeof((const char *[]){ __VA_ARGS__ }) / sizeof(char *) \
 	}
-#define LEVEL_5 .can_drain = true, .has_judge = true, .can_limit_outage = true
 
 /* One line for each group and resource; "~" marks one that exists. */
 static char *text_of(const struct service_plan *plan)
@@ -55,7 +54,7 @@ static void test_a_program_without_clients(void **state)
 {
 	(void)state;
 	expect(&(struct service_choice){ .name = "a", .run = "x", .reload = "HUP" },
-	       &(struct service_facts){ LEVEL_5 },
+	       &(struct service_facts){ .can_limit_outage = true },
 	       "a-rg\n"
 	       "a a-rg SUNW.gds Network_aware=FALSE Start_command=x Reload_command=kill -HUP $MAINPID "
 	       "Outage_limit=45\n"
@@ -67,9 +66,7 @@ static void test_address_and_data(void **state)
 	struct service_choice choice = {
 		.name = "a", .run = "/d/x", .address = "h", .ports = "80, 53/udp", .data = "/d"
 	};
-	struct service_facts facts = {
-		.can_drain = true, .mount_point = "/d", .device_group = "dg", .data_nodes = "n1,n2"
-	};
+	struct service_facts facts = { .mount_point = "/d", .device_group = "dg", .data_nodes = "n1,n2" };
 
 	(void)state;
 	expect(&choice, &facts,
@@ -100,7 +97,7 @@ static void test_scalable_with_health_checks(void **state)
 	       "a-sa-rg\n"
 	       "a-ip a-sa-rg SUNW.SharedAddress scalable h\n"
 	       "start a-sa-rg\n"
-	       "a-rg scalable RG_dependencies=a-sa-rg\n"
+	       "a-rg scalable RG_dependencies=a-sa-rg Drain_timeout=3\n"
 	       "a a-rg T Scalable=TRUE Network_resources_used=a-ip Port_list=80/tcp\n"
 	       "start a-rg\n"
 	       "a-health-rg scalable\n"
@@ -116,7 +113,7 @@ static void test_joined(void **state)
 					 .run = "x",
 					 .files = LIST("/e", "/f"),
 					 .properties = LIST("outage_limit=9") },
-	       &(struct service_facts){ LEVEL_5, .group = "shop", .address = "door", .needed = LIST("db") },
+	       &(struct service_facts){ .can_limit_outage = true, .group = "shop", .address = "door", .needed = LIST("db") },
 	       "~shop Compared_files+=/e,/f\n"
 	       "b shop SUNW.gds R_description=service-with:a Resource_dependencies=door,db{ANY_NODE} "
 	       "Network_aware=FALSE Start_command=x outage_limit=9\n");
@@ -128,7 +125,7 @@ static void test_a_change(void **state)
 		ju_pack("{ss,ss,s[{ss,ss}]}", "name", "a", "type", "SUNW.gds:6", "properties", "name",
 			"Resource_dependencies", "value", "own,old{ANY_NODE}");
 	_cleanup_shape_ const struct resource_config *now = resource_config_read(json);
-	struct service_facts facts = { LEVEL_5, .program = now, .group = "shop", .group_nodes = "n1",
+	struct service_facts facts = { .can_limit_outage = true, .program = now, .group = "shop", .group_nodes = "n1",
 				       .needed = LIST("db") };
 
 	(void)state;

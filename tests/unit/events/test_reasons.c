@@ -1,4 +1,4 @@
-/* Reasons: their sentences, the manual, and what is read from release 0.1.0.
+/* Reasons: their sentences, the manual, and what is read from a journal without codes.
  * Argument: docs/api/README.md. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "base/file.h"
+#include "base/old_texts.h"
 #include "observe/events/problems.h"
 #include "observe/events/status.h"
 
@@ -63,7 +64,7 @@ static void test_the_words_of_an_application_are_no_reason(void **state)
 	assert_string_equal(ju_str(json_array_get(problems, 0), "output", ""), "ab; stays offline: cd");
 }
 
-static void test_sentences_of_the_last_release(void **state)
+static void test_sentences_of_a_journal_without_codes(void **state)
 {
 	static const struct {
 		const char *why, *code, *node, *detail, *offline, *hindrances;
@@ -81,7 +82,8 @@ static void test_sentences_of_the_last_release(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		_cleanup_shape_ const struct reason *reason = reason_read_or_old(NULL, rows[i].why);
+		_cleanup_json_ json_t *json = reason_or_old(NULL, rows[i].why);
+		_cleanup_shape_ const struct reason *reason = reason_read(json);
 
 		assert_string_equal(reason->code, rows[i].code);
 		assert_string_equal(reason->node, rows[i].node);
@@ -96,7 +98,7 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = { cmocka_unit_test(test_the_manual_has_each_row),
 					    cmocka_unit_test(test_sentences),
 					    cmocka_unit_test(test_the_words_of_an_application_are_no_reason),
-					    cmocka_unit_test(test_sentences_of_the_last_release) };
+					    cmocka_unit_test(test_sentences_of_a_journal_without_codes) };
 
 	manual_path = argc > 1 ? argv[1] : "docs/api/README.md";
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -38,9 +38,9 @@ static const struct {
 	  "when the node is fenced, or after 10 s; resource r is on DRBD, so the failover waits until "
 	  "a lost node cannot write (a has no watchdog that ends a hung kernel)",
 	  "" },
-	{ "{" DATA("drbd") ",'heartbeat_timeout_ms':340,'level':1}",
+	{ "{" DATA("drbd") ",'heartbeat_timeout_ms':340}",
 	  "after 0.34 s; resource r is on DRBD, and a node that stands still and goes on can lose writes",
-	  "scversions -c, then cluster set -p heartbeat_timeout=10000" },
+	  "cluster set -p heartbeat_timeout=10000" },
 	{ "{" DATA("waived") "}", "after 0.34 s; nothing protects its data, by Takeover_after=Lease",
 	  "clresourcegroup set -p Takeover_after=Auto g" },
 };

@@ -4,7 +4,6 @@
 #include "observe/web/job/peers.h"
 #include "observe/web/logout_list.h"
 
-/* A node of release 0.1.0 has no list of logouts.  Its answer counts, so that it is not asked again. */
 static unsigned count_listed(json_t *answers)
 {
 	unsigned listed = 0;
@@ -12,7 +11,7 @@ static unsigned count_listed(json_t *answers)
 	json_t *answer;
 
 	json_object_foreach(answers, node, answer)
-		listed += ju_bool(answer, "logout", true);
+		listed += ju_bool(answer, "logout", false);
 	return listed;
 }
 

@@ -58,8 +58,7 @@ static void add_journal(json_t *lines, const char *unit)
 	add_lines(lines, tail > text ? strchr(tail, '\n') ?: tail : tail);
 }
 
-/* False: pmfd is of release 0.1.0. */
-static bool add_ended_output(json_t *lines, const char *prefix)
+static void add_ended_output(json_t *lines, const char *prefix)
 {
 	_cleanup_json_ json_t *reply = NULL;
 	int r = vl_call_sync(PATH_PMFD_SOCK, "org.parhelion.Pmf.LastOutput", ju_pack("{ss}", "prefix", prefix), PMFD_WAIT_MS, &reply, NULL, NULL);
@@ -67,15 +66,12 @@ static bool add_ended_output(json_t *lines, const char *prefix)
 
 	FOR_ALL(said, ended->said)
 		add_lines(lines, said);
-	return r == 0;
 }
 
-static void add_process_output(json_t *lines, const char *group, const char *resource)
+static void add_running_output(json_t *lines, const char *prefix)
 {
-	_cleanup_free_ char *prefix = xasprintf("%s,%s,", group, resource);
 	_cleanup_json_ json_t *reply = NULL;
-	bool dead = !add_ended_output(lines, prefix);
-	int r = vl_call_sync(PATH_PMFD_SOCK, "org.parhelion.Pmf.Status", ju_pack("{ss,si,sb}", "prefix", prefix, "owner", 0, "dead", dead),
+	int r = vl_call_sync(PATH_PMFD_SOCK, "org.parhelion.Pmf.Status", ju_pack("{ss,si}", "prefix", prefix, "owner", 0),
 			     PMFD_WAIT_MS, &reply, NULL, NULL);
 	_cleanup_shape_ const struct pmf_status_reply *status = pmf_status_reply_read(r == 0 ? reply : NULL);
 
@@ -111,8 +107,12 @@ struct answer job_output(const struct job *job)
 
 		add_tail(lines, path);
 	}
-	if (!add_kept_output(lines, group, name))
-		add_process_output(lines, group, name);
+	if (!add_kept_output(lines, group, name)) {
+		_cleanup_free_ char *prefix = xasprintf("%s,%s,", group, name);
+
+		add_ended_output(lines, prefix);
+		add_running_output(lines, prefix);
+	}
 	if (unit)
 		add_journal(lines, unit);
 	return answer_ok(ju_pack("{ss,so,so}", "node", resource->self, "lines", lines, "elsewhere", other_nodes(resource)));

@@ -1,6 +1,5 @@
 // The login, the stream of events, and the move to another node when this one dies.
 import { call, forgetAnswers, get } from './api.js';
-import { levelHas } from './features.js';
 import { redraw, store, update } from './store.js';
 
 const SILENCE_MS = 2500; // the server sends a beat each second
@@ -41,11 +40,8 @@ function answers(url, query = '') {
   return fetch(new URL(`/api/v1/alive${query}`, url), options).then(() => true, () => false);
 }
 
-// Only a member lets another page have this answer. An older release would always do so.
-async function isMember({ node, url }) {
-  const known = store.state.status?.nodes?.find(({ name }) => name === node);
-  return (!known?.highest_level || levelHas(known.highest_level, 'MEMBER_PROBE')) && answers(url, '?member=yes');
-}
+// Only a member lets another page have this answer.
+const isMember = ({ url }) => answers(url, '?member=yes');
 
 // A node without contact cannot say where the cluster is, so the browser asks the other nodes.
 async function findMembers() {
