@@ -66,7 +66,7 @@ types_dir = prefix / 'lib/rgm/types'
 # The layers: a folder may include only from those before it.  tests/tidy/tidy.py checks that.
 layers = [
   'base', 'core/health', 'databases/core', 'compat/known',
-  'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/patience', 'core/ops',
+  'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/patience', 'core/migration', 'core/ops',
   'storage/mount', 'storage/devd', 'storage/cfs', 'storage/globald',
   'network/gate', 'network/net', 'network/pnm', 'network/wake', 'network/drain', 'network/certificates',
   'api/hads', 'api/lib', 'api/dsdl', 'api/monitor',

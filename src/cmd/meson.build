@@ -20,7 +20,7 @@ foreach room, names : {
   'cluster': ['cluster_manager', 'cluster_timers', 'measured_delays', 'patience_table'],
   'common': ['by_name', 'cl_print', 'client', 'dialogue', 'edits', 'objects', 'options', 'output', 'print', 'props', 'view'],
   'config': ['apply', 'change', 'config_text', 'converge', 'converge_cluster', 'converge_devices', 'converge_groups', 'converge_operation',
-    'converge_wanted', 'export_file', 'history', 'import', 'piecemeal', 'show_schema', 'submit', 'tables', 'xml_devices',
+    'converge_wanted', 'export_file', 'history', 'import', 'show_schema', 'submit', 'tables', 'xml_devices',
     'xml_export', 'xml_input', 'xml_tables'],
   'databases': ['database', 'database_backup', 'database_recover', 'database_settings', 'database_tls', 'database_verify', 'moment',
     'database_change', 'database_compare', 'database_connect', 'database_nodes', 'database_tool', 'database_create', 'database_restore',

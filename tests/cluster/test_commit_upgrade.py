@@ -1,14 +1,17 @@
-"""A cluster of this build at the level of release 0.2.0, as after the upgrade of its last node.
+"""A cluster of this build at the level of the last release, as after the upgrade of its last node.
 
-The tests build on each other.  tests/upgrade has the same with the programs of the old releases."""
+The tests build on each other.  tests/upgrade has the same with the programs of that release."""
 import json
 
 import pytest
 
-OLD_LEVEL = 2
+OLD_LEVEL = 5
 SETUP = f"""#!/bin/sh -e
 /usr/cluster/lib/sc/lab-setup
-/usr/cluster/lib/sc/ccradm changekey -k cluster.properties.level -v {OLD_LEVEL} infrastructure
+cd /etc/cluster/ccr/global
+sed -i -e '/restrict_output/d' -e '/max_patience/d' -e 's/properties.level\\t.*/properties.level\\t{OLD_LEVEL}/' \\
+    -e '$a cluster.properties.compatibility\\tunknown' infrastructure
+/usr/cluster/lib/sc/ccradm recover infrastructure
 """
 RTR = """RESOURCE_TYPE = app; VENDOR_ID = ACME; RT_BASEDIR = /bin; START = true; STOP = true;
 VALIDATE = false;
@@ -80,35 +83,30 @@ def test_undo_brings_back_a_group_that_was_once_suspended(cluster):
     assert "g" in run(cluster, "clrg list").split()
 
 
+@pytest.mark.parametrize("form", ["--text", ""], ids=["text", "xml"])
+def test_the_own_export_changes_nothing_before_the_commit(cluster, form):
+    run(cluster, f"cluster export {form} >/shared/export{form}")
+    assert not json.loads(run(cluster, f"cluster apply --exact --json /shared/export{form}"))["changed"]
+
+
 def test_the_commit_raises_the_level_and_restarts_nothing(cluster):
     def process():
         return cluster.lab.sh(cluster.wait_online("job-rg"), "uname -n; pgrep -f '^/bin/sleep 9999'")
     before = process()
     assert run(cluster, "scversions") == "Upgrade commit is needed.\n"
-    assert "scversions -c" in run(cluster, "clnode set -p site=east node1", ok=False)
+    assert "compatibility = unknown" in settings(cluster) and "restrict_output" not in settings(cluster)
     run(cluster, "scversions -c")
     versions = json.loads(run(cluster, "scversions --json"))
     assert versions["level"] == versions["nodes"][0]["highest_level"] > OLD_LEVEL
-    run(cluster, "clnode set -p site=east node1")
+    assert "compatibility" not in settings(cluster) and "restrict_output = enabled" in settings(cluster)
+    assert "has upgraded the tables" in run(cluster, UNDO.replace("$1", "$1 - 1"), ok=False)
     check_apply_and_undo(cluster, "; ".join(EDITS.values()))
     assert process() == before
 
 
-def compatibility(cluster, group):
-    return run(cluster, f"scha_resourcegroup_get -O COMPATIBILITY -G {group}").strip()
-
-
 @pytest.mark.parametrize("form", ["--text", ""], ids=["text", "xml"])
-def test_an_export_keeps_the_behaviour_of_each_group(cluster, form):
-    run(cluster, f"clrg create young; cluster export {form} >/tmp/export")
-    assert not json.loads(run(cluster, "cluster apply --exact --json /tmp/export"))["changed"]
-    run(cluster, "clrg delete g young; cluster set -p compatibility=0.4.0; cluster restore /tmp/export")
-    assert [compatibility(cluster, group) for group in ("g", "young")] == ["0.3.0", "0.4.0"]
-    run(cluster, "clrg delete young")
-
-
-def test_apply_exact_resumes_a_group_only_in_an_old_cluster(cluster):
-    run(cluster, "cluster export --text | grep -v properties.compatibility >/tmp/export")
-    apply = "clrg suspend job-rg; cluster apply --exact /tmp/export; cluster export --text"
-    assert "rg.prop.Suspend_automatic_recovery = TRUE" not in run(cluster, apply).split("# export version")[1]
-    assert "job-rg stays suspended" in run(cluster, f"cluster set -p compatibility=0.4.0; {apply}")
+def test_an_old_export_brings_back_no_old_default(cluster, form):
+    run(cluster, "cluster set -p max_patience=1234")
+    before = settings(cluster)
+    run(cluster, f"cluster apply --exact /shared/export{form}")
+    assert settings(cluster) == before

@@ -1,4 +1,4 @@
-"""A change of many objects is whole or absent, also before the commit of an upgrade."""
+"""A change of many objects is whole or absent."""
 
 import json
 import re
@@ -27,11 +27,6 @@ while [ -e /shared/hold-${0##*/}-$name ]; do sleep 0.05; done
 """
 INSTALL = """mkdir -p /opt/told && cd /opt/told && cat >start && chmod +x start
 for m in stop init fini validate update; do ln -s start $m; done"""
-SETUP = """#!/bin/sh -e
-/usr/cluster/lib/sc/lab-setup
-[ ! -e /etc/cluster/ccr/global/infrastructure ] ||
-    /usr/cluster/lib/sc/ccradm changekey -k cluster.properties.level -v %d infrastructure
-"""
 COUNT = 6
 NAMES = [f"g{n}" for n in range(COUNT)]
 CHAIN = "".join(
@@ -41,16 +36,11 @@ CHAIN = "".join(
 )
 
 
-@pytest.fixture(scope="module", params=[3, 2])
-def whole(request, lab_name, tmp_path_factory):
+@pytest.fixture(scope="module")
+def whole(lab_name):
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
-    setup = tmp_path_factory.mktemp("lab") / "setup"
-    setup.write_text(SETUP % request.param)
-    setup.chmod(0o755)
     try:
-        cluster.up(nodes=3, setup=str(setup))
-        cluster.level = json.loads(run(cluster, "scversions --json"))["level"]
-        assert cluster.level == request.param
+        cluster.up(nodes=3)
         for node in cluster.nodes():
             cluster.lab.exec(node, "sh", "-c", INSTALL, input=METHOD)
         cluster.lab.exec("node1", "sh", "-c", "cat >/opt/told/rtr", input=RTR)
@@ -94,11 +84,6 @@ def last_commit(cluster):
     return json.loads(run(cluster, "cluster history --json -n 1"))["last_commit"]
 
 
-def needs_level_3(cluster):
-    if cluster.level < 3:
-        pytest.skip("the president knows no whole changes")
-
-
 def test_methods_run_in_the_order_of_the_dependencies(cluster):
     run(cluster, "clrg delete -F +")
     done = calls(cluster, "stop", "fini")
@@ -113,7 +98,6 @@ def test_methods_run_in_the_order_of_the_dependencies(cluster):
 
 @pytest.mark.parametrize("line", ["clrs disable +", "clrg set -p RG_description=x +", "clrg suspend +"])
 def test_all_objects_change_with_one_commit_and_one_undo(cluster, line):
-    needs_level_3(cluster)
     before, n = export(cluster), last_commit(cluster)
     run(cluster, line)
     assert last_commit(cluster) == n + 1 and export(cluster, "node3") != before
@@ -127,7 +111,7 @@ def test_validate_finds_the_typo_before_anything_stops(cluster):
     text = run(cluster, "cluster export --text").replace("[rgm_rg_g3]", "[rgm_rg_new] new\n[rgm_rg_g3]")
     done = send(cluster, "apply --exact", text.replace("rs.r5.type", "rs.r5.ext.Word = typo\nrs.r5.type"))
     assert done.returncode and "no such word" in done.stderr and export(cluster) == before
-    assert cluster.level < 3 or not calls(cluster, "stop")
+    assert not calls(cluster, "stop")
     cluster.wait_online("g0")
 
 
@@ -159,7 +143,6 @@ def test_dry_runs_as_json(cluster):
 
 
 def test_the_next_president_undoes_a_plan(cluster):
-    needs_level_3(cluster)
     president = cluster.president()
     other = next(node for node in cluster.nodes() if node != president)
     run(cluster, f"clrg switch -n {other} +")
@@ -179,7 +162,7 @@ def test_the_next_president_undoes_a_plan(cluster):
 
 
 def test_a_change_survives_a_power_cut_of_all_nodes(cluster):
-    more = "".join(f"[rgm_rg_m{n}] new\nrg.managed = FALSE\n" for n in range(500 if cluster.level > 2 else 5))
+    more = "".join(f"[rgm_rg_m{n}] new\nrg.managed = FALSE\n" for n in range(500))
     assert send(cluster, "apply", more).returncode == 0
     for node in cluster.nodes():
         cluster.lab.crash(node)
@@ -200,7 +183,6 @@ def test_a_database_that_cannot_start_leaves_nothing(cluster):
 
 
 def test_a_failed_change_keeps_the_work_of_others(cluster):
-    needs_level_3(cluster)
     empty = run(cluster, "cluster export --text") + "\n"
     run(cluster, "cluster service add job --type T.told")
     cluster.lab.exec("node1", "sh", "-c", "cat >/root/empty", input=empty)
@@ -220,7 +202,6 @@ def test_a_failed_change_keeps_the_work_of_others(cluster):
 
 
 def test_apply_waits_for_the_last_start_of_a_chain(cluster):
-    needs_level_3(cluster)
     run(cluster, "clrg delete -F +")
     cluster.lab.sh("node1", "touch /shared/fail-start-r0")
     done = send(cluster, "apply", re.sub(r"rg.prop.RG_dependencies = .*", "rg.prop.Nodelist = node1", CHAIN))

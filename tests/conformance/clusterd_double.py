@@ -21,7 +21,7 @@ def described_requests():
 REQUESTS = described_requests() if DESCRIPTION.exists() else {}         # agentcheck is installed without it
 
 
-NEWEST_LEVEL = {"table": "infrastructure", "generation": 1, "data": {"cluster.properties.level": "3"}}
+NEWEST_LEVEL = {"table": "infrastructure", "generation": 1, "data": {"cluster.properties.level": "6"}}
 
 
 class Error(Exception):

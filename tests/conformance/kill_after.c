@@ -15,8 +15,8 @@
 
 static bool is_change(const char *text, size_t length)
 {
-	static const char *const harmless[] = { "\"check\":true", "\"op\":\"rehearse\"",
-						"\"op\":\"cluster_check\"", "\"op\":\"resource_tool\"" };
+	static const char *const harmless[] = { "\"check\":true", "\"op\":\"cluster_check\"",
+						"\"op\":\"resource_tool\"" };
 
 	if (!length || text[length - 1])
 		return false;

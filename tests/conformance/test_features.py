@@ -10,11 +10,10 @@ LEVELS = {name: int(level) for name, level, _, _ in ROWS}
 HEAD = "| level | feature | brings | details |\n|---|---|---|---|\n"
 
 
-def test_the_rows_are_sorted_and_this_software_supports_them():
+def test_each_row_has_the_level_of_this_software():
     highest = re.search(r"#define CMM_LEVEL +(\d+)", (SOURCE / "src/core/cmm/cmm.h").read_text())[1]
     assert len(ROWS) == TABLE.count("\nFEATURE(")
-    levels = [*LEVELS.values(), int(highest)]
-    assert levels == sorted(levels)
+    assert set(LEVELS.values()) == {int(highest)}
 
 
 def test_the_manual_lists_the_rows():
@@ -33,11 +32,3 @@ def test_the_help_of_a_request_names_its_level():
     for row in requests:
         needed = [str(LEVELS[name]) for name in re.findall(r"FEATURE_(\w+)", row)]
         assert re.findall(r"needs level (\d+)", row) == needed, row
-
-
-def test_the_page_has_the_rows_that_it_asks_for():
-    page = SOURCE / "src/observe/web/page"
-    asked = {name for file in page.rglob("*.js")
-             for name in re.findall(r"levelHas\(.*?, '(\w+)'\)", file.read_text())}
-    rows = re.findall(r"(\w+): (\d+)", (page / "core/features.js").read_text())
-    assert dict(rows) == {name: str(LEVELS[name]) for name in asked}

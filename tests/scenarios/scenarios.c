@@ -66,7 +66,6 @@ struct scenario {
 	char  *node[NODES_MAX + 1];
 	uint32_t node_count;
 	nodeset  up;
-	char     level[4];
 	json_t  *infra, *tables, *groups;       /* tables: in the order of the file; groups: part of the snapshot */
 	struct outcome outcomes[32];
 	size_t   outcome_count;
@@ -555,7 +554,6 @@ static void load_tables(struct scenario *s)
 	uint64_t gen = 1;
 	json_t *v;
 
-	infra_set_cluster(s->infra, CLUSTER_LEVEL, *s->level ? s->level : *infra_node(s->infra, 1, NODE_SITE) ? "3" : "2");
 	simulation_table(s->r, "infrastructure", gen++, s->infra);
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++) {
 		_cleanup_free_ char *full = xstrdup(type_name(types[i].name));
@@ -982,8 +980,6 @@ static int read_line(struct scenario *s, const char *line)
 		return read_site(s, rest);
 	if (streq(key, "policy"))
 		return snprintf(s->policy, sizeof s->policy, "%s", rest) > 0 ? 0 : bad(s, "the policy is missing");
-	if (streq(key, "level"))
-		return snprintf(s->level, sizeof s->level, "%s", rest) > 0 ? 0 : bad(s, "the level is missing");
 	if (streq(key, "nodes"))
 		return read_nodes(s, rest);
 	if (streq(key, "limit"))

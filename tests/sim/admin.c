@@ -200,10 +200,7 @@ void admin(bool again)
 		administer_change(id);
 		break;
 	case 14:
-		body = chance(75) ? ju_pack("{ss,sb}", "op", "cluster_check", "again", (int)chance(30)) :
-			ju_pack("{ss,s[s],s[{ss,ss,ss,ss}]}", "op", "rehearse", "nodes", node, "steps", "op", "resource_add", "rg", "planned",
-				"rs", "planned", "type", "SIM.planned");
-		request(id, body, NULL);
+		request(id, ju_pack("{ss,sb}", "op", "cluster_check", "again", (int)chance(30)), NULL);
 		break;
 	case 13:
 		body = named(policies[rnd_upto(ARRAY_SIZE(policies))], "rg", rg);

@@ -233,12 +233,12 @@ void check_service(uint32_t id, const json_t *run)
 		fail("node%u runs %s of %s with the logical hosts \"%s\", but not all of them serve here", id, method, rs, mastered);
 }
 
-/* nodecheck and rehearse are no methods of the agent.  The Validate of a change, which has properties after its eight words, runs at once. */
+/* nodecheck is no method of the agent.  The Validate of a change, which has properties after its eight words, runs at once. */
 static bool takes_turns(const json_t *run)
 {
 	const char *method = ju_str(run, "method", "");
 
-	return !streq(method, "nodecheck") && !streq(method, "rehearse") &&
+	return !streq(method, "nodecheck") &&
 	       (!streq(method, "Validate") || json_array_size(ju_arr(run, "argv")) == 8);
 }
 
@@ -547,7 +547,7 @@ void check_without_absent(void)
 	uint64_t newest = 0;
 	unsigned present = 0;
 	/* Without an agent and a confirmation there is no fencing.  A crash may then lose the note that the node is clean, which is safe. */
-	bool is_fenced = !w.mixed_levels && ((w.fencing && w.now > w.node[w.absent].next_fencing) || w.confirmed);
+	bool is_fenced = (w.fencing && w.now > w.node[w.absent].next_fencing) || w.confirmed;
 
 	for (uint32_t id = 1; id <= w.nodes; id++)
 		if (w.node[id].up && w.node[id].votes.generation >= newest) {
@@ -590,8 +590,7 @@ static void check_converged(void)
 			missing("the cluster's clock of node%u differs from node1's", id);
 		check_net(id);
 		check_leftovers(id);
-		/* An old release that forms the cluster lowers the level.  Then nobody can undo a plan. */
-		if (ccr_table(engine_ccr(w.node[id].engine), PLAN_TABLE) && level_has(cmm_level(engine_cmm(w.node[id].engine)), FEATURE_BUNDLES))
+		if (ccr_table(engine_ccr(w.node[id].engine), PLAN_TABLE))
 			missing("node%u still has a plan", id);
 		for (const char *name = json_object_iter_key(json_object_iter(w.node[id].disk)); name;
 		     name = json_object_iter_key(json_object_iter_next(w.node[id].disk, json_object_key_to_iter(name)))) {
@@ -640,5 +639,7 @@ void check_level(uint32_t id)
 		return;
 	if (level > n->level || level < n->level_in_force)
 		fail("node%u supports level %u; the level in force was %u and is %u", id, n->level, n->level_in_force, level);
+	if (engine_is_ready(n->engine) && infra_cluster_number(ccr_table(engine_ccr(n->engine), "infrastructure"), CLUSTER_LEVEL) < CMM_LEVEL_MIN)
+		fail("node%u is a member on tables that are not migrated", id);
 	n->level_in_force = level;
 }

@@ -48,11 +48,6 @@ static bool is_ordinary(const char *node)
 	return has_instance(node) && !phase() && writes(node);
 }
 
-static bool may_configure(const char *node)
-{
-	return is_ordinary(node) && level_has(seen.scene.status->level, FEATURE_WHOLE_OPERATIONS);
-}
-
 static bool is_replica(const char *node)
 {
 	return has_instance(node) && !database_is_primary(&seen.view, node);
@@ -204,7 +199,7 @@ const struct db_command db_commands[DB_COMMANDS] = {
 	{ &operation_upgrade_back, 12, may_go_back, has_other_version, .loses = true },
 	{ &operation_upgrade_confirm, 7, may_confirm },
 	{ &operation_create, 7, is_ordinary, has_new_database, configure_anew },
-	{ &operation_create, 9, may_configure, has_new_database, remove_configuration },
+	{ &operation_create, 9, is_ordinary, has_new_database, remove_configuration },
 	{ &operation_restore_anew, 8, is_ordinary, has_new_database, restore_configuration },
 	{ &operation_follow, 6, may_follow, follows, force_peer, .loses = true },
 	{ &operation_handover, 8, may_follow, follows },

@@ -98,13 +98,11 @@ void write_disk(struct sim_node *n, const json_t *request)
 		ju_set_str(n->disk, intent, ju_str(request, "text", ""));
 	} else if (streq(table, BUNDLE) && !streq(op, "drop")) {
 		commit_bundle(n, ju_str(request, "text", ""), streq(op, "write"));
-	} else if (streq(op, "commit") || streq(op, "write")) {
+	} else if (streq(op, "commit")) {
 		ju_set_str(n->disk, table, ju_str(request, "text", ""));
 		json_object_del(n->disk, intent);
 	} else if (streq(op, "drop")) {
 		json_object_del(n->disk, intent);
-	} else if (streq(op, "forget")) {
-		json_object_del(n->disk, table);
 	} else if (streq(op, "history")) {
 		write_history(n, request);
 	}

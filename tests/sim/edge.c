@@ -315,11 +315,10 @@ void initial_disk(json_t *disk)
 				w.fence_required ? "required" : "lease");
 
 	put(infra, w.takeover_ms, "cluster.properties.takeover_time");
-	if (w.heartbeat_ms)
-		put(infra, w.heartbeat_ms, "cluster.properties.transport_heartbeat_timeout");
+	put(infra, w.heartbeat_ms ?: w.takeover_ms, "cluster.properties.transport_heartbeat_timeout");
 	put(infra, w.seed % 3 * 2, "cluster.properties.fencing_startup_delay");
-	if (!w.mixed_levels)
-		put(infra, CMM_LEVEL, "cluster.properties.level");
+	put(infra, 0, "cluster.properties.max_patience");       /* the migration would set it */
+	put(infra, !w.mixed_levels ? CMM_LEVEL : w.seed % 2 ? CMM_LEVEL_MIN : 1 + w.seed / 2 % (CMM_LEVEL_MIN - 1), "cluster.properties.level");
 	for (uint32_t id = 1; id <= w.nodes; id++) {
 		_cleanup_free_ char *key = xasprintf("cluster.nodes.%u.name", id), *name = xasprintf("node%u", id);
 

@@ -8,10 +8,9 @@
 
 #define AGENT "g1-app"
 
-/* Below level 3 no node says what it holds. */
 static bool takes_secretly(const char *rs)
 {
-	return w.heartbeat_ms && !w.mixed_levels && w.seed / 3 % 2 && w.shape[1].primaries == 1 &&
+	return w.heartbeat_ms && w.seed / 3 % 2 && w.shape[1].primaries == 1 &&
 	       streq(rs, AGENT);
 }
 

@@ -235,7 +235,7 @@ void take(uint32_t id, struct engine_update *update)
 	} else if (u.panic[0]) {
 		bool is_of_disk = strstr(u.panic, "Cannot write table") || strstr(u.panic, "Cannot make epoch");
 
-		if (strstr(u.panic, "state of this node differs") || (is_of_disk && cmm_spares_disks(engine_cmm(n->engine))))
+		if (strstr(u.panic, "state of this node differs") || is_of_disk)
 			fail("node%u: %s", id, u.panic);
 		if (strstr(u.panic, "went on without"))
 			check_end(id, u.panic);
@@ -335,7 +335,7 @@ static void load_disk(struct sim_node *n, uint32_t id)
 					.keys = (uint64_t)ju_int(n->disk, "keys", 0), .synced = (uint64_t)ju_int(n->disk, "synced", 0),
 					.seen = (uint64_t)ju_int(n->disk, "seen", 0),
 					.seen_stamp = (uint64_t)ju_int(n->disk, "seen_stamp", 0), .clean = (nodeset)ju_int(n->disk, "clean", 0),
-					.level_min = n->level > CMM_LEVEL ? n->level : 1, .level_max = n->level, .more = tally_core(id) };
+					.level_min = n->level > CMM_LEVEL ? n->level : CMM_LEVEL_MIN, .level_max = n->level, .more = tally_core(id) };
 	const char *name;
 	json_t *text, *data;
 	struct err err = { 0 };
@@ -402,7 +402,7 @@ void boot(uint32_t id)
 	database_boots(id);
 	n->up = true;
 	n->life++;
-	n->level = !w.mixed_levels || w.calm || chance(65) ? CMM_LEVEL : chance(75) ? (uint32_t)rnd_range(1, CMM_LEVEL - 1) : CMM_LEVEL + 1;
+	n->level = !w.mixed_levels || w.calm || chance(65) ? CMM_LEVEL : chance(75) ? CMM_LEVEL_MIN : CMM_LEVEL + 1;
 	n->level_in_force = 0;
 	n->incarnation = w.now + 1;
 	if (!n->rejoins) {
@@ -451,7 +451,7 @@ void ran(uint32_t id, uint64_t run)
 		return;
 	code = !w.calm && streq(method, "Start") && (chance(3) || ju_bool(r, "killed", false)) ? 1 : 0;
 	code |= streq(method, "Start") && service_start_fails(id, rs);
-	if (streq(method, NODECHECK) || streq(method, REHEARSE))
+	if (streq(method, NODECHECK))
 		code = chance(20) && !(w.calm && has_database()) && !w.rolls;   /* an operation without a mishap must succeed */
 	else if (!end_storage_method(id, rs, method))
 		code = 1;

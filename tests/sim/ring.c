@@ -83,7 +83,7 @@ static void wake_ring(const struct ring *r)
 /* Software of the next level sends message fields and messages that this level does not know. */
 static void speak_of_the_future(uint32_t id, json_t *message)
 {
-	if (w.node[id].level < 2)
+	if (w.node[id].level == CMM_LEVEL_MIN)
 		return;
 	ju_set_int(message, "v", 2);
 	ju_set_str(message, "future", "what nobody here understands");

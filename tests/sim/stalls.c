@@ -156,7 +156,7 @@ bool try_stall(void)
 {
 	uint32_t bad = (uint32_t)rnd_range(1, w.nodes), witness = bad % w.nodes + 1;
 
-	if (w.seed % 3 || w.lossy || !level_has(cmm_level(cmm_of(bad)), FEATURE_BEHIND))
+	if (w.seed % 3 || w.lossy)
 		return true;
 	if (!plug_in_cables())
 		return false;

@@ -27,14 +27,11 @@ static void keep_secrets(const struct export_file *file, const char *table, json
 	}
 }
 
-/* The first release wrote the disks among the quorum devices.  They have a table of their own, which apply never changes. */
-static void drop_old_disks(json_t *tables, const json_t *present)
+/* Only cldevice changes the table of disks. */
+static void drop_old_disks(const struct export_file *file)
 {
-	if (ju_obj(tables, DISKTABLE) || !ju_obj(present, DISKTABLE))
-		return;
-	export_move_disks(tables);
-	if (ju_obj(tables, DISKTABLE))
-		ju_set_new(tables, DISKTABLE, json_deep_copy(ju_obj(present, DISKTABLE)));
+	if (file->has_migrated_disks && ju_obj(file->present, DISKTABLE))
+		ju_set_new(file->tables, DISKTABLE, json_deep_copy(ju_obj(file->present, DISKTABLE)));
 }
 
 /* Names the newest commit of the table that the file does not know. */
@@ -107,7 +104,7 @@ int cluster_apply(const struct cmdline *line)
 
 	if (r != EXIT_OK)
 		return r;
-	drop_old_disks(file.tables, file.present);
+	drop_old_disks(&file);
 	json_object_foreach(file.tables, table, data)
 		keep_secrets(&file, table, data, ju_obj(file.present, table));
 	json_object_foreach(cmdline_has(line, OPT_PRUNE) ? file.present : NULL, table, data)

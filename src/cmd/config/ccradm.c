@@ -20,6 +20,7 @@
 #include "core/ccr/ccr.h"
 #include "core/ccr/history.h"
 #include "core/ccr/schema.h"
+#include "core/migration/migration.h"
 #include "cmd/cmd.h"
 #include "cmd/common/client.h"
 #include "cmd/config/ccradm.h"
@@ -199,12 +200,21 @@ static int write_here(const struct table *t, const char *path, bool override)
 	return EXIT_OK;
 }
 
+/* A table may wait for its migration. */
+static int check_schema(const struct table *t, struct err *err)
+{
+	_cleanup_json_ json_t *data = json_copy(t->data);
+
+	migration_drop_keys(data);
+	return schema_check_table(t->name, data, err);
+}
+
 static int table_write(const struct table *t)
 {
 	_cleanup_free_ char *path = table_path(t->name);
 	struct err err = { 0 };
 
-	if (t->data && schema_check_table(t->name, t->data, &err) < 0)
+	if (t->data && check_schema(t, &err) < 0)
 		return fail(t, err.text);
 	if (t->online)
 		return request_run(t->line, change_request(t->name, (int64_t)t->gen, t->data, false), "%s", t->what);
@@ -319,7 +329,7 @@ static int repair(struct table *t, const char *from, const char *path, bool over
 		return fail(t, "there is no such file");
 	t->data = TAKE_PTR(t->before);
 	t->edited = true;
-	if (t->data && !any_key && schema_check_table(t->name, t->data, &err) < 0)
+	if (t->data && !any_key && check_schema(t, &err) < 0)
 		return fail(t, err.text);
 	return unpack_bundles(t->line) ?: write_here(t, path, override);
 }

@@ -11,7 +11,6 @@
 #include "cmd/common/props.h"
 #include "cmd/config/change.h"
 #include "cmd/databases/database.h"
-#include "core/rgm/compatibility.h"
 
 /* What groups stand on comes before them, and goes after them. */
 static void (*const stages[])(struct converge *c) = {
@@ -46,8 +45,6 @@ void converge_refuse(struct converge *c, int code, const char *what, const char 
 /* Programs apply the same file again and again, and do not know who works on a machine at that moment. */
 bool converge_keeps(const struct converge *c, const char *name, const char *state, const char *cure)
 {
-	if (cluster_is_as_0_3(present_cluster(c)))
-		return false;
 	if (c->keeps_maintenance && c->planning)
 		command_note(c->line, "%s stays %s; to end that, run %s %s", name, state, cure, name);
 	return c->keeps_maintenance;
@@ -342,7 +339,6 @@ static int converge(const struct cmdline *line, bool exact)
 				      "the XML is not an export of the whole cluster, and --exact would "
 				      "delete what it lacks; use a file of \"cluster export\", or leave out "
 				      "--exact");
-	export_move_disks(file.tables);
 	c.changes = json_object();
 	c.now = json_incref(file.present);
 	c.generations = json_incref(file.present_generations);

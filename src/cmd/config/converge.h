@@ -5,8 +5,8 @@
  * then it acts.  The second run is a *pass*, and can be repeated after an interruption.
  *
  * A pass that changes only types and groups is one request.  Any other one is the step of an operation, and
- * runs on the president (converge_operation.c).  Before the commit of an upgrade the command runs it, and so
- * it does with a file that is too large for a record. */
+ * runs on the president (converge_operation.c).  The command runs it only if the file is too large for a
+ * record. */
 #pragma once
 #include "cmd/common/objects.h"
 #include "cmd/config/export_file.h"
@@ -93,8 +93,6 @@ void converge_leftovers(struct converge *c, const json_t *earlier);
 void converge_disks(struct converge *c);
 void converge_quorum(struct converge *c);
 void converge_remove_disks(struct converge *c);
-/* Moves the disks out of the quorum devices, where the text of the first release has them. */
-void export_move_disks(json_t *tables);
 /* converge_wanted.c: sets c->wanted */
 void converge_wanted(struct converge *c);
 /* converge_groups.c */

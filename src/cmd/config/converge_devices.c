@@ -178,38 +178,6 @@ void converge_quorum(struct converge *c)
 
 /* ---- disks ---- */
 
-void export_move_disks(json_t *tables)
-{
-	json_t *cluster = ju_obj(tables, INFRASTRUCTURE);
-
-	for (unsigned id = infra_next_device(cluster, 0); id; id = infra_next_device(cluster, id)) {
-		_cleanup_json_ json_t *props = device_properties(cluster, id);
-		_cleanup_(buf_done) struct buf nodes = { 0 };
-		char unused[16];
-		const char *key;
-		json_t *disks, *v;
-		unsigned disk;
-
-		if (!streq(ju_str(props, "role", ""), "data"))
-			continue;
-		if (!ju_obj(tables, DISKTABLE))
-			ju_set_new(tables, DISKTABLE, json_object());
-		disks = ju_obj(tables, DISKTABLE);
-		disk = disktable_free(disks, NULL, unused);
-		FOR_EACH_NODE(node, ports_of(cluster, id))
-			buf_printf(&nodes, "%s%s", nodes.len ? "," : "",
-				   infra_node(cluster, node, NODE_NAME));
-		disktable_set(disks, disk, DISK_NAME, infra_device(cluster, id, DEVICE_NAME));
-		disktable_set(disks, disk, DISK_TYPE, infra_device(cluster, id, DEVICE_TYPE));
-		disktable_set(disks, disk, DISK_FENCING, ju_str(props, "default_fencing", "global"));
-		disktable_set(disks, disk, DISK_NODES, nodes.s ? nodes.s : "");
-		json_object_foreach(props, key, v)
-			if (!streq(key, "role") && !streq(key, "default_fencing"))
-				disktable_set_place(disks, disk, key, json_string_value(v));
-		infra_remove_device(cluster, id);
-	}
-}
-
 static bool was_added_by_hand(const json_t *disks, unsigned id)
 {
 	return *disktable_get(disks, id, DISK_NODES);

@@ -95,9 +95,7 @@ static bool fits_record(const struct converge *c)
 
 bool converge_needs_operation(const struct converge *c)
 {
-	return c->changes_cluster &&
-	       level_has(infra_cluster_number(present_cluster(c), CLUSTER_LEVEL), FEATURE_WHOLE_OPERATIONS) &&
-	       fits_record(c);
+	return c->changes_cluster && fits_record(c);
 }
 
 static void take_outcome(struct converge *c, const struct pass_outcome *outcome)

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/paths.h"
@@ -18,7 +17,7 @@
 #include "cmd/groups/rtr_file.h"
 #include "cmd/services/service.h"
 #include "core/ccr/schema.h"
-#include "core/rgm/compatibility.h"
+#include "core/migration/migration.h"
 #include "core/rgm/record.h"
 #include "core/rgm/service_parts.h"
 
@@ -197,6 +196,7 @@ static int read_text(const char *text, struct export_file *file, json_t *warning
 		r = config_text_parse(text, &parsed, warnings, err);
 	sections = config_section_list_read(parsed);
 	FOR_ALL(v, *sections) {
+		migration_drop_keys(v->data);
 		if (schema_check_table(v->table, v->data, err) < 0)
 			return err_prefix(err, -EINVAL, "line %" PRId64, v->line);
 		json_object_set(file->tables, v->table, v->data);
@@ -287,52 +287,47 @@ static void add_implied_types(struct export_file *file, const json_t *present, c
 		}
 }
 
-/* Some things follow from the release that runs, and not from the file. */
-static void take_from_release(const char *table, json_t *data, const json_t *present)
-{
-	if (text_after(table, TYPE_TABLE))
-		type_take_shipped(table, data, present);
-	if (streq(table, INFRASTRUCTURE))
-		keys_replace(data, present, "cluster.properties.level");
-}
-
-/* A file that was written by hand counts as new. */
-static const char *release_of(const struct export_file *file)
+/* 0: unknown.  A part of an export, or a file that was written by hand, counts as new. */
+static uint32_t level_of(const struct export_file *file)
 {
 	const json_t *cluster = ju_obj(file->tables, INFRASTRUCTURE);
 
 	if (file->version == 1)
-		return file->is_old_text || (file->is_xml && !file->is_part) ? COMPATIBILITY_0_3
-									     : COMPATIBILITY_0_4;
-	return cluster && !file->is_part ? cluster_compatibility(cluster) : COMPATIBILITY_0_4;
+		return file->is_old_text || (file->is_xml && !file->is_part);
+	return cluster && !file->is_part ? infra_cluster_number(cluster, CLUSTER_LEVEL) : 0;
 }
 
-/* A file changes the compatibility of the cluster or of a group only if it names one.  A group that it
- * creates behaves as in the cluster that was exported. */
-static void keep_compatibility(struct export_file *file, const char *release, const json_t *present)
+/* The shipped types and the level follow from the release that runs, and not from the file. */
+static void bring_to_level(struct export_file *file, const json_t *present)
 {
-	const json_t *now = ju_obj(present, INFRASTRUCTURE);
-	json_t *cluster = ju_obj(file->tables, INFRASTRUCTURE), *data;
+	const json_t *cluster = ju_obj(present, INFRASTRUCTURE);
+	uint32_t level = MIN(infra_cluster_number(cluster, CLUSTER_LEVEL), (uint32_t)CMM_LEVEL);
+	bool had_disks = ju_obj(file->tables, DISKTABLE);
 	const char *table;
+	json_t *data;
 
-	if (cluster && (!*infra_cluster(cluster, CLUSTER_COMPATIBILITY) ||
-			!level_has(infra_cluster_number(now, CLUSTER_LEVEL), FEATURE_COMPATIBILITY)))
-		keys_replace(cluster, now, "cluster.properties.compatibility");
-	json_object_foreach(file->tables, table, data) {
-		const char *said = ju_str_nocase(data, COMPATIBILITY_KEY);
-		const json_t *group = ju_obj(present, table);
-		/* XML has the value that is in effect, also if it comes from the cluster. */
-		bool is_inherited = file->is_xml && said &&
-				    streq(said, cluster_compatibility(cluster ?: now)) &&
-				    streq(group_setting(group, COMPATIBILITY), "Auto");
+	json_object_foreach(file->tables, table, data)
+		if (text_after(table, TYPE_TABLE))
+			type_take_shipped(table, data, ju_obj(present, table));
+	migrate(&(struct migration){ .tables = file->tables,
+				     .from = level_of(file) ?: level,
+				     .to = level,
+				     .present = present,
+				     .has_defaults = file->is_xml });
+	file->has_migrated_disks = !had_disks && ju_obj(file->tables, DISKTABLE);
+	if (ju_obj(file->tables, INFRASTRUCTURE))
+		keys_replace(ju_obj(file->tables, INFRASTRUCTURE), cluster, "cluster.properties.level");
+}
 
-		if (!text_after(table, GROUP_TABLE))
-			continue;
-		if (!group)
-			group_mark_release(data, release, cluster ?: now);
-		else if (!said || is_inherited)
-			keys_replace(data, group, COMPATIBILITY_KEY);
-	}
+/* Until the upgrade commit the cluster has keys that the reader skips.  They are no difference. */
+static void keep_dropped_keys(json_t *data, const json_t *present)
+{
+	const char *key;
+	json_t *v;
+
+	json_object_foreach((json_t *)present, key, v)
+		if (migration_drops(key))
+			json_object_set(data, key, v);
 }
 
 /* A file that does not say to which service a resource belongs leaves that as it is. */
@@ -368,7 +363,7 @@ static void keep_identity(const struct cmdline *line, json_t *data, const json_t
 int export_file_read(const struct cmdline *line, struct export_file *ret)
 {
 	_cleanup_json_ json_t *present = NULL, *generations = NULL, *warnings = json_array();
-	const char *path = line->operands.v[0], *table, *release;
+	const char *path = line->operands.v[0], *table;
 	_cleanup_free_ char *bytes = NULL, *text = NULL;
 	struct err err = { 0 };
 	size_t len = 0;
@@ -395,7 +390,8 @@ int export_file_read(const struct cmdline *line, struct export_file *ret)
 		add_implied_types(ret, present, generations);
 	if (r == 0 && !json_object_size(ret->tables))
 		r = err_set(&err, -EINVAL, "the file has no table");
-	release = release_of(ret); /* before take_from_release() replaces the level */
+	if (r == 0)
+		bring_to_level(ret, present);
 	json_object_foreach(ret->tables, table, data) {
 		if (r == 0 && text_after(table, RECORD_TABLE))
 			r = err_set(&err, -EINVAL,
@@ -405,7 +401,7 @@ int export_file_read(const struct cmdline *line, struct export_file *ret)
 				    table);
 		r = r == 0 ? check_characters(table, data, ju_obj(present, table), &err) : r;
 		tighten_lists(table, data, ju_obj(present, table));
-		take_from_release(table, data, ju_obj(present, table));
+		keep_dropped_keys(data, ju_obj(present, table));
 		keep_service_parts(table, data, ju_obj(present, table));
 	}
 	if (r < 0) {
@@ -414,7 +410,6 @@ int export_file_read(const struct cmdline *line, struct export_file *ret)
 	}
 	if (ju_obj(ret->tables, INFRASTRUCTURE))
 		keep_identity(line, ju_obj(ret->tables, INFRASTRUCTURE), ju_obj(present, INFRASTRUCTURE));
-	keep_compatibility(ret, release, present);
 	ret->present = TAKE_PTR(present);
 	ret->present_generations = TAKE_PTR(generations);
 	return EXIT_OK;

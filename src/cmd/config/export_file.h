@@ -19,6 +19,7 @@ struct export_file {
 	bool is_part;	  /* XML that has only some kinds of objects, or some objects */
 	bool is_old_text; /* a release has written it as version 1 */
 	bool is_cut;	  /* its last line is missing */
+	bool has_migrated_disks; /* the migration has made its table of disks, which so has no generation */
 };
 
 int cluster_export(const struct cmdline *line);

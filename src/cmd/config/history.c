@@ -205,6 +205,11 @@ static const char *shared_key(const struct history_entry *undone, const struct h
 	return NULL;
 }
 
+static bool may_be_migration(const struct history_entry *commit)
+{
+	return streq(commit->table, INFRASTRUCTURE) && (commit->large || json_object_get(commit->set, "cluster.properties.level"));
+}
+
 /* Why this commit cannot be undone; NULL: it can.  Caller frees. */
 static char *in_the_way(const struct history_entry_list *entries, const struct history_entry *undone)
 {
@@ -216,6 +221,8 @@ static char *in_the_way(const struct history_entry_list *entries, const struct h
 		const char *key = is_same_command(e, undone) ? NULL : shared_key(undone, e);
 		_cleanup_free_ char *who = key ? change_who(e) : NULL;
 
+		if (e->n >= undone->n && may_be_migration(e))
+			return xasprintf("commit %" PRId64 " has upgraded the tables; make the change with the commands instead", e->n);
 		if (!key)
 			continue;
 		return xasprintf("%s%s of table %s was changed since by commit %" PRId64 " of %s; undo that one first", *key ? "" :

@@ -15,7 +15,6 @@
 #include "compat/foreign/foreign.h"
 #include "compat/pacemaker/pacemaker.h"
 #include "core/ccr/history.h"
-#include "core/rgm/compatibility.h"
 
 #define OPT_FILE      '3'
 #define OPT_ONLY_SHOW '5'
@@ -148,8 +147,6 @@ static int commit_tables(const struct import *im)
 		if (!present_data(im, name) && type && !foreign_is_type(type) && rtr_table(type, &shipped_table, &shipped, NULL) == 0) {
 			ju_set_new(tables, shipped_table, shipped);     /* with its path, by which it follows upgrades */
 		} else if (!present_data(im, name) || streq(name, "infrastructure")) {
-			if (text_after(name, "rgm_rg_"))
-				group_mark_release(data, COMPATIBILITY_0_4, present_data(im, "infrastructure"));
 			json_object_set(tables, name, data);
 		} else if (strncmp(name, "rgm_rg_", 7) == 0) {
 			_cleanup_free_ char *why = xasprintf("resource group %s exists already; delete it, or change the id in the file", name + 7);

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/secret.h"
 #include "cmd/common/print.h"
@@ -39,35 +38,16 @@ json_t *change_of_tables(const json_t *tables, const json_t *bases, const json_t
 
 /* ---- a plan that is made here ---- */
 
-static int read_level(const struct cmdline *line, int64_t *ret)
+/* Adds the keys that the plan changes, as "changes". */
+static void add_changes(json_t *plan, const struct ccr *ccr)
 {
-	_cleanup_shape_ const struct get_table_reply *table = NULL;
-	int r = change_table(line, INFRASTRUCTURE, &table);
-
-	*ret = r == EXIT_OK ? infra_cluster_number(table->data, CLUSTER_LEVEL) : 0;
-	return r;
-}
-
-/* Adds what the plan starts from: "generations", "before", and "online", the groups that it takes offline. */
-static void add_origin(json_t *plan, const struct ccr *ccr, const struct snapshot_reply *snapshot)
-{
-	json_t *changes = json_object(), *before = json_object(), *online = json_array(), *stage, *v;
+	json_t *changes = json_object(), *v;
 	const char *name;
-	size_t i;
 
 	json_object_foreach(ju_obj(plan, "tables"), name, v)
 		ju_set_new(changes, name, json_is_null(v) ? v : history_difference(ccr_table(ccr, name), v));
 	secret_hide(ju_obj(changes, INFRASTRUCTURE));
-	json_array_foreach(ju_arr(plan, "stages"), i, stage) {
-		json_object_foreach(ju_obj(stage, "tables"), name, v)
-			json_object_set(before, name, (json_t *)ccr_table(ccr, name) ?: json_null());
-		json_object_foreach(ju_obj(stage, "online"), name, v)
-			if (json_is_false(v) &&
-			    !ju_bool(ju_obj(ju_obj(snapshot->state, "groups"), name), "admin_offline", false))
-				ju_push(online, ju_string(name));
-	}
-	json_object_update_new(plan, ju_pack("{so,so,so,so}", "changes", changes, "before", before, "online",
-					     online, "generations", ccr_summary(ccr)));
+	ju_set_new(plan, "changes", changes);
 }
 
 /* A snapshot has the tables of the RGM, and only an excerpt of the others.  A change must be compared with
@@ -110,7 +90,7 @@ const struct change_plan *change_plan(const struct cmdline *line, const json_t *
 	    rgm_core.restore(rgm, &(struct core_context){ .ccr = ccr }, snapshot->state, &notes, &err) < 0)
 		*ret_code = command_failed(line, EXIT_STATE, "read the state of the cluster", err.text);
 	if (*ret_code == EXIT_OK)
-		add_origin(plan = ops_plan(rgm, request), ccr, snapshot);
+		add_changes(plan = ops_plan(rgm, request), ccr);
 	core_update_done(&notes);
 	rgm_free(rgm);
 	ccr_free(ccr);
@@ -161,33 +141,11 @@ static const char *describe_all(const struct submission *s)
 
 /* ---- sending ---- */
 
-static int undo_piecemeal(const struct cmdline *line, const struct change_plan *plan)
-{
-	_cleanup_json_ json_t *before = json_object(), *request = NULL;
-	_cleanup_shape_ const struct change_plan *back = NULL;
-	struct submission s = { 0 };
-	const char *table;
-	json_t *data;
-	int r;
-
-	json_object_foreach(plan->before, table, data)
-		if (json_is_object(data) || ju_int(plan->generations, table, 0))
-			json_object_set(before, table, data);
-	request = ju_pack("{ss,sO,so,sb}", "op", "config_change", "tables", before, "start",
-			  strings_json(&plan->online), "stop", true);
-	back = change_plan(line, request, &r);
-	r = !back ? r : back->code ? EXIT_REFUSED : plan_send_piecemeal(line, back, back->generations, &s);
-	strlist_done(&s.refused);
-	return r;
-}
-
-/* can_validate: else only the checks that need no right are made. */
-static int submit_piecemeal(const struct cmdline *line, struct submission *s, bool can_validate)
+/* The checks that need no right. */
+static int check_here(const struct cmdline *line, struct submission *s)
 {
 	int r;
 	_cleanup_shape_ const struct change_plan *plan = change_plan(line, s->request, &r);
-	json_t *generations = plan ? plan->generations : NULL;
-	_cleanup_json_ json_t *first = json_deep_copy(generations);
 
 	if (!plan)
 		return r;
@@ -195,17 +153,8 @@ static int submit_piecemeal(const struct cmdline *line, struct submission *s, bo
 		return report_parts(line, s, &plan->results)
 			       ?: command_failed(line, refusal_code(plan->code), describe_all(s),
 						 plan->message);
-	if (!can_validate)
-		command_note(line, "Validate has not run; that needs root or the group cluster-admin.");
-	if (ju_bool(s->request, "check", false) || ju_bool(s->request, "stop", false))
-		r = can_validate ? plan_check_piecemeal(line, plan, generations, s) : EXIT_OK;
-	if (r != EXIT_OK || ju_bool(s->request, "check", false))
-		return r;
-	client_finish_steps();
-	r = plan_send_piecemeal(line, plan, generations, s);
-	if (r != EXIT_OK && !s->changed && (!json_equal(first, generations) || plan->online.n))
-		s->outcome = !exit_is_hopeless(r) && undo_piecemeal(line, plan) == EXIT_OK ? UNDONE : PARTIAL;
-	return r;
+	command_note(line, "Validate has not run; that needs root or the group cluster-admin.");
+	return EXIT_OK;
 }
 
 int change_submit(const struct cmdline *line, struct submission *s)
@@ -214,19 +163,14 @@ int change_submit(const struct cmdline *line, struct submission *s)
 	bool only_checks = ju_bool(s->request, "check", false);
 	_cleanup_shape_ const struct refused_error *answer = NULL;
 	const struct request *q;
-	int64_t level = feature_level(FEATURE_BUNDLES);
-	int r = cmdline_has(line, OPT_DRY_RUN) ? EXIT_OK : read_level(line, &level);
+	int r;
 
 	s->outcome = UNCHANGED;
-	if (r != EXIT_OK)
-		return r;
-	if (!level_has(level, FEATURE_BUNDLES))
-		return submit_piecemeal(line, s, true);
 	requests_add(&one, json_incref(s->request), "%s", describe_all(s));
 	r = requests_send(line, &one);
 	q = one.v;
 	if (r == EXIT_OK && q->code == EXIT_PERMISSION && only_checks && s->steps)
-		return submit_piecemeal(line, s, false);
+		return check_here(line, s);
 	s->changed = r == EXIT_OK && q->code == EXIT_OK && !only_checks;
 	answer = refused_error_read(q->answer); /* a reply has the same results */
 	if (q->undecided || answer->has.outcome)

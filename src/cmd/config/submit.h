@@ -26,11 +26,3 @@ json_t *change_of_batch(const struct batch *batch); /* caller decrefs */
 int change_submit_batch(const struct cmdline *line);
 /* The same, unless code, that of collecting the steps, is a failure: then the batch is dropped. */
 int change_end(const struct cmdline *line, int code);
-
-/* piecemeal.c: carries out a plan on a cluster whose upgrade is not committed.
- * Returns the exit code.  generations: {TABLE: generation}; it is kept up to date. */
-int plan_send_piecemeal(const struct cmdline *line, const struct change_plan *plan, json_t *generations,
-			struct submission *s);
-/* Has Validate run as far as such a cluster can without a commit. */
-int plan_check_piecemeal(const struct cmdline *line, const struct change_plan *plan,
-			 const json_t *generations, const struct submission *s);

@@ -127,19 +127,6 @@ bool type_is_same(const json_t *a, const json_t *b)
 
 /* ---- groups ---- */
 
-void group_resources(const json_t *group, struct strlist *ret)
-{
-	const char *key;
-	json_t *v;
-
-	json_object_foreach((json_t *)group, key, v) {
-		const char *name = text_after(key, "rs."), *dot = name ? strchr(name, '.') : NULL;
-
-		if (dot && streq(dot, ".type"))
-			strlist_take(ret, xstrndup(name, (size_t)(dot - name)));
-	}
-}
-
 bool group_has_type(const json_t *group, const char *type)
 {
 	_cleanup_(strlist_done) struct strlist resources = { 0 };

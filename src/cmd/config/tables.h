@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "cmd/common/options.h"
 #include "core/dev/disktable.h"
+#include "core/rgm/rgm.h"
 #include "core/rgm/rt.h"
 
 #define INFRASTRUCTURE	 "infrastructure"
@@ -34,7 +35,6 @@ bool type_is_same(const json_t *a, const json_t *b);
 
 /* ---- groups ---- */
 
-void group_resources(const json_t *group, struct strlist *ret);
 #define DEVICE_GROUP_TYPE "DCS.devicegroup"
 bool group_has_type(const json_t *group, const char *type);
 /* The value of a property in this table, or its default. */

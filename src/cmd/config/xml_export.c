@@ -253,7 +253,7 @@ static void add_group(xmlNode *list, const struct group_config *group)
 		add_with(resources, "resourcegroupResource", "resourceRef", rs->name);
 	props = add(one, "propertyList");
 	json_object_foreach(group->properties, key, v)
-		/* Release 0.1.0 refuses Takeover_after, 0.2.0 Site, and 0.3.0 the others.  So their defaults are left out. */
+		/* The defaults of properties that Sun Cluster does not have are left out. */
 		if (!IS_ONE_OF(key, elsewhere) &&
 		    !(group_prop_is_new(key) &&
 		      streq(json_string_value(v), group_prop_find(key)->dflt))) {
@@ -363,7 +363,7 @@ static const struct kind {
 	const char *family, *type, *alias;      /* type, alias: arguments of -t of "cluster export"; NULL: another row has them */
 	int  (*of_cluster)(const struct cmdline *line, xmlNode *root);
 	void (*of_rgm)(const struct cmdline *line, const struct objects *objects, xmlNode *root, int *ret_code);
-	bool only_named;        /* by -t; the whole cluster has these objects as tables, and older releases refuse their elements */
+	bool only_named;        /* by -t; the whole cluster has these objects as tables */
 } kinds[] = {
 	{ "clnode",               "node",          NULL, export_nodes, NULL },
 	{ "cldevice",             "device",        "dev", xml_export_devices, NULL, true },
@@ -440,7 +440,7 @@ static void add_service_parts(xmlNode *list, const char *group, const json_t *da
 	}
 }
 
-/* What the documented elements cannot say, as properties of the cluster.  Older releases ignore them.  whole: no kind is left out. */
+/* What the documented elements cannot say, as properties of the cluster.  whole: no kind is left out. */
 static int add_cluster_properties(const struct cmdline *line, xmlNode *root, bool whole)
 {
 	_cleanup_json_ json_t *tables = NULL, *generations = NULL;

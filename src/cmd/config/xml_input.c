@@ -1,5 +1,6 @@
 /* -i: turns an XML file into command lines. */
 #include "cmd/config/xml.h"
+#include "core/migration/migration.h"
 
 #include <errno.h>
 #include <libxml/parser.h>
@@ -178,6 +179,8 @@ static void add_properties(const xmlNode *node, const struct cmdline *line, stru
 			_cleanup_free_ char *readonly = attribute(property, "readonly");
 
 			if (streq(name, "added_by"))    /* the cluster sets it, and an export of a quorum disk has it */
+				continue;
+			if (xmlStrEqual(node->name, BAD_CAST "resourcegroup") && migration_drops_property(name))
 				continue;
 			if (!streq(readonly, "true") && !(family_type(line) && add_address(sub, name, value)))
 				add_property(line, sub, name, value);

@@ -7,6 +7,7 @@
 #include "cmd/config/xml_read.h"
 #include "cmd/groups/rtr_file.h"
 #include "core/ccr/schema.h"
+#include "core/migration/migration.h"
 #include "core/rgm/service_parts.h"
 
 struct reading {
@@ -103,7 +104,7 @@ static int read_cluster(struct reading *r, struct export_file *file)
 		if (text_after(name, XML_GENERATION))
 			ju_set_int(file->generations, text_after(name, XML_GENERATION),
 				   strtoll(json_string_value(v), NULL, 10));
-		if (!table)
+		if (!table || migration_drops(slash + 1))
 			continue;
 		if (schema_check(table, slash + 1, json_string_value(v), r->err) < 0)
 			return -EINVAL;
@@ -283,6 +284,8 @@ static int read_group(struct reading *r, const xmlNode *group)
 	json_object_foreach(props, key, v) {
 		const struct prop_info *info = group_prop_find(key);
 
+		if (migration_drops_property(key))
+			continue;
 		if (!info)
 			return err_set(r->err, -EINVAL, "group %s: resource groups have no property %s", name,
 				       key);

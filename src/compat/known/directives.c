@@ -3,7 +3,7 @@
 #include "base/buf.h"
 #include "base/type_name.h"
 
-/* The directives of shipped types, for the copies that a release before 0.3.0 has stored without them. */
+/* The directives of shipped types, for a registration file that has the name of one, but no #$holds. */
 static const struct {
 	const char *vendor, *base, *holds;
 } registered[] = {
@@ -80,13 +80,4 @@ const char *known_holds(const char *vendor, const char *base)
 		if (streq(vendor, registered[i].vendor) && streq(base, registered[i].base))
 			return registered[i].holds;
 	return streq(vendor, VENDOR_OCF) && IS_ONE_OF(dot ? dot + 1 : base, kernel_agents) ? "kernel" : NULL;
-}
-
-/* Releases up to 0.4.0 have stored these types.  A new tool is only added to the RTR file. */
-const char *known_tools(const char *vendor, const char *base)
-{
-	bool is_replica = streq(base, "postgresql_replica") || streq(base, "mariadb_replica");
-
-	return streq(vendor, "PARHELION") && is_replica ? "backup compare log peer recopy slots upgrade"
-							: NULL;
 }

@@ -17,8 +17,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/feature.h"
-#include "base/infrastructure.h"
 #include "base/shapes/daemons.h"
 #include "core/ccr/bundle.h"
 #include "core/ccr/history.h"
@@ -163,13 +161,8 @@ static void replace_tables(struct ccr *ccr, json_t *tables /* taken */, struct c
 	json_object_foreach(old, name, value)
 		if (!json_object_get(tables, name))
 			ju_set_str(files, name, "");
-	if (json_object_size(files) && level_has(infra_cluster_number(ccr_table(ccr, "infrastructure"), CLUSTER_LEVEL), FEATURE_BUNDLES)) {
+	if (json_object_size(files))
 		write_bundle(files, &u->store);
-		return;
-	}
-	json_object_foreach(files, name, value)
-		ask_disk(&u->store, (struct store_request) { .op = json_string_length(value) ? "write" : "forget", .table = name,
-							     .text = json_string_value(value) });
 }
 
 json_t *ccr_summary(const struct ccr *ccr)
@@ -378,11 +371,11 @@ static void drop(struct ccr *ccr, const char *why, enum refusal how, struct core
 	forget_prep(ccr);
 }
 
-static void commit_table(struct ccr *ccr, struct core_update *u)
+/* The history entry is written before the table, so a node that has the table has its entry, too.  If the table never comes into force,
+ * history_prune() drops the entry. */
+static void take_tables(struct ccr *ccr, const struct ccr_prepare *prep, json_t *tables, struct core_update *u)
 {
-	const struct ccr_prepare *prep = &ccr->prep;
-	struct waiting *waiting = &ccr->waiting[ccr->waiting_count++];
-	json_t *tables = tables_of(prep), *parts = json_array(), *data;
+	json_t *parts = json_array(), *data;
 	const char *name;
 
 	json_object_foreach(tables, name, data) {
@@ -391,11 +384,26 @@ static void commit_table(struct ccr *ccr, struct core_update *u)
 			ju_push(parts, history_part(name, ccr_table_gen(ccr, name), ccr_table(ccr, name), data));
 		ccr_load(ccr, name, prep->n, data);
 	}
-	/* The history entry is written before the table, so a node that has the table has its entry, too.  If the table never comes into
-	 * force, history_prune() drops the entry. */
 	if (json_array_size(parts))
 		record(ccr, history_entry(prep, parts), &u->store);
 	json_decref(parts);
+}
+
+void ccr_amend(struct ccr *ccr, json_t *tables, const char *message, int64_t wall_ms, struct core_update *u)
+{
+	const struct ccr_prepare prep = { .n = ccr->last + 1, .by = "cluster", .cmd = "", .message = message, .at = wall_ms };
+
+	take_tables(ccr, &prep, tables, u);
+	ccr_rewrite(ccr, prep.n, &u->store);
+}
+
+static void commit_table(struct ccr *ccr, struct core_update *u)
+{
+	const struct ccr_prepare *prep = &ccr->prep;
+	struct waiting *waiting = &ccr->waiting[ccr->waiting_count++];
+	json_t *tables = tables_of(prep);
+
+	take_tables(ccr, prep, tables, u);
 	u->change = (struct core_change) { .tables = tables, .online = json_incref((json_t *)prep->online) };
 	text_printf(u->change.by, sizeof u->change.by, "%s", prep->by);
 	text_printf(u->change.tx, sizeof u->change.tx, "%s", prep->tx);

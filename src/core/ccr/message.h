@@ -8,7 +8,7 @@ extern const struct message_kind ccr_messages[CCR_MESSAGE_COUNT + 1];
 enum ccr_copy_type { CCR_PULL, CCR_PUSH, CCR_COPY_COUNT };
 extern const struct message_kind ccr_copies[CCR_COPY_COUNT + 1];
 
-/* Sent by the president: the new content of a table, or with FEATURE_BUNDLES of several. */
+/* Sent by the president: the new content of one table, or of several. */
 struct ccr_prepare {
 	const char *tx;                 /* identifies the change for the caller that waits for its result */
 	uint64_t n;                     /* number of the commit */

@@ -39,7 +39,6 @@ static const struct schema_row rows[] = {
 	{ INFRA, "cluster.properties.calm_ring",       SCHEMA_WORD, 0, 0, STATE, "corosync has a long token, and is told of lost nodes" },
 	{ INFRA, "cluster.properties.max_patience",    SCHEMA_NUMBER, 0, 60000, NULL, "in ms; the longest wait for a silent node" },
 	{ INFRA, "cluster.properties.machines_pause",  SCHEMA_WORD, 0, 0, "auto,yes,no", "auto: yes, for 30 days after a pause" },
-	{ INFRA, "cluster.properties.compatibility",   SCHEMA_WORD, 0, 0, "0.3.0,0.4.0,unknown", "for groups that name no release" },
 	{ INFRA, "cluster.properties.<property>",      SCHEMA_TEXT, 0, 0, NULL, "other properties of the cluster" },
 	{ INFRA, NODE "name",                          SCHEMA_NAME, 0, 0, NULL, "the name of the node" },
 	{ INFRA, NODE "state",                         SCHEMA_WORD, 0, 0, STATE, "state of the node" },

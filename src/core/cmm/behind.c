@@ -4,7 +4,6 @@
  *        ──> if need be, the others take the quorum devices without it ──> the epoch names it
  *
  * It comes back in the same way. */
-#include "base/feature.h"
 #include "core/cmm/state.h"
 
 #define TAKE_MS 1000u /* for the quorum devices; then the epoch is proposed with all disks */
@@ -12,14 +11,6 @@
 static nodeset voters(const struct cmm *cmm)
 {
 	return cmm->view & cmm->config.votes.configured;
-}
-
-bool cmm_spares_disks(const struct cmm *cmm)
-{
-	FOR_EACH_NODE(id, voters(cmm))
-		if (cmm->hello[id] && !level_has(cmm->hello[id]->greeting.level_max, FEATURE_BEHIND))
-			return false;
-	return level_has(cmm_level(cmm), FEATURE_BEHIND);
 }
 
 nodeset cmm_writers(const struct cmm *cmm)
@@ -79,7 +70,7 @@ static nodeset wishing(const struct cmm *cmm)
 
 	FOR_EACH_NODE(id, voters(cmm))
 		set |= cmm->hello[id] && cmm->hello[id]->behind ? node_bit(id) : 0;
-	return set && cmm_spares_disks(cmm) ? set : 0;
+	return set;
 }
 
 nodeset behind_proposed(const struct cmm *cmm)

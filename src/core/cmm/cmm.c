@@ -679,9 +679,6 @@ static void on_ready(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 	m->president = president_of(m);
 	u->became_ready = from;
 	cmm_note_as(u, "membership", "CMM: Node %u: joined cluster.", from);
-	/* An excluded node of release 0.1.0 gives up, and says why, only when a member greets it. */
-	if (from == cmm->config.self && cmm->heard != cmm->view)
-		send_hello(cmm, cmm->heard, u);
 }
 
 /* ---- views ---- */

@@ -14,8 +14,8 @@
 #define CMM_NODE_ID_MAX NODE_ID_MAX
 
 #define CMM_DEVICE_ID_MAX DEVICE_ID_MAX
-#define CMM_LEVEL_MIN 1                 /* the levels that this software can speak and write: docs/formats.md */
-#define CMM_LEVEL     5
+#define CMM_LEVEL_MIN 5                 /* the levels that this software can speak and write: docs/formats.md */
+#define CMM_LEVEL     6
 
 struct cmm_device_config {
 	char     name[64];                              /* "": no device has this id */
@@ -107,7 +107,7 @@ enum cmm_event_type {
 	CMM_EV_REPORT,          /* failfastd has answered cmm_update.tell_members, or uses the newest cmm_update.tell_count */
 	CMM_EV_LEVEL,           /* at this position of the log all ready members of the view have read the same messages; see cmm_update.tail */
 	CMM_EV_HURRY,           /* this node needs a decision; only if cmm_can_hurry() */
-	CMM_EV_BEHIND,          /* the cluster is to go on without the disk of this node, or with it again; only if cmm_spares_disks() */
+	CMM_EV_BEHIND,          /* the cluster is to go on without the disk of this node, or with it again */
 	CMM_EV_TIMER,
 	CMM_EV_COUNT
 };
@@ -212,7 +212,6 @@ uint64_t cmm_patient_until_ms(const struct cmm *cmm);   /* 0: the view waits for
 bool     cmm_can_hurry(const struct cmm *cmm);
 
 /* Members that are behind (behind.c). */
-bool     cmm_spares_disks(const struct cmm *cmm);       /* the level and the nodes of the view allow that */
 bool     cmm_wishes_behind(const struct cmm *cmm);      /* the last CMM_EV_BEHIND */
 nodeset  cmm_writers(const struct cmm *cmm);            /* the other members of the epoch that is proposed or in force; 0: there is none */
 nodeset  cmm_awaited_disks(const struct cmm *cmm);      /* those of them that have not said `stored`, or `stopped` */

@@ -5,7 +5,6 @@
 #include <stdio.h>
 
 #include "base/buf.h"
-#include "base/feature.h"
 #include "base/fence_agent.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
@@ -44,10 +43,8 @@ void cmm_votes_read(const json_t *table, uint64_t generation, struct cmm_votes *
 				    .level = number_of(infra_cluster(table, CLUSTER_LEVEL), 1),
 				    .takeover_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_MS), TAKEOVER_TIME_WARY_MS),
 				    .takeover_highest_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_HIGHEST_MS), 0) };
-	if (level_has(ret->level, FEATURE_PARKING)) {
-		ret->heartbeat_ms = number_of(infra_cluster(table, CLUSTER_HEARTBEAT_MS), 0);
-		ret->heartbeat_highest_ms = MAX(ret->heartbeat_ms, number_of(infra_cluster(table, CLUSTER_HEARTBEAT_HIGHEST_MS), 0));
-	}
+	ret->heartbeat_ms = number_of(infra_cluster(table, CLUSTER_HEARTBEAT_MS), 0);
+	ret->heartbeat_highest_ms = MAX(ret->heartbeat_ms, number_of(infra_cluster(table, CLUSTER_HEARTBEAT_HIGHEST_MS), 0));
 	for (uint32_t id = infra_next_node(table, 0); id; id = infra_next_node(table, id))
 		read_node(table, id, ret);
 	for (uint32_t id = infra_next_device(table, 0); id; id = infra_next_device(table, id))

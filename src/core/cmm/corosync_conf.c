@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "base/buf.h"
-#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "core/cmm/config.h"
@@ -22,7 +21,7 @@
 
 bool corosync_conf_is_calm(const json_t *table)
 {
-	return level_has(infra_cluster_number(table, CLUSTER_LEVEL), FEATURE_CALM_RING) && streq(infra_cluster(table, CLUSTER_CALM_RING), "enabled");
+	return streq(infra_cluster(table, CLUSTER_CALM_RING), "enabled");
 }
 
 /* token_retransmits_before_loss_const: an idle token makes so many rounds within its timeout, and a lost one is sent again as often.  With
@@ -51,8 +50,7 @@ static void add_totem(struct buf *b, const json_t *table, const char *keyfile, c
 		   is_calm ? cmm_calm_token_ms(t) : t->token_ms, t->consensus_ms, t->join_ms, is_calm ? 4u : 1u, COROSYNC_MTU);
 	if (is_calm)
 		buf_puts(b, EARLY_REST);
-	if (level_has(infra_cluster_number(table, CLUSTER_LEVEL), FEATURE_KEY_ROTATION))
-		buf_puts(b, ASK_AT_ONCE);
+	buf_puts(b, ASK_AT_ONCE);
 	for (size_t k = 0; k < LINKS_MAX; k++)
 		if (infra_link_complete(table, k))
 			buf_printf(b, "\tinterface {\n"
@@ -255,12 +253,11 @@ int corosync_conf_read(const char *text, json_t **ret_table, struct err *err)
 		json_decref(r.table);
 		return err_set(err, -EINVAL, "this corosync.conf was not made from an infrastructure table");
 	}
-	_cleanup_free_ char *takeover = xasprintf("%u", takeover_ms), *level = xasprintf("%u", feature_level(FEATURE_CALM_RING));
+	_cleanup_free_ char *takeover = xasprintf("%u", takeover_ms), *level = xasprintf("%u", CMM_LEVEL_MIN);
 
 	infra_set_cluster(r.table, CLUSTER_TAKEOVER_MS, takeover);
-	if (is_calm || strstr(text, ASK_AT_ONCE))
-		infra_set_cluster(r.table, CLUSTER_LEVEL, level);
-	if (!is_calm && corosync_conf_is_calm(r.table))
+	infra_set_cluster(r.table, CLUSTER_LEVEL, level);       /* unknown; a lower one would keep the node from joining the last release */
+	if (!is_calm)
 		infra_set_cluster(r.table, CLUSTER_CALM_RING, "disabled");
 	*ret_table = r.table;
 	return 0;

@@ -4,7 +4,7 @@
 
 #include "base/err.h"
 
-/* Has the ring a long token, and hints (hint.h)?  Nodes before level 3 give none. */
+/* Has the ring a long token, and hints (hint.h)? */
 bool corosync_conf_is_calm(const json_t *table);
 
 /* -EINVAL: a value is missing in the table.  *ret: caller frees. */

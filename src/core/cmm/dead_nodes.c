@@ -1,6 +1,5 @@
 /* Lost nodes were ready members and are gone.  They may still run services until their lease is over, they have left in order, or they
  * are fenced. */
-#include "base/feature.h"
 #include "core/cmm/state.h"
 
 static void declare_dead(struct cmm *cmm, uint32_t id, const char *how, struct cmm_update *u)
@@ -18,15 +17,9 @@ void lost_add(struct cmm *cmm, uint32_t id, uint64_t incarnation)
 	cmm->fence_due_ms[id] = 0;
 }
 
-static bool must_be_fenced(const struct cmm *cmm, uint32_t id)
-{
-	return cmm->config.votes.fence_required && !nodeset_has(cmm->clean, id);
-}
-
-/* At level 1 no administrator could confirm that the node is off, so its groups might wait for ever. */
 bool cmm_needs_disk_fencing(const struct cmm *cmm, uint32_t id)
 {
-	return must_be_fenced(cmm, id) && level_has(cmm_level(cmm), FEATURE_FENCED_NODES);
+	return cmm->config.votes.fence_required && !nodeset_has(cmm->clean, id);
 }
 
 /* When the last promises of all members to a lost node are over.  0: not known yet, or waiting is not enough (fencing is required). */
@@ -34,7 +27,7 @@ static uint64_t dead_due_ms(const struct cmm *cmm, uint32_t id)
 {
 	if (nodeset_has(cmm->left, id))
 		return 1;       /* at once */
-	if (must_be_fenced(cmm, id) && nodeset_has(cmm->config.votes.fence, id))
+	if (cmm_needs_disk_fencing(cmm, id) && nodeset_has(cmm->config.votes.fence, id))
 		return 0;
 	return lease_all_stopped(cmm) ? MAX(cmm->promised_ms[id], (uint64_t)1) : 0;
 }

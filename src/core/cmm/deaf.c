@@ -12,7 +12,6 @@
  * No safety rule depends on this: a node may end its incarnation at any time. */
 #include "core/cmm/state.h"
 
-#include "base/feature.h"
 
 #define PERIOD_MIN_MS 1000u /* with short timers, a busy machine may need this long to renew its lease */
 
@@ -31,7 +30,7 @@ void deaf_ask(struct cmm *cmm, struct cmm_update *u)
 {
 	uint64_t since_ms = cmm->parked_ms ?: cmm->now_ms;
 
-	if (!cmm->in_force || cmm->leaving || !level_has(cmm_level(cmm), FEATURE_DEAF_NODE)) {
+	if (!cmm->in_force || cmm->leaving) {
 		memset(&cmm->deaf, 0, sizeof cmm->deaf);
 	} else if (!lacks_lease(cmm)) {
 		if (cmm->deaf.has_asked)

@@ -4,20 +4,16 @@
 #include "core/cmm/state.h"
 
 #include "base/buf.h"
-#include "base/feature.h"
 
 #define RETRY_MS      1000u  /* while groups wait */
 #define RETRY_LATE_MS 60000u /* for a node that is declared dead */
 
 /* ---- fencing ---- */
 
-/* At level 1 a member may not keep the clean nodes, so a node that is declared dead counts as one. */
 nodeset cmm_unfenced(const struct cmm *cmm)
 {
-	nodeset absent = cmm->membership.lost;
+	nodeset absent = cmm->membership.lost | (~cmm->membership.members & ~cmm->excluded);
 
-	if (level_has(cmm_level(cmm), FEATURE_FENCED_NODES))
-		absent |= ~cmm->membership.members & ~cmm->excluded;
 	return absent & cmm->config.votes.fence & ~cmm->clean & ~cmm->left;
 }
 
@@ -81,7 +77,7 @@ static void say_fenced(struct cmm *cmm, uint32_t id, const char *by, struct cmm_
 	cmm->fence_said |= node_bit(id);
 	if (nodeset_has(cmm->membership.lost & ~cmm->dead_sent, id))
 		lost_say_dead(cmm, id, DEATH_FENCED, by, u);
-	else if (level_has(cmm_level(cmm), FEATURE_FENCED_NODES))
+	else
 		cmm_send(u, CMM_FENCED, &(struct cmm_fenced){ .node = id, .by = by });
 }
 

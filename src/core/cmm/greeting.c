@@ -68,12 +68,14 @@ struct cmm_greeting greeting_of_self(const struct cmm *cmm)
 	text_printf(g.commit, sizeof g.commit, "%s", cmm->config.commit ? cmm->config.commit : "unknown");
 	if (g.ready)
 		g.level_min = MAX(g.level_min, cmm_level(cmm));
+	else if (g.level < g.level_min) /* the last release would run on these tables without their migration */
+		g.level_min = g.level_max;
 	return g;
 }
 
 uint32_t cmm_level(const struct cmm *cmm)
 {
-	uint32_t stored = MAX(cmm->config.votes.level, 1U);
+	uint32_t stored = MAX(cmm->config.votes.level, cmm->config.level_min);
 
 	return cmm->membership.level ? MIN(stored, cmm->membership.level) : stored;
 }
@@ -116,16 +118,12 @@ char *cmm_why_excluded(const struct cmm *cmm, uint32_t id)
 	buf_puts(&b, ", which cannot run together; ");
 	if (out->level_max < in->level_max)
 		buf_printf(&b, "install the release of node %u on node %u", cmm->kept, id);
-	else if (in->level_max == 0)
-		buf_printf(&b,
-			   "this upgrade cannot go node by node: stop no other node now, but run \"cluster "
-			   "shutdown\" on node %u, and install the new release on all nodes",
-			   cmm->kept);
 	else
 		buf_printf(&b,
-			   "first upgrade all nodes to a release that supports level %u, and run "
-			   "\"scversions -c\"",
-			   out->level_min);
+			   "node by node, a cluster upgrades only from the last release, after \"scversions "
+			   "-c\": go back to the release of node %u on node %u, or run \"cluster shutdown\" on "
+			   "node %u and upgrade all nodes",
+			   cmm->kept, id, cmm->kept);
 	return buf_take(&b);
 }
 
@@ -139,15 +137,14 @@ static void note_excluded(const struct cmm *cmm, uint32_t id, struct cmm_update 
 		cmm_note(u, "CMM: Node %u is excluded: %s.", id, why);
 }
 
-/* The two releases of 0.1.0 do not name themselves.  The first one has no level either. */
 static void keep_greeting(struct cmm *cmm, uint32_t from, const struct cmm_greeting *greeting)
 {
 	struct cmm_greeting *g = &cmm->greeting[from];
 
 	*g = *greeting;
 	if (!g->release[0]) {
-		text_printf(g->release, sizeof g->release, "0.1.0");
-		text_printf(g->commit, sizeof g->commit, "%s", g->level_max ? "4e63efa" : "3fc49cf");
+		text_printf(g->release, sizeof g->release, "unknown");
+		text_printf(g->commit, sizeof g->commit, "unknown");
 	}
 	cmm->greeted |= node_bit(from);
 	cmm->known |= node_bit(from);

@@ -6,7 +6,7 @@ static const char *const taking_names[TAKING_COUNT] = { "ok", "preempted", "erro
 static const struct record_field offer[] = {
 	FIELD(struct cmm_offer, epoch), FIELD(struct cmm_offer, stamp), FIELD(struct cmm_offer, place), { 0 }
 };
-/* Also the first rows of a hello, which begins with this struct.  lenient: the release 3fc49cf has neither levels nor a ring. */
+/* Also the first rows of a hello, which begins with this struct.  lenient: for software that has neither levels nor a ring. */
 #define GREETING_FIELDS(lenient) \
 	CHARS_FIELD(struct cmm_greeting, release, .optional = true), \
 	CHARS_FIELD(struct cmm_greeting, commit, .optional = true), \

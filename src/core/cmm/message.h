@@ -74,9 +74,9 @@ struct cmm_epoch {
 struct cmm_stored { uint64_t epoch; };  /* the epoch is on the disk of the sender */
 struct cmm_ready { uint64_t epoch; };   /* the sender has the state and a lease */
 struct cmm_leave { char none; };        /* the sender leaves the cluster in order, and runs no services */
-struct cmm_hurry { char none; };        /* from level 4 on: the sender needs an epoch, so the patience for silent members ends */
-struct cmm_again { nodeset view; uint64_t ring; uint32_t round; };      /* from level 5 on: the view begins again (behind.c) */
-struct cmm_deaf { char none; };         /* from level 5 on: the sender has had no lease for a while (deaf.c) */
+struct cmm_hurry { char none; };        /* the sender needs an epoch, so the patience for silent members ends */
+struct cmm_again { nodeset view; uint64_t ring; uint32_t round; };      /* the view begins again (behind.c) */
+struct cmm_deaf { char none; };         /* the sender has had no lease for a while (deaf.c) */
 struct cmm_leased { uint32_t node; };   /* the answer to that node: the sender has one */
 
 /* Sent by each member: its failfastd does not confirm nodes outside the epoch any more. */
@@ -102,13 +102,13 @@ struct cmm_dead {
 	enum cmm_death how;
 	const char *by;                 /* the fence agent, or the shared disks from which the node was fenced; "": none */
 	uint64_t silent_ms;             /* since its last beat; 0: unknown */
-	bool     parked, exposed;       /* see struct cmm_membership; from level 2 on */
+	bool     parked, exposed;       /* see struct cmm_membership */
 };
 
-/* Sent by the president, from level 2 on: the second deadline of a parked node has passed. */
+/* Sent by the president, the second deadline of a parked node has passed. */
 struct cmm_ended { uint32_t node; };
 
-/* Sent by the president, from level 2 on: a node is fenced that was declared dead before. */
+/* Sent by the president, a node is fenced that was declared dead before. */
 struct cmm_fenced { uint32_t node; const char *by; };
 
 /* devices: bit id.  keep: the nodes whose keys stay; 0: the view. */

@@ -17,7 +17,6 @@
  * race is ignored. */
 #include "core/cmm/state.h"
 
-#include "base/feature.h"
 
 #define HEAD_BEATS 4u           /* head start; the other side may notice the silence up to three beats later */
 
@@ -25,7 +24,7 @@ static unsigned count(nodeset set) { return (unsigned)__builtin_popcountll(set);
 
 static uint64_t loss_of(const struct cmm *cmm, const struct cmm_stakes *stakes, nodeset side, nodeset others)
 {
-	if (!stakes->loss || !side || !others || !level_has(cmm_level(cmm), FEATURE_RACE_BY_LOSS))
+	if (!stakes->loss || !side || !others)
 		return 0;
 	return stakes->loss(stakes->ctx, side, others);
 }

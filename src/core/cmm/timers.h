@@ -6,10 +6,9 @@
 #include "base/err.h"
 
 #define TAKEOVER_TIME_DEFAULT_MS 220u   /* default of up to five nodes without a quorum device */
-#define TAKEOVER_TIME_WARY_MS    340u   /* default of more nodes and of release 0.1.0; advised where nodes do not park */
+#define TAKEOVER_TIME_WARY_MS    340u   /* default of more nodes; advised where nodes do not park */
 #define TAKEOVER_TIME_PAIR_MS    800u   /* default of two nodes, which need a quorum device */
 #define TAKEOVER_TIME_MIN_MS     220u
-#define TAKEOVER_TIME_LEVEL1_MS  320u   /* the minimum of release 0.1.0 */
 #define TAKEOVER_TIME_MAX_MS     60000u
 /* The minimum with a quorum device, which has to be won before the lease ends.  A shorter takeover_time is raised to this value. */
 #define TAKEOVER_TIME_DEVICE_MS  700u

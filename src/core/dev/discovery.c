@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 
-#include "base/feature.h"
 #include "base/json.h"
 #include "core/ccr/ccr.h"
 #include "core/cmm/cmm.h"
@@ -57,7 +56,7 @@ void discovery_preside(struct discovery *d, const struct inventory *inventory, c
 
 	if (!president)
 		d->tx[0] = '\0';
-	if (!president || !d->first_ms || d->tx[0] || !level_has(cmm_level(c->cmm), FEATURE_DISK_DISCOVERY))
+	if (!president || !d->first_ms || d->tx[0])
 		return;
 	at_ms = due_ms(d, inventory, c);
 	if (c->now_ms < at_ms) {

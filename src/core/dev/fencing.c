@@ -23,7 +23,6 @@
 #include <stdio.h>
 
 #include "base/buf.h"
-#include "base/feature.h"
 #include "base/fence_agent.h"
 #include "base/json.h"
 #include "core/ccr/ccr.h"
@@ -368,10 +367,10 @@ static void look_for_key(struct disk *d, const struct core_context *c, nodeset k
 	d->has_key &= nodeset_has(keys, c->self);
 }
 
-/* On a quorum device the cmm knows what a missing key means.  A member of level 1 does not say that it is idle. */
-static bool watches_conflicts(const struct disk *d, const struct core_context *c)
+/* On a quorum device the cmm knows what a missing key means. */
+static bool watches_conflicts(const struct disk *d)
 {
-	return d->fenced && !d->quorum_device && level_has(cmm_level(c->cmm), FEATURE_DISK_CONFLICTS);
+	return d->fenced && !d->quorum_device;
 }
 
 static void look_for_conflict(struct disk *d, const struct core_context *c, nodeset keys)
@@ -412,7 +411,7 @@ static void on_worked(void *core, const struct core_context *c, const struct cor
 	if (d->scsi2)
 		worked->keys = follow_reservation(d, c, work, answer);
 	note_health(d, worked, u);
-	if (!d->why[0] && watches_conflicts(d, c))
+	if (!d->why[0] && watches_conflicts(d))
 		look_for_conflict(d, c, worked->keys);
 	if (d->why[0])
 		d->retry_ms = c->now_ms + RETRY_MS;
@@ -466,7 +465,7 @@ static void say_key(struct disk *d, const struct core_context *c, struct core_up
 {
 	struct disk_key key = { .disk = d->name, .good = d->has_key && !d->why[0], .removed = d->loss != LOSS_NONE, .wiped = d->loss == LOSS_WIPED };
 
-	if (d->conflict.worked && watches_conflicts(d, c) && conflict_say_idle(conflict_of(d, c)))
+	if (d->conflict.worked && watches_conflicts(d) && conflict_say_idle(conflict_of(d, c)))
 		key.idle = d->conflict.mark;
 	d->saying = key.idle || key.removed || key.good != nodeset_has(d->good, c->self);
 	if (d->saying)

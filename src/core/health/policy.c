@@ -1,12 +1,8 @@
 #include "core/health/policy.h"
 
-#include "base/feature.h"
 #include "core/health/fm_action.h"
 
 const struct health_policy policy_of_sun = { .moves_at = FM_IMMEDIATE };
-
-/* Outage_limit until the upgrade from release 0.4.0 is committed. */
-const struct health_policy policy_of_0_4 = { .moves_at = FM_COMPLETE / 2 };
 
 /* What the policies with a judge share.  They differ in how often they probe. */
 #define JUDGED                                                                                            \
@@ -30,9 +26,7 @@ const struct health_policy policy_of_standbys = {
 	.command_share = 100,
 };
 
-const struct health_policy *health_policy_for(bool has_outage_limit, int64_t level)
+const struct health_policy *health_policy_for(bool has_outage_limit)
 {
-	if (!has_outage_limit)
-		return &policy_of_sun;
-	return level_has(level, FEATURE_HEALTH) ? &policy_of_evidence : &policy_of_0_4;
+	return has_outage_limit ? &policy_of_evidence : &policy_of_sun;
 }

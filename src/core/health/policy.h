@@ -15,7 +15,6 @@ struct health_policy {
 	int request_share, command_share; /* probes take one part in so many of the time */
 };
 
-extern const struct health_policy policy_of_sun, policy_of_0_4, policy_of_evidence, policy_of_standbys;
+extern const struct health_policy policy_of_sun, policy_of_evidence, policy_of_standbys;
 
-/* level: of the cluster. */
-const struct health_policy *health_policy_for(bool has_outage_limit, int64_t level);
+const struct health_policy *health_policy_for(bool has_outage_limit);

@@ -5,7 +5,7 @@
  *             6   uint8  flags                 1: urgent; 2: rejoined
  *             7   uint8  zero
  *             8   uint32 lease_ms
- *            12   uint32 grace_ms              0 at level 1
+ *            12   uint32 grace_ms              0: the node does not park
  *            16   uint64 incarnation
  *            24   uint64 number
  *            32   uint64 confirms_incarnation

@@ -378,6 +378,7 @@ void change_free(struct change *r)
 		strlist_done(&r->scrubbed);
 		strlist_done(&r->unfenced);
 		strlist_done(&r->cleared);
+		json_decref(r->also);
 	}
 	free(r);
 }
@@ -386,10 +387,11 @@ void change_free(struct change *r)
 
 static void commit_step(struct change *r, context *c, json_t *step, struct core_update *u)
 {
+	_cleanup_json_ json_t *tables = TAKE_PTR(r->also) ?: json_object();
 	bool of_disks = r->op->kind->of_disks;
 
-	op_commit(r->op, of_disks ? DISKTABLE : "infrastructure", step, of_disks ? c->disks_generation : c->generation,
-		  of_disks ? 0 : cmm_membership(c->cmm)->ready, u);
+	ju_set_new(tables, of_disks ? DISKTABLE : "infrastructure", json_deep_copy(step));
+	op_commit_tables(r->op, r->op->id, tables, NULL, ccr_tables_gen(c->ccr, tables), of_disks ? 0 : cmm_membership(c->cmm)->ready, u);
 	r->progress = CHANGE_COMMITTING;
 	r->scanned = 0;
 }
@@ -432,6 +434,7 @@ static json_t *goal_of(struct change *r, context *c)
 	json_t *goal = now ? json_deep_copy(now) : json_object();
 
 	r->confirms = 0;
+	json_decref(TAKE_PTR(r->also));
 	if (!r->error[0])
 		aim(r, c, goal);
 	else if (r->code != SCHA_ERR_TIMEOUT)

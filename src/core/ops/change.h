@@ -18,6 +18,7 @@ struct change {
 	nodeset    scrubbers;           /* nodes that must still remove the keys from the device */
 	char       scrub_error[300];    /* error of the last node that tried; "": success */
 	bool       ends_scsi2;          /* the disk had SCSI-2 reservations when the request began */
+	json_t    *also;                /* {name: content}: tables that go into the commit of the next step; may be NULL */
 	struct strlist prepared, scrubbed;      /* names of devices */
 	struct strlist unfenced;        /* disks that could not be prepared, and stay without keys */
 	struct strlist cleared;         /* disks that have only one node left, so their keys must be removed */

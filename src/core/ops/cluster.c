@@ -16,7 +16,6 @@
 #include "core/ops/nodetable.h"
 #include "core/ops/ops.h"
 #include "core/ops/votesteps.h"
-#include "core/rgm/compatibility.h"
 #include "core/rgm/sites.h"
 
 /* ---- the table ---- */
@@ -33,13 +32,9 @@ uint32_t change_need_node(struct change *r, context *c)
 
 static void check_site(struct change *r, context *c, const char *site)
 {
-	struct err err = { 0 };
-
 	if (*site && !infra_name_ok(site))
 		change_refuse(r, SCHA_ERR_INVAL, "\"%s\" is not a valid name of a site: use letters, digits, -, _ and dots, at most %d", site,
 			      INFRA_NAME_MAX);
-	else if (*site && ops_require(FEATURE_SITES, NULL, c->table, &err) < 0)
-		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	else if (*site && infra_site_in_other_case(c->table, site))
 		text_printf(r->note, sizeof r->note, SITES_DIFFER_IN_CASE, site, infra_site_in_other_case(c->table, site));
 }
@@ -436,16 +431,6 @@ static void check_takeover(struct change *r, const char *value)
 		change_refuse(r, SCHA_ERR_INVAL, "%s", err.text);
 }
 
-static void check_takeover_level(struct change *r, const json_t *goal)
-{
-	struct cmm_votes votes;
-	struct err err = { 0 };
-
-	cmm_votes_read(goal, 0, &votes);
-	if (votes.takeover_ms < TAKEOVER_TIME_LEVEL1_MS && ops_require(FEATURE_SHORT_TAKEOVER, NULL, goal, &err) < 0)
-		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
-}
-
 /* Keeps the highest takeover_time ever set: a node that was lost long ago may still have a lease of that length. */
 static void put_highest_takeover(context *c, json_t *goal)
 {
@@ -491,12 +476,6 @@ static void check_machines_pause(struct change *r, const char *value)
 {
 	if (!streq(value, "auto") && !streq(value, "yes") && !streq(value, "no"))
 		change_refuse(r, SCHA_ERR_INVAL, "machines_pause is auto, yes or no, not \"%s\"", value);
-}
-
-static void check_compatibility(struct change *r, const char *value)
-{
-	if (!streq(value, COMPATIBILITY_0_3) && !streq(value, COMPATIBILITY_0_4))
-		change_refuse(r, SCHA_ERR_INVAL, "compatibility is 0.3.0 or 0.4.0, not \"%s\"", value);
 }
 
 static void check_global_fencing(struct change *r, const char *value)
@@ -568,7 +547,6 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		{ "calm_ring",          CLUSTER_CALM_RING,          check_calm_ring },
 		{ "max_patience",       CLUSTER_MAX_PATIENCE_MS,    check_max_patience },
 		{ "machines_pause",     CLUSTER_MACHINES_PAUSE,     check_machines_pause },
-		{ "compatibility",      CLUSTER_COMPATIBILITY,      check_compatibility },
 	};
 	const char *name, *heartbeat = ju_str(r->op->args.props, "heartbeat_timeout", NULL);
 	struct err err = { 0 };
@@ -588,19 +566,9 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		infra_set_cluster(goal, props[i].field, json_string_value(v));
 		if (streq(name, "takeover_time"))
 			put_highest_takeover(c, goal);
-		if (streq(name, "compatibility") && ops_require(FEATURE_COMPATIBILITY, name, goal, &err) < 0)
-			change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
-		if ((streq(name, "max_patience") || streq(name, "machines_pause")) && ops_require(FEATURE_PATIENCE, name, goal, &err) < 0)
-			change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	}
-	if (ju_str(r->op->args.props, "takeover_time", NULL) && !r->error[0])
-		check_takeover_level(r, goal);
-	if (streq(ju_str(r->op->args.props, "restrict_output", ""), "enabled") && ops_require(FEATURE_RESTRICT_OUTPUT, NULL, goal, &err) < 0)
-		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);       /* a node of release 0.1.0 would show the output */
-	if (streq(ju_str(r->op->args.props, "calm_ring", ""), "enabled") && ops_require(FEATURE_CALM_RING, NULL, goal, &err) < 0)
-		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	if (heartbeat && !r->error[0] && heartbeat_check(goal, heartbeat, &err) < 0)
-		change_refuse(r, err.code == -EPROTO ? SCHA_ERR_STATE : SCHA_ERR_INVAL, "%s", err.text);
+		change_refuse(r, SCHA_ERR_INVAL, "%s", err.text);
 	if (!heartbeat)
 		heartbeat_follow_takeover(c->table, goal);
 	heartbeat_keep_highest(c->table, goal);
@@ -667,11 +635,8 @@ void aim_node_set(struct change *r, context *c, json_t *goal)
 			check_private_name(r, c, id, value);
 		if (streq(name, "site"))
 			check_site(r, c, value);
-		if ((streq(name, "globalzoneshares") || streq(name, "defaultpsetmin")) && *value) {
+		if ((streq(name, "globalzoneshares") || streq(name, "defaultpsetmin")) && *value)
 			check_number(r, name, value, 1, PROJECT_SHARES_MAX);
-			if (ops_require(FEATURE_CPU_SHARES, name, c->table, &err) < 0)
-				change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
-		}
 		infra_set_node_at(goal, id, fence ? name : property, !*value && !fence && streq(property, PRIVATE_NAME) ? dflt : value);
 		if (streq(name, "standby"))
 			infra_set_node(goal, id, NODE_STANDBY_BY, "");
@@ -716,4 +681,3 @@ void aim_limit_delete(struct change *r, context *c, json_t *goal)
 	if (id && limittable_delete(goal, id, r->op->args.limit, &err) < 0 && r->progress == CHANGE_NEW)
 		change_refuse(r, SCHA_ERR_INVAL, "%s", err.text);
 }
-

@@ -1,9 +1,7 @@
 /* Requests that create, change, manage and remove resource groups. */
-#include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/op.h"
 #include "core/ops/plan.h"
-#include "core/rgm/compatibility.h"
 #include "core/rgm/files.h"
 #include "core/rgm/links.h"
 #include "core/rgm/rt_impl.h"
@@ -51,12 +49,8 @@ void change_group(struct op *op, const struct rgm_rg *rg)
 void store_service_parts(const struct rgm *rgm, struct op *op, const char *group)
 {
 	const struct rgm_rg *rg = rg_find(rgm, group);
-	_cleanup_json_ json_t *before = NULL;
+	_cleanup_json_ json_t *before = rg ? group_table(rg) : NULL;
 
-	if (!rgm->ccr || ops_require(FEATURE_SERVICE_PARTS, NULL, ccr_table(rgm->ccr, "infrastructure"),
-				     &(struct err){ 0 }) < 0)
-		return;
-	before = rg ? group_table(rg) : NULL;
 	service_keys_complete(group, before, op->data);
 }
 
@@ -74,25 +68,6 @@ int op_check_name(struct op *op, const char *kind, const char *name)
 		name_cure(name, RGM_NAME_MAX, "use letters, digits, - and _, beginning with a letter"));
 }
 
-/* The feature that a value other than the default needs. */
-static enum feature feature_of_property(const char *name)
-{
-	static const struct {
-		const char *name;
-		enum feature feature;
-	} rows[] = {
-		{ "Takeover_after", FEATURE_PARKING },	      { "Site", FEATURE_SITES },
-		{ "Max_patience", FEATURE_PATIENCE },	      { "Drain_timeout", FEATURE_DRAIN },
-		{ "Compared_files", FEATURE_COMPARED_FILES }, { "Excluded_files", FEATURE_COMPARED_FILES },
-		{ COMPATIBILITY, FEATURE_COMPATIBILITY },     { "Hot_standby", FEATURE_HOT_STANDBY },
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
-		if (streq(rows[i].name, name))
-			return rows[i].feature;
-	return FEATURE_NONE;
-}
-
 int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *name, const char *value)
 {
 	const struct prop_info *info = group_prop_find(name);
@@ -105,17 +80,8 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 		return op_fail(op, SCHA_ERR_PROP, "property %s is set by the cluster itself", info->name);
 	if (prop_check(info, value, &canonical, &err) < 0)
 		return op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
-	if (op_check_ascii(op, info->name, canonical) < 0)
-		return -EINVAL;
-	if (streq(info->name, "RG_slm_type") && strieq(canonical, "automated") && rgm->ccr &&
-	    ops_require(FEATURE_CPU_SHARES, NULL, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
-		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (streq(info->name, "Compared_files") && compared_files_check(canonical, &err) < 0)
 		return op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
-	if (!streq(canonical, info->dflt ?: "") && rgm->ccr &&
-	    ops_require(feature_of_property(info->name), info->name, ccr_table(rgm->ccr, "infrastructure"),
-			&err) < 0)
-		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (strieq(name, "Nodelist")) {
 		_cleanup_(strlist_done) struct strlist nodes = { 0 };
 		nodeset seen = 0;
@@ -163,8 +129,6 @@ int start_group_add(struct rgm *rgm, struct op *op, struct core_update *u)
 	op->data = ju_pack("{ss}", "rg.managed", "FALSE");
 	if (set_group_props(rgm, op, op->data) < 0)
 		return -EINVAL;
-	if (rgm->ccr)
-		group_mark_release(op->data, COMPATIBILITY_0_4, ccr_table(rgm->ccr, "infrastructure"));
 	/* Store the mode that follows from Maximum_primaries, so that a later change of the number does not
 	 * change it. */
 	if (strtoll(ju_str(op->data, "rg.prop.Maximum_primaries", "1"), NULL, 10) > 1 &&

@@ -69,8 +69,6 @@ int check_resource_prop(struct op *op, const struct rt *rt, const struct rgm_rs 
 	if (!value || rt_param_check(p, value, &canonical, &err) < 0)
 		return op_fail(op, SCHA_ERR_INVAL, "resource %s: %s", rs,
 			       value ? err.text : "a value is not a string");
-	if (op_check_ascii(op, p->name, canonical) < 0)
-		return -EINVAL;
 	*ret_canonical = TAKE_PTR(canonical);
 	return 0;
 }
@@ -99,8 +97,7 @@ void add_group_arg(const struct op *op, const struct prop_info *info, json_t *ar
 	add_validate_arg(args, "-g", info->name, all.len ? all.s : value);
 }
 
-/* An export has every property, so it does not show which ones a person has set.  That of release 0.1.0 lacks
- * only Pass_defaults. */
+/* An export has every property, so it does not show which ones a person has set.  Only Pass_defaults may be missing. */
 static bool comes_from_export(const struct op *op, const struct rt *rt)
 {
 	bool all = true;
@@ -165,7 +162,7 @@ static const char *value_if_not_given(const struct op *op, const struct rt_param
 	return "";
 }
 
-/* Sun Cluster demands these.  Earlier releases accepted a resource without them, so it is only a warning. */
+/* Sun Cluster demands these.  Exports may have a resource without them, so it is only a warning. */
 static void warn_if_required(struct op *op, const struct rt *rt, const struct rt_param *p, const char *rs)
 {
 	static const char *const required[] = { "Retry_count", "Retry_interval", "Cheap_probe_interval",

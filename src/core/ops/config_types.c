@@ -20,7 +20,6 @@ int start_type_add(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	const char *text = op->args.rtr, *asked = op->args.type, *path = op->args.path ? op->args.path : "";
 	_cleanup_(rt_freep) struct rt *rt = NULL;
-	_cleanup_free_ char *declared = NULL;
 	struct err err = { 0 };
 
 	(void)u;
@@ -29,13 +28,8 @@ int start_type_add(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (asked && *asked && !rt_name_matches(rt->name, asked))
 		return op_fail(op, SCHA_ERR_INVAL, "%s declares resource type %s, not %s",
 			       *path ? path : "RTR file", rt->name, asked);
-	declared = rt_to_rtr(rt); /* without the comments */
-	if (op_check_ascii(op, rt->name, declared) < 0 || op_check_rtr_syntax(op, rt) < 0 ||
-	    need_installed_nodes(rgm, op) < 0)
+	if (need_installed_nodes(rgm, op) < 0)
 		return -EINVAL;
-	if (rgm->ccr && (rt->methods[METHOD_POSITION] || rt_param_find(rt, "Election_needs")) &&
-	    ops_require(FEATURE_ELECTIONS, NULL, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
-		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	for (size_t i = 0; i < rgm->type_count && !(op_may_stop(op) && op->args.table); i++)
 		if (streq(rgm->types[i].rt->name, rt->name))
 			return op_fail(op, SCHA_ERR_INVAL, "resource type %s is registered already",

@@ -4,7 +4,6 @@
  *   RESOURCE_DISABLE      disables the resource, with the same rules as for an administrator
  *   CHANGE_STATE_*        from a proxy resource: the service that it represents is up, or down; no method runs */
 #include "core/ops/op.h"
-#include "core/rgm/compatibility.h"
 #include "core/rgm/decide.h"
 
 #include <errno.h>
@@ -25,8 +24,7 @@ static int ignore_failed_start(struct rgm *rgm, struct op *op, struct rgm_rs *rs
 	struct rgm_decision d;
 
 	if (rs->all.on[op->from].state != RS_STARTING)
-		return op_fail(op, rg_is_as_0_3(rs->rg) ? SCHA_ERR_STATE : SCHA_ERR_INVAL, "resource %s is not being started on %s", rs->name,
-			       rgm_node_name(rgm, op->from));
+		return op_fail(op, SCHA_ERR_INVAL, "resource %s is not being started on %s", rs->name, rgm_node_name(rgm, op->from));
 	d = about(op, rs, DECIDE_IGNORE_START);
 	op_decide(op, &d, u);
 	op->rg[0] = '\0';

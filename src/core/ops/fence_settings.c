@@ -3,7 +3,6 @@
 #include <errno.h>
 
 #include "base/buf.h"
-#include "base/feature.h"
 #include "base/fence_agent.h"
 #include "base/infrastructure.h"
 #include "core/dev/disktable.h"
@@ -51,43 +50,6 @@ int fence_settings_check_key(const char *key, const char *value, struct err *err
 	return 0;
 }
 
-static bool differs(struct fence_tables before, const char *key, const json_t *value)
-{
-	return !json_equal(json_object_get(before.infrastructure, key), value);
-}
-
-/* Release 0.1.0 would fence by the first device alone, and pass "action" to the agent at each test. */
-static bool is_further_setting(const char *key)
-{
-	const char *below = strstr(key, ".fence."), *name;
-	unsigned level, number;
-
-	if (streq(key, "cluster.properties.fencing_action") ||
-	    streq(key, "cluster.properties.fencing_startup_delay"))
-		return true;
-	name = below ? fence_key_parse(below + 1, &level, &number) : NULL;
-	return name && (number > 1 || streq(name, "action"));
-}
-
-static uint32_t level_of(struct fence_tables tables)
-{
-	return infra_cluster_number(tables.infrastructure, CLUSTER_LEVEL);
-}
-
-static int check_level(struct fence_tables before, struct fence_tables after, struct err *err)
-{
-	const char *key;
-	json_t *v;
-
-	json_object_foreach(
-		!level_has(level_of(after), FEATURE_FENCE_SETTINGS) ? (json_t *)after.infrastructure : NULL,
-		key, v)
-		if (differs(before, key, v) && is_further_setting(key))
-			return ops_require(FEATURE_FENCE_SETTINGS, strstr(key, "fenc"), after.infrastructure,
-					   err);
-	return 0;
-}
-
 /* 0: none. */
 static unsigned level_without_first_device(const json_t *table, unsigned node)
 {
@@ -114,14 +76,7 @@ static int check_node(struct fence_tables before, struct fence_tables after, uns
 	if (level && level != level_without_first_device(before.infrastructure, node))
 		return err_set(err, -EINVAL, "level %u of node %s lacks its first device; set fence.%u.agent",
 			       level, name, level);
-	if (!lacks_fencing(after, node) || level_of(before) == level_of(after))
-		return 0;
-	/* From level 2 on, no group of such a node would be taken over. */
-	return err_set(
-		err, -EINVAL,
-		"fencing_policy=required needs a way to fence node %s; while the policy is lease, give it an "
-		"agent (clnode set -p fence.1.agent=...), or fence all its shared disks (cldevice)",
-		name);
+	return 0;
 }
 
 char *fence_settings_warning(struct fence_tables before, struct fence_tables after)
@@ -152,8 +107,6 @@ static int check_scsi2(struct fence_tables before, struct fence_tables after, un
 	bool is_new = !disktable_is_scsi2(before.disks, id);
 	int nodes = node_count(after, id);
 
-	if (is_new && !level_has(level_of(after), FEATURE_SCSI2))
-		return ops_require(FEATURE_SCSI2, NULL, after.infrastructure, err);
 	if (streq(type, "multipath"))
 		return err_set(err, -EINVAL,
 			       "%s is a multipath disk, but a SCSI-2 reservation admits only one path; use "
@@ -204,7 +157,7 @@ static int check_disk(struct fence_tables before, struct fence_tables after, uns
 
 int fence_settings_check(struct fence_tables before, struct fence_tables after, struct err *err)
 {
-	int r = check_level(before, after, err);
+	int r = 0;
 
 	for (unsigned id = 0; r == 0 && (id = infra_next_node(after.infrastructure, id));)
 		r = check_node(before, after, id, err);

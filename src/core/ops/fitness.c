@@ -2,7 +2,6 @@
  * a failed start is only a suspicion: the group is checked again, and the new findings decide. */
 #include <errno.h>
 
-#include "base/feature.h"
 #include "core/ops/op.h"
 #include "core/ops/survey.h"
 #include "core/rgm/copies.h"
@@ -98,7 +97,7 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 		FOR_EACH_NODE(id, new_nodes(group, rg, nodes) & rgm_hung_nodes(rg->rgm))
 			return refuse_hung_disk(op, group, id);
 	/* A simulated check would always pass. */
-	if (!op->survey && level_has(rg->rgm->level, FEATURE_GROUP_CHECKS) && !rg->rgm->is_forecast) {
+	if (!op->survey && !rg->rgm->is_forecast) {
 		FOR_ALL(group, groups) {
 			if (is_suspect(group, new_nodes(group, rg, nodes)))
 				survey_add(op, group);

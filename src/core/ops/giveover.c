@@ -1,7 +1,5 @@
 /* GIVEOVER and CHECK_GIVEOVER of scha_control(): finds a node that can take the group. */
-#include "base/feature.h"
 #include "core/ops/op.h"
-#include "core/rgm/compatibility.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/links.h"
 #include "core/rgm/placement.h"
@@ -19,8 +17,7 @@ void begin_giveover(struct op *op, const struct rgm_rs *rs, struct core_update *
 	struct rgm_decision d;
 
 	op->phase = OP_CHECKING;
-	if (only_checks(op) || !level_has(rs->rg->rgm->level, FEATURE_RESOURCE_GIVEOVER) ||
-	    json_array_size(on->restarts) == on->forgiven || rg_is_as_0_3(rs->rg))
+	if (only_checks(op) || json_array_size(on->restarts) == on->forgiven)
 		return;
 	d = decision(rs->rg, DECIDE_FORGIVE, REASON_NONE, NULL);
 	d.rs = rs->name;
@@ -68,8 +65,7 @@ static struct rgm_rs *resource_to_check(const struct rgm_rg *moves, const struct
 {
 	if (i < moves->rs_count)
 		return moves->rs[i];
-	if (asks == moves || !nodeset_has(rg_nodelist(asks), candidate) ||
-	    (rg_is_as_0_3(asks) && !rg_is_device_group(moves)))
+	if (asks == moves || !nodeset_has(rg_nodelist(asks), candidate))
 		return NULL;
 	return i - moves->rs_count < asks->rs_count ? asks->rs[i - moves->rs_count] : NULL;
 }
@@ -80,8 +76,7 @@ static bool may_end_instance(const struct rgm_rg *rg, uint32_t from, const struc
 {
 	const struct rgm_rs *rs = giveover->by;
 
-	if (!level_has(rg->rgm->level, FEATURE_RESOURCE_GIVEOVER) || giveover->refused || !rs ||
-	    rs->rg != rg || rt_is_shipped(rs->rt) || rg_is_as_0_3(rg))
+	if (giveover->refused || !rs || rs->rg != rg || rt_is_shipped(rs->rt))
 		return false;
 	FOR_EACH_NODE(id, rg_nodes_in(rg, RG_MASK_ONLINE) & rg_goal(rg->rgm, rg) & rgm_running_nodes(rg->rgm))
 		if (id != from && rs->all.on[id].status == STATUS_OK)

@@ -3,10 +3,8 @@
 #include <errno.h>
 
 #include "base/buf.h"
-#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "core/cmm/config.h"
-#include "core/ops/ops.h"
 
 int heartbeat_check(const json_t *table, const char *value, struct err *err)
 {
@@ -15,8 +13,6 @@ int heartbeat_check(const json_t *table, const char *value, struct err *err)
 	int ms;
 
 	cmm_votes_read(table, 0, &votes);
-	if (ops_require(FEATURE_PARKING, NULL, table, err) < 0)
-		return -EPROTO;
 	if (cmm_timers_derive(votes.takeover_ms, cmm_has_race(&votes), &timers, err) < 0)
 		return -EINVAL;
 	if (number_parse(value, 1, HEARTBEAT_TIMEOUT_MAX_MS, &ms) >= 0 &&
@@ -47,7 +43,6 @@ void heartbeat_follow_takeover(const json_t *before, json_t *after)
 		xasprintf("%u", parks(before) ? cmm_default_heartbeat_ms(takeover_ms) : takeover_ms);
 
 	if (takeover_ms == infra_cluster_number(before, CLUSTER_TAKEOVER_MS) ||
-	    !level_has(infra_cluster_number(after, CLUSTER_LEVEL), FEATURE_PARKING) ||
 	    !infra_cluster_number(after, CLUSTER_HEARTBEAT_MS))
 		return;
 	if (!parks(before) || !parks(after))

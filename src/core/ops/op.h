@@ -97,7 +97,7 @@ struct ops {
 struct run {
 	struct run *next;
 	enum rt_method method;          /* METHOD_COUNT: `program` runs */
-	const char *program;            /* NODECHECK, REHEARSE or TOOL */
+	const char *program;            /* NODECHECK or TOOL */
 	char       *rs, *type, *rg;
 	const char *mode;               /* of Validate: "-c" or "-u" */
 	int64_t     timeout;
@@ -116,7 +116,7 @@ struct cluster {
 	const struct fencing *fencing;
 	const struct inventory *inventory;
 	const json_t *table, *disks;    /* the infrastructure table, the table of shared disks; NULL: there is none yet */
-	uint64_t generation, disks_generation, now_ms;
+	uint64_t now_ms;
 };
 
 /* Starts the request: fills op->table and op->data, or sends decisions.  OP_LATER: nothing was done; the driver tries again after the next event.
@@ -298,7 +298,7 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_group_resume, start_group_quiesce, start_group_remaster, start_evacuate, start_node_leave, start_reconfigure, start_cluster_shutdown,
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
 	start_resource_clear, start_resource_restart, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
-	start_record_skip, start_accept_loss, start_rehearse, start_resource_tool, start_operation_begin, start_operation_write,
+	start_record_skip, start_accept_loss, start_resource_tool, start_operation_begin, start_operation_write,
 	start_operation_cancel, start_identity_set, start_roll_task, start_job_schedule, start_job_run, start_job_begin, start_job_end,
 	start_files_synced,
 	start_service_forget;
@@ -323,7 +323,3 @@ bool control_resource(struct rgm *rgm, struct op *op, struct rgm_rs *rs, struct 
 void begin_giveover(struct op *op, const struct rgm_rs *rs, struct core_update *u);
 /* The next step of a giveover: Monitor_check on a candidate, or the decision. */
 void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u);
-/* Fails the request if the text is more than ASCII, and the cluster may have nodes that refuse that. */
-int op_check_ascii(struct op *op, const char *what, const char *text);
-/* The same if such nodes cannot parse the RTR text of the type. */
-int op_check_rtr_syntax(struct op *op, const struct rt *rt);

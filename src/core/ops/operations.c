@@ -1,7 +1,6 @@
 /* The requests that store the record of an operation.  The steps are in src/operations. */
 #include <errno.h>
 
-#include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/op.h"
 #include "core/ops/operation_table.h"
@@ -47,22 +46,13 @@ static int check_base(struct op *op, const struct operation_status *last)
 
 static int check_node(struct rgm *rgm, struct op *op, const char *name)
 {
-	struct err err = { 0 };
-
-	if (level_require(rgm->level, FEATURE_WHOLE_OPERATIONS, "an operation of a node", &err) < 0)
-		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (!rgm_node_id(rgm, name))
 		return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration", name);
 	return 0;
 }
 
-static int check_apply(struct rgm *rgm, struct op *op)
+static int check_apply(struct op *op)
 {
-	struct err err = { 0 };
-
-	if (level_require(rgm->level, FEATURE_WHOLE_OPERATIONS, "an operation that applies an export", &err) <
-	    0)
-		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (!streq(op->args.kind, OPERATION_APPLY) && !streq(op->args.kind, OPERATION_RESTORE_EXPORT))
 		return op_fail(op, SCHA_ERR_INVAL, "only apply and restore have the name " APPLY_RECORD);
 	return 0;
@@ -72,22 +62,18 @@ static int check_apply(struct rgm *rgm, struct op *op)
 static int check_subject(struct rgm *rgm, struct op *op)
 {
 	const struct subject subject = subject_of(op->args.rs);
-	struct err err = { 0 };
 
 	if (streq(op->args.rs, APPLY_RECORD))
-		return check_apply(rgm, op);
+		return check_apply(op);
 	if (streq(op->args.kind, OPERATION_ROLL) != (subject.sort == SUBJECT_CLUSTER))
 		return op_fail(op, SCHA_ERR_INVAL,
 			       "the name " ROLL_RECORD " is reserved for cluster roll, which needs it");
 	if (subject.sort == SUBJECT_NODE)
 		return check_node(rgm, op, subject.name);
-	if (subject.sort == SUBJECT_DATABASE && text_after(op->args.kind, OPERATION_CREATE) &&
-	    level_has(rgm->level, FEATURE_WHOLE_OPERATIONS))
+	if (subject.sort == SUBJECT_DATABASE && text_after(op->args.kind, OPERATION_CREATE))
 		return op_check_name(op, "database", subject.name);
 	if (subject.sort != SUBJECT_SERVICE)
 		return subject.sort == SUBJECT_CLUSTER || need_rs(rgm, op) ? 0 : -EINVAL;
-	if (level_require(rgm->level, FEATURE_SERVICE_OPERATIONS, "an operation of a service", &err) < 0)
-		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	return op_check_name(op, "service", subject.name);
 }
 

@@ -673,8 +673,7 @@ static void step_change(struct op *op, const struct core_context *c, struct core
 	const struct ops *ops = op->ops;
 	const struct cluster cluster = {
 		.cmm = c->cmm, .ccr = c->ccr, .fencing = ops->fencing, .inventory = ops->inventory, .now_ms = c->now_ms,
-		.table = ccr_table(c->ccr, "infrastructure"), .generation = ccr_table_gen(c->ccr, "infrastructure"),
-		.disks = ccr_table(c->ccr, DISKTABLE), .disks_generation = ccr_table_gen(c->ccr, DISKTABLE),
+		.table = ccr_table(c->ccr, "infrastructure"), .disks = ccr_table(c->ccr, DISKTABLE),
 	};
 
 	change_step(op, &cluster, u);

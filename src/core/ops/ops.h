@@ -3,7 +3,6 @@
  * Every request has a row in table.c: name, arguments, who may ask, help, and the functions that carry it out. */
 #pragma once
 #include "base/core.h"
-#include "base/feature.h"
 
 struct ops;
 struct rgm;
@@ -25,17 +24,16 @@ enum op_right { OP_OPERATES, OP_CONFIGURES };
 int ops_check(const json_t *request, enum op_right *ret_right, struct err *err);
 /* -EPROTO: the request needs a higher level of the cluster; err has the cure. */
 int ops_need_level(const char *op, uint32_t level, struct err *err);
-/* level_require() for the level in this table. */
-int ops_require(enum feature feature, const char *what, const json_t *infrastructure, struct err *err);
+
 bool ops_is_step(const char *op);        /* may it be a step of config_change? */
 /* Does the request change the cluster itself, not the groups that run on it? */
 bool ops_changes_cluster(const char *op);
 /* The message for the president.  to: its node; 0: any.  by: the user who asks.  The caller owns the result. */
 json_t *ops_request_message(const json_t *request, const char *id, const char *by, uint32_t to);
-json_t *ops_withdraw_message(const char *id);   /* the caller has gone; needs level 3 */
+json_t *ops_withdraw_message(const char *id);   /* the caller has gone */
 
-/* Checks a request config_change without its methods, and returns its plan (plan.h) with the "tables" that change, and "validates":
- * {resource: machines}.  Else it returns {code, message, results}.  Caller decrefs. */
+/* Checks a request config_change without its methods, and returns its plan (plan.h) with the "tables" that change.  Else
+ * it returns {code, message, results}.  Caller decrefs. */
 json_t *ops_plan(struct rgm *rgm, const json_t *request);
 
 /* For the interface description and tests: the requests in order.  NULL: there is no more. */

@@ -1,6 +1,5 @@
 /* Keeps other requests away from the tables of an open plan, so that it can always be undone. */
 #include "base/dependency.h"
-#include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/plan.h"
 
@@ -68,7 +67,7 @@ bool plan_lets_pass(struct op *op, struct core_update *u)
 	_cleanup_json_ json_t *tables = NULL;
 
 	if (!rgm->ccr || !json_object_get(plan_open(op), op->table) ||
-	    !level_has(rgm->level, FEATURE_PLAN_DROPS) || op->kind->start != start_group_change ||
+	    op->kind->start != start_group_change ||
 	    !op->args.force || !only_drops_dead_nodes(op, rg))
 		return false;
 	tables = ju_pack("{so,so}", op->table, json_deep_copy(op->data), PLAN_TABLE,

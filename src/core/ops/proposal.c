@@ -291,11 +291,7 @@ json_t *ops_plan(struct rgm *rgm, const json_t *request)
 			: ju_pack("{sI,ss,so*}", "code", (json_int_t)op.code, "message", op.text, "results",
 				  op.results);
 	if (r == 0)
-		json_object_update_new(answer, ju_pack("{sO,s{}}", "tables", p.tables, "validates"));
-	for (size_t i = 0; r == 0 && i < p.part_count; i++)
-		for (const struct run *run = p.parts[i]->validate; run; run = run->next)
-			ju_set_new(ju_obj(answer, "validates"), run->rs,
-				   rgm_node_names(rgm, run->nodes & rgm->configured));
+		json_object_set(answer, "tables", p.tables);
 	free(op.text);
 	return answer;
 }

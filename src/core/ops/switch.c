@@ -1,5 +1,4 @@
 /* Requests that move groups and resources, including scha_control; and the results of requests. */
-#include "base/feature.h"
 #include "core/ops/op.h"
 #include "core/cmm/cmm.h"
 #include "core/rgm/decide.h"
@@ -534,7 +533,6 @@ int start_control(struct rgm *rgm, struct op *op, struct core_update *u)
 	struct rgm_rs *rs = rg ? rg_rs_find(rg, op->args.rs) : NULL;
 	size_t i;
 	int r;
-	struct err err = { 0 };
 
 	if (!rg)
 		return -EINVAL;
@@ -542,8 +540,6 @@ int start_control(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_RSRC, "resource group %s has no resource %s", rg->name, op->args.rs);
 	if (op->args.fail_over && !strieq(tag, "RESOURCE_RESTART"))
 		return op_fail(op, SCHA_ERR_INVAL, "fail_over applies only to RESOURCE_RESTART; leave it out");
-	if (op->args.fail_over && level_require(rgm->level, FEATURE_RESOURCE_GIVEOVER, "fail_over", &err) < 0)
-		return op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
 	if (control_resource(rgm, op, rs, u, &r))
 		return r;
 	for (i = 0; i < ARRAY_SIZE(control_tags); i++)

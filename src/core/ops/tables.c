@@ -46,6 +46,19 @@ static bool same(const json_t *a, const json_t *b, const char *key)
 	return x && y ? streq(x, y) : x == y;
 }
 
+/* A key that stays is not checked: until the upgrade commit, a table may have one that only the last release knows. */
+static int check_new_keys(const struct change *c, struct err *err)
+{
+	_cleanup_json_ json_t *new = json_copy((json_t *)c->after);
+	const char *key;
+	json_t *v;
+
+	json_object_foreach((json_t *)c->before, key, v)
+		if (same(c->before, c->after, key))
+			json_object_del(new, key);
+	return schema_check_table(c->table, new, err);
+}
+
 static void put_rs(json_t *data, const char *value, const char *rs, const char *rest)
 {
 	_cleanup_free_ char *key = xasprintf("rs.%s.%s", rs, rest);
@@ -117,18 +130,8 @@ static int check_deadlines(struct change *c)
 
 	if (policy && fence_settings_check_policy(policy, &err) < 0)
 		return op_fail(c->op, SCHA_ERR_INVAL, "%s", err.text);
-	if (heartbeat && heartbeat_check(c->after, heartbeat, &err) == -EINVAL)         /* at level 1 the key has no effect */
+	if (heartbeat && heartbeat_check(c->after, heartbeat, &err) < 0)
 		return op_fail(c->op, SCHA_ERR_INVAL, "%s", err.text);
-	return 0;
-}
-
-/* A node of release 0.1.0 would show the output. */
-static int check_output_level(struct change *c)
-{
-	struct err err = { 0 };
-
-	if (streq(new_value(c, CLUSTER_RESTRICT_OUTPUT) ?: "", "enabled") && ops_require(FEATURE_RESTRICT_OUTPUT, NULL, c->after, &err) < 0)
-		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);
 	return 0;
 }
 
@@ -139,7 +142,7 @@ static int change_infrastructure(struct change *c)
 
 	if (!c->after)
 		return op_fail(c->op, SCHA_ERR_INVAL, "the infrastructure table cannot be removed: it defines the cluster");
-	if (check_guards(c, c->before) < 0 || check_guards(c, c->after) < 0 || check_deadlines(c) < 0 || check_output_level(c) < 0)
+	if (check_guards(c, c->before) < 0 || check_guards(c, c->after) < 0 || check_deadlines(c) < 0)
 		return -EINVAL;
 	if (fence_settings_check((struct fence_tables) { c->before, disks }, (struct fence_tables) { c->after, disks }, &err) < 0)
 		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);
@@ -406,8 +409,6 @@ static int copy_service_keys(struct change *c, const char *rs)
 
 	if (service_keys_check(c->after, rs, &err) < 0)
 		return op_fail(c->op, SCHA_ERR_INVAL, "%s", err.text);
-	if (member.is_stored && ops_require(FEATURE_SERVICE_PARTS, NULL, ccr_table(c->rgm->ccr, "infrastructure"), &err) < 0)
-		return op_fail(c->op, SCHA_ERR_STATE, "resource %s: %s", rs, err.text);
 	if (member.is_stored)
 		service_member_store(&member, c->op->data, rs);
 	return 0;
@@ -622,7 +623,7 @@ int start_table_change(struct rgm *rgm, struct op *op, struct core_update *u)
 	c.after = op->args.data;
 	if (!c.before && !c.after)
 		return op_fail(op, SCHA_ERR_INVAL, "table %s does not exist", c.table);
-	if (c.after && schema_check_table(c.table, c.after, &err) < 0)
+	if (c.after && check_new_keys(&c, &err) < 0)
 		return op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
 	r = change(&c);
 	if (r == 0 && !op->table)

@@ -1,12 +1,11 @@
 /* Requests of an upgrade: a higher level of the cluster, and the new declaration of a resource type. */
 #include "base/feature.h"
-#include "base/text.h"
 #include "core/ops/change.h"
 
-#include <errno.h>
-
 #include "core/ccr/ccr.h"
-#include "core/rgm/compatibility.h"
+#include "core/migration/migration.h"
+#include "core/ops/operation_table.h"
+#include "core/rgm/refresh.h"
 
 int ops_need_level(const char *op, uint32_t level, struct err *err)
 {
@@ -15,68 +14,33 @@ int ops_need_level(const char *op, uint32_t level, struct err *err)
 	return kind ? level_require(level, kind->feature, "this", err) : 0;
 }
 
-int ops_require(enum feature feature, const char *what, const json_t *infrastructure, struct err *err)
+/* An open change could write tables from before the migration, to go on or to go back. */
+static void need_no_open_change(struct change *r, context *c)
 {
-	return level_require(infra_cluster_number(infrastructure, CLUSTER_LEVEL), feature, what, err);
-}
+	_cleanup_json_ json_t *operations = operation_table_list(ccr_table(c->ccr, OPERATION_TABLE));
 
-int op_check_ascii(struct op *op, const char *what, const char *text)
-{
-	const struct ccr *ccr = op->ops->rgm->ccr;
-	struct err err = { 0 };
-
-	if (text_is_ascii(text) || !ccr ||
-	    ops_require(FEATURE_UTF8, NULL, ccr_table(ccr, "infrastructure"), &err) == 0)
-		return 0;
-	return op_fail(op, SCHA_ERR_INVAL, "%s: %s", what, err.text);
-}
-
-int op_check_rtr_syntax(struct op *op, const struct rt *rt)
-{
-	const struct ccr *ccr = op->ops->rgm->ccr;
-	struct err err = { 0 };
-
-	if (!rt->has_wide_syntax || !ccr ||
-	    ops_require(FEATURE_WIDE_RTR_SYNTAX, "the syntax of its RTR file",
-			ccr_table(ccr, "infrastructure"), &err) == 0)
-		return 0;
-	return op_fail(op, SCHA_ERR_INVAL, "resource type %s: %s", rt->name, err.text);
+	if (ccr_table(c->ccr, PLAN_TABLE))
+		change_refuse(r, SCHA_ERR_STATE,
+			      "a change of the configuration has not ended; cluster status names it");
+	FOR_EACH_READ(operation_status, operation, operations)
+		if (operation_is_open(operation))
+			change_refuse(r, SCHA_ERR_STATE, OPERATION_BUSY_TEXT, operation->kind, operation->by,
+				      operation_subject(operation).name);
 }
 
 void aim_level_commit(struct change *r, context *c, json_t *goal)
 {
-	uint32_t level = cmm_membership(c->cmm)->level;
-	_cleanup_free_ char *text = xasprintf("%u", level);
+	bool is_needed = cmm_membership(c->cmm)->level > cmm_config_votes(c->cmm)->level;
 
-	if (level <= cmm_config_votes(c->cmm)->level && r->progress != CHANGE_NEW)
+	if (is_needed || r->progress == CHANGE_NEW)
+		change_need_all_nodes(r, c, "an upgrade can be committed only");
+	if (is_needed)
+		need_no_open_change(r, c);
+	if (!is_needed || r->error[0])
 		return;
-	change_need_all_nodes(r, c, "an upgrade can be committed only");
-	if (level_has(level, FEATURE_COMPATIBILITY))
-		cluster_keep_compatibility(goal, ccr_history(c->ccr));
-	if (level > cmm_config_votes(c->cmm)->level)
-		infra_set_cluster(goal, CLUSTER_LEVEL, text);
-}
-
-/* Resources may use all that the old declaration has.  A new property needs a value for them. */
-static int check_fits(struct op *op, const struct rt *old, const struct rt *new)
-{
-	for (int m = 0; m < METHOD_COUNT; m++)
-		if (old->methods[m] && !new->methods[m])
-			return op_fail(op, SCHA_ERR_INVAL, "resource type %s would lose its method %s",
-				       old->name, rt_method_names[m]);
-	for (size_t i = 0; i < old->param_count; i++) {
-		const struct rt_param *p = rt_param_find(new, old->params[i].name);
-
-		if (!p || p->type != old->params[i].type)
-			return op_fail(op, SCHA_ERR_INVAL, "resource type %s would lose its property %s",
-				       old->name, old->params[i].name);
-	}
-	for (size_t i = 0; i < new->param_count; i++)
-		if (!new->params[i].has_default && !rt_param_find(old, new->params[i].name))
-			return op_fail(op, SCHA_ERR_INVAL,
-				       "the new property %s of resource type %s has no default",
-				       new->params[i].name, old->name);
-	return 0;
+	r->also = migration_changes(c->ccr, NULL);
+	(void)json_object_clear(goal);
+	(void)json_object_update(goal, ju_obj(r->also, "infrastructure"));
 }
 
 int start_type_refresh(struct rgm *rgm, struct op *op, struct core_update *u)
@@ -85,6 +49,7 @@ int start_type_refresh(struct rgm *rgm, struct op *op, struct core_update *u)
 	_cleanup_free_ char *text = NULL;
 	const struct rt *old;
 	struct err err = { 0 };
+	int r;
 
 	(void)u;
 	if (rtr_parse(op->args.rtr, strlen(op->args.rtr), "RTR file", &rt, NULL, &err) < 0)
@@ -92,16 +57,11 @@ int start_type_refresh(struct rgm *rgm, struct op *op, struct core_update *u)
 	old = type_find(rgm, rt->name);
 	if (!old || !streq(old->name, rt->name))
 		return op_fail(op, SCHA_ERR_RT, "resource type %s is not registered", rt->name);
-	if (check_fits(op, old, rt) < 0 || op_check_rtr_syntax(op, rt) < 0)
-		return -EINVAL;
-	if (rt->rt_system != old->rt_system) { /* the choice of the administrator stays */
-		rt->rt_system = old->rt_system;
-		text = rt_to_rtr(rt);
-	}
-	if (rt_same_declaration(old, rt))
-		return 0;
+	r = rt_refresh(old, op->args.rtr, &text, &err);
+	if (r <= 0)
+		return r ? op_fail(op, SCHA_ERR_INVAL, "%s", err.text) : 0;
 	op->table = xasprintf("rgm_rt_%s", rt->name);
 	op->data = json_deep_copy(ccr_table(rgm->ccr, op->table));
-	ju_set_str(op->data, "rtr", text ? text : op->args.rtr);
+	ju_set_str(op->data, "rtr", text);
 	return 0;
 }

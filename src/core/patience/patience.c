@@ -1,6 +1,5 @@
 #include "core/patience/patience.h"
 
-#include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/data.h"
@@ -86,8 +85,6 @@ static void find(const struct core_context *c, const struct rgm *rgm, const stru
 	const char *setting = infra_cluster(table, CLUSTER_MACHINES_PAUSE);
 
 	*ret = (struct patiences){ 0 };
-	if (!level_has(cmm_level(c->cmm), FEATURE_PATIENCE))
-		return;
 	ret->max_ms = MIN(infra_cluster_number(table, CLUSTER_MAX_PATIENCE_MS), MAX_PATIENCE_MAX_MS);
 	ret->machines_pause =
 		streq(setting, "yes") || (!streq(setting, "no") && pauses_are_recent(pauses, c->clock_ms));

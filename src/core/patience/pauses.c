@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 
-#include "base/feature.h"
 #include "core/cmm/cmm.h"
 
 #define MEMORY_MS (PAUSE_MEMORY_DAYS * INT64_C(86400000))
@@ -75,7 +74,7 @@ static void note_pause(struct pauses *p, const struct core_context *c, uint32_t 
 	if (pause->id == seen->id)
 		return;
 	seen->id = pause->id;
-	if (!cmm_is_ready(c->cmm) || !level_has(cmm_level(c->cmm), FEATURE_PATIENCE))
+	if (!cmm_is_ready(c->cmm))
 		return;
 	p->last_ms = p->shared_ms = c->clock_ms; /* the next pause may come before the next epoch */
 	seen->turn = earlier_witnesses(c, id);
@@ -103,8 +102,7 @@ static bool is_our_turn(struct witnessed *seen, const struct core_context *c, st
 /* Otherwise the members would have different patience, and the shortest one would end the wait. */
 static void share_earlier_pause(struct pauses *p, const struct core_context *c, struct core_update *u)
 {
-	if (p->last_ms <= p->shared_ms || !pauses_are_recent(p, c->clock_ms) || !cmm_is_ready(c->cmm) ||
-	    !level_has(cmm_level(c->cmm), FEATURE_PATIENCE))
+	if (p->last_ms <= p->shared_ms || !pauses_are_recent(p, c->clock_ms) || !cmm_is_ready(c->cmm))
 		return;
 	p->shared_ms = p->last_ms;
 	core_send(u, &messages[EARLIER], &(struct earlier_pause){ p->last_ms });
@@ -202,7 +200,6 @@ static json_t *snapshot(const void *core)
 	return json;
 }
 
-/* The snapshot of a release before level 4 lacks this part. */
 static int restore(void *core, const struct core_context *c, const json_t *json, struct core_update *u,
 		   struct err *err)
 {

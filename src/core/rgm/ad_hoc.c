@@ -163,7 +163,6 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 		type_find(nodeset_has(run->nodes, rgm->self) ? rgm_draft(rgm, run->draft) : rgm, run->type);
 	const char *program =
 		streq(run->method, NODECHECK)							  ? NODECHECK
-		: streq(run->method, REHEARSE)							  ? REHEARSE
 		: streq(run->method, TOOL) && run->mode && (rt || streq(run->mode, TOOL_OF_ROLL)) ? TOOL
 												  : NULL;
 	int method = program ? METHOD_COUNT : name_index(rt_method_names, METHOD_COUNT, run->method);

@@ -1,6 +1,4 @@
 /* What each decision of the president changes (apply.h). */
-#include "base/feature.h"
-#include "base/old_texts.h"
 #include "core/rgm/apply.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/drain.h"
@@ -14,9 +12,7 @@
 
 static size_t restarts_kept(const struct rgm_rs *rs)
 {
-	int64_t retries = !level_has(rs->rg->rgm->level, FEATURE_MANY_RESTARTS)
-				  ? 0
-				  : strtoll(rs_prop(rs, "Retry_count") ?: "", NULL, 10);
+	int64_t retries = strtoll(rs_prop(rs, "Retry_count") ?: "", NULL, 10);
 
 	return RESTARTS_KEPT + (retries < 0 ? 0 : MIN((size_t)retries, (size_t)RETRY_COUNT_MAX));
 }
@@ -108,7 +104,7 @@ static void do_switch(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decis
 void switch_without(struct rgm_rg *rg, nodeset nodes)
 {
 	rg->all.intent_nodes &= ~nodes;
-	if (level_has(rg->rgm->level, FEATURE_SWITCH_ENDS) && rg->all.intent_nodes &&
+	if (rg->all.intent_nodes &&
 	    !rg_nodes_in(rg, RG_MASK_PENDING) && rg_nodes_in(rg, RG_MASK_ONLINE) == rg->all.intent_nodes) {
 		rg->all.intent_nodes = 0;
 		rg_raise_version(rg);
@@ -162,16 +158,14 @@ static void do_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_deci
  * whose loss the address is only DEGRADED. */
 static bool knows_when_to_return(const struct rgm_rs *rs, uint32_t node)
 {
-	return rs_is_address(rs) && (!level_has(rs->rg->rgm->level, FEATURE_LOST_ROUTE) ||
-				     rs->all.on[node].status != STATUS_DEGRADED);
+	return rs_is_address(rs) && rs->all.on[node].status != STATUS_DEGRADED;
 }
 
 /* With the affinity +++, the resource that has asked is in another group. */
 static void do_giveover(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
 			struct core_update *u)
 {
-	bool per_resource = level_has(rgm->level, FEATURE_RESOURCE_GIVEOVER);
-	struct rgm_rs *rs = !d->rs ? NULL : per_resource ? rs_find(rgm, d->rs) : rg_rs_find(rg, d->rs);
+	struct rgm_rs *rs = d->rs ? rs_find(rgm, d->rs) : NULL;
 
 	rg->all.fewer |= d->fewer;
 	do_switch(rgm, rg, d, u);
@@ -179,8 +173,7 @@ static void do_giveover(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_dec
 		rg->all.on[d->node].gave_over = d->at;
 	if (!rs)
 		return;
-	if (per_resource)
-		rs->all.gave_over = d->at;
+	rs->all.gave_over = d->at;
 	json_decref(TAKE_PTR(rs->all.on[d->node].restarts));
 	rs->all.on[d->node].forgiven = 0;
 }
@@ -268,8 +261,7 @@ static bool is_steady_online(const struct rgm_rg *rg)
 
 void end_quiesce_if_online(struct rgm_rg *rg)
 {
-	if (!rg->all.quiesced || !level_has(rg->rgm->level, FEATURE_QUIESCE_ENDS) ||
-	    rg_prop_bool(rg, "Suspend_automatic_recovery") || !is_steady_online(rg))
+	if (!rg->all.quiesced || rg_prop_bool(rg, "Suspend_automatic_recovery") || !is_steady_online(rg))
 		return;
 	rg->all.quiesced = false;
 	rg_raise_version(rg);
@@ -380,7 +372,7 @@ void on_decision(struct rgm *rgm, const struct message *message, struct core_upd
 		return;
 	rgm_know(rgm, d->nodes);
 	rg_raise_version(rg);
-	rg_set_why(rg, d->why, reason_or_old(json_is_object(d->reason) ? d->reason : NULL, d->why));
+	rg_set_why(rg, d->why, json_is_object(d->reason) ? json_incref(d->reason) : NULL);
 	rg_states_changed(rg);
 	decisions[d->what].fn(rgm, rg, d, u);
 }

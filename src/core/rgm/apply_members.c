@@ -1,5 +1,4 @@
 /* Nodes and containers join and leave (apply.h). */
-#include "base/feature.h"
 #include "core/rgm/apply.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
@@ -73,7 +72,7 @@ static void maybe_formed(struct rgm *rgm, struct core_update *u)
 
 void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, struct core_update *u)
 {
-	bool has_same_members = level_has(rgm->level, FEATURE_QUIESCE_OUTLASTS_PAUSE);
+	bool has_same_members = true;
 
 	rgm_know(rgm, m->members | m->ready | m->lost);
 	rgm->epoch = m->epoch;

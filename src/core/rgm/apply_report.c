@@ -1,6 +1,4 @@
 /* What nodes report: states of groups and resources, and the status that an agent sets (apply.h). */
-#include "base/feature.h"
-#include "base/old_texts.h"
 #include "base/plain.h"
 #include "core/rgm/apply.h"
 #include "core/rgm/containers.h"
@@ -52,10 +50,8 @@ static void intent_progress(struct rgm_rg *rg, uint32_t from, bool failed)
 				(rg->all.intent == INTENT_SWITCH ? rg->all.intent_nodes : 0);
 
 		rg->all.restart &= ~node_bit(from);
-		/* A switch that is under way wins, if there is no room for both.  At level 1 the state must
-		 * be that of release 0.1.0. */
-		if (!failed && (!level_has(rg->rgm->level, FEATURE_SWITCH_BEFORE_RESTART) ||
-				rg->all.intent != INTENT_SWITCH ||
+		/* A switch that is under way wins, if there is no room for both. */
+		if (!failed && (rg->all.intent != INTENT_SWITCH ||
 				nodeset_count(nodes) <= rg_prop_int(rg, "Maximum_primaries"))) {
 			rg->all.intent_nodes = nodes;
 			rg->all.intent = INTENT_SWITCH;
@@ -138,9 +134,7 @@ static void note_failed_start(struct rgm *rgm, struct rgm_rg *rg, uint32_t from,
 	const char *text = rs && rs->all.on[from].status == STATUS_FAULTED && rs->all.on[from].message
 				   ? rs->all.on[from].message
 				   : "";
-	bool no_cause =
-		level_has(rgm->level, FEATURE_NO_CAUSE) ? report->no_cause : old_start_has_no_cause(text);
-	const char *said = *text && !no_cause ? text : NULL;
+	const char *said = *text && !report->no_cause ? text : NULL;
 	int64_t *failures = rg->all.on[from].failures;
 
 	memmove(failures + 1, failures, (FAILURES_PER_NODE - 1) * sizeof *failures);
@@ -240,7 +234,7 @@ static char *other_than_before(const struct rgm *rgm, struct rgm_rs *rs, uint32_
 	return text;
 }
 
-/* Release 0.1.0 sends only `found`; the values of an earlier start would contradict it. */
+/* A report may have only `found`; the values of an earlier start would contradict it. */
 static void keep_values(struct rgm_rs *rs, uint32_t from, const struct rgm_status *said)
 {
 	if (!said->values && !said->found)

@@ -8,7 +8,6 @@
  * The node runs them, batch after batch, and reports how far it is: `prepared`.  While the two differ, the group does not start on the
  * node (placement.c), and the request that caused the methods is not answered.  A failure is only logged.  When Fini runs, the resource
  * has left the table already.  So a job has a copy of its arguments, and of the resource's properties, which Fini may ask for. */
-#include "base/feature.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
@@ -101,22 +100,21 @@ void boot_forget(struct rgm_rg *rg)
 	rg->here.jobs = NULL;
 }
 
-/* The types of OCF agents and units have methods that they do not declare, so that types which an older release has registered get them,
- * too.  Returns the program; NULL: none. */
-static const char *implied_program(const struct rgm *rgm, const struct rt *rt, enum rt_method method)
+/* The types of OCF agents and units have methods that they do not declare.  Returns the program; NULL: none. */
+static const char *implied_program(const struct rt *rt, enum rt_method method)
 {
 	const char *start = rt->methods[method] ? "" : rt->methods[METHOD_START] ?: "";
 
-	if (method == METHOD_BOOT && streq(start, "ocf_start") && level_has(rgm->level, FEATURE_OCF_PROBE))
+	if (method == METHOD_BOOT && streq(start, "ocf_start"))
 		return "ocf_boot";
-	if ((method == METHOD_BOOT || method == METHOD_INIT) && streq(start, "unit_start") && level_has(rgm->level, FEATURE_HEALTH))
+	if ((method == METHOD_BOOT || method == METHOD_INIT) && streq(start, "unit_start"))
 		return "unit_boot";
 	return NULL;
 }
 
 static json_t *job_argv(const struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_method method)
 {
-	const char *implied = implied_program(rg->rgm, rt, method);
+	const char *implied = implied_program(rt, method);
 	json_t *argv = method_argv(rg->rgm, rt, implied ? METHOD_START : method, rs, rg->name);
 
 	if (implied)
@@ -141,7 +139,7 @@ static void owe(struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_
 		const struct managed *was, nodeset *owing)
 {
 	nodes &= rgm_running_nodes(rg->rgm);
-	if (!(rt->methods[method] || implied_program(rg->rgm, rt, method)) || !nodes)
+	if (!(rt->methods[method] || implied_program(rt, method)) || !nodes)
 		return;
 	*owing |= nodes;
 	if (nodeset_has(nodes, rg->rgm->self))

@@ -159,7 +159,7 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 	char limit[WHY_NOT_SIZE];
 	const struct rgm_rg *other;
 
-	if (id && nodeset_count(online) >= rg_prop_int(rg, "Maximum_primaries"))       /* at level 1, after a restart during a switch */
+	if (id && nodeset_count(online) >= rg_prop_int(rg, "Maximum_primaries"))
 		return;
 	if (id && rg->has_standbys)     /* the first instance gets the clients */
 		id = rg_best_node_among(rg, want & ~online) ?: id;

@@ -1,6 +1,5 @@
 /* The RGM as a core of the engine: each event goes to the part that handles it, then to the guests of the
  * containers. */
-#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "core/ccr/ccr.h"
 #include "core/dev/message.h"
@@ -21,15 +20,8 @@ static struct rgm *at(void *core, const struct core_context *c)
 
 	rgm_set_ccr(rgm, c->ccr);
 	rgm_set_time(rgm, c->clock_ms);
-	uint32_t level =
-		c->cmm ? cmm_level(c->cmm)
-		       : (uint32_t)infra_cluster_number(ccr_table(c->ccr, "infrastructure"), CLUSTER_LEVEL);
-
-	if (level != rgm->level) {
-		rgm->level = level;
-		rgm->data.indexed = false;
-		holdings_touch(rgm, NULL);
-	}
+	rgm->level = c->cmm ? cmm_level(c->cmm)
+			    : infra_cluster_number(ccr_table(c->ccr, "infrastructure"), CLUSTER_LEVEL);
 	if (c->cmm) {
 		rgm_set_spare(rgm, cmm_can_spare(c->cmm, c->self));
 		rgm_set_parked(rgm, cmm_membership(c->cmm)->parked, cmm_membership(c->cmm)->exposed);
@@ -168,7 +160,7 @@ static void tell_cut_off(struct rgm *rgm, nodeset cut_off, struct core_update *u
 
 static void tell_impairments(struct rgm *rgm, const enum impairment_kind *reported, struct core_update *u)
 {
-	if (!reported || !level_has(rgm->level, FEATURE_IMPAIRMENTS))
+	if (!reported)
 		return;
 	FOR_EACH_NODE(id, rgm->known & ~rgm->containers) {
 		if (rgm->impairments_epoch != rgm->epoch)

@@ -2,11 +2,9 @@
 
 #include <errno.h>
 
-#include "base/feature.h"
 #include "base/paths.h"
 #include "base/shapes/cluster.h"
 #include "base/type_name.h"
-#include "core/rgm/compatibility.h"
 #include "core/rgm/data.h"
 #include "core/rgm/things.h"
 
@@ -57,11 +55,8 @@ static void add_commands(const struct rgm_rs *rs, json_t *list)
 					      .directory = prop(rs, "Working_directory") }));
 }
 
-/* Release 0.3.0 compared no files, so those of its groups may differ on purpose. */
 static void add_implied(const struct rgm_rg *rg, struct strlist *known, json_t *list)
 {
-	if (rg_is_as_0_3(rg))
-		return;
 	for (size_t i = 0; i < rg->rs_count; i++) {
 		add_known(rg->rs[i], known);
 		add_commands(rg->rs[i], list);
@@ -116,8 +111,7 @@ bool rg_has_files(const struct rgm_rg *rg)
 	_cleanup_(strlist_done) struct strlist known = { 0 };
 	_cleanup_json_ json_t *list = json_array();
 
-	if (!level_has(rg->rgm->level, FEATURE_COMPARED_FILES) || !rg->managed || !rg->rs_count ||
-	    rg->node_count < 2)
+	if (!rg->managed || !rg->rs_count || rg->node_count < 2)
 		return false;
 	add_implied(rg, &known, list);
 	return known.n || json_array_size(list) || *rg_prop(rg, "Compared_files");
@@ -165,17 +159,16 @@ json_t *rgm_group_files(const struct rgm *rgm, const char *group)
 	struct group_files files = { 0 };
 	json_t *json, *list, *containers;
 
-	if (!rg || !level_has(rgm->level, FEATURE_COMPARED_FILES))
+	if (!rg)
 		return NULL;
 	list = json_array();
 	strlist_split(&files.chosen, rg_prop(rg, "Compared_files"), ",");
 	add_implied(rg, &files.known, list);
 	add_excluded(rg, &files.excluded);
 	containers = json_array();
-	files.details = level_has(rgm->level, FEATURE_FILE_DETAILS);
-	if (files.details)
-		strlist_split(&files.excluded, EDITOR_FILES, ",");
-	for (size_t i = 0; files.details && !rg_is_as_0_3(rg) && i < rg->rs_count; i++)
+	files.details = true;
+	strlist_split(&files.excluded, EDITOR_FILES, ",");
+	for (size_t i = 0; i < rg->rs_count; i++)
 		add_unit_or_container(rg->rs[i], &files.units, containers);
 	FOR_EACH_READ(group_finding, finding, rg->all.findings)
 		files.differ |= streq(finding->check, FILES_CHECK);

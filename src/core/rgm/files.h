@@ -21,7 +21,7 @@ const struct rgm_rs *rg_service(const struct rgm_rg *rg);
 /* Checks a value of Compared_files. */
 int compared_files_check(const char *paths, struct err *err);
 
-/* A GroupFiles; NULL: no such group, or the cluster is below level 4.  Caller decrefs. */
+/* A GroupFiles; NULL: no such group.  Caller decrefs. */
 json_t *rgm_group_files(const struct rgm *rgm, const char *group);
 /* Appends the groups that have files, and this machine in their Nodelist. */
 void rgm_groups_with_files(const struct rgm *rgm, struct strlist *ret);

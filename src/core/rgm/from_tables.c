@@ -3,7 +3,6 @@
 #include "base/shapes/cluster.h"
 #include "core/ccr/ccr.h"
 #include "core/rgm/boot.h"
-#include "core/rgm/compatibility.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
 #include "core/rgm/holdings.h"
@@ -59,7 +58,6 @@ static void load_infrastructure(struct rgm *rgm, const json_t *data)
 			    infra_node(data, id, NODE_SITE));
 	}
 	rgm->configured = configured;
-	rgm->compatibility = cluster_compatibility(data);
 	load_containers(rgm, data);
 	limits_read(rgm, data);
 }
@@ -516,4 +514,15 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 bool rgm_table_is_managed(const json_t *group)
 {
 	return streq(ju_str(group, "rg.managed", ""), "TRUE");
+}
+
+void group_resources(const json_t *group, struct strlist *ret)
+{
+	const char *key, *rest;
+	char name[256];
+	json_t *value;
+
+	json_object_foreach((json_t *)group, key, value)
+		if (split_rs_key(key, name, &rest) && streq(rest, "type"))
+			strlist_add(ret, name);
 }

@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 
-#include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/links.h"
@@ -29,8 +28,7 @@ const char *handover_heir(const struct rgm_rs *rs, const json_t *tables)
 	const char *table;
 	json_t *data;
 
-	if (!own || type_in(own, rs) || !level_has(rs->rg->rgm->level, FEATURE_HOT_STANDBY) ||
-	    !rs_is_shipped_address(rs) || !switch_nodes(rs, &rs->enabled))
+	if (!own || type_in(own, rs) || !rs_is_shipped_address(rs) || !switch_nodes(rs, &rs->enabled))
 		return NULL;
 	json_object_foreach((json_t *)tables, table, data)
 		if (text_after(table, TABLE_RG) && rt_name_matches(rs->rt->name, type_in(data, rs) ?: ""))

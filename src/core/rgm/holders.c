@@ -4,7 +4,7 @@
  * A node is in the way if it holds something for the same group, or the same thing for any group.  What is
  * not known counts as the same: a disk without identity may be any disk, and a resource that was never seen
  * to start may take anything.  A node that has not said what it holds may hold all that its groups need. That
- * is so below level 3, and for the nodes that are absent when a cluster forms. */
+ * is so for the nodes that are absent when a cluster forms. */
 #include "core/rgm/containers.h"
 #include "core/rgm/data.h"
 #include "core/rgm/holdings.h"

@@ -9,7 +9,6 @@
  * claims what was seen.  One message is on its way at a time, and has all changes since the last one. */
 #include "core/rgm/holdings.h"
 
-#include "base/feature.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/data.h"
 #include "core/rgm/method_exec.h"
@@ -314,8 +313,6 @@ bool holdings_allow(const struct rgm_rs *rs)
 	struct claims *c = claims_of(rgm);
 	const char *group = rs->rg->name;
 
-	if (!level_has(rgm->level, FEATURE_HOLDINGS))
-		return true;
 	data_index(rgm);
 	survey_resource(c, rs, &taken, NULL);
 	if (things_include(things_in(c->noted, rs), taken.things) &&
@@ -413,7 +410,7 @@ void holdings_work(struct rgm *rgm, bool settled, struct core_update *u)
 	struct claims *c = claims_of(rgm);
 	bool wakes = memcmp(absent, c->absent, sizeof absent) != 0;
 
-	if (!level_has(rgm->level, FEATURE_HOLDINGS) || rgm->node[rgm->self].state != NODE_UP)
+	if (rgm->node[rgm->self].state != NODE_UP)
 		return;
 	memcpy(c->absent, absent, sizeof absent);
 	if (has_landed(rgm, c, settled)) {
@@ -501,7 +498,7 @@ enum lease_load rgm_lease_load(const struct rgm *rgm)
 /* Undoing writes to the disks, so the others must wait for all of them. */
 static bool may_write(const struct rgm *rgm)
 {
-	return level_has(rgm->level, FEATURE_HOLDINGS) && !count_here(rgm, count_waived);
+	return !count_here(rgm, count_waived);
 }
 
 bool rgm_can_undo(const struct rgm *rgm)

@@ -1,7 +1,5 @@
 /* The model as JSON, for the daemon's socket: docs/api/org.parhelion.Cluster.varlink. */
-#include "base/feature.h"
 #include "base/shapes/cluster.h"
-#include "core/rgm/compatibility.h"
 #include "core/rgm/data.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/election.h"
@@ -125,7 +123,7 @@ static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 
 		ju_push(nodes, ju_pack("{ss,ss}", "node", rgm_node_name(rgm, id), "state",
 				       rg->managed ? rg_state_names[rg->all.on[id].state] : rg_state_names[RG_UNMANAGED]));
-		if (rg->all.on[id].state == RG_ONLINE && has_faulted_resource(rg, id) && !rg_is_as_0_3(rg))
+		if (rg->all.on[id].state == RG_ONLINE && has_faulted_resource(rg, id))
 			ju_set_bool(json_array_get(nodes, i), "faulted", true);
 	}
 	for (size_t i = 0; i < rg->rs_count; i++)
@@ -222,9 +220,9 @@ json_t *rgm_status_head(const struct rgm *rgm)
 				       node_state_names[rgm->node[id].state], "held_until", (json_int_t)until, "held_strictly", strictly, "standby",
 				       standby_names[rgm->node[id].standby], "leaving", rgm->node[id].draining, "site", site_or_null(rgm, id)));
 	}
-	return ju_pack("{ss,sI,so,so,so,so,so,so*,ss*}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves,
+	return ju_pack("{ss,sI,so,so,so,so,so,so*}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves,
 		       "nodes", nodes, "device_groups", device_groups(rgm), "containers", containers_json(rgm), "group_data", data_json(rgm),
-		       "declared_paths", data_paths(rgm), "open_change", open_change_of(rgm), "compatibility", rgm->compatibility);
+		       "declared_paths", data_paths(rgm), "open_change", open_change_of(rgm));
 }
 
 json_t *rgm_group_status(const struct rgm *rgm, const char *name)
@@ -251,7 +249,6 @@ static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 
 	hash = hash_number(hash_text(hash, ju_str(rg->all.reason, "code", "")), json_object_size(rg->all.reason));
 	hash = hash_number(hash_number(hash_number(hash, rg->gen), rg->all.moved), rg->all.admin_offline);
-	hash = hash_number(hash, rg_is_as_0_3(rg));
 	for (size_t n = 0; n < rg->node_count; n++) {
 		uint32_t id = rg->nodelist[n];
 
@@ -387,8 +384,6 @@ static json_t *rg_config_json(const struct rgm *rgm, const struct rgm_rg *rg)
 	ju_set_str(props, "RG_name", rg->name);
 	ju_set_str(props, "RG_mode", rg_is_scalable(rg) ? "SCALABLE" : "FAILOVER");
 	ju_set_str(props, "Nodelist", nodelist);
-	if (rg_is_as_0_3(rg) && level_has(rgm->level, FEATURE_COMPATIBILITY))  /* so that an export of one group has it */
-		ju_set_str(props, COMPATIBILITY, COMPATIBILITY_0_3);
 	ju_set_str(props, "RG_is_frozen", rgm_is_frozen(rgm, rg->name) ? "TRUE" : "FALSE");
 	for (size_t i = 0; i < rg->rs_count; i++)
 		ju_push(resources, rs_config_json(rgm, rg->rs[i]));
@@ -475,7 +470,7 @@ json_t *rgm_address_config(const struct rgm *rgm, const json_t *addresses)
 	return ju_pack("{ss,s[],s[],so}", "cluster", rgm->cluster_name ?: "", "types", "groups", "hosts", hosts);
 }
 
-/* Every release publishes them as `found`: "host name www is 10.0.0.5 and fd00::5, host name ftp is 10.0.0.6". */
+/* The agent publishes them as `found`: "host name www is 10.0.0.5 and fd00::5, host name ftp is 10.0.0.6". */
 static void add_found(const struct rgm_rs *rs, const char *host, struct strlist *ret)
 {
 	_cleanup_free_ char *head = rs->all.found ? xasprintf("host name %s is ", host) : NULL, *text = NULL;
@@ -638,12 +633,8 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 		ju_set_int(o, "start_ms", rs->all.start_ms);
 	if (!rs->rt->methods[METHOD_MONITOR_START] && !rs->rt->proxy)
 		ju_set_bool(o, "no_monitor", true);
-	if (rg_is_as_0_3(rs->rg))
-		ju_set_bool(o, "as_0_3", true);
-	if (level_has(rgm->level, FEATURE_HEALTH)) {
-		ju_set_int(o, "level", rgm->level);
-		ju_set_new(o, "probe_defaults", probe_defaults(rs->rt));
-	}
+	ju_set_int(o, "level", rgm->level);
+	ju_set_new(o, "probe_defaults", probe_defaults(rs->rt));
 	if (rs_is_elected(rs))
 		ju_set_new(o, "election", election_status(rs));
 	ju_set_str(o, "self", rgm_node_name(rgm, rgm->self));
@@ -693,8 +684,6 @@ json_t *rgm_group_json(const struct rgm *rgm, const char *name)
 		ju_set_new(o, "front_addresses", front_addresses(rg));
 	ju_set_new(o, "nodes", json_incref(json_object_get(status, "nodes")));
 	ju_set_int(o, "seq", (int64_t)rg->gen);
-	if (rg_is_as_0_3(rg))
-		ju_set_bool(o, "as_0_3", true);
 	ju_set_str(o, "self", rgm_node_name(rgm, rgm->self));
 	json_decref(status);
 	return o;

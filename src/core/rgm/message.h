@@ -24,7 +24,7 @@ struct rgm_decision {
 	uint64_t ver;                   /* version of the group when it was decided */
 	enum decision_kind what;
 	char     why[WHY_SIZE];
-	json_t  *reason;                /* struct reason; missing from release 0.1.0 */
+	json_t  *reason;                /* struct reason */
 	int64_t  at;                    /* the clock of the cluster, ms */
 	uint32_t node;
 	nodeset  nodes;
@@ -53,7 +53,7 @@ struct rgm_report {
 	const json_t *rs;               /* resources whose state is new: {name: struct rgm_resource_report} */
 	const json_t *runs;             /* methods that have ended, for the journal */
 	const char *failed;             /* a resource that failed to start, so the group moves */
-	bool     no_cause;              /* with failed: its status says only that it failed; read from level 3 on */
+	bool     no_cause;              /* with failed: its status says only that it failed */
 	const char *hard;               /* the stop method that failed with Failover_mode HARD */
 	bool     spare;                 /* with hard: the others would keep their quorum without this node */
 	uint64_t settled;               /* table generation that the node has carried out; 0: not finished */
@@ -68,13 +68,12 @@ struct rgm_prepared { const char *rg; uint64_t n; };    /* from a node: how many
 struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_t *values; };
 
 /* From the president: these nodes run a method that is not part of a start or stop.  args: further arguments.  mode: -c or -u of Validate.
- * From level 2 on, the method may be NODECHECK or REHEARSE: that program of the cluster runs in place of a method of the type.
- * From level 3 on, it may be TOOL: `mode` names a tool of the type (src/core/ops/tools.c), and its output comes back in tool_output.
+ * The method may be NODECHECK: that program of the cluster runs in place of a method of the type.
+ * It may also be TOOL: `mode` names a tool of the type (src/core/ops/tools.c), and its output comes back in tool_output.
  * yields: the method is killed when another one of the resource must run; its result then has `yielded`. */
 #define NODECHECK "nodecheck"
-#define REHEARSE  "rehearse"
 #define TOOL      "tool"
-#define TOOL_OF_ROLL "roll_task"        /* from level 4 on; it has no resource */
+#define TOOL_OF_ROLL "roll_task"        /* it has no resource */
 /* The tools that every resource has. */
 static inline bool tool_is_common(const char *tool) { return streq(tool, "output") || streq(tool, "reload") || streq(tool, "files"); }
 struct rgm_run {
@@ -85,10 +84,10 @@ struct rgm_run {
 	nodeset  nodes;
 	bool     yields;
 };
-struct rgm_draft { const char *id; const json_t *tables; };     /* from the president, at level 3; draft.h */
+struct rgm_draft { const char *id; const json_t *tables; };     /* from the president; draft.h */
 struct rgm_ran { const char *id; int64_t exit; bool timed_out, yielded; const char *output, *stuck, *tool_output; };
 
-/* From the president, at level 2: all findings of a group, as GroupFinding, and the nodes that they call unfit. */
+/* From the president: all findings of a group, as GroupFinding, and the nodes that they call unfit. */
 struct rgm_fitness { const char *rg, *op; const json_t *findings; nodeset unfit; };
 
 /* From the machine of a container; containers.c. */
@@ -98,15 +97,15 @@ struct rgm_container { uint32_t node; const char *name; enum container_event eve
 /* From the node that probes an instance of a scalable service; reach.h.  fault "": the instance answers. */
 struct rgm_reach { const char *rg, *rs, *fault; uint32_t node; };
 
-/* From a node, at level 2: the result of its method Position.  text: the position for people, or why none is given. */
+/* From a node: the result of its method Position.  text: the position for people, or why none is given. */
 struct rgm_position { const char *rg, *text; uint64_t asked, major, minor; bool given; };
 
-/* From a node, at level 3; holdings.c.  groups: {group: {resource: things}}, all that it holds for these groups.  seen: {resource: things}, what
+/* From a node; holdings.c.  groups: {group: {resource: things}}, all that it holds for these groups.  seen: {resource: things}, what
  * their starts have taken.  asks: it holds more than before, so each member answers with rgm.noted. */
 struct rgm_holds { uint64_t n; const json_t *groups, *seen; bool asks; };
 struct rgm_noted { uint32_t node; uint64_t n; };
 
-struct rgm_sessions { char none; };                     /* from a machine, at level 4: its clients keep their connections */
+struct rgm_sessions { char none; };                     /* from a machine: its clients keep their connections */
 struct rgm_end { uint32_t node; const char *why; };     /* from the president: this node must end itself */
 struct rgm_cut_off { nodeset nodes; };                  /* from the president: these nodes have no public network, and others have one */
 struct rgm_impaired { uint32_t node; enum impairment_kind kind; };      /* from the president: the worst impairment of a machine */

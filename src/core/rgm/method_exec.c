@@ -16,7 +16,6 @@
 #include "base/plain.h"
 #include "core/rgm/ad_hoc.h"
 #include "core/rgm/boot.h"
-#include "core/rgm/compatibility.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/drain.h"
@@ -166,8 +165,7 @@ static enum rg_state group_state(const struct rgm_rg *rg)
 /* A status that Stop or Postnet_stop has set outlasts the stop.  Shipped types set it only to show their progress. */
 static bool keeps_status_offline(const struct rgm_rs *rs)
 {
-	return rs->here.status_by_stop && rs->here.told_state == RS_STOPPING && !rs->here.left_by && !rt_is_shipped(rs->rt) &&
-	       !rg_is_as_0_3(rs->rg);
+	return rs->here.status_by_stop && rs->here.told_state == RS_STOPPING && !rs->here.left_by && !rt_is_shipped(rs->rt);
 }
 
 static json_t *report_resources(struct rgm_rg *rg)

@@ -294,7 +294,6 @@ struct rgm {
 	nodeset  holds_overdue;         /* on the president: their time is over, but they last until the groups have left */
 	int64_t  retry_ms;              /* on the president: when the next group is tried again; 0: none waits */
 	uint32_t level;                 /* of the cluster */
-	const char *compatibility;      /* of cluster_compatibility(); NULL: there is no table yet */
 	bool     forming;               /* a new cluster whose members are not all ready */
 	struct rgm_type *types;
 	size_t   type_count;

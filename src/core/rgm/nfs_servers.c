@@ -1,6 +1,5 @@
 #include "core/rgm/nfs_servers.h"
 
-#include "base/feature.h"
 #include "compat/known/nfs.h"
 
 static const char *property(const struct rgm_rs *rs, const char *name)
@@ -47,8 +46,6 @@ static struct nfs_server server_of(const struct rgm_rs *rs)
  * and find their file handles stale. */
 const struct rgm_rs *nfs_rival(const struct rgm_rg *rg, const struct rgm_rg *other)
 {
-	if (!level_has(rg->rgm->level, FEATURE_NFS_RIVALS))
-		return NULL;
 	for (size_t i = 0; i < rg->rs_count; i++)
 		for (size_t k = 0; rg->rs[i]->rt->is_nfs && k < other->rs_count; k++)
 			if (other->rs[k]->rt->is_nfs &&

@@ -1,6 +1,5 @@
 #include "core/rgm/ocf_holds.h"
 
-#include "base/feature.h"
 #include "base/type_name.h"
 
 static const char *parameter(const struct rgm_rs *rs, const char *name)
@@ -30,8 +29,7 @@ const struct rt_holds *rs_holds(const struct rgm_rs *rs)
 {
 	static const struct rt_holds address = { 0 }, mount = { .mounts = (char *)"directory" };
 
-	if (!rs->rt->holds.kernel || !level_has(rs->rg->rgm->level, FEATURE_OCF_HOLDS) ||
-	    !streq(rs->rt->vendor, VENDOR_OCF) || rg_is_scalable(rs->rg))
+	if (!rs->rt->holds.kernel || !streq(rs->rt->vendor, VENDOR_OCF) || rg_is_scalable(rs->rg))
 		return &rs->rt->holds;
 	return is_plain_address(rs) ? &address : is_plain_mount(rs) ? &mount : &rs->rt->holds;
 }

@@ -8,9 +8,7 @@
  * rg_goal() is where a group will be when all pending moves are done.  An affinity looks at the goal of its target.  So a group
  * leaves before its target does, and does not wait for a target that will not come.  graph.c refuses circles of strong affinities;
  * `depth` ends the search if a table has one anyway. */
-#include "base/feature.h"
 #include "core/rgm/boot.h"
-#include "core/rgm/compatibility.h"
 #include "core/rgm/copies.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/election.h"
@@ -691,8 +689,7 @@ nodeset rg_goal(const struct rgm *rgm, const struct rgm_rg *rg)
 /* The first giveover of a resource within Pingpong_interval may go back to a node that another resource has left. */
 static bool may_go_back(const struct rgm_rs *by, long long interval_s)
 {
-	return by && level_has(by->rg->rgm->level, FEATURE_RESOURCE_GIVEOVER) &&
-	       (!by->all.gave_over || by->rg->rgm->now_ms - by->all.gave_over >= interval_s * 1000);
+	return by && (!by->all.gave_over || by->rg->rgm->now_ms - by->all.gave_over >= interval_s * 1000);
 }
 
 /* True: the group may not move to this node, and `why` says the reason.  giveover: NULL for other moves. */
@@ -706,7 +703,7 @@ static bool why_not_go(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t 
 		return false;
 	if (nodeset_has(giveover->refused, id))
 		return why_not(why, REASON_CHECK_REFUSED, NULL);
-	if (!rg->all.on[id].gave_over || ago_ms >= interval_s * 1000 || (may_go_back(giveover->by, interval_s) && !rg_is_as_0_3(rg)))
+	if (!rg->all.on[id].gave_over || ago_ms >= interval_s * 1000 || may_go_back(giveover->by, interval_s))
 		return false;
 	return why_not(why, REASON_GAVE_OVER_LATELY, FIELDS(.count = ago_ms / 1000, .seconds = interval_s));
 }

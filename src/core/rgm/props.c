@@ -228,8 +228,6 @@ static const struct prop_info group_props[] = {
 	  .help = "Files and directories that must be the same on all its nodes, besides those that its resources name" },
 	{ .name = "Excluded_files", .type = PROP_STRINGARRAY, .dflt = "", .always = true, ANY,
 	  .help = "Paths or patterns among these that may differ, and that no sync copies" },
-	{ .name = "Compatibility", .type = PROP_ENUM, .dflt = "Auto", .enums = "Auto,0.3.0,0.4.0", .always = true, ANY,
-	  .help = "The release whose behaviour its agents and scripts get; Auto: as the cluster's property says" },
 	{ .name = "RG_project_name", .type = PROP_STRING, .dflt = "default", .always = true, ANY, .help = "Project of /etc/project" },
 	{ .name = "RG_slm_type", .type = PROP_ENUM, .dflt = "manual", .enums = "automated,manual", .always = true, ANY,
 	  .help = "automated: the other RG_slm properties apply" },
@@ -250,7 +248,7 @@ static const struct prop_info group_props[] = {
 	  .help = "Set by the suspend and resume commands" },
 };
 
-/* Other accepted names of group properties (of older releases, or of the tag), and other accepted spellings of values. */
+/* Other names of group properties, and other spellings of values, that Sun Cluster has. */
 static const struct { const char *other, *name; } group_prop_aliases[] = {
 	{ "RG_slm_cpu",      "RG_slm_CPU_SHARES"             },
 	{ "Impl_net_depend", "Implicit_network_dependencies" },
@@ -262,7 +260,7 @@ static const struct { const char *prop, *other, *value; } value_aliases[] = {
 size_t resource_prop_count(void) { return ARRAY_SIZE(resource_props); }
 bool group_prop_is_new(const char *name)
 {
-	return text_has_word("Takeover_after Site Max_patience Drain_timeout Hot_standby Compared_files Excluded_files Compatibility", " ", name);
+	return text_has_word("Takeover_after Site Max_patience Drain_timeout Hot_standby Compared_files Excluded_files", " ", name);
 }
 
 size_t group_prop_count(void) { return ARRAY_SIZE(group_props); }

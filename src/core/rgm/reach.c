@@ -1,6 +1,5 @@
 #include "core/rgm/reach.h"
 
-#include "base/feature.h"
 #include "base/plain.h"
 #include "core/rgm/message.h"
 #include "core/rgm/standbys.h"
@@ -13,7 +12,7 @@ uint32_t reach_probed_node(const struct rgm_rs *rs)
 
 	if (nodeset_count(ring) < 2) /* a single instance needs a prober, too */
 		ring = able;
-	if (!level_has(rgm->level, FEATURE_SCALABLE_REACH) || !nodeset_has(ring, rgm->self))
+	if (!nodeset_has(ring, rgm->self))
 		return 0;
 	return nodeset_next(ring, rgm->self) ?: nodeset_next(ring, 0);
 }
@@ -128,7 +127,7 @@ static bool find_knock(const struct rgm_rs *rs, struct rgm_knock *ret)
 
 bool rgm_next_knock(const struct rgm *rgm, size_t *cursor, struct rgm_knock *ret)
 {
-	while (level_has(rgm->level, FEATURE_FAILOVER_REACH) && *cursor < rgm->resource_count)
+	while (*cursor < rgm->resource_count)
 		if (find_knock(rgm->resources[(*cursor)++], ret))
 			return true;
 	return false;

@@ -1,8 +1,8 @@
 /* Do clients reach an instance of a scalable service?  The nodes of the service form a ring, and each probes
  * the instance of the next one.  So each instance has one prober, which alone sets and clears its fault.
- * The fault is only shown: a firewall may refuse the nodes and accept the clients.  Needs level 2.
+ * The fault is only shown: a firewall may refuse the nodes and accept the clients.
  *
- * From level 4 on, the same ring probes failover services.  Their firewalls often refuse the nodes, so only a
+ * The same ring probes failover services.  Their firewalls often refuse the nodes, so only a
  * service that was reached before gets a fault, and its status is then UNKNOWN. */
 #pragma once
 #include "core/rgm/model.h"

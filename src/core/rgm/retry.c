@@ -1,6 +1,5 @@
 #include "core/rgm/retry.h"
 
-#include "base/feature.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/index.h"
 #include "core/rgm/placement.h"
@@ -95,8 +94,7 @@ bool retry_decide(struct rgm_rg *rg, struct rgm_decision *ret)
 {
 	struct rgm *rgm = rg->rgm;
 	/* In a forecast the new attempt would always succeed. */
-	nodeset nodes =
-		level_has(rgm->level, FEATURE_START_RETRY) && !rgm->is_forecast ? failed_nodes(rg) : 0;
+	nodeset nodes = rgm->is_forecast ? 0 : failed_nodes(rg);
 	int64_t due;
 
 	rg->president.awaits_retry = nodes && lacks_instances(rg);

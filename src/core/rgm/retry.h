@@ -1,5 +1,5 @@
 /* Failed starts rule nodes out.  The president tries these nodes again: at once when a disk, a network or a
- * group that is needed has changed since, and else after pauses that grow.  Needs level 2. */
+ * group that is needed has changed since, and else after pauses that grow. */
 #pragma once
 #include "core/rgm/model.h"
 

@@ -28,6 +28,7 @@ void rgm_reset(struct rgm *rgm);                /* removes all state; the pointe
 
 /* ---- configuration: from CCR tables ---- */
 bool rgm_table_is_managed(const json_t *group);
+void group_resources(const json_t *group, struct strlist *ret);        /* adds the names of the resources in its table */
 /* Loads a table: infrastructure, rgm_rt_* or rgm_rg_*.  Other tables are ignored.  data NULL: the table was removed.  -EINVAL: the table is invalid,
  * and nothing was changed. */
 int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_t *data, struct core_update *u,

@@ -82,7 +82,6 @@ struct rt {
 					 * order of the table; Type_version and the query-only ones are not among them */
 	size_t param_count;
 	bool   is_logical_hostname, is_shared_address, is_device_group, is_filesystem, is_loghost, is_nfs;
-	bool   has_wide_syntax;         /* its RTR text needs FEATURE_WIDE_RTR_SYNTAX */
 	struct strlist installed_nodes; /* empty: all */
 };
 
@@ -144,7 +143,7 @@ const struct prop_info *group_prop_at(size_t i);
 int prop_check(const struct prop_info *info, const char *value, char **ret, struct err *err);
 int rt_param_check(const struct rt_param *param, const char *value, char **ret, struct err *err);
 
-/* Release 0.1.0 did not have this property of groups.  It is shown, exported and passed to agents only when it is set. */
+/* Sun Cluster does not have this property of groups.  It is shown, exported and passed to agents only when it is set. */
 bool group_prop_is_new(const char *name);
 /* What the request resource_change takes with the argument "running". */
 #define PROPS_OF_RUNNING_SERVICES \

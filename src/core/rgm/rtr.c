@@ -390,10 +390,8 @@ static int parse_statement(struct rtr_parser *p)
 	if (list.n)
 		pos = list.v[0].pos;
 	*statement_pos(p, s) = pos;
-	if (s->info->type != PROP_STRING && s->info->type != PROP_STRINGARRAY && (!list.n || (list.n == 1 && !*list.v[0].text))) {
-		p->rt->has_wide_syntax = true;
+	if (s->info->type != PROP_STRING && s->info->type != PROP_STRINGARRAY && (!list.n || (list.n == 1 && !*list.v[0].text)))
 		return 0;               /* an empty value means the default */
-	}
 	return s->store(p, s, &list, pos);
 }
 
@@ -646,7 +644,6 @@ static void parse_text(const char *text, size_t len, const char *file, struct re
 	collect_params(&p);
 	rtr_read_holds(&p);
 	rtr_read_tools(&p);
-	p.rt->has_wide_syntax |= reading->sun_values;
 	reading->rt = TAKE_PTR(p.rt);
 }
 

@@ -83,6 +83,4 @@ void rtr_read_tools(struct rtr_parser *p)
 {
 	p->rt->tools = p->lexer.tools;
 	p->lexer.tools = (struct strlist){ 0 };
-	if (!p->rt->tools.n)
-		strlist_split(&p->rt->tools, known_tools(p->rt->vendor, p->rt->base) ?: "", " ");
 }

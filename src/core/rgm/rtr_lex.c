@@ -195,7 +195,7 @@ static int directive_condition(struct rtr_lexer *lexer, enum upgrade_cond *ret, 
 			 "WHEN_UNMANAGED or AT_CREATION", value_shown(shown, lexer->s, n));
 }
 
-/* It makes no token, because it may stand anywhere: for older releases it is a comment. */
+/* It makes no token, because it may stand anywhere: for Sun Cluster it is a comment. */
 static void directive_words(struct rtr_lexer *lexer, struct strlist *words)
 {
 	for (skip_blanks(lexer); !at_line_end(lexer->s, lexer->end) && *lexer->s != '#'; skip_blanks(lexer)) {

@@ -85,7 +85,6 @@ static int parse_optional_value(struct rtr_parser *p, struct bracket *b, enum at
 
 	*ret = "";
 	r = rtr_at(p, RTR_SEMICOLON) ? rtr_next(p) : parse_attr_value(p, b, attr, list, ret);
-	p->rt->has_wide_syntax |= !**ret;
 	return r;
 }
 
@@ -102,7 +101,6 @@ static int parse_flag(struct rtr_parser *p, struct bracket *b, enum attr attr)
 	if (r < 0)
 		return r;
 	b->is_void[attr] = strieq(value, "FALSE");
-	p->rt->has_wide_syntax |= b->is_void[attr];
 	if (!b->is_void[attr] && !strieq(value, "TRUE"))
 		return rtr_fail(p, b->pos[attr], "%s is a flag; write it alone, or leave it out", attrs[attr].name);
 	b->pos[attr] = keyword;
@@ -133,7 +131,6 @@ static int add_literal(struct rtr_parser *p, struct bracket *b)
 	if (!*p->token.text || strlen(p->token.text) > OBJECT_NAME_MAX)
 		return rtr_fail(p, p->token.pos, "ENUM literal %s: use at least 1 and at most %d bytes", rtr_token_shown(shown, &p->token),
 				OBJECT_NAME_MAX);
-	p->rt->has_wide_syntax |= !object_name_valid(p->token.text);
 	for (size_t i = 0; i < b->literals.n; i++)
 		if (strieq(b->literals.v[i], p->token.text))
 			return rtr_fail(p, p->token.pos, "ENUM literal %s is given a second time (case does not count); keep one",
@@ -397,10 +394,8 @@ static int check_system_bracket(struct rtr_parser *p, const struct bracket *b, c
 
 	if (!resource_prop_in_rtr(info))
 		return rtr_fail(p, b->name.pos, "%s is set by the cluster and cannot be declared; leave the bracket out", info->name);
-	if (method != METHOD_COUNT && !p->rt->methods[method]) {
+	if (method != METHOD_COUNT && !p->rt->methods[method])
 		rtr_warn(&p->lexer, b->name.pos, "%s has no effect, because the type has no method %s", info->name, rt_method_names[method]);
-		p->rt->has_wide_syntax = true;
-	}
 	if (p->system[info - resource_prop_at(0)].name)
 		return rtr_fail(p, b->name.pos, "property %s is declared a second time; keep one", info->name);
 	for (enum attr attr = 0; attr < ATTR_COUNT; attr++)

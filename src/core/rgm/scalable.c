@@ -188,7 +188,7 @@ static const struct rgm_rs *before_change(const struct rgm_rg *old, const struct
 	return rs->rg != rg ? rs : old ? rg_rs_find(old, rs->name) : NULL;
 }
 
-/* Release 0.1.0 has accepted such pairs, so one that exists already does not block other changes. */
+/* A pair that the tables have already does not block other changes. */
 static int check_pair(const struct rgm_rg *old, const struct rgm_rg *rg, const struct rgm_rs *service, const struct rgm_rs *plain, struct err *err)
 {
 	_cleanup_free_ char *port = NULL;

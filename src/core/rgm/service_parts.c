@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/type_name.h"
+#include "core/rgm/rgm.h"
 #include "core/rgm/rt_impl.h"
 
 const char *const service_part_names[PART_COUNT] = {
@@ -153,15 +154,8 @@ static void complete(const char *group, const json_t *before, json_t *after, con
 void service_keys_complete(const char *group, const json_t *before, json_t *after)
 {
 	_cleanup_(strlist_done) struct strlist resources = { 0 };
-	const char *key;
-	json_t *value;
 
-	json_object_foreach(after, key, value) {
-		const char *rs = text_after(key, "rs."), *dot = rs ? strchr(rs, '.') : NULL;
-
-		if (dot && streq(dot, ".type"))
-			strlist_take(&resources, xstrndup(rs, (size_t)(dot - rs)));
-	}
+	group_resources(after, &resources);
 	for (size_t i = 0; i < resources.n; i++)
 		if (!value_of(after, resources.v[i], SERVICE_PART_KEY))
 			complete(group, before, after, resources.v[i]);

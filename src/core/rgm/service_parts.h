@@ -5,9 +5,8 @@
  *   rs.web-ip.service      = web
  *   rs.web-ip.service_part = address
  *
- * A resource without them counts by the convention of release 0.4.0: its name, and the description that it
- * was created with.  From level 5 on, a request that could change that result stores it first.  So the commit
- * of the level changes no table of a group, and a new description does not change a service. */
+ * A resource without them counts by a convention: its name, and the description that it was created with.  A
+ * request that could change that result stores it first, so a new description does not change a service. */
 #pragma once
 #include <jansson.h>
 

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/old_texts.h"
 
 #define OPTIONAL .optional = true       /* members that are 0 or empty are left out */
 
@@ -116,7 +115,7 @@ static void read_instance_values(const json_t *from, struct rgm_rs *rs)
 		}
 }
 
-/* with_codes: also what release 0.1.0 does not have. */
+/* with_codes: also what the digest leaves out. */
 static json_t *group_snapshot(const struct rgm_rg *rg, bool with_codes)
 {
 	json_t *group = json_object(), *resources = json_object();
@@ -206,10 +205,9 @@ static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
 	rg->all.has_sessions = ju_bool(o, "has_sessions", false);
 	rg_set_findings(rg, ju_arr(o, "findings"));
 	json_decref(rg->all.reason);
-	rg->all.reason = reason_or_old(ju_obj(o, "reason"), rg->all.why);
+	rg->all.reason = json_incref(ju_obj(o, "reason"));
 	if (r == 0)
 		r = read_by_node(o, rg_node_fields, rg->rgm->known, rg->all.on, sizeof rg->all.on[0], err);
-	rg->all.ran_on = rg->all.ran_on ?: nodeset_next(rg_nodes_in(rg, RG_MASK_ONLINE), 0);    /* release 0.2.0 does not note it */
 	for (size_t i = 0; i < rg->rs_count && r == 0; i++)
 		r = restore_resource(rg->rs[i], ju_obj(ju_obj(o, "rs"), rg->rs[i]->name), err);
 	return r < 0 ? err_prefix(err, r, "resource group %s", rg->name) : 0;

@@ -1,7 +1,6 @@
 #include "core/rgm/things.h"
 
 #include "base/disk_names.h"
-#include "base/feature.h"
 #include "base/paths.h"
 #include "core/ccr/ccr.h"
 #include "core/dev/disktable.h"
@@ -368,6 +367,6 @@ void things_add_wanted(const struct rgm_rs *rs, struct taken *taken)
 	rs_mount_points(rs, &points);
 	for (size_t i = 0; i < points.n; i++)
 		things_add_point(rs, points.v[i], taken);
-	if (rs_is_watched(rs) && level_has(rgm->level, FEATURE_HOLDINGS) && switch_nodes(rs, &rs->enabled))
+	if (rs_is_watched(rs) && switch_nodes(rs, &rs->enabled))
 		things_add_unseen(rs, taken);
 }

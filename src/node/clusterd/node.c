@@ -6,7 +6,6 @@
 #include <errno.h>
 
 #include "base/clock.h"
-#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/log.h"
@@ -117,8 +116,7 @@ static void check_groups(struct node *node)
 	_cleanup_json_ json_t *request = NULL;
 	struct engine_update u;
 
-	if (!engine_is_ready(node->engine) || !level_has(cmm_level(cmm), FEATURE_GROUP_CHECKS) ||
-	    node->stopping)
+	if (!engine_is_ready(node->engine) || node->stopping)
 		return;
 	request = check_schedule_request(
 		&node->checks, &(struct check_facts){ .now_ms = uv_now(node->loop),

@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "node/bus/packing.h"
@@ -54,7 +53,6 @@ void node_send(struct node *node, const json_t *message)
 	size_t len = strlen(text);
 
 	if (len > PACK_BYTES && len <= BUS_MESSAGE_MAX &&
-	    level_has(cmm_level(engine_cmm(node->engine)), FEATURE_PACKING) &&
 	    !streq(ju_str(message, "t", ""), cmm_messages[CMM_HELLO].name))
 		packed = packing_pack(text, &len);
 	if (bus_send(node->bus, packed ?: text, len) < 0)

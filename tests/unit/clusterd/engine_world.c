@@ -246,10 +246,9 @@ static json_t *infrastructure(void)
 {
 	json_t *table = ju_pack("{ss,ss}", "cluster.name", "c", "cluster.properties.takeover_time", "640");
 
-	if (w.policy) {
-		infra_set_cluster(table, CLUSTER_LEVEL, "2");
+	ju_set_new(table, "cluster.properties.level", json_sprintf("%u", w.stored_level ?: CMM_LEVEL_MIN));
+	if (w.policy)
 		infra_set_cluster(table, CLUSTER_FENCING_POLICY, w.policy);
-	}
 	if (w.heartbeat_ms) {
 		_cleanup_free_ char *ms = xasprintf("%u", w.heartbeat_ms);
 

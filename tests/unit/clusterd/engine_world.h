@@ -29,7 +29,8 @@ extern struct engine_world {
 	bool     shared_disk;           /* all nodes share the disk d1 */
 	bool     scsi2;                 /* only nodes 2 and 3 do, with SCSI-2 reservations; keys: the nodes that it lets in */
 	unsigned resets;                /* of that disk */
-	const char *policy;             /* fencing_policy, at level 2; NULL: level 1 */
+	const char *policy;             /* fencing_policy; NULL: the default */
+	uint32_t stored_level;          /* of the nodes that boot next; 0: that of the last release */
 	uint32_t level_max;             /* of the nodes that boot next; 0: that of this software */
 	unsigned heartbeat_ms;          /* heartbeat_timeout; 0: nodes do not park */
 	nodeset  unheard;               /* beats from and to these nodes are lost */

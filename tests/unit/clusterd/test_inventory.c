@@ -94,14 +94,6 @@ static void test_a_new_disk_gets_only_a_name(void **state)
 	assert_string_equal(ask(ju_pack("{ss,ss}", "op", "disk_remove", "name", "d2")), "disk d2 is not claimed; first: cldevice populate d2");
 }
 
-static void test_no_names_at_level_1(void **state)
-{
-	(void)state;
-	world_with_a_disk(3);
-	report_everywhere();
-	assert_null(ccr_table(engine_ccr(w.engine[1]), UNCLAIMED_TABLE));
-}
-
 static void test_a_node_without_its_disks_reboots(void **state)
 {
 	(void)state;
@@ -173,7 +165,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		T(test_all_members_know_all_disks), T(test_a_node_without_its_disks_reboots), T(test_a_short_fault_does_not_matter),
 		T(test_no_node_reboots_when_all_have_lost_the_disk), T(test_the_rest_keeps_its_quorum), T(test_no_second_reboot),
-		T(test_a_new_disk_gets_only_a_name), T(test_no_names_at_level_1),
+		T(test_a_new_disk_gets_only_a_name),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -203,7 +203,7 @@ void boot(uint32_t id)
 	struct cmm_config config = { .self = id, .incarnation = id * 100 + ++n->boots, .epoch = n->epoch,
 				     .synced = n->synced, .seen = n->seen, .seen_stamp = n->stamp, .amnesia = n->amnesia, .clean = n->clean,
 				     .level_min = n->level_min, .level_max = n->level_max,
-				     .votes = { .configured = w.configured, .generation = n->generation, .level = MAX(n->level, w.level),
+				     .votes = { .configured = w.configured, .generation = n->generation, .level = n->level ?: CMM_LEVEL_MIN,
 						.takeover_ms = n->takeover_ms ? n->takeover_ms : 640,
 						.heartbeat_ms = w.heartbeat_ms, .heartbeat_highest_ms = w.heartbeat_ms,
 			   .takeover_highest_ms = w.takeover_highest_ms, .fence = w.fence,

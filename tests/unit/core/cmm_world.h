@@ -21,7 +21,7 @@ struct cmm_node {
 	uint32_t takeover_ms;           /* takeover_time of its configuration; 0: 640 */
 	uint64_t synced;                /* newest epoch whose configuration it has */
 	uint32_t level_min, level_max;  /* of its software; 0, 0: this release */
-	uint32_t level;                 /* in its configuration */
+	uint32_t level;                 /* in its configuration; 0: that of the last release */
 	bool     withdrawn;
 	bool     amnesia;               /* a part of the configuration is damaged */
 	uint64_t seen, stamp;           /* newest epoch in force, as stored on its disk */
@@ -55,7 +55,6 @@ extern struct cmm_world {
 	nodeset  fence;
 	bool     fence_required;
 	uint32_t startup_delay_ms;
-	uint32_t level;                 /* the least in all configurations */
 	const char *unfence_error;      /* NULL: unfencing works at once */
 } w;
 

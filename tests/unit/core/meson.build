@@ -39,6 +39,7 @@ foreach name, parts : {
   'rgm_ops':    [['rgm_world.c'], [ops_dep]],
   'rgm_values': [['rgm_world.c'], [ops_dep]],
   'config_change': [['rgm_world.c'], [ops_dep]],
+  'migration':  [[], [migration_dep]],
   'rgm_api':    [['rgm_world.c'], [ops_dep]],
 }
   test('core-' + name.replace('_', '-'), executable('test_' + name, ['test_' + name + '.c'] + parts[0],

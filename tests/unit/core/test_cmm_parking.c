@@ -12,10 +12,9 @@
 #define SOON	  (2 * (uint64_t)LEASE)
 
 /* It has run for so long that the promises of its boot are over. */
-static void parking_cluster(uint32_t level, nodeset fence)
+static void parking_cluster(nodeset fence)
 {
 	world(3);
-	w.level = level;
 	w.fence = fence;
 	w.heartbeat_ms = HEARTBEAT;
 	FOR_EACH_NODE(id, N(1, 2, 3))
@@ -42,7 +41,7 @@ static void lose_node_3(void)
 static void test_all_go_on_after_a_hiccup(void **state)
 {
 	(void)state;
-	parking_cluster(2, 0);
+	parking_cluster(0);
 	cut_all_links(6000);
 	FOR_EACH_NODE(id, N(1, 2, 3))
 		assert_true(cmm_is_parked(w.node[id].cmm, w.now) && !w.node[id].panic[0]);
@@ -60,7 +59,7 @@ static void test_all_go_on_after_a_hiccup(void **state)
 static void test_a_straggler_is_not_awaited_for_ever(void **state)
 {
 	(void)state;
-	parking_cluster(2, 0);
+	parking_cluster(0);
 	cut_all_links(2000);
 	view(N(1, 2));
 	run_for(FORMATION + SOON);
@@ -72,7 +71,7 @@ static void test_dead_in_two_steps(void **state)
 	uint64_t lost_ms;
 
 	(void)state;
-	parking_cluster(2, 0);
+	parking_cluster(0);
 	lost_ms = w.now;
 	lose_node_3();
 	assert_true(seen_by(2)->lost == 0 && seen_by(2)->parked == N(3));
@@ -93,7 +92,7 @@ static void test_dead_in_two_steps(void **state)
 static void test_a_new_incarnation_ends_the_wait(void **state)
 {
 	(void)state;
-	parking_cluster(2, 0);
+	parking_cluster(0);
 	lose_node_3();
 	power_off(3);
 	boot(3);
@@ -107,7 +106,7 @@ static void test_a_joiner_learns_who_is_parked(void **state)
 	_cleanup_json_ json_t *snapshot = NULL;
 
 	(void)state;
-	parking_cluster(2, 0);
+	parking_cluster(0);
 	lose_node_3();
 	snapshot = cmm_snapshot(w.node[1].cmm);
 	power_off(2);
@@ -121,7 +120,7 @@ static void test_a_joiner_learns_who_is_parked(void **state)
 static void test_fenced_at_the_second_deadline(void **state)
 {
 	(void)state;
-	parking_cluster(2, N(1, 2, 3));
+	parking_cluster(N(1, 2, 3));
 	lose_node_3();
 	run_for(HEARTBEAT - 2 * SOON);
 	assert_int_equal(w.node[3].fence_orders, 0);
@@ -132,7 +131,7 @@ static void test_fenced_at_the_second_deadline(void **state)
 static void test_fenced_at_once_when_a_group_waits(void **state)
 {
 	(void)state;
-	parking_cluster(2, N(1, 2, 3));
+	parking_cluster(N(1, 2, 3));
 	lose_node_3();
 	cmm_set_awaited(w.node[1].cmm, N(3));
 	step(1, (struct cmm_event){ .type = CMM_EV_TIMER });
@@ -148,7 +147,7 @@ static void test_fenced_at_once_when_a_group_waits(void **state)
 static void test_a_parked_president_fences_nobody(void **state)
 {
 	(void)state;
-	parking_cluster(2, N(1, 2, 3));
+	parking_cluster(N(1, 2, 3));
 	lose_node_3();
 	assert_true(cmm_fence_wanted(w.node[1].cmm, 3, cmm_lost_incarnation(w.node[1].cmm, 3)));
 	power_off(2);

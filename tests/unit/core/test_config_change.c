@@ -44,19 +44,13 @@ static json_t *all_tables(void)
 	return tables;
 }
 
-static void begin_at(const char *level, const char *groups)
+static void begin(const char *groups)
 {
 	world_new(2, groups);
 	world_load("infrastructure",
-		   ju_pack("{ss,ss,ss}", "cluster.nodes.1.name", "node1", "cluster.nodes.2.name", "node2",
-			   "cluster.properties.level", level));
+		   ju_pack("{ss,ss}", "cluster.nodes.1.name", "node1", "cluster.nodes.2.name", "node2"));
 	world_settle();
 	(void)world_trace();
-}
-
-static void begin(const char *groups)
-{
-	begin_at("3", groups);
 }
 
 /* says: a part of the refusal; NULL: success.  After a refusal all tables are as before. */
@@ -229,11 +223,11 @@ static void test_nothing_is_removed_while_it_runs(void **state)
 
 /* Moves both groups to node2, and sends the request.  Returns the id of the request when `a` has stopped,
  * and Stop of `b` still runs. */
-static const char *begin_slow_plan(const char *level, const char *request)
+static const char *begin_slow_plan(const char *request)
 {
 	static char id[64];
 
-	begin_at(level, "g: a full\nh: b full");
+	begin("g: a full\nh: b full");
 	assert_int_equal(world_ask_text(2, SWITCH("g", "node2")).code, 0);
 	assert_int_equal(world_ask_text(2, SWITCH("h", "node2")).code, 0);
 	world_slow("2:b.Stop");
@@ -254,7 +248,7 @@ static const char *state_of_a_after(int64_t ms)
 
 static void test_group_goes_ahead_of_a_slow_stop(void **state)
 {
-	const char *id = begin_slow_plan("3", BESIDE_B(NEW_USER("a")));
+	const char *id = begin_slow_plan(BESIDE_B(NEW_USER("a")));
 
 	(void)state;
 	assert_string_equal(state_of_a_after(1000), "OFFLINE");
@@ -270,14 +264,14 @@ static void test_group_goes_ahead_of_a_slow_stop(void **state)
 static void test_group_that_names_another_waits(void **state)
 {
 	(void)state;
-	(void)begin_slow_plan("3", BESIDE_B(NEW_USER("a") "," NEEDS("a", "b")));
+	(void)begin_slow_plan(BESIDE_B(NEW_USER("a") "," NEEDS("a", "b")));
 	assert_string_equal(state_of_a_after(2000), "OFFLINE");
 	assert_null(json_object_get(world_table("rgm_rg_g"), "rs.a.ext.User"));
 }
 
 static void test_what_went_ahead_is_undone(void **state)
 {
-	const char *id = begin_slow_plan("3", BESIDE_B(NEW_USER("a")));
+	const char *id = begin_slow_plan(BESIDE_B(NEW_USER("a")));
 
 	(void)state;
 	assert_string_equal(state_of_a_after(2000), "STARTING");
@@ -290,26 +284,20 @@ static void test_what_went_ahead_is_undone(void **state)
 
 static void test_dead_president_is_dropped_during_its_plan(void **state)
 {
-	(void)state;
-	for (int is_new = 0; is_new < 2; is_new++) {
-		const char *drop;
+	const char *drop;
 
-		(void)begin_slow_plan(is_new ? "4" : "3", BESIDE_B(NEW_USER("a")));
-		world_crash(1);
-		world_dead(1);
-		drop = world_request(
-			2,
-			world_json(
-				"{'op':'group_change','rg':'h','force':true,'props':{'Nodelist':'node2'}}"));
-		world_deliver();
-		assert_int_equal(world_answer(drop).code, is_new ? 0 : SCHA_ERR_STATE);
-		assert_string_equal(state_of_a_after(2000), "STARTING");
-		assert_null(json_object_get(world_table("rgm_rg_g"), "rs.a.ext.User"));
-		world_settle();
-		assert_null(world_table(PLAN_TABLE));
-		assert_string_equal(ju_str(world_table("rgm_rg_h"), "rg.prop.Nodelist", ""),
-				    is_new ? "node2" : "");
-	}
+	(void)begin_slow_plan(BESIDE_B(NEW_USER("a")));
+	world_crash(1);
+	world_dead(1);
+	drop = world_request(
+		2, world_json("{'op':'group_change','rg':'h','force':true,'props':{'Nodelist':'node2'}}"));
+	world_deliver();
+	assert_int_equal(world_answer(drop).code, 0);
+	assert_string_equal(state_of_a_after(2000), "STARTING");
+	assert_null(json_object_get(world_table("rgm_rg_g"), "rs.a.ext.User"));
+	world_settle();
+	assert_null(world_table(PLAN_TABLE));
+	assert_string_equal(ju_str(world_table("rgm_rg_h"), "rg.prop.Nodelist", ""), "node2");
 }
 
 /* What a Validate method reads. */

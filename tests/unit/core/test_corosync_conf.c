@@ -46,10 +46,10 @@ static void test_there_and_back(void **state)
 	}
 }
 
-static void test_only_level_3_has_a_calm_ring(void **state)
+static void test_calm_ring(void **state)
 {
-	static const char *const rows[][3] = {
-		{ "2", "enabled", "\ttoken: 70\n" }, { "3", "", "\ttoken: 1070\n" }, { "3", "disabled", "\ttoken: 70\n" },
+	static const char *const rows[][2] = {
+		{ "", "\ttoken: 1070\n" }, { "disabled", "\ttoken: 70\n" },
 	};
 
 	(void)state;
@@ -57,13 +57,13 @@ static void test_only_level_3_has_a_calm_ring(void **state)
 		_cleanup_json_ json_t *table = make_table("220"), *back = NULL;
 		_cleanup_free_ char *text = NULL, *again = NULL;
 
-		infra_set_cluster(table, CLUSTER_LEVEL, rows[i][0]);
-		infra_set_cluster(table, CLUSTER_CALM_RING, rows[i][1]);
+		infra_set_cluster(table, CLUSTER_CALM_RING, rows[i][0]);
 		assert_int_equal(corosync_conf(table, KEYFILE, &text, NULL), 0);
-		assert_non_null(strstr(text, rows[i][2]));
+		assert_non_null(strstr(text, rows[i][1]));
 		assert_int_equal(corosync_conf_read(text, &back, NULL), 0);
 		assert_int_equal(corosync_conf(back, KEYFILE, &again, NULL), 0);
 		assert_string_equal(text, again);
+		assert_string_equal(infra_cluster(back, CLUSTER_LEVEL), "5");
 	}
 }
 
@@ -120,7 +120,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(test_there_and_back), cmocka_unit_test(test_damaged_text),
 					    cmocka_unit_test(test_a_node_with_a_new_address_leaves_first),
-					    cmocka_unit_test(test_only_level_3_has_a_calm_ring) };
+					    cmocka_unit_test(test_calm_ring) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

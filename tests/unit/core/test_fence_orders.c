@@ -19,13 +19,12 @@ static void boot_together(nodeset nodes)
 	run_for(FORMATION + 2 * LEASE);
 }
 
-static void cluster_with_agents(uint32_t level, bool required)
+static void cluster_with_agents(bool required)
 {
 	world(3);
 	w.fence = N(1, 2, 3);
 	w.fence_required = required;
 	w.startup_delay_ms = DELAY;
-	w.level = level;
 	boot_together(N(1, 2, 3));
 	assert_int_equal(seen_by(1)->ready, N(1, 2, 3));
 }
@@ -55,7 +54,7 @@ static bool is_wanted(uint32_t president, uint32_t id)
 static void test_goes_on_after_the_lease(void **state)
 {
 	(void)state;
-	cluster_with_agents(2, false);
+	cluster_with_agents(false);
 	lose(3, N(1, 2));
 	assert_int_equal(seen_by(1)->lost, 0);
 	assert_int_equal(w.node[3].fence_orders, 1);
@@ -73,20 +72,10 @@ static void test_goes_on_after_the_lease(void **state)
 	assert_int_equal(w.node[3].fence_orders, 2);
 }
 
-static void test_ends_with_the_lease_at_level_1(void **state)
-{
-	(void)state;
-	cluster_with_agents(1, false);
-	lose(3, N(1, 2));
-	assert_false(is_wanted(1, 3));
-	agent_ends(1, 3, NULL);
-	assert_int_equal(count_sent(0, "fenced"), 0);
-}
-
 static void test_ends_when_the_node_is_back(void **state)
 {
 	(void)state;
-	cluster_with_agents(2, false);
+	cluster_with_agents(false);
 	lose(3, N(1, 2));
 	boot(3);
 	view(N(1, 2, 3));
@@ -98,7 +87,7 @@ static void test_ends_when_the_node_is_back(void **state)
 static void test_next_president_goes_on(void **state)
 {
 	(void)state;
-	cluster_with_agents(2, false);
+	cluster_with_agents(false);
 	lose(3, N(1, 2));
 	power_off(1);
 	boot(1);
@@ -113,7 +102,7 @@ static void test_next_president_goes_on(void **state)
 static void test_left_in_order_before_a_cold_start(void **state)
 {
 	(void)state;
-	cluster_with_agents(2, true);
+	cluster_with_agents(true);
 	step(3, (struct cmm_event){ .type = CMM_EV_LEAVE });
 	run();
 	lose(3, N(1, 2));
@@ -126,7 +115,7 @@ static void test_left_in_order_before_a_cold_start(void **state)
 static void test_left_and_came_back_before_a_cold_start(void **state)
 {
 	(void)state;
-	cluster_with_agents(2, true);
+	cluster_with_agents(true);
 	step(3, (struct cmm_event){ .type = CMM_EV_LEAVE });
 	run();
 	lose(3, N(1, 2));
@@ -145,7 +134,7 @@ static void test_left_and_came_back_before_a_cold_start(void **state)
 static void test_the_highest_record_is_not_enough(void **state)
 {
 	(void)state;
-	cluster_with_agents(2, true);
+	cluster_with_agents(true);
 	step(3, (struct cmm_event){ .type = CMM_EV_LEAVE });
 	run();
 	lose(3, N(1, 2));
@@ -160,7 +149,7 @@ static void test_the_highest_record_is_not_enough(void **state)
 static void test_a_leaving_president_declares_no_death(void **state)
 {
 	(void)state;
-	cluster_with_agents(2, false);
+	cluster_with_agents(false);
 	power_off(3);
 	view(N(1, 2));
 	run();
@@ -174,7 +163,6 @@ static void test_old_record_does_not_count(void **state)
 	(void)state;
 	world(5);
 	w.fence = N(5);
-	w.level = 2;
 	boot_together(N(1, 2, 3, 4, 5));
 	lose(4, N(1, 2, 3, 5));
 	step(5, (struct cmm_event){ .type = CMM_EV_LEAVE });
@@ -190,7 +178,7 @@ static void test_old_record_does_not_count(void **state)
 static void test_cold_start_waits_for_a_slow_machine(void **state)
 {
 	(void)state;
-	cluster_with_agents(2, true);
+	cluster_with_agents(true);
 	power_off(3);
 	boot_together(N(1, 2));
 	run_for(DELAY - 3 * LEASE);
@@ -204,7 +192,7 @@ static void test_cold_start_waits_for_a_slow_machine(void **state)
 static void test_confirmed(void **state)
 {
 	(void)state;
-	cluster_with_agents(2, true);
+	cluster_with_agents(true);
 	lose(3, N(1, 2));
 	step(1, (struct cmm_event){ .type = CMM_EV_CONFIRMED, .node = 2 });
 	step(2, (struct cmm_event){ .type = CMM_EV_CONFIRMED, .node = 3 });
@@ -222,7 +210,7 @@ static void test_ready_only_when_unfenced(void **state)
 	_cleanup_free_ char *waiting = NULL;
 
 	(void)state;
-	cluster_with_agents(2, false);
+	cluster_with_agents(false);
 	lose(3, N(1, 2));
 	w.unfence_error = "the switch does not answer";
 	boot(3);
@@ -242,7 +230,6 @@ int main(void)
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
 		T(test_goes_on_after_the_lease),
-		T(test_ends_with_the_lease_at_level_1),
 		T(test_ends_when_the_node_is_back),
 		T(test_next_president_goes_on),
 		T(test_left_in_order_before_a_cold_start),

@@ -90,12 +90,12 @@ static void test_mixed_levels_form_at_the_old_one(void **state)
 {
 	(void)state;
 	world(3);
-	install(3, 1, 1, 1);
+	install(3, 5, 5, 5);
 	view(N(1, 2, 3));
 	run_for(1000);
 	assert_true(seen_by(1)->ready == N(1, 2, 3));
-	assert_int_equal(seen_by(1)->level, 1);
-	assert_int_equal(cmm_level(w.node[1].cmm), 1);
+	assert_int_equal(seen_by(1)->level, 5);
+	assert_int_equal(cmm_level(w.node[1].cmm), 5);
 }
 
 static void test_the_old_release_is_excluded_after_the_commit(void **state)
@@ -112,7 +112,8 @@ static void test_the_old_release_is_excluded_after_the_commit(void **state)
 	assert_true(cmm_ignores(w.node[2].cmm, 1));
 	assert_true(w.node[1].withdrawn);
 	assert_true(noted("Node 1 is excluded"));
-	assert_true(nodeset_from_json(ju_arr(last_sent(2, "hello"), "view")) == N(1, 2, 3));
+	view(N(1, 2, 3));
+	run();
 	assert_int_equal(ju_int(last_sent(2, "hello"), "level_min", 0), 2);
 }
 
@@ -128,13 +129,28 @@ static void test_members_go_before_a_newer_joiner(void **state)
 	assert_true(cmm_in_force(w.node[1].cmm));
 	assert_true(seen_by(1)->members == N(1, 2));
 	assert_true(w.node[3].withdrawn);
-	expect_waiting(3, "first upgrade all nodes to a release that supports level 11");
+	expect_waiting(3, "only from the last release");
 
-	install(3, 1, 2, 1);
+	install(3, 1, 5, 5);
 	view(N(1, 2, 3));
 	run_for(1000);
 	assert_true(seen_by(1)->ready == N(1, 2, 3));
 	assert_true(cmm_excluded(w.node[1].cmm) == 0);
+}
+
+static void test_old_tables_keep_a_node_from_the_last_release(void **state)
+{
+	world(3);
+	install(1, 1, 5, 3);
+	install(2, 1, 5, 3);
+	view(N(1, 2));
+	run_for(FORMATION + 1000);
+	install(3, 0, 0, 3);
+	view(N(1, 2, 3));
+	run_for(1000);
+	assert_true(cmm_in_force(w.node[1].cmm) && seen_by(1)->members == N(1, 2));
+	assert_true(w.node[3].withdrawn);
+	expect_waiting(3, "scversions -c");
 }
 
 static void hear(uint32_t to, uint32_t from, const char *text)
@@ -155,7 +171,7 @@ static void test_a_joiner_withdraws_from_the_first_release(void **state)
 	hear(1, 2,
 	     "{\"t\":\"hello\",\"v\":1,\"lv\":[1,1],\"inc\":5,\"epoch\":3,\"ready\":true,\"view\":[1,2]}");
 	assert_true(w.node[1].withdrawn);
-	expect_waiting(1, "node 2 runs release 0.1.0 (commit 3fc49cf, level 0)");
+	expect_waiting(1, "node 2 runs release unknown (commit unknown, level 0)");
 	expect_waiting(1, "cluster shutdown");
 }
 
@@ -168,7 +184,7 @@ static void test_an_unreadable_hello_is_not_waited_for(void **state)
 	run();
 	for (uint32_t to = 1; to <= 2; to++)
 		hear(to, 3,
-		     "{\"t\":\"hello\",\"release\":\"9\",\"commit\":\"x\",\"level_min\":1,\"level_max\":2,"
+		     "{\"t\":\"hello\",\"release\":\"9\",\"commit\":\"x\",\"level_min\":1,\"level_max\":5,"
 		     "\"ready\":false,\"view\":[1,2,3]}");
 	run_for(FORMATION + 1000);
 	assert_true(seen_by(1)->ready == N(1, 2));
@@ -197,6 +213,7 @@ int main(void)
 		cmocka_unit_test_teardown(test_mixed_levels_form_at_the_old_one, world_done),
 		cmocka_unit_test_teardown(test_the_old_release_is_excluded_after_the_commit, world_done),
 		cmocka_unit_test_teardown(test_members_go_before_a_newer_joiner, world_done),
+		cmocka_unit_test_teardown(test_old_tables_keep_a_node_from_the_last_release, world_done),
 		cmocka_unit_test_teardown(test_a_joiner_withdraws_from_the_first_release, world_done),
 		cmocka_unit_test_teardown(test_an_unreadable_hello_is_not_waited_for, world_done),
 		cmocka_unit_test_teardown(test_a_hello_begins_with_the_greeting, world_done),

@@ -237,11 +237,8 @@ static void test_a_pause_of_the_node_is_no_hang(void **state)
 
 static void test_the_commit_brings_the_judge(void **state)
 {
-	int64_t level = feature_level(FEATURE_HEALTH);
-
-	assert_ptr_equal(health_policy_for(false, level), &policy_of_sun);
-	assert_ptr_equal(health_policy_for(true, level - 1), &policy_of_0_4);
-	assert_ptr_equal(health_policy_for(true, level), &policy_of_evidence);
+	assert_ptr_equal(health_policy_for(false), &policy_of_sun);
+	assert_ptr_equal(health_policy_for(true), &policy_of_evidence);
 }
 
 static void test_only_a_plain_url_probe_is_recognised(void **state)

@@ -229,7 +229,7 @@ static void test_modes(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(modes); i++) {
-		_cleanup_free_ char *group = xasprintf("g Compatibility=0.4.0: a app - %s", modes[i].mode);
+		_cleanup_free_ char *group = xasprintf("g: a app - %s", modes[i].mode);
 		_cleanup_free_ char *request = xasprintf("{'op':'control','tag':'%s','rg':'g','rs':'a'}", modes[i].tag);
 
 		world_new(2, group);

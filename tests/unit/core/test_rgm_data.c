@@ -195,7 +195,7 @@ static void test_a_shorter_nodelist_does_not_end_the_wait(void **state)
 	assert_int_equal(rg_data_holders(rg_find(rgm, "raw")), node_bit(2));
 }
 
-/* ---- level 3: nodes say what they hold ---- */
+/* ---- nodes say what they hold ---- */
 
 static void says(uint32_t node, const char *groups, const char *seen)
 {
@@ -239,7 +239,6 @@ static const struct {
 
 static void test_holders(void **state)
 {
-	rgm->level = feature_level(FEATURE_HOLDINGS);
 	rgm_set_parked(rgm, node_bit(2), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(holder_rows); i++) {
 		load("rgm_rg_g", NULL);
@@ -255,7 +254,6 @@ static void test_holders(void **state)
 
 static void test_other_properties_may_take_other_things(void **state)
 {
-	rgm->level = feature_level(FEATURE_HOLDINGS);
 	group("g", PLUS, "FilesystemMountPoints=/a", "Auto");
 	says(1, "{}", SEEN("\"disk d1\": \"fenced_disk\""));
 	group("g", PLUS, "FilesystemMountPoints=/a", "Auto");
@@ -268,7 +266,6 @@ static void test_other_properties_may_take_other_things(void **state)
 
 static void test_a_watched_start_may_take_anything(void **state)
 {
-	rgm->level = feature_level(FEATURE_HOLDINGS);
 	group("g", "SUNW.gds", "", "Auto");
 	says(1, "{}", SEEN(""));
 	assert_int_equal(rgm_lease_load(rgm), LEASE_LOAD_NONE);
@@ -285,7 +282,7 @@ static void test_a_declared_disk_does_not_end_the_watch(void **state)
 	assert_false(rs_is_watched(rs_find(rgm, "h")));
 }
 
-/* A release before 0.3.0 has accepted any text there, so a wrong directive is no error. */
+/* For Sun Cluster it is a comment, so a wrong directive is no error. */
 static void test_the_directive(void **state)
 {
 	static const struct {

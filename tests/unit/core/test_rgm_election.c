@@ -8,7 +8,6 @@
 
 #include <cmocka.h>
 
-#include "base/infrastructure.h"
 #include "core/ops/ops.h"
 #include "core/rgm/election.h"
 #include "scha_err.h"
@@ -39,12 +38,7 @@ static void refused(const char *request, scha_err_t code, const char *says)
 /* The resource r is online on node1 in term 1. */
 static void begin(void)
 {
-	json_t *infrastructure;
-
 	world_new(3, "g: a svc\nmany RG_mode=SCALABLE Maximum_primaries=2: b svc");
-	infrastructure = json_deep_copy(world_table("infrastructure"));
-	infra_set_cluster(infrastructure, CLUSTER_LEVEL, "2");
-	world_load("infrastructure", infrastructure);
 	world_output("position: 0 0");
 	must(TYPE_ADD("POSITION = position; PRENET_START = promote;"));
 	must(OFF("g"));
@@ -331,12 +325,7 @@ static void test_refusals(void **state)
 
 static void test_terms_are_skipped_only_while_the_group_is_off(void **state)
 {
-	json_t *infrastructure;
-
 	begin();
-	infrastructure = json_deep_copy(world_table("infrastructure"));
-	infra_set_cluster(infrastructure, CLUSTER_LEVEL, "4");
-	world_load("infrastructure", infrastructure);
 	refused("{'op':'record_skip','rs':'r','term':20}", SCHA_ERR_STATE, "must be offline");
 	must(OFF("g"));
 	must("{'op':'record_skip','rs':'r','term':20}");
@@ -360,18 +349,6 @@ static void test_a_holder_in_standby_loses_a_tie(void **state)
 	assert_int_equal(record().holder, 2);
 }
 
-static void test_level_1_has_no_elections(void **state)
-{
-	world_new(2, "g: a svc");
-	world_settle();
-	refused(TYPE_ADD("POSITION = position;"), SCHA_ERR_STATE, "scversions -c");
-	refused(TYPE_ADD("{ PROPERTY = Election_needs; DEFAULT = RECORD; }"), SCHA_ERR_STATE,
-		"scversions -c");
-	assert_true(ops_need_level("record_write", 1, NULL) < 0 &&
-		    ops_need_level("accept_loss", 1, NULL) < 0);
-	must(TYPE_ADD(""));
-}
-
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
@@ -392,7 +369,7 @@ int main(void)
 		T(test_refusals),
 		T(test_a_holder_in_standby_loses_a_tie),
 		T(test_terms_are_skipped_only_while_the_group_is_off),
-		T(test_level_1_has_no_elections),
+
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -37,7 +37,7 @@ static void begin(bool has_standbys)
 	world_new(3, "");
 	world_load("infrastructure",
 		   world_json("{'cluster.nodes.1.name':'node1','cluster.nodes.2.name':'node2',"
-			      "'cluster.nodes.3.name':'node3','cluster.properties.level':'5'}"));
+			      "'cluster.nodes.3.name':'node3'}"));
 	world_load("rgm_rt_SUNW.LogicalHostname:4",
 		   ju_pack("{ss}", "rtr",
 			   "RESOURCE_TYPE = LogicalHostname; VENDOR_ID = SUNW; RT_BASEDIR = /opt;"

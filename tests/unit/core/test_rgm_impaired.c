@@ -16,14 +16,9 @@
 #define ON_2 "OFFLINE ONLINE OFFLINE"
 #define ON_3 "OFFLINE OFFLINE ONLINE"
 
-static void begin(const char *groups, const char *level)
+static void begin(const char *groups)
 {
-	json_t *infrastructure;
-
 	world_new(3, groups);
-	infrastructure = json_deep_copy(world_table("infrastructure"));
-	infra_set_cluster(infrastructure, CLUSTER_LEVEL, level);
-	world_load("infrastructure", infrastructure);
 	world_settle();
 }
 
@@ -73,11 +68,10 @@ static void test_choice(void **state)
 		const char *what;
 		enum impairment_kind kinds[3];
 		void (*event)(void);
-		const char *states, *level;
+		const char *states;
 	} rows[] = {
 		{ "it keeps its group", { HUNG }, world_settle, ON_1 },
 		{ "failover", { 0, PIDS }, lose_node1, ON_3 },
-		{ "failover beside old nodes", { 0, PIDS }, lose_node1, ON_2, "4" },
 		{ "failover to the last resort", { PIDS, PIDS, PIDS }, lose_node1, ON_2 },
 		{ "failover to the lesser evil", { 0, HUNG, PIDS }, lose_node1, ON_3 },
 		{ "giveover", { 0, PIDS }, give_over, ON_3 },
@@ -89,7 +83,7 @@ static void test_choice(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		begin("g: a svc - SOFT", rows[i].level ?: "5");
+		begin("g: a svc - SOFT");
 		for (uint32_t id = 1; id <= 3; id++)
 			impair(id, rows[i].kinds[id - 1]);
 		rows[i].event();
@@ -100,7 +94,7 @@ static void test_choice(void **state)
 
 static void test_failback_waits(void **state)
 {
-	begin("g Failback=TRUE: a svc", "5");
+	begin("g Failback=TRUE: a svc");
 	lose_node1();
 	impair(1, PIDS);
 	world_boot(1);
@@ -113,7 +107,7 @@ static void test_failback_waits(void **state)
 
 static void test_a_joiner_drives_no_group_away(void **state)
 {
-	begin("g Failback=TRUE: a svc", "5");
+	begin("g Failback=TRUE: a svc");
 	impair(1, HUNG);
 	world_crash(3);
 	world_dead(3);
@@ -128,7 +122,7 @@ static void test_it_says_why(void **state)
 	struct answer answer;
 	const json_t *node2;
 
-	begin("g: a svc", "5");
+	begin("g: a svc");
 	impair(2, HUNG);
 	told = rgm_explain(world_rgm(3), "g");
 	node2 = json_array_get(ju_arr(told, "nodes"), 1);
@@ -161,7 +155,7 @@ static void test_a_hung_disk_blocks_all_groups(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		begin(rows[i].groups, "5");
+		begin(rows[i].groups);
 		must(SWITCH("g", "node1"));
 		for (uint32_t id = 1; id <= 3; id++)
 			impair(id, rows[i].kinds[id - 1]);
@@ -196,7 +190,7 @@ static void test_election(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		begin("g: a svc", "5");
+		begin("g: a svc");
 		world_output("position: 0 0");
 		must("{'op':'type_add','type':'T.role','path':'/r','installed_nodes':'','rtr':'RESOURCE_TYPE "
 		     "= role; "

@@ -64,7 +64,6 @@ static const struct { const char *request; scha_err_t code; const char *says; } 
 	{ "{'op':'group_change','rg':'g','props':{'Maximum_primaries':'2'}}", SCHA_ERR_INVAL,
 	  "RG_mode of resource group g cannot be changed" },
 	{ "{'op':'group_change','rg':'g','props':{'RG_mode':'Scalable'}}", SCHA_ERR_INVAL, "RG_mode of resource group g cannot be changed" },
-	{ "{'op':'group_add','rg':'new','props':{'RG_slm_type':'automated'}}", SCHA_ERR_STATE, "RG_slm_type=automated needs level 3" },
 	{ "{'op':'group_add','rg':'new','props':{'RG_dependencies':'g,m'}}", 0, "" },
 	{ "{'op':'group_add','rg':'new','props':{'RG_dependencies':'g,x'}}", SCHA_ERR_DEPEND,
 	  "RG_dependencies of group new: resource group x does not exist" },

@@ -7,7 +7,6 @@
 
 #include <cmocka.h>
 
-#include "base/infrastructure.h"
 #include "rgm_world.h"
 #include "scha_err.h"
 
@@ -94,18 +93,6 @@ static void test_lost_node(void **state)
 	world_dead(1);
 	world_settle();
 	world_expect("dead", "trace", world_trace(), "3:b.Start");
-}
-
-/* At level 1 the group is then meant for both nodes.  tests/scenarios has level 2. */
-static void test_restart_during_a_switch(void **state)
-{
-	(void)state;
-	world_new(2, "g: a svc\nh RG_affinities=++g: b svc");
-	world_settle();
-	(void)world_request(1, world_json(SWITCH("g", "node2")));
-	world_deliver();
-	(void)world_ask_text(1, CONTROL("RESTART"));
-	world_expect("restart", "states", world_group_states("g"), "ONLINE OFFLINE");
 }
 
 /* An administrator set fewer nodes than desired: no node is added until a node joins or leaves. */
@@ -309,7 +296,6 @@ static bool shows(uint32_t node, const char *text)
 /* The instances are on node1 and node2. */
 static void test_reach(void **state)
 {
-	json_t *infrastructure;
 
 	(void)state;
 	world_new(3, "g " MANY " Desired_primaries=2: a svc\nf: b svc");
@@ -317,11 +303,6 @@ static void test_reach(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(services_setup); i++)
 		assert_int_equal(world_ask_text(1, services_setup[i]).code, 0);
 	assert_int_equal(world_ask_text(1, "{'op':'resource_enable','names':['sa']}").code, 0);
-	assert_null(rgm_reach_message(world_rgm(1), "n", 2, "a wall"));         /* level 1 */
-
-	infrastructure = json_deep_copy(world_table("infrastructure"));
-	infra_set_cluster(infrastructure, CLUSTER_LEVEL, "2");
-	world_load("infrastructure", infrastructure);
 	world_settle();
 	assert_true(probed_by(1) == 2 && probed_by(2) == 0 && probed_by(3) == 1);
 	assert_null(rgm_reach_message(world_rgm(1), "n", 2, ""));
@@ -354,7 +335,7 @@ int main(void)
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
 		T(test_rows), T(test_lost_node), T(test_fewer), T(test_refusals), T(test_shared_addresses), T(test_services),
-		T(test_serves), T(test_restart_during_a_switch), T(test_reach),
+		T(test_serves), T(test_reach),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* The named values that an agent publishes with its status, and what stands in for them in release 0.1.0. */
+/* The named values that an agent publishes with its status. */
 #include "rgm_world.h"
 
 #include <setjmp.h>
@@ -7,7 +7,6 @@
 
 #include <cmocka.h>
 
-#include "base/old_texts.h"
 
 #define STATUS(more) "{'op':'status','rg':'g','rs':'a','status':'OK','msg':''" more "}"
 
@@ -80,7 +79,7 @@ static uint64_t fingerprint_now(void)
 	return fingerprint;
 }
 
-/* Members of release 0.1.0 compare the digest, too.  Watchers must see each change. */
+/* Members of the last release compare the digest, too.  Watchers must see each change. */
 static void test_values_count_in_the_fingerprint_but_not_in_the_digest(void **state)
 {
 	uint64_t digest, without, with;
@@ -96,34 +95,6 @@ static void test_values_count_in_the_fingerprint_but_not_in_the_digest(void **st
 	assert_true(digest == rgm_digest(world_rgm(1)));
 }
 
-static void test_old_texts(void **state)
-{
-	static const struct {
-		const char *filesystem, *values;
-	} rows[] = {
-		{ "{'found':''}", "{}" },
-		{ "{'found':'epoch 7, port 7500, life 8'}", "{'epoch':'7','port':'7500'}" },
-		{ "{'found':'epoch 7, port 7500, life 8, partitions d4s1 d4s3'}",
-		  "{'epoch':'7','port':'7500','partitions':'d4s1 d4s3'}" },
-		{ "{'found':'epoch 7, port 7500','values':{'epoch':'8','port':'7501'}}",
-		  "{'epoch':'8','port':'7501'}" },
-		{ "{'found':'epoch 7, port 7500','values':{'x':'1'}}", "{'epoch':'7','port':'7500'}" },
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		_cleanup_json_ json_t *json = world_json(rows[i].filesystem),
-				      *want = world_json(rows[i].values);
-		_cleanup_shape_ const struct filesystem_config *filesystem = filesystem_config_read(json);
-		_cleanup_json_ json_t *values = server_values_or_old(filesystem);
-
-		if (!json_equal(values, want))
-			fail_msg("%s", rows[i].filesystem);
-	}
-	assert_true(old_peer_is_stale("(this node/other node: UpToDate/Outdated)"));
-	assert_false(old_peer_is_stale("(this node/other node: Diskless/UpToDate)"));
-	assert_false(old_peer_is_stale(""));
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -131,7 +102,7 @@ int main(void)
 		cmocka_unit_test_teardown(test_a_joiner_gets_the_values, world_done),
 		cmocka_unit_test_teardown(test_values_count_in_the_fingerprint_but_not_in_the_digest,
 					  world_done),
-		cmocka_unit_test(test_old_texts),
+
 	};
 
 	return cmocka_run_group_tests_name("rgm-values", tests, NULL, NULL);

@@ -573,7 +573,6 @@ static void load(const char *table, const char *text)
 #define DS(name, value) "{\"op\":\"disk_set\",\"name\":\"" name "\",\"props\":{\"default_fencing\":\"" value "\"}}"
 #define D2(name, fencing) \
 	"{\"op\":\"disk_add\",\"name\":\"" name "\",\"nodes\":[\"n1\",\"n2\"],\"props\":{\"path\":\"/dev/did/rdsk/" name "\"" DF(fencing) "}}"
-#define COMMIT "{\"op\":\"level_commit\"}"
 #define DR(name) "{\"op\":\"disk_remove\",\"name\":\"" name "\"}"
 #define GF(value) "{\"op\":\"cluster_set\",\"props\":{\"global_fencing\":\"" value "\"}}"
 #define LA(node, name, address, link) \
@@ -596,14 +595,13 @@ static const struct { unsigned nodes; const char *before, *up, *request, *steps,
 	{ 3, "", "", "{\"op\":\"node_add\",\"name\":\"x\",\"links\":[\"10.0.1.4\",\"fd00:0::3\"]}", "", "is already used by node n3" },
 	{ 3, "", "", "{\"op\":\"node_add\",\"name\":\"x\",\"links\":[\"10.0.1.4\",\"priv\"]}", "", "is not an IP address" },
 	{ 3, "", "12", "{\"op\":\"node_add\",\"name\":\"x\",\"links\":[\"10.0.1.4\",\"::2\"]}", "", "node n3 is not a member now" },
-	{ 3, COMMIT, "12", NA("n3", "\"10.0.1.9\",\"fd00::3\""), "111", NULL },
-	{ 3, COMMIT, "12", NA("n3", "\"10.0.1.3\",\"fd00::3\""), "", NULL },
-	{ 3, COMMIT, "", NA("n3", "\"10.0.1.9\",\"fd00::3\""), "", "node n3 is up" },
-	{ 5, COMMIT, "123", NA("n5", "\"10.0.1.9\",\"fd00::5\""), "", "node n4 is not a member now" },
-	{ 3, COMMIT, "12", NA("n3", "\"10.0.1.9\""), "", "has 2 addresses on the interconnect, not 1" },
-	{ 3, COMMIT, "12", NA("n3", "\"10.0.1.2\",\"fd00::3\""), "", "already used by node n2" },
-	{ 3, COMMIT, "12", NA("n3", "\"fd00::9\",\"fd00::3\""), "", "must be IPv4, or all IPv6" },
-	{ 3, "", "12", NA("n3", "\"10.0.1.9\",\"fd00::3\""), "", "needs level 3" },
+	{ 3, "", "12", NA("n3", "\"10.0.1.9\",\"fd00::3\""), "111", NULL },
+	{ 3, "", "12", NA("n3", "\"10.0.1.3\",\"fd00::3\""), "", NULL },
+	{ 3, "", "", NA("n3", "\"10.0.1.9\",\"fd00::3\""), "", "node n3 is up" },
+	{ 5, "", "123", NA("n5", "\"10.0.1.9\",\"fd00::5\""), "", "node n4 is not a member now" },
+	{ 3, "", "12", NA("n3", "\"10.0.1.9\""), "", "has 2 addresses on the interconnect, not 1" },
+	{ 3, "", "12", NA("n3", "\"10.0.1.2\",\"fd00::3\""), "", "already used by node n2" },
+	{ 3, "", "12", NA("n3", "\"fd00::9\",\"fd00::3\""), "", "must be IPv4, or all IPv6" },
 	/* One member of two has no quorum, so the request is refused.  In install mode the new node has no vote, so it is allowed. */
 	{ 1, "", "", "{\"op\":\"node_add\",\"name\":\"x\",\"links\":[\"10.0.1.4\",\"::2\"]}", "", "would lose its quorum" },
 	{ 1, "{\"op\":\"installmode\",\"enabled\":true}", "",
@@ -705,16 +703,16 @@ static const struct { unsigned nodes; const char *before, *up, *request, *steps,
 	{ 3, DA("d", DF("nofencing")), "", DR("d"), "111", NULL },
 
 	{ 3, "", "", D2("d", "scsi2"), "", "scversions -c" },
-	{ 3, COMMIT, "", D2("d", "scsi2"), "111~d scsi2_prepare@1 111~D", NULL },
-	{ 3, COMMIT, "", DA("d", DF("scsi2")), "", "exactly two nodes, but d has 3" },
-	{ 3, COMMIT, "", GF("scsi2"), "", "global_fencing is" },
-	{ 3, COMMIT "\n" D2("d", "nofencing"), "", DS("d", "scsi2"), " scsi2_prepare@1 111~D", NULL },
-	{ 3, COMMIT "\n" D2("d", "global"), "", DS("d", "scsi2"), "", "d is fenced by SCSI-3 reservations, which exclude the other kind; first:" },
-	{ 3, COMMIT "\n" D2("d", "scsi2"), "", DS("d", "global"), "", "d is fenced by SCSI-2 reservations, which exclude the other kind; first:" },
-	{ 3, COMMIT "\n" D2("d", "scsi2"), "", DS("d", "scsi2"), "", NULL },
-	{ 3, COMMIT "\n" D2("d", "scsi2"), "", DS("d", "nofencing"), "111~d scsi2_scrub@1 scsi2_scrub@2", NULL },
-	{ 3, COMMIT "\n" D2("d", "scsi2"), "", DS("d", "nofencing-noscrub"), "111~d scsi2_scrub@1 scsi2_scrub@2", NULL },
-	{ 3, COMMIT "\n" D2("d", "scsi2"), "", DR("d"), "111~d scsi2_scrub@1 scsi2_scrub@2 111", NULL },
+	{ 3, "", "", D2("d", "scsi2"), "111~d scsi2_prepare@1 111~D", NULL },
+	{ 3, "", "", DA("d", DF("scsi2")), "", "exactly two nodes, but d has 3" },
+	{ 3, "", "", GF("scsi2"), "", "global_fencing is" },
+	{ 3, D2("d", "nofencing"), "", DS("d", "scsi2"), " scsi2_prepare@1 111~D", NULL },
+	{ 3, D2("d", "global"), "", DS("d", "scsi2"), "", "d is fenced by SCSI-3 reservations, which exclude the other kind; first:" },
+	{ 3, D2("d", "scsi2"), "", DS("d", "global"), "", "d is fenced by SCSI-2 reservations, which exclude the other kind; first:" },
+	{ 3, D2("d", "scsi2"), "", DS("d", "scsi2"), "", NULL },
+	{ 3, D2("d", "scsi2"), "", DS("d", "nofencing"), "111~d scsi2_scrub@1 scsi2_scrub@2", NULL },
+	{ 3, D2("d", "scsi2"), "", DS("d", "nofencing-noscrub"), "111~d scsi2_scrub@1 scsi2_scrub@2", NULL },
+	{ 3, D2("d", "scsi2"), "", DR("d"), "111~d scsi2_scrub@1 scsi2_scrub@2 111", NULL },
 };
 
 static void ask_each_line(const char *requests)
@@ -1121,7 +1119,7 @@ static void test_disks_that_scsi2_cannot_fence(void **state)
 	world(3);
 	for (uint32_t node = 1; node <= 2; node++)
 		report_disks(node, "sda=" S " dm-0=naa.6001405bbbbbbbbb nvme0n1=eui.0025380000000001");
-	ask_each_line(COMMIT "\n" GF("nofencing") "\n{\"op\":\"disk_populate\"}\n" DS("d1", "scsi2"));
+	ask_each_line(GF("nofencing") "\n{\"op\":\"disk_populate\"}\n" DS("d1", "scsi2"));
 	expect_refusal(DS("d2", "scsi2"), "d2 is a multipath disk");
 	expect_refusal(DS("d3", "scsi2"), "d3 is not a SCSI disk");
 	expect_refusal("{\"op\":\"quorum_add\",\"name\":\"d1\",\"type\":\"scsi3\",\"props\":{\"path\":\"/dev/did/rdsk/d1\"}}",

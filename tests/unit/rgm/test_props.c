@@ -177,7 +177,6 @@ static void test_group_facts(void **state)
 		{ "Hot_standby",                   PROP_BOOLEAN,     "FALSE",     TUNE_ANYTIME     },
 		{ "Compared_files",                PROP_STRINGARRAY, "",          TUNE_ANYTIME     },
 		{ "Excluded_files",                PROP_STRINGARRAY, "",          TUNE_ANYTIME     },
-		{ "Compatibility",                 PROP_ENUM,        "Auto",      TUNE_ANYTIME     },
 	};
 
 	assert_int_equal(group_prop_count(), ARRAY_SIZE(rows));

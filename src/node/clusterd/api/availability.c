@@ -1,6 +1,5 @@
 #include "node/clusterd/api/availability.h"
 
-#include "base/feature.h"
 #include "base/shapes/daemons.h"
 #include "core/patience/pauses.h"
 #include "node/clusterd/disk/availability_file.h"
@@ -44,8 +43,7 @@ static bool read_facts(const struct availability *a, struct exchange_facts *ret)
 					.has_formed = a->has_formed,
 					.wall_ms = now.wall_ms,
 					.mono_ms = now.mono_ms };
-	return !a->node->off && engine_is_ready(a->node->engine) &&
-	       level_has(cmm_level(cmm), FEATURE_AVAILABILITY);
+	return !a->node->off && engine_is_ready(a->node->engine);
 }
 
 /* Else the other nodes may have gone on without this one. */

@@ -1,7 +1,7 @@
 /* Output gets into the replicated state in three ways: as the output of a method; as the status message of a
  * resource with a fault, where agents quote their application; and as the refusal of a Position method.  The
  * members that hold these are replaced as a whole.  Sentences that quote them are cut.  They cannot be made
- * anew from their reasons, because the journal and the nodes of release 0.1.0 have only the sentence. */
+ * anew from their reasons, because an entry of the journal may have only the sentence. */
 #include "node/clusterd/api/output_filter.h"
 
 #include "base/reason.h"

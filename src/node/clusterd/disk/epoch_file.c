@@ -3,7 +3,7 @@
  *   version 1   magic "EPOCH200"  seq  epoch  keys  synced  amnesia  sum
  *   version 2   magic "EPOCH202"  seq  epoch  keys  synced  amnesia  seen  seen_stamp  sum  clean  clean_sum
  *
- * clean_sum covers sum and clean.  Release 4e63efa leaves the last two words as they are; then they do not
+ * clean_sum covers sum and clean.  A writer without that list leaves the last two words as they are; then they do not
  * fit, and no node is clean.
  * The record with the number seq is in slot seq % 2. */
 #include "node/clusterd/disk/epoch_file.h"
@@ -70,7 +70,7 @@ static enum slot_state read_slot(const char *bytes, uint64_t words[static WORD_C
 	return SLOT_DAMAGED;
 }
 
-/* Release 4e63efa did not read version 1, and began again with seq 1.  So version 2 is always the newer. */
+/* A writer of version 2 may have begun again with seq 1.  So version 2 is always the newer. */
 static bool is_newer(const uint64_t *slot, const uint64_t *than)
 {
 	return slot[MAGIC] != than[MAGIC] ? slot[MAGIC] > than[MAGIC] : slot[SEQ] > than[SEQ];

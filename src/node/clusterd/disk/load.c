@@ -5,8 +5,8 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "core/dev/disktable.h"
+#include "core/migration/migration.h"
 #include "node/clusterd/disk/epoch_file.h"
-#include "node/clusterd/disk/migration.h"
 #include "node/clusterd/node.h"
 
 static void on_table(const char *name, uint64_t gen, const json_t *data, void *ctx)
@@ -56,7 +56,7 @@ static void convert_tables(struct node *node)
 {
 	uint64_t gen = ccr_table_gen(engine_ccr(node->engine), "infrastructure");
 	_cleanup_json_ json_t *table = json_deep_copy(ccr_table(engine_ccr(node->engine), "infrastructure")),
-			      *disks = migrate_tables_1(table);
+			      *disks = migration_take_disks(table);
 
 	if (disks) { /* first: after a power cut between the two, the conversion is repeated */
 		engine_load(node->engine, DISKTABLE, gen, disks);
@@ -86,6 +86,8 @@ void node_load(struct node *node)
 	config.seen = record.seen;
 	config.seen_stamp = record.seen_stamp;
 	config.clean = record.clean;
+	node->shipped = shipped_types_new(PREFIX_RTREG);
+	config.shipped = shipped_types_tables(node->shipped);
 	node->engine = engine_new(&config);
 	store_history_load(on_history, on_note, node);
 	if (store_load(on_table, on_note, node, &err) < 0) {
@@ -96,7 +98,6 @@ void node_load(struct node *node)
 		load_stand_in(node);
 	else if (state == EPOCH_FILE_VERSION_1)
 		convert_tables(node);
-	node->shipped = shipped_types_new(PREFIX_RTREG);
 	if (epoch_file_record().amnesia)
 		engine_has_amnesia(node->engine);
 	if (engine_start(node->engine, &err) < 0) {

@@ -260,12 +260,8 @@ static void write_requests(uv_work_t *w)
 		q->result = put_intent(request->table, request->text);
 	else if (streq(request->op, "commit"))
 		q->result = commit_table(request->table, request->text, request->voted);
-	else if (streq(request->op, "write"))
-		q->result = put_table(request->table, request->text);
 	else if (streq(request->op, "drop"))
 		q->result = remove_file(request->table, ".intent");
-	else if (streq(request->op, "forget"))
-		q->result = remove_file(request->table, "");
 	else if (streq(request->op, "history"))
 		q->result = request->whole ? put_file(HISTORY_DIR, "history", ".new", request->text) : append_history(request->text);
 	else

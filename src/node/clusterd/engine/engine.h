@@ -48,6 +48,7 @@ struct engine_config {
 	uint64_t epoch, keys, synced, seen, seen_stamp, clean;  /* values of the last "epoch" request that was stored */
 	uint32_t level_min, level_max;          /* see cmm_config; 0: the levels of this software */
 	const char *commit;                     /* see cmm_config */
+	const json_t *shipped;                  /* see struct migration; borrowed */
 	struct core more;                       /* one more core, for tests; the caller owns its state */
 };
 

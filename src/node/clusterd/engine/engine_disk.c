@@ -99,7 +99,7 @@ void engine_stored(struct engine *e, struct engine_time now, const json_t *json,
 
 		ccr_history_failed(e->ccr);
 		engine_note(u, "Cluster.CCR", "warning", text);
-	} else if (error && !streq(op, "drop") && engine_is_ready(e) && cmm_spares_disks(e->cmm)) {
+	} else if (error && !streq(op, "drop") && engine_is_ready(e)) {
 		on_failure(e, now, request, error, u);
 	} else if (streq(op, "epoch")) {
 		on_record(e, now, json, error, u);
@@ -232,7 +232,7 @@ void engine_disk_work(struct engine *e, struct engine_time now, struct engine_up
 	give_up_blocked_groups(e, now, u);
 	if (!w->broken && !e->disk.unvoted && !json_array_size(w->queue))
 		e->disk.error[0] = '\0';
-	if (writers && !e->leaves && cmm_spares_disks(e->cmm))
+	if (writers && !e->leaves)
 		(nodeset_has(writers, e->self) ? work_as_writer : work_behind)(e, now, u);
 	if (e->disk.unvoted && cmm_in_force(e->cmm) &&
 	    (!can_write(e, others) || is_due(now, e->disk.unvoted_ms + VOTE_MS, u))) {

@@ -1,7 +1,6 @@
 /* Tells cmm what the loss of members costs, how long to wait for them, and when this node cannot wait. */
 #include "node/clusterd/engine/engine_state.h"
 
-#include "base/feature.h"
 #include "base/shapes/cluster.h"
 #include "core/ccr/message.h"
 #include "core/dev/unclaimed.h"
@@ -76,16 +75,14 @@ void engine_sessions_last(struct engine *e, struct engine_time now, struct engin
 	json_t *message;
 
 	engine_begin_event(e, now, u);
-	if (engine_is_ready(e) && level_has(cmm_level(e->cmm), FEATURE_PATIENCE) &&
-	    (message = rgm_sessions_message(e->rgm)))
+	if (engine_is_ready(e) && (message = rgm_sessions_message(e->rgm)))
 		engine_say_in_order(e, message);
 	engine_finish_event(e, now, u);
 }
 
 bool engine_freeze_matters(const struct engine *e)
 {
-	return engine_is_ready(e) && level_has(cmm_level(e->cmm), FEATURE_FREEZE) &&
-	       patience_needs_warning(&e->context, e->rgm, &e->pauses);
+	return engine_is_ready(e) && patience_needs_warning(&e->context, e->rgm, &e->pauses);
 }
 
 void engine_frozen(struct engine *e, struct engine_time now, struct engine_update *u)
@@ -110,7 +107,7 @@ void engine_patience_status(const struct engine *e, json_t *status)
 {
 	struct patiences all;
 
-	if (!engine_is_ready(e) || !level_has(cmm_level(e->cmm), FEATURE_PATIENCE))
+	if (!engine_is_ready(e))
 		return;
 	patiences_find(&e->context, e->rgm, &e->pauses, &all);
 	ju_set_new(

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/feature.h"
 #include "base/shapes/daemons.h"
 #include "core/ops/ops.h"
 #include "node/clusterd/engine/engine_state.h"
@@ -120,7 +119,7 @@ void engine_request(struct engine *e, struct engine_time now, int64_t client, co
 		answer(client, SCHA_ERR_RECONF, text, u);
 		return;
 	}
-	/* An older president could not say why. */
+	/* A president of the last release could not say why. */
 	if (ops_need_level(asked->op, cmm_level(e->cmm), &err) < 0) {
 		answer(client, SCHA_ERR_STATE, err.text, u);
 		return;
@@ -142,7 +141,7 @@ static struct pending **withdraw(struct engine *e, int64_t client)
 
 	while (*at && (*at)->client != client)
 		at = &(*at)->next;
-	if (*at && (*at)->presidents == 1 && level_has(cmm_level(e->cmm), FEATURE_WITHDRAWAL))
+	if (*at && (*at)->presidents == 1)
 		engine_say_in_order(e, ops_withdraw_message((*at)->id));
 	return at;
 }

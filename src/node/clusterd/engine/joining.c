@@ -1,11 +1,13 @@
 /* How a node gets the state of the cluster.
  *
  *   joining   the node that proposed the epoch (the sponsor) sends a snapshot to the nodes that are not ready; they queue log messages until then
- *   forming   no node is ready: the sponsor first collects the newest copy of each table, then sends the snapshot */
+ *   forming   no node is ready: the sponsor first collects the newest copy of each table, migrates old tables, then sends the snapshot */
 #include "node/clusterd/engine/engine_state.h"
 
 #include "base/buf.h"
+#include "base/infrastructure.h"
 #include "base/json.h"
+#include "core/migration/migration.h"
 
 int joining_restore(struct engine *e, struct engine_time now, const json_t *cores, struct engine_update *u, struct err *err)
 {
@@ -37,6 +39,11 @@ void joining_send_snapshot(struct engine *e, struct engine_time now, struct engi
 	json_decref(cores);
 }
 
+static uint32_t stored_level(const struct engine *e)
+{
+	return infra_cluster_number(ccr_table(e->ccr, "infrastructure"), CLUSTER_LEVEL);
+}
+
 void joining_on_snapshot(struct engine *e, struct engine_time now, const struct message *message, struct engine_update *u)
 {
 	const struct engine_snapshot *snapshot = message_body(message);
@@ -61,6 +68,11 @@ void joining_on_snapshot(struct engine *e, struct engine_time now, const struct 
 			    err.text);
 		return;
 	}
+	if (stored_level(e) < CMM_LEVEL_MIN) {  /* the greeting could not tell, because the own table was damaged or never came into force */
+		text_printf(u->stop, sizeof u->stop, "This node cannot join: the cluster is at level %u, and this release needs level %d; install "
+			    "the release of the other nodes, and run \"scversions -c\" first", stored_level(e), CMM_LEVEL_MIN);
+		return;
+	}
 	e->synced = true;
 	held = TAKE_PTR(e->held);
 	json_array_foreach(held, i, v)
@@ -72,11 +84,28 @@ void joining_on_snapshot(struct engine *e, struct engine_time now, const struct 
 
 /* ---- formation: the sponsor gathers the newest copy of every table ---- */
 
+/* Tables of the last release stay until the upgrade commit, so that the nodes can go back. */
+static void migrate_old_tables(struct engine *e, struct engine_time now, struct engine_update *u)
+{
+	_cleanup_json_ json_t *tables = NULL;
+	_cleanup_free_ char *text = NULL;
+	struct core_update c = { 0 };
+
+	if (stored_level(e) >= CMM_LEVEL_MIN || cmm_membership(e->cmm)->level != CMM_LEVEL)
+		return;
+	text = xasprintf("the migration from level %u to level %d", stored_level(e), CMM_LEVEL);
+	tables = migration_changes(e->ccr, e->config.shipped);
+	ccr_amend(e->ccr, tables, text, now.wall_ms, &c);
+	core_note(&c, "notice", "The cluster forms on old tables, and begins with %s", text);
+	engine_take(e, now, &e->core[0], &c, u);
+}
+
 static void formation_go_on(struct engine *e, struct engine_time now, struct engine_update *u)
 {
 	if (!e->gathers || ccr_is_gathering(e->ccr))
 		return;
 	e->gathers = false;
+	migrate_old_tables(e, now, u);
 	engine_configure_cmm(e);
 	(void)joining_restore(e, now, NULL, u, NULL);
 	TELL_CORES(e, now, u, members, cmm_membership(e->cmm));

@@ -6,9 +6,7 @@
 #include <limits.h>
 
 #include "base/disk_names.h"
-#include "base/feature.h"
 #include "base/infrastructure.h"
-#include "base/old_texts.h"
 #include "base/paths.h"
 #include "base/shapes/cluster.h"
 #include "base/shapes/daemons.h"
@@ -103,13 +101,12 @@ static json_t *shared_names(const json_t *filesystems)
 
 	FOR_EACH_READ(filesystem_config, fs, filesystems) {
 		_cleanup_free_ char *disk = disk_name_shared(fs->device);
-		_cleanup_json_ json_t *values = server_values_or_old(fs);
 		_cleanup_(strlist_done) struct strlist names = { 0 };
 
 		if (!disk || !streq(fs->fstype, GLOBAL_DEVICE_TYPE))
 			continue;
 		strlist_add(&names, disk);
-		strlist_split(&names, ju_str(values, "partitions", ""), " ");
+		strlist_split(&names, ju_str(fs->values, "partitions", ""), " ");
 		for (size_t k = 0; k < names.n; k++)
 			if (!strchr(names.v[k], '/'))
 				ju_push(list, ju_string(names.v[k]));
@@ -144,7 +141,6 @@ static json_t *disks_by_node(const json_t *table, const json_t *disks)
 	return nodes;
 }
 
-/* A president of level 1 would take a drive for a disk. */
 static json_t *devd_config(const struct devices *d, const json_t *table, const json_t *disks, json_t *remote)
 {
 	const char *node = infra_node(table, d->self, NODE_NAME);
@@ -156,9 +152,8 @@ static json_t *devd_config(const struct devices *d, const json_t *table, const j
 				.name = disktable_get(disks, id, DISK_NAME), .id = disktable_get(disks, id, DISK_IDENTITY),
 				.path = disktable_path(disks, id, node), .monitored = disktable_is_monitored(disks, id, node),
 				.scsi2 = disktable_is_scsi2(disks, id) }));
-	return ju_pack("{si,ss,so,sO,sO,sO*,si,so,sb}", "id", 0, "op", "configure", "disks", list, "remote", remote, "shared", d->shared,
-		       "volumes", d->volumes, "self", (int)d->self, "nodes", disks_by_node(table, disks),
-		       "drives", level_has(infra_cluster_number(table, CLUSTER_LEVEL), FEATURE_DISK_DISCOVERY));
+	return ju_pack("{si,ss,so,sO,sO,sO*,si,so}", "id", 0, "op", "configure", "disks", list, "remote", remote, "shared", d->shared,
+		       "volumes", d->volumes, "self", (int)d->self, "nodes", disks_by_node(table, disks));
 }
 
 static void configure_names(struct devices *d, const struct ccr *ccr)
@@ -177,7 +172,7 @@ static void configure_names(struct devices *d, const struct ccr *ccr)
 /* The start method has published epoch and port of the server. */
 static void add_server(const struct devices *d, const struct filesystem_config *filesystem, const json_t *table, size_t place)
 {
-	_cleanup_json_ json_t *values = server_values_or_old(filesystem);
+	_cleanup_json_ json_t *values = json_incref(filesystem->values);
 	struct cfs_route route = { .self = d->self, .server = (uint32_t)filesystem->node, .filesystem = place };
 	size_t working = 0;
 	json_t *public;
@@ -211,9 +206,8 @@ static json_t *cfsd_config(const struct devices *d, const json_t *table, const s
 	}
 	FOR_EACH_NODE(node, rgm_not_dead(rgm))
 		ju_push(members, json_integer(node));
-	return ju_pack("{sb,si,ss,sI,so,sO,sO,si,sb}", "parked", d->parked, "id", 0, "op", "configure", "self", (json_int_t)d->self,
-		       "members", members, "filesystems", list, "mount_points", points, "level", (int)level,
-		       "upgrading", !level_has(infra_cluster_number(table, CLUSTER_LEVEL), FEATURE_CFS_EXTENSIONS));
+	return ju_pack("{sb,si,ss,sI,so,sO,sO,si}", "parked", d->parked, "id", 0, "op", "configure", "self", (json_int_t)d->self,
+		       "members", members, "filesystems", list, "mount_points", points, "level", (int)level);
 }
 
 /* ---- containers ---- */

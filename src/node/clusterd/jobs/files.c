@@ -2,7 +2,6 @@
 
 #include <sched.h>
 
-#include "base/feature.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "core/ops/service_state.h"
@@ -193,7 +192,7 @@ static void on_timer(uv_timer_t *timer)
 	const struct node *node = f->node;
 
 	if (engine_is_ready(node->engine) && !node->stopping && !node->local &&
-	    level_has(cmm_level(engine_cmm(node->engine)), FEATURE_SERVICE_STATE) && !errand_of(f, "")) {
+	    !errand_of(f, "")) {
 		install_all(f);
 		strlist_add(&argv, PREFIX_SC "/service_files");
 		strlist_add(&argv, "--look");

@@ -9,7 +9,6 @@
  *     a method makes a new update. */
 #include "base/clock.h"
 #include "base/denial.h"
-#include "core/rgm/compatibility.h"
 #include "node/clusterd/node.h"
 
 #include <inttypes.h>
@@ -288,8 +287,7 @@ static json_t *run_parameters(const struct method *m)
 	if (root)
 		strlist_take(&env, xasprintf("PARHELION_ROOT=%s", root));
 	return pmf_run_params_json(&(struct pmf_run_params) { .argv = m->run->argv, .env = env, .timeout_ms = m->run->timeout * 1000, .name = name,
-							      .id = id, .of = m->run->has.of ? m->run->of : NULL, .project = project,
-							      .as_0_3 = rgm_is_as_0_3(engine_rgm(m->methods->node->engine), m->run->rg) });
+							      .id = id, .of = m->run->has.of ? m->run->of : NULL, .project = project });
 }
 
 /* The pmfd of a container is reached through its sc_zonesd. */
@@ -334,7 +332,7 @@ static void give_order_to_kill(struct method *m)
 		vl_client_call(m->killer, "org.parhelion.Pmf.KillRun", ju_pack("{ss}", "id", id), false, on_killed, m);
 }
 
-/* 0 found: pmfd has not read the order to run the method yet, so retry.  The pmfd of an older release does not know the call. */
+/* 0 found: pmfd has not read the order to run the method yet, so retry. */
 static void on_frozen(void *ctx, const char *error, json_t *params, bool continues)
 {
 	_cleanup_shape_ const struct pmf_freeze_run_reply *reply = pmf_freeze_run_reply_read(params);

@@ -1,6 +1,5 @@
 #include "node/clusterd/network/waker.h"
 
-#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/paths.h"
 #include "network/gate/page.h"
@@ -14,7 +13,6 @@ struct waker {
 	/* the values in the last message to waked */
 	nodeset alive;
 	uint64_t table_gen;
-	uint32_t level;
 	json_t *services;
 };
 
@@ -55,8 +53,8 @@ static json_t *configuration(const struct node *node, const struct waker *w)
 
 	FOR_EACH_NODE(id, w->alive & ~node_bit(node->self))
 		ju_push(peers, ju_pack("{si,so}", "id", (int)id, "addresses", addresses_of(table, id)));
-	return ju_pack("{si,sI,sb,so,sO,so,sb}", "self", (int)node->self, "incarnation",
-		       (json_int_t)node->incarnation, "all_speak", level_has(w->level, FEATURE_WAKED),
+	return ju_pack("{si,sI,so,sO,so,sb}", "self", (int)node->self, "incarnation",
+		       (json_int_t)node->incarnation,
 		       "peers", peers, "services", w->services, "addresses", addresses_of(table, node->self),
 		       "has_containers", has_containers(table, node->self));
 }
@@ -89,7 +87,6 @@ void waker_look(struct node *node)
 	const struct cmm_membership *membership = cmm_membership(engine_cmm(node->engine));
 	struct waker now = { .alive = membership->members | membership->lost,
 			     .table_gen = ccr_table_gen(engine_ccr(node->engine), "infrastructure"),
-			     .level = cmm_level(engine_cmm(node->engine)),
 			     .services = scaler_services(node->scaler) };
 	struct waker *w = node->waker;
 
@@ -100,8 +97,7 @@ void waker_look(struct node *node)
 		w->child = child_new(node->loop, PREFIX_SC "/waked", on_session, node);
 	}
 	await_session(w);
-	if (now.alive == w->alive && now.table_gen == w->table_gen && now.level == w->level &&
-	    json_equal(now.services, w->services))
+	if (now.alive == w->alive && now.table_gen == w->table_gen && json_equal(now.services, w->services))
 		return;
 	now.child = w->child;
 	now.awaits_session = w->awaits_session;

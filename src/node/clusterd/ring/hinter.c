@@ -117,10 +117,8 @@ static struct hint_order decide(struct hinter *h)
 		.sent_ms = atomic_load(&h->shown->sent_ns) / NS_PER_MS,
 	};
 
-	FOR_EACH_NODE(id, event.ring_nodes) /* a failfastd of release 0.2.0 shows only the beats of members */
-		event.heard_ms[id] =
-			(atomic_load(&h->shown->beat_ns[id]) ?: atomic_load(&h->shown->heard_ns[id])) /
-			NS_PER_MS;
+	FOR_EACH_NODE(id, event.ring_nodes)
+		event.heard_ms[id] = atomic_load(&h->shown->beat_ns[id]) / NS_PER_MS;
 	return hint_step(&h->hint, &event);
 }
 

@@ -1,10 +1,11 @@
-#include "node/clusterd/disk/migration.h"
-
-#include "base/buf.h"
+/* Steps for the table of the cluster and its nodes. */
 #include "base/infrastructure.h"
+#include "base/buf.h"
+#include "core/cmm/config.h"
 #include "core/dev/disktable.h"
+#include "core/migration/steps.h"
 
-/* In version 1 a fenced disk was a quorum device with the role "data".  All its other properties but these
+/* In early 0.1.0 a fenced disk was a quorum device with the role "data".  All its other properties but these
  * told where it is. */
 static bool is_place(const char *property)
 {
@@ -34,7 +35,7 @@ static void copy_disk(json_t *disks, unsigned disk, const json_t *table, unsigne
 			disktable_set_place(disks, disk, key, json_string_value(value));
 }
 
-json_t *migrate_tables_1(json_t *infrastructure)
+json_t *migration_take_disks(json_t *infrastructure)
 {
 	json_t *disks = NULL;
 	unsigned count = 0;
@@ -48,8 +49,35 @@ json_t *migrate_tables_1(json_t *infrastructure)
 		copy_disk(disks, ++count, infrastructure, id);
 		infra_remove_device(infrastructure, id);
 	}
-	/* No node of such a cluster runs 4e63efa.  Not the newest level: a node with 0.2.0 must get the same
-	 * table. */
-	infra_set_cluster(infrastructure, CLUSTER_LEVEL, "2");
 	return disks;
+}
+
+void step_move_disks(const struct migration *m)
+{
+	json_t *infrastructure = ju_obj(m->tables, INFRASTRUCTURE);
+	json_t *disks = ju_obj(m->tables, DISKTABLE) ? NULL : migration_take_disks(infrastructure);
+
+	if (disks)
+		ju_set_new(m->tables, DISKTABLE, disks);
+}
+
+static void replace_default(const struct migration *m, const char *property, struct old_default setting)
+{
+	_cleanup_free_ char *key = xasprintf("cluster.properties.%s", property);
+
+	migration_replace_default(m, INFRASTRUCTURE, key, setting);
+}
+
+void step_cluster_defaults(const struct migration *m)
+{
+	_cleanup_free_ char *heartbeat = NULL, *patience = xasprintf("%u", MAX_PATIENCE_DEFAULT_MS);
+	struct cmm_votes votes;
+
+	cmm_votes_read(ju_obj(m->tables, INFRASTRUCTURE), 0, &votes);
+	heartbeat = xasprintf("%u", cmm_default_heartbeat_ms(votes.takeover_ms));
+	replace_default(m, "transport_heartbeat_timeout", (struct old_default){ "", heartbeat });
+	replace_default(m, "restrict_output", (struct old_default){ "", "enabled" });
+	replace_default(m, "max_patience", (struct old_default){ "", patience });
+	/* A new cluster has "reboot", which would start a machine that the administrator expects to stay off. */
+	replace_default(m, "fencing_action", (struct old_default){ "", "off" });
 }
