@@ -13,11 +13,6 @@ static const struct {
 #undef FEATURE
 };
 
-uint32_t feature_level(enum feature feature)
-{
-	return rows[feature].level;
-}
-
 bool level_has(int64_t level, enum feature feature)
 {
 	return level >= rows[feature].level;

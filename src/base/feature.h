@@ -13,7 +13,6 @@ enum feature {
 	FEATURE_COUNT
 };
 
-uint32_t feature_level(enum feature feature);
 bool level_has(int64_t level, enum feature feature);
 bool level_has_all(int64_t level);
 /* -EPROTO: the level lacks the feature; err has the cure.  what: the subject of that sentence; NULL: the text

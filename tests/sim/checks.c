@@ -1,5 +1,4 @@
 /* Invariants checked after every event, and the final checks once the faults have stopped. */
-#include "base/feature.h"
 #include "core/ccr/bundle.h"
 #include "core/cmm/state.h"
 #include "core/dev/disktable.h"

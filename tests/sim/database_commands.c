@@ -1,5 +1,4 @@
 /* The commands that begin an operation: their checks, and what the servers show when it is done. */
-#include "base/feature.h"
 #include "database_operations.h"
 #include "databases/core/anchor.h"
 

@@ -1,6 +1,5 @@
 /* System disks that hang, are slow, are full or fail.  They come at random among the other faults.  After the
  * calm phase, one is tried with a deadline: it must cost no node, and hold nothing up. */
-#include "base/feature.h"
 #include "sim.h"
 
 #define HOLD_UP_MS 5000 /* by one disk */

@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "base/feature.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/varlink.h"
@@ -159,13 +158,6 @@ void client_tell_stale(const struct cmdline *line)
 	if (stale_hint)
 		command_note(line, "%s", stale_hint);
 	client_forget_stale();
-}
-
-int client_require(const struct cmdline *line, const char *what, const struct status_reply *status, enum feature feature)
-{
-	struct err err = { 0 };
-
-	return level_require(status->level, feature, "that", &err) < 0 ? command_failed(line, EXIT_STATE, what, err.text) : EXIT_OK;
 }
 
 int client_need_current(const struct cmdline *line, const char *what, const struct status_reply *status)

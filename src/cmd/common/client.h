@@ -1,6 +1,5 @@
 /* Calls of the administration commands to clusterd, within the deadline of the command line.  Errors go to stderr. */
 #pragma once
-#include "base/feature.h"
 #include "base/shapes/cluster.h"
 #include "cmd/common/options.h"
 
@@ -19,8 +18,6 @@ void client_tell_stale(const struct cmdline *line);
 void client_forget_stale(void);         /* the command has said it in its own way */
 /* EXIT_OK, or EXIT_NOT_MEMBER after a message: the status is not current. */
 int  client_need_current(const struct cmdline *line, const char *what, const struct status_reply *status);
-/* EXIT_OK, or EXIT_STATE after a message: the level of the cluster lacks the feature. */
-int  client_require(const struct cmdline *line, const char *what, const struct status_reply *status, enum feature feature);
 
 /* Requests that are sent at the same time, each on a connection of its own. */
 struct request {

@@ -1,6 +1,5 @@
 /* The nodes, and the settings in the infrastructure table.  Nodes are matched by name, because a cluster that
  * was built anew may have other ids.  What identifies a cluster, and its votes, never come from a file. */
-#include "base/feature.h"
 #include "base/infrastructure.h"
 #include "base/secret.h"
 #include "base/secret_store.h"
@@ -184,8 +183,7 @@ static bool begins_to_require_fencing(const struct converge *c)
 /* heartbeat_timeout must fit takeover_time, so set_deadlines() sets both. */
 static bool sets_heartbeat_later(const struct converge *c)
 {
-	return *infra_cluster(file_cluster(c), CLUSTER_HEARTBEAT_MS) &&
-	       level_has(infra_cluster_number(present_cluster(c), CLUSTER_LEVEL), FEATURE_PARKING);
+	return *infra_cluster(file_cluster(c), CLUSTER_HEARTBEAT_MS);
 }
 
 static json_t *settings_goal(const struct converge *c)

@@ -218,7 +218,7 @@ static int make_instances_group(struct plan *p)
 	step_property(&words, "RG_mode", "Scalable");
 	step_property(&words, "Maximum_primaries", count);
 	step_property(&words, "Desired_primaries", count);
-	step_drain(&words, p->objects);
+	step_drain(&words);
 	if (cmdline_has(p->line, OPT_READERS))
 		step_property(&words, "RG_dependencies", p->readers_group);
 	return make_group(p, &words, p->instances_group);
@@ -303,7 +303,7 @@ static int make_role(struct plan *p)
 
 	step_words(&words, "clresourcegroup create -p Pingpong_interval=60");
 	step_property(&words, "RG_affinities", affinity);
-	step_drain(&words, p->objects);
+	step_drain(&words);
 	code = make_group(p, &words, p->group) ?: step_address(p->line, p->objects, p->name, p->group);
 	if (code)
 		return code;

@@ -129,7 +129,7 @@ void steps_collect_deletion(const struct cmdline *line, const struct objects *ob
 	removal_collect(line, objects, &groups, &(struct strlist) { 0 });
 }
 
-void step_drain(struct strlist *words, const struct objects *objects)
+void step_drain(struct strlist *words)
 {
 	step_property(words, "Drain_timeout", USUAL_DRAIN_S);
 }

@@ -30,4 +30,4 @@ bool steps_use_node(const struct cmdline *line, const char *node);
 void step_words(struct strlist *words, const char *text);       /* appends the words of a text without quotes */
 void step_property(struct strlist *words, const char *name, const char *value);         /* -p NAME=VALUE */
 /* Appends the Drain_timeout of a new service or database to the command that creates its group. */
-void step_drain(struct strlist *words, const struct objects *objects);
+void step_drain(struct strlist *words);

@@ -7,10 +7,10 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "base/old_texts.h"
 #include "base/type_name.h"
 #include "cmd/common/view.h"
 #include "core/ccr/ccr.h"
+#include "core/migration/journal.h"
 
 #define CLOCK_SLACK_MS 2000     /* a time stamp of another node is accepted if it differs by no more than this */
 #define TAKEOVER_MAX_MS 300000  /* later events are not part of the incident of a lost node; the default of Start_timeout */

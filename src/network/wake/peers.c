@@ -28,7 +28,6 @@ struct peers {
 	struct hmac_sha256_ctx key, other_key; /* the same, but during a rotation */
 	uint64_t keys_due_ms;
 	int fd;
-	bool all_speak;
 	nodeset alive;
 	uint64_t ask_ms;
 	struct datagram out;
@@ -118,7 +117,6 @@ void peers_configure(struct peers *p, const struct waked_request *config, uint64
 	nodeset before = p->alive;
 
 	p->alive = 0;
-	p->all_speak = config->all_speak;
 	p->self.address_count = 0;
 	FOR_ALL(text, config->addresses)
 		add_address(&p->self, text);
@@ -236,8 +234,6 @@ static void warn_of_silence(struct peers *p, uint64_t now_ms)
 	FOR_EACH_NODE(id, p->alive) {
 		struct peer *peer = &p->peer[id];
 
-		if (!p->all_speak)
-			peer->heard_ms = now_ms;
 		if (peer->warned || now_ms < peer->heard_ms + SILENT_MS)
 			continue;
 		peer->warned = true;

@@ -56,8 +56,6 @@ static json_t *report_of(const struct devd *d)
 		_cleanup_free_ char *bytes = xasprintf("%llu", (unsigned long long)s->bytes);
 		char fault[200];
 
-		if (identity_is_drive(s->type) && !d->config->drives)
-			continue;
 		monitor_fault(d->monitor, s->device, now, fault, sizeof fault);
 		ju_push(disks, reported_disk_json(&(struct reported_disk) { .name = s->device + strlen("/dev/"), .path = s->path, .type = s->type,
 									    .id = s->id, .size = bytes, .fault = *fault ? fault : NULL }));

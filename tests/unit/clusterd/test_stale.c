@@ -63,16 +63,6 @@ static void test_a_request_waits_out_a_hiccup(void **state)
 	assert_false(stale_is_hiccup(&facts, "group_switch"));
 }
 
-static void test_an_older_clusterd(void **state)
-{
-	_cleanup_json_ json_t *json = ju_pack("{sb,sb}", "ready", true, "parked", true);
-	_cleanup_shape_ const struct status_reply *status = status_reply_read(json);
-	_cleanup_shape_ const struct stale *stale = status_stale(status);
-
-	(void)state;
-	assert_string_equal(stale->code, "parked");
-}
-
 /* Returns "KIND:TO " of each event; caller frees. */
 static char *show(struct changes *changes, const char *other, bool parked)
 {
@@ -107,7 +97,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_reasons_and_refusals),
-		cmocka_unit_test(test_a_request_waits_out_a_hiccup), cmocka_unit_test(test_an_older_clusterd),
+		cmocka_unit_test(test_a_request_waits_out_a_hiccup),
 		cmocka_unit_test(test_a_parked_node_blames_nobody_and_catches_up)
 	};
 

@@ -7,7 +7,6 @@
 
 #include "../../sim/patient.h"
 #include "api/dsdl/url_probe.h"
-#include "base/feature.h"
 #include "base/macros.h"
 
 #define SEEDS	200

@@ -6,7 +6,6 @@
 
 #include <cmocka.h>
 
-#include "base/feature.h"
 #include "core/ccr/ccr.h"
 #include "core/dev/disktable.h"
 #include "core/rgm/data.h"

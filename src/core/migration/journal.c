@@ -1,4 +1,4 @@
-#include "base/old_texts.h"
+#include "core/migration/journal.h"
 
 #include <stdio.h>
 
@@ -71,20 +71,6 @@ json_t *reason_or_old(const json_t *reason, const char *why)
 				 .offline = rest ? reason_rows[old_offline(hindrances, advice)].code : NULL));
 }
 
-const struct reason *reason_read_or_old(const json_t *reason, const char *why)
-{
-	_cleanup_json_ json_t *json = reason_or_old(reason, why);
-
-	return reason_read(json);
-}
-
-enum reason_kind no_takeover_or_old(const struct node_verdict *verdict)
-{
-	if (verdict->has.no_takeover_code)
-		return reason_kind(verdict->no_takeover_code);
-	return strstr(verdict->no_takeover, " failed starts ") ? REASON_FAILED_STARTS : REASON_NONE;
-}
-
 const char *old_note_code(const char *text)
 {
 	static const char *const membership[] = { " is dead (", " reconfiguration #", ": joined cluster",
@@ -94,35 +80,4 @@ const char *old_note_code(const char *text)
 		if (strstr(text, membership[i]))
 			return "membership";
 	return strstr(text, "lost operational quorum") ? "no_quorum" : "";
-}
-
-/* "epoch 7, port 33817, life 8812, partitions d4s1 d4s3" */
-json_t *server_values_or_old(const struct filesystem_config *filesystem)
-{
-	static const char word[] = "partitions ";
-	const char *partitions = strstr(filesystem->found, word);
-	unsigned epoch, port;
-	json_t *values;
-
-	if (ju_str(filesystem->values, "epoch", NULL))
-		return json_incref(filesystem->values);
-	values = ju_pack("{ss*}", "partitions", partitions ? partitions + strlen(word) : NULL);
-	if (sscanf(filesystem->found, "epoch %u, port %u", &epoch, &port) == 2) {
-		ju_set_new(values, "epoch", json_sprintf("%u", epoch));
-		ju_set_new(values, "port", json_sprintf("%u", port));
-	}
-	return values;
-}
-
-/* "... (this node/other node: UpToDate/Outdated)" */
-bool old_peer_is_stale(const char *message)
-{
-	const char *states = strstr(message, "this node/other node: ");
-
-	return states && !strstr(states, "/UpToDate");
-}
-
-bool old_start_has_no_cause(const char *message)
-{
-	return streq(message, "Start failed");
 }
