@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "base/shapes/cluster.h"
 
 #define STATUS(more) "{'op':'status','rg':'g','rs':'a','status':'OK','msg':''" more "}"
 
