@@ -154,7 +154,7 @@ void probes_new(const struct storage *storage, const char *write_as, struct prob
 		if (!entry)
 			continue;
 		p = add(ret, line->point);
-		disk_find(entry->source, &disk);
+		disk_locate(entry->source, &disk);
 		p->is_directory = true;
 		p->must_write = !mount_line_has(line, "ro");
 		p->device = TAKE_PTR(disk.node);

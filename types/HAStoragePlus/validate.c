@@ -58,7 +58,7 @@ static int check_unused(const struct mount_line *line, struct err *err)
 	int r = 0;
 
 	if (mount_line_has_disk(line))
-		disk_find(line->device, &disk);
+		disk_locate(line->device, &disk);
 	if (!disk_is_free(&disk))
 		r = err_set(err, -EBUSY, "%s, the disk of %s, is in use on this node: unmount it first, the cluster will mount it", disk.node,
 			    line->point);

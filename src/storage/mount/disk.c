@@ -54,7 +54,7 @@ static char *find_loop(const struct stat *image)
 	return NULL;
 }
 
-void disk_find(const char *device, struct disk *ret)
+void disk_locate(const char *device, struct disk *ret)
 {
 	_cleanup_free_ char *path = disk_path(device);
 	struct stat st;

@@ -11,7 +11,7 @@ struct disk {
 };
 
 /* device: as in a mount table: a path, "UUID=...", "LABEL=...", or a disk image, which mount(8) attaches to a loop device. */
-void disk_find(const char *device, struct disk *ret);
+void disk_locate(const char *device, struct disk *ret);
 void disk_done(struct disk *disk);
 bool disk_is_free(const struct disk *disk);
 /* The path for "UUID=..." and the like; other texts as they are.  NULL: this node has no such disk.  Caller frees. */

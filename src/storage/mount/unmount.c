@@ -62,7 +62,7 @@ static void learn_disk(struct job *job, const struct mountinfo *info)
 	job->keep_disk |= entry && root && root->device == entry->device;       /* a directory of this node's own disk */
 	if (job->keep_disk)
 		return;
-	disk_find(entry ? entry->source : job->device, &job->disk);
+	disk_locate(entry ? entry->source : job->device, &job->disk);
 	if (job->disk.node)
 		job->scope.device = entry ? entry->device : job->disk.number;
 	else
