@@ -1,4 +1,5 @@
-/* Life of a client (visitor): accepted -> gets a challenge -> starts TLS -> sends its question -> the proof is valid: gets the answer, connection closed.
+/* Life of a client (visitor): accepted -> gets a challenge -> starts TLS -> sends its question -> the proof is valid: gets the
+ * answer, connection closed.
  *
  * A client without TLS or without a valid proof gets no answer, and its connection stays open until the timeout.  So clients without the key
  * cost pmfd at most VISITORS_MAX connections and VISITORS_MAX checks of a proof in QUESTION_MS, however fast they connect.
