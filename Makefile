@@ -5,7 +5,7 @@ STAGE    = $(abspath $(BUILD))/stage
 PYTHON   = /usr/bin/python3
 SEEDS   ?= 20000
 SUITE   ?= $(shell sed -n s/^VERSION_CODENAME=//p /etc/os-release)
-RELEASE ?= 1a9f64a3
+RELEASE ?= 4453622e
 PARHELION_CACHE ?= /var/cache/parhelion-tests
 COMPILE  = ninja -C $(BUILD) --quiet
 JOBS     = $(shell nproc)
@@ -124,7 +124,7 @@ releases: deps
 		tests/upgrade/build-release $$(basename $${said%/*}) $${RELEASES:-$(PARHELION_CACHE)/releases} || exit; \
 	done
 
-# Builds the releases from the git history, and upgrades clusters of them node by node and back, first from the last one.
+# Builds the releases from the git history, upgrades the last one node by node and back, and the others while they are stopped.
 check-upgrade: stage check-packages long-packages
 	@LONG=1 $(PYTEST) --timeout=1200 $(or $(TESTS),tests/upgrade)
 
@@ -292,7 +292,7 @@ chaos-replicas: stage
 			$(if $(SITES),--sites $(SITES) --round-trip-ms $(or $(ROUND_TRIP_MS),2)) || exit; \
 	done
 
-# Installs the packages on fresh systems that boot with systemd, types the manual, and upgrades the last release: live [SUITE=trixie] [STORIES=upgrade] [RELEASE=4e63efa].
+# Installs the packages on fresh systems that boot with systemd, types the manual, and upgrades the last release: live [SUITE=trixie] [STORIES=upgrade].
 # RUST=1 takes rust-coreutils and sudo-rs; use it with SUITE=forky.
 live: deb $(if $(filter upgrade,$(or $(STORIES),upgrade)),deb-of-release) live-packages
 	@$(PYTHON) -B tests/systemd/live.py $(BUILD) $(PARHELION_CACHE)/deb-$(SUITE)-$(RELEASE) $(STORIES)

@@ -4,8 +4,9 @@ import lzma
 import subprocess
 
 import rich
+import stored
 
-from database_lab import Database
+from database_lab import NO_DEBIAN_SERVER, Database
 from mariadb_lab import SCHEMA, MariaDatabase
 
 ENGINES = {"postgresql": Database, "mariadb": MariaDatabase}
@@ -14,6 +15,7 @@ TABLES = {"postgresql": "rows", "mariadb": "shop.numbers"}
 STORED = ["/etc/cluster", "/etc/corosync/authkey", "/etc/corosync/authkey.next", "/var/cluster",
           "/etc/app"]
 NOT_STATE = ["var/cluster/logs/*", "description.json", "*.sock"]
+NO_SERVERS = f"{NO_DEBIAN_SERVER}; rm -f /etc/systemd/system/multi-user.target.wants/mariadb.service"
 
 
 def server_version(engine):
@@ -46,10 +48,16 @@ def live(db, engine):
     insert(db, engine, 3)
 
 
-def record(cluster, engine, folder, write):
-    lab, db = cluster.lab, ENGINES[engine](cluster)
+def create(cluster, engine):
+    db = ENGINES[engine](cluster)
     cluster.up(nodes=3, takeover_ms=2000)
     live(db, engine)
+    return db
+
+
+def record(db, folder, write):
+    lab, engine = db.lab, db.engine
+    db.settle()
     said = {"server": server_version(engine), "status": db.status(), "tables": rich.tables(lab),
             "numbers": numbers(db, engine, db.settle())}
     write(folder / "said.json", json.dumps(said, indent=1, sort_keys=True) + "\n")
@@ -64,9 +72,9 @@ def record_disks(lab, data_dir, folder):
         lab.freeze(node)
     for node in nodes:
         lab.crash(node)
-    stored = [lab.disk_path(node, path) for node in nodes
+    places = [lab.disk_path(node, path) for node in nodes
               for path in [*STORED, data_dir, f"{data_dir}.upgrade", f"{data_dir}.restore"]]
-    paths = [str(path.relative_to(lab.disks)) for path in [*stored, lab.disks / "shared/backups"]
+    paths = [str(path.relative_to(lab.disks)) for path in [*places, lab.disks / "shared/backups"]
              if path.exists()]
     tar = subprocess.run(["tar", "-c", "--sort=name", "-C", lab.disks, r"--transform=s,/\(root/\)\?upper/,/,",
                           *(f"--exclude={pattern}" for pattern in NOT_STATE), *paths],
@@ -85,6 +93,14 @@ def put_disks(lab, folder, node):
     binlogs that are older than three days."""
     unpack(lab, folder, node, "--strip-components=1", node)
     lab.sh(node, "touch --no-create /var/lib/mariadb-cluster/*/binlog.[0-9]*")
+
+
+def put_nodes(cluster, folder, count):
+    """The machines get the recorded disks.  The cluster software does not run yet."""
+    cluster.lab.up(nodes=count, stage=cluster.stage, boot_hook="")
+    for node in cluster.nodes():
+        cluster.lab.sh(node, stored.PREPARE + NO_SERVERS)
+        put_disks(cluster.lab, folder, node)
 
 
 def put_backups(lab, folder):

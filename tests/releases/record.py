@@ -1,10 +1,12 @@
 #!/usr/bin/python3
 """Records what a release stores, says and offers, into tests/releases/COMMIT.  Needs root.
 
-    record.py TREE COMMIT
+    record.py TREE COMMIT [PART...]
 
 TREE is the source of the release after "make stage".  The simulated machines come from this tree's build.
+A PART is a folder in COMMIT, or "." for the cluster of rich.py.  The default is all that do not exist yet.
 """
+import functools
 import gzip
 import json
 import os
@@ -12,6 +14,7 @@ import pathlib
 import shlex
 import shutil
 import sys
+import tempfile
 
 import interface
 import rich
@@ -22,6 +25,7 @@ sys.path.insert(0, str(HERE.parent / "cluster"))
 
 import databases  # noqa: E402
 import states  # noqa: E402
+import upgraded  # noqa: E402
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import Lab  # noqa: E402
 
@@ -64,8 +68,6 @@ def live(cluster):
     cluster.wait_online("app-rg", on="node1")
     cluster.lab.boot("node2")
     cluster.wait_members()
-    cluster.wait_for(lambda s: all(len(d["keys"]) == 2 for d in s["quorum"]["devices"]), why="all keys")
-    rich.start_tag(cluster.lab)
 
 
 def record_exports(lab, folder):
@@ -73,16 +75,15 @@ def record_exports(lab, folder):
         done = lab.exec("node1", "cluster", "export", *options, check=False)
         if done.returncode == 0:
             write(folder / "exports" / f"{name}.{'xml' if done.stdout[0] == '<' else 'txt'}", done.stdout)
-    for family in ("clnode", "clquorum", "clrt", "clrg", "clrs"):
-        write(folder / "exports" / f"{family}.xml", lab.exec("node1", family, "export", "+").stdout)
 
 
-def record_running(lab, folder):
+def record_answers(cluster, folder):
+    lab = cluster.lab
+    cluster.wait_for(lambda s: all(len(d["keys"]) == 2 for d in s["quorum"]["devices"]), why="all keys")
+    rich.start_tag(lab)
     record_exports(lab, folder)
     said = {**rich.answers(lab), "tables": rich.tables(lab)}
     write(folder / "said.json", json.dumps(said, indent=1, sort_keys=True, ensure_ascii=False) + "\n")
-    for path in lab.sh("node1", "ls /run/cluster/pmf/*.json").split():
-        write(folder / "pmfd" / os.path.basename(path), lab.sh("node1", f"cat {path}"))
 
 
 def record_disks(cluster, folder):
@@ -100,33 +101,70 @@ def record_disks(cluster, folder):
     write(folder / "disks/shared/quorum", (lab.disks / "shared/quorum").read_bytes())
 
 
-def main():
-    if len(sys.argv) != 3:
-        sys.exit(__doc__)
-    tree, folder = pathlib.Path(sys.argv[1]).resolve(), HERE / sys.argv[2]
-    prefix = tree / interface.PREFIX
-    if folder.exists():
-        sys.exit(f"{folder} exists.  What a release has stored does not change; remove the folder first.")
-    cluster = Cluster(Lab("release"), str(tree / "build/stage"))
-    try:
-        for name in interface.LISTS:
-            write(folder / f"{name}.list", "".join(f"{f}\n" for f in interface.facts(name, tree, prefix)))
-        cluster.up(nodes=2, takeover_ms=3000)
-        configure(cluster, prefix)
-        live(cluster)
-        record_running(cluster.lab, folder)
+def record_new(tree, cluster, folder):
+    lab, prefix = cluster.lab, tree / interface.PREFIX
+    for name in interface.LISTS:
+        write(folder / f"{name}.list", "".join(f"{f}\n" for f in interface.facts(name, tree, prefix)))
+    cluster.up(nodes=2, takeover_ms=3000)
+    configure(cluster, prefix)
+    live(cluster)
+    record_answers(cluster, folder)
+    for family in ("clnode", "clquorum", "clrt", "clrg", "clrs"):
+        write(folder / "exports" / f"{family}.xml", lab.exec("node1", family, "export", "+").stdout)
+    for path in lab.sh("node1", "ls /run/cluster/pmf/*.json").split():
+        write(folder / "pmfd" / os.path.basename(path), lab.sh("node1", f"cat {path}"))
+    record_disks(cluster, folder)
+
+
+def record_database(engine, cluster, folder):
+    databases.record(databases.create(cluster, engine), folder, write)
+
+
+def record_state(name, cluster, folder):
+    states.record(*states.STATES[name](cluster), folder, write)
+
+
+def record_upgraded(upgrade, part, cluster, folder):
+    if part == ".":
+        upgraded.rich_cluster(cluster, upgrade)
+        record_answers(cluster, folder)
         record_disks(cluster, folder)
-        for engine in databases.ENGINES if (prefix / "lib/rgm/rtreg/PARHELION.primary").exists() else ():
-            cluster.lab.down()
-            databases.record(cluster, engine, folder / "databases" / engine, write)
-        for name in states.STATES if "cluster roll" in (folder / "commands.list").read_text() else ():
-            cluster.lab.down()
-            states.record(cluster.stage, folder / "states" / name, write)
-    except BaseException:
-        shutil.rmtree(folder, ignore_errors=True)
-        raise
-    finally:
-        cluster.lab.down()
+    elif part == "states/services":
+        states.record(*upgraded.services(cluster, upgrade), folder, write)
+    else:
+        databases.record(upgraded.database(cluster, upgrade, part.removeprefix("databases/")), folder, write)
+
+
+def parts(tree, commit):
+    """folder -> a function that takes a cluster that is not up yet, and the folder to write to."""
+    found = {".": functools.partial(record_new, tree)}
+    found |= {f"databases/{name}": functools.partial(record_database, name) for name in databases.ENGINES}
+    found |= {f"states/{name}": functools.partial(record_state, name) for name in states.STATES}
+    for name, upgrade in upgraded.UPGRADES.get(commit, {}).items():
+        for part in (".", *upgrade.parts):
+            folder = os.path.normpath(f"upgraded/{name}/{part}")
+            found[folder] = functools.partial(record_upgraded, upgrade, part)
+    return found
+
+
+def main():
+    if len(sys.argv) < 3:
+        sys.exit(__doc__)
+    tree, commit = pathlib.Path(sys.argv[1]).resolve(), sys.argv[2]
+    known = parts(tree, commit)
+    missing = [part for part in known if not any((HERE / commit / part).glob("said.json*"))]
+    for part in sys.argv[3:] or missing:
+        if part not in missing:
+            sys.exit(f"{part} is no part that {commit} lacks.  What a release has stored does not change.")
+        print(part, flush=True)
+        # A new cluster has the name of its lab, and the tests know that of rich.py.
+        lab = Lab("release" if part == "." else f"release-{os.getpid()}")
+        with tempfile.TemporaryDirectory() as folder:
+            try:
+                known[part](Cluster(lab, str(tree / "build/stage")), pathlib.Path(folder, "part"))
+            finally:
+                lab.down()
+            shutil.copytree(f"{folder}/part", HERE / commit / part, dirs_exist_ok=True)
 
 
 if __name__ == "__main__":

@@ -12,7 +12,6 @@ from ssh_lab import set_up_ssh
 
 from backup_lab import shared_directory
 from cluster_lab import Cluster
-from clusterlab_lib import Lab
 from database_lab import Database, until
 from database_upgrade_lab import NEW, UpgradeDatabase
 from mariadb_lab import SCHEMA, MariaDatabase
@@ -154,12 +153,18 @@ def with_services(cluster: Cluster) -> tuple[Database, dict[str, Any]]:
         echo two >/etc/app/cert; cluster service sync --force app""", timeout=120)
     await_serving(db)
     until(lambda: last_run(cluster).get("outcome") == "ok", db.story, 90)
-    lab.sh("node1", "clrs disable report; touch /shared/hold /shared/rolled")
+    lab.sh("node1", "clrs disable report")
+    return db, begin_roll(db)
+
+
+def begin_roll(db: Database) -> dict[str, Any]:
+    cluster, lab = db.cluster, db.lab
+    lab.sh("node1", "touch /shared/hold /shared/rolled")
     lab.spawn("node1", "cluster", "roll", "--", "sh", "-c", ROLL_COMMAND)
     first = until(lambda: lab.sh("node1", "cat /shared/rolled").strip(), db.story, 120)
     signal_runner(Database(cluster, "cluster.roll"), "STOP")
     lab.sh(first, "rm /shared/hold; while pgrep -x roll_task; do sleep 0.1; done")
-    return db, {"last_run": last_run(cluster), "rolled": first}
+    return {"last_run": last_run(cluster), "rolled": first}
 
 
 STATES = {
@@ -172,14 +177,9 @@ STATES = {
 }
 
 
-def record(stage, folder, write):
-    cluster = Cluster(Lab("release"), stage)
-    try:
-        db, facts = STATES[folder.name](cluster)
-        said = {**facts, "engine": db.engine, "server": databases.server_version(db.engine),
-                "nodes": len(cluster.nodes()), "status": db.status()}
-        write(folder / "said.json", json.dumps(said, indent=1, sort_keys=True) + "\n")
-        write(folder / "export-text.txt", cluster.lab.sh(db.member(), "cluster export --text"))
-        databases.record_disks(cluster.lab, db.data_dir, folder)
-    finally:
-        cluster.lab.down()
+def record(db, facts, folder, write):
+    said = {**facts, "engine": db.engine, "server": databases.server_version(db.engine),
+            "nodes": len(db.cluster.nodes()), "status": db.status()}
+    write(folder / "said.json", json.dumps(said, indent=1, sort_keys=True) + "\n")
+    write(folder / "export-text.txt", db.lab.sh(db.member(), "cluster export --text"))
+    databases.record_disks(db.lab, db.data_dir, folder)
