@@ -100,11 +100,23 @@ echo "[ \"\$1\" != 0 ] || %{sc}/node-leave" $(sed -n 's,^/.*/rtreg/,,p' parhelio
 %check
 meson test -C out --no-rebuild --suite unit --print-errorlogs --timeout-multiplier 20
 
-%pre
+%pre -f debian/parhelion.preinst
 for group in cluster-admin cluster-operate cluster-read cluster-web; do
 	getent group $group >/dev/null || groupadd --system $group
 done
-getent passwd cluster-web >/dev/null || useradd --system --gid cluster-web --home-dir /nonexistent --shell /usr/sbin/nologin cluster-web
+getent passwd cluster-web >/dev/null || useradd --system --gid cluster-web --home-dir /nonexistent --shell /usr/sbin/nologin cluster-web || exit 1
+
+%pre agents -f debian/parhelion.preinst
+
+%pre solaris -f debian/parhelion.preinst
+
+%pre devel -f debian/parhelion.preinst
+
+%pre lab -f debian/parhelion.preinst
+
+%pre quorum-server -f debian/parhelion.preinst
+
+%pre doc -f debian/parhelion.preinst
 
 # "cluster create" or the administrator starts a node.  An upgrade does not restart it, because on several nodes at once that would cost the quorum.
 %posttrans

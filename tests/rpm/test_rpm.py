@@ -62,6 +62,11 @@ def test_each_system_gets_its_pam_stack(defines, stack):
     assert f"packaging/pam/{stack} " in output("rpmspec", "-P", *defines, SPEC)
 
 
+def test_each_package_guards_a_running_cluster():
+    guard = (SOURCE / "debian/parhelion.preinst").read_text().strip()
+    assert [p for p in packages() if guard not in output("rpm", "-qp", "--scripts", p)] == []
+
+
 def test_install_use_and_erase(tmp_path):
     setup = tmp_path / "setup"
     setup.write_text(SETUP.format(packages=" ".join(packages())))
@@ -79,6 +84,11 @@ def test_install_use_and_erase(tmp_path):
         lab.crash("node1")
         lab.sh("client1", "curl -4sf --retry 30 --retry-all-errors --retry-delay 1 http://app1/", timeout=120)
         lab.sh("node2", "cluster service remove web", timeout=120)
+        reinstall = ("rpm", "-U", "--nodeps", "--replacepkgs", *packages())
+        lab.exec("node2", *reinstall)
+        lab.sh("node2", "sed -i /^cluster.properties.level/d /etc/cluster/ccr/global/infrastructure")
+        refused = lab.exec("node2", *reinstall, check=False)
+        assert refused.returncode and refused.stderr.count("scversions -c") == len(packages()), refused
         lab.sh("client1", f"set -e; rpm -i --nodeps {' '.join(packages())}; "
                           "rpm -Va --nodeps; rpm -e --nodeps $(rpm -qa 'parhelion*')")
         assert not lab.sh("client1", "ls -d /usr/cluster /usr/bin/clrg 2>/dev/null; :")
