@@ -1,16 +1,14 @@
 """This build goes on from each state that a release has stored (tests/releases/states.py)."""
-import json
 import sys
 
 import pytest
 
 from conftest import BUILD, SOURCE
 from ssh_lab import set_up_ssh
-from test_releases import NEWEST, PREPARE, content
 
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
-from database_lab import NO_DEBIAN_SERVER, Database, client_sql, until
+from database_lab import Database, client_sql, until
 from database_upgrade_lab import NEW, OLD, UpgradeDatabase
 from operation_lab import await_end, operation
 from peer_lab import PeerDatabase, Side
@@ -19,19 +17,19 @@ from pooler_lab import PORT, await_serving
 sys.path.insert(0, str(SOURCE / "tests/releases"))
 import databases  # noqa: E402
 import states  # noqa: E402
+import stored  # noqa: E402
+from published import LAST, NEXT_LEVEL  # noqa: E402
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(480)]
-NO_SERVERS = f"{NO_DEBIAN_SERVER}; rm -f /etc/systemd/system/multi-user.target.wants/mariadb.service"
 
 
 def recorded(pattern):
-    folders = sorted(SOURCE.glob(f"tests/releases/*/states/{pattern}"))
-    return pytest.mark.parametrize("folder", folders, ids=[f"{f.parents[1].name}-{f.name}" for f in folders])
+    return pytest.mark.parametrize("folder", stored.find(f"states/{pattern}"), ids=stored.name)
 
 
 @pytest.fixture
 def said(folder):
-    said = json.loads(content(next(folder.glob("said.json*"))))
+    said = stored.said(folder)
     if databases.server_version(said["engine"]) != said["server"]:
         pytest.skip(f"these files need {said['engine']} {said['server']}")
     return said
@@ -46,18 +44,12 @@ def cluster(lab_name):
 
 @pytest.fixture
 def stopped(cluster, folder, said):
-    """The machines have the recorded disks.  The cluster software does not run yet."""
-    cluster.lab.up(nodes=said["nodes"], stage=cluster.stage, boot_hook="")
-    for node in cluster.nodes():
-        cluster.lab.sh(node, PREPARE + NO_SERVERS)
-        databases.put_disks(cluster.lab, folder, node)
+    databases.put_nodes(cluster, folder, said["nodes"])
     return cluster
 
 
 def boot(cluster):
-    for node in cluster.nodes():
-        cluster.lab.spawn(node, "/usr/cluster/lib/sc/node-boot")
-    cluster.wait_members(node=cluster.nodes()[0])
+    stored.start(cluster, cluster.nodes())
 
 
 def check_rows(db, numbers):
@@ -67,7 +59,7 @@ def check_rows(db, numbers):
 
 
 def test_the_newest_release_has_all_states():
-    assert {folder.name for folder in SOURCE.glob(f"tests/releases/{NEWEST}/states/*")} == set(states.STATES)
+    assert {folder.name for folder in stored.HERE.glob(f"{LAST.commit}/states/*")} == set(states.STATES)
 
 
 @recorded("backup-*")
@@ -87,10 +79,10 @@ def test_the_repository_takes_a_backup_restores_an_old_moment_and_has_an_owner(s
     db.command("restore", "-y", "--to", said["before_row_3"])
     check_rows(db, [1, 2])
 
-    # A repository of level 3 gets its owner by the upgrade commit.
-    assert states.repository_owner(db) == said.get("owner", "")
+    # A repository of 0.3.0 has no owner, and gets one.
     stopped.cmd("node1", "scversions", "-c", check=True)
     until(lambda: "identity" in states.repository_owner(db), db.story)
+    assert said.get("owner") in (None, states.repository_owner(db))
     db.settle()
     states.await_archive(db)
     assert "passed the checks" in db.command("verify", "--backup", said["backups"][0]["label"]).stdout
@@ -101,7 +93,7 @@ def test_a_new_cluster_needs_only_the_repository_and_the_export(cluster, folder,
     db = databases.ENGINES[said["engine"]](cluster)
     cluster.up(nodes=said["nodes"], takeover_ms=2000)
     for node in cluster.nodes():
-        cluster.lab.sh(node, NO_SERVERS)
+        cluster.lab.sh(node, databases.NO_SERVERS)
     databases.put_backups(cluster.lab, folder)
     done = cluster.lab.exec("node1", "cluster", "restore", "-", check=False,
                             input=(folder / "export-text.txt").read_text())
@@ -169,6 +161,8 @@ def test_the_roll_the_pooler_the_job_and_the_synced_files_go_on(stopped, said):
     boot(stopped)
     stopped.cmd("node1", "cluster", "operation", "wait", "cluster.roll", check=True, timeout=300)
     assert sorted([said["rolled"], *lab.sh("node1", "cat /shared/rolled").split()]) == stopped.nodes()
+    stopped.cmd("node1", "scversions", "-c", check=True)
+    assert stopped.status()["level"] == NEXT_LEVEL
 
     await_serving(db)
     client_sql(lab, "app2", "insert into rows values (2)", PORT)

@@ -1,6 +1,5 @@
 """The present build boots from what each release has stored, and restores what it has exported."""
 
-import gzip
 import json
 import re
 import sys
@@ -14,96 +13,63 @@ from clusterlab_lib import Lab
 
 sys.path.insert(0, str(SOURCE / "tests/releases"))
 import interface  # noqa: E402
+import migrated  # noqa: E402
 import published  # noqa: E402
 import rich  # noqa: E402
+import stored  # noqa: E402
 
-RELEASES = sorted(said.parent for said in SOURCE.glob("tests/releases/*/said.json*"))
-NEWEST = published.RELEASES[0].commit
-# What lab-setup does besides "cluster create".  The key is not recorded.
-PREPARE = """set -e
-ln -sfn /usr/cluster/lib/libnss_cluster.so.2 /usr/lib/
-mkdir -p /etc/corosync
-umask 077
-printf %0256d 7 >/etc/corosync/authkey
-"""
-
-
-def content(path):
-    return gzip.decompress(path.read_bytes()) if path.suffix == ".gz" else path.read_bytes()
-
-
-def has_storage(said):
-    return "rgm_rg_files" in said["tables"]
-
-
-def put_disks(lab, release):
-    for file in filter(lambda path: path.is_file(), (release / "disks").rglob("*")):
-        machine, _, path = str(file.relative_to(release / "disks")).removesuffix(".gz").partition("/")
-        with lab.popen("client1" if machine == "shared" else machine, "sh", "-c",
-                       'mkdir -p "${0%/*}"; umask 077; cat >"$0"',
-                       f"/shared/{path}" if machine == "shared" else f"/{path}", stdin=-1) as writer:
-            writer.stdin.write(content(file))
+RECORDS = [said.parent for said in stored.find("said.json*")]
+NEWEST = stored.HERE / published.LAST.commit
 
 
 @pytest.fixture(scope="module", params=[
-    pytest.param(release, id=release.name, marks=[pytest.mark.long] * (release.name != NEWEST))
-    for release in RELEASES])
+    pytest.param(record, id=stored.name(record), marks=[pytest.mark.long] * (record != NEWEST))
+    for record in RECORDS])
 def booted(request, lab_name):
-    """node1 was the last member, so it must form the cluster alone.  Then node2 joins."""
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
-    cluster.release, cluster.said = request.param, json.loads(content(request.param / "said.json.gz"))
-    lab = cluster.lab
+    cluster.release, cluster.said = request.param, stored.said(request.param)
     try:
-        lab.up(nodes=2, stage=cluster.stage, boot_hook="")
-        put_disks(lab, cluster.release)
-        rich.put_files(lab)
-        rich.start_servers(lab)
-        if has_storage(cluster.said):
-            rich.add_disk(lab)
-        for count, node in enumerate(cluster.nodes(), 1):
-            lab.sh(node, PREPARE)
-            lab.spawn(node, "/usr/cluster/lib/sc/node-boot")
-            cluster.wait_members(cluster.nodes()[:count], timeout=30)
-        cluster.wait_online("web-rg")
-        cluster.wait_online("app-rg")
+        stored.boot_rich(cluster, cluster.release)
         yield cluster
     finally:
-        lab.down()
+        cluster.lab.down()
 
 
 def test_each_release_has_a_record():
-    assert {folder.name for folder in RELEASES} == {release.commit for release in published.RELEASES}
+    last, *older = (release.commit for release in published.RELEASES)
+    assert set(map(stored.name, RECORDS)) >= {last, *older, *(f"{last}-from-{commit}" for commit in older)}
+    assert {record.name for record in RECORDS if record.parent == stored.HERE} == {last, *older}
 
 
 def disks_apart(tables):
-    """The first release has its disks among the quorum devices.  Returns the other keys, and the disks."""
+    """The first release has its disks among the quorum devices.  Returns the rest, and the disks."""
     table = tables["infrastructure"]
     old = [key.removesuffix("properties.role") for key in table if key.endswith(".properties.role")]
     names = [table[prefix + "name"] for prefix in old]
     names += [name for key, name in tables.get("did_instances", {}).items() if key.endswith(".name")]
-    others = (*old, "cluster.properties.level")
-    return {key: value for key, value in table.items() if not key.startswith(others)}, sorted(names)
+    others = {key: "(hidden)" if key.endswith(".passwd") else value for key, value in table.items()
+              if not key.startswith(tuple(old))}
+    return {**tables, "infrastructure": others}, sorted(names)
+
+
+def check_tables(booted, level):
+    (was, disks), (now, disks_now) = disks_apart(booted.said["tables"]), disks_apart(rich.tables(booted.lab))
+    assert booted.status()["level"] == migrated.level_of(now) == level
+    assert disks_now == disks
+    assert [d["name"] for d in booted.status()["quorum"]["devices"]] == ["qd", "qs"]
+    assert [d["name"] for d in booted.status()["disks"]] == disks
+    migrated.check(was, now, [name for name in was if not stored.is_shipped(was[name])])
 
 
 def test_the_tables_are_the_same(booted):
-    was, now = booted.said["tables"], rich.tables(booted.lab)
-    hidden = {key: "(hidden)" for key in was["infrastructure"] if key.endswith(".passwd")}
-    settings, disks = disks_apart(was)
-    assert disks_apart(now)[1] == disks
-    assert disks_apart(now)[0] == {**settings, **hidden}
-    assert [d["name"] for d in booted.status()["quorum"]["devices"]] == ["qd", "qs"]
-    assert [d["name"] for d in booted.status()["disks"]] == disks
-    for name, data in was.items():
-        if not data.get("path", "").startswith("/usr/cluster/") and name != "infrastructure":
-            assert now[name] == data, name
-    assert set(was) <= set(now)
+    check_tables(booted, migrated.level_after_boot(booted.said["tables"]))
 
 
 def test_the_resources_have_the_same_values(booted):
     def values(config):
         return {(rs["name"], p["name"]): (p["value"], p.get("values")) for group in config["groups"]
-                for rs in group["resources"] for p in rs["properties"] if p["name"] in stored}
-    stored = {key.split(".")[-1] for table in booted.said["tables"].values() for key in table}
+                for rs in group["resources"] for p in rs["properties"] if p["name"] in names}
+    names = {key.split(".")[-1] for table in booted.said["tables"].values() for key in table}
     was = values(booted.said["Config"])
     assert was["app", "Token_lifetime"][0] == "3600"
     assert was.items() <= values(rich.call(booted.lab, [("Config", {})])[0]).items()
@@ -114,8 +80,8 @@ def test_history_and_journal_are_whole(booted):
     now = {entry["n"]: entry for entry in history["entries"]}
     for entry in booted.said["History"]["entries"]:
         assert now[entry["n"]] == entry or "passwd=" in entry["cmd"] and now[entry["n"]]["by"] == entry["by"]
-    stored = content(next(booted.release.glob("disks/node1/var/cluster/journal/journal*"))).splitlines()
-    events = [(event["m"], event["e"]) for event in map(json.loads, stored) if "e" in event]
+    lines = stored.content(next(booted.release.glob("disks/node1/var/cluster/journal/journal*"))).splitlines()
+    events = [(event["m"], event["e"]) for event in map(json.loads, lines) if "e" in event]
     assert events and set(events) <= {(event["m"], event.get("e")) for event in journal["entries"]}
     public = [history, journal, *rich.call(booted.lab, [("Snapshot", {})]), *rich.tables(booted.lab).values()]
     assert [i for i, answer in enumerate(public) if rich.FENCE_PASSWORD in json.dumps(answer)] == []
@@ -135,7 +101,7 @@ def test_no_json_field_is_lost(booted):
     booted.cmd("node1", "clrg", "switch", "-n", "node1", "web-rg", check=True)
     rich.start_tag(booted.lab)
     now = fields_of(rich.answers(booted.lab))
-    if has_storage(booted.said):        # as when it was recorded, an administrator starts the device group
+    if stored.has_storage(booted.release):      # as when it was recorded, an administrator starts the device group
         for line in ("-F -g global-files-rg", "-F -g files", "-Z -g files", "-Z -g global-files-rg"):
             booted.cmd("node1", "scswitch", *line.split(), check=True)
         now |= fields_of(rich.answers(booted.lab))
@@ -157,11 +123,20 @@ def test_each_export_is_read(booted):
                 assert done.returncode == 0 and not json.loads(done.stdout)["changed"], (file.name, done)
 
 
+def test_all_that_holds_after_the_commit(booted):
+    """It comes last.  A cluster of an older level was migrated when it formed."""
+    booted.cmd("node2", "scversions", "-c", check=True)
+    stored.await_shipped_types(booted)
+    check_tables(booted, published.NEXT_LEVEL)
+    test_the_resources_have_the_same_values(booted)
+    test_history_and_journal_are_whole(booted)
+    test_each_export_is_read(booted)
+
+
 @pytest.mark.long
-@pytest.mark.parametrize("export", [f for release in RELEASES for f in release.glob("exports/export*")],
-                         ids=lambda file: f"{file.parents[1].name}-{file.name}")
+@pytest.mark.parametrize("export", stored.find("exports/export*"), ids=stored.name)
 def test_restore(export, lab_name):
-    said = json.loads(content(export.parents[1] / "said.json.gz"))
+    said = stored.said(export.parents[1])
     cluster = Cluster(Lab(lab_name[:29] + "-r"), str(BUILD / "stage"))
     lab = cluster.lab
     try:
@@ -182,7 +157,8 @@ def test_restore(export, lab_name):
         now = rich.tables(lab)
         for name, data in said["tables"].items():
             if name.startswith("rgm_rg_"):
-                exported = {k: v for k, v in data.items() if v != "3600" or export.name != "export-text.txt"}
+                exported = {k: v for k, v in data.items() if not migrated.is_expected(name, k, v, None)
+                            and (v != "3600" or export.name != "export-text.txt")}
                 assert exported.items() <= now[name].items(), name
     finally:
         lab.down()

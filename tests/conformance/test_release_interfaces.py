@@ -12,6 +12,15 @@ sys.path.insert(0, str(SOURCE / "tests/releases"))
 import interface  # noqa: E402
 
 LISTS = sorted(SOURCE.glob("tests/releases/*/*.list"))
+# The property Compatibility of 0.5.0 chose the behaviour of 0.3.0 for a group.  It was withdrawn on purpose.
+COMPATIBILITY = {
+    'macro SCHA_COMPATIBILITY "COMPATIBILITY"',
+    "org.parhelion.Cluster method GetGroup returns as_0_3: ?bool",
+    "org.parhelion.Cluster method GetResource returns as_0_3: ?bool",
+    "org.parhelion.Cluster method Status returns compatibility: ?string",
+    "org.parhelion.Pmf error Failed has as_0_3: ?bool",
+    "org.parhelion.Pmf method Run has as_0_3: ?bool",
+}
 
 
 @functools.cache
@@ -26,4 +35,4 @@ def test_each_release_has_all_lists():
 
 @pytest.mark.parametrize("file", LISTS, ids=lambda file: f"{file.parent.name}-{file.stem}")
 def test_nothing_is_lost(file):
-    assert [fact for fact in file.read_text().splitlines() if fact not in present(file.stem)] == []
+    assert sorted(set(file.read_text().splitlines()) - present(file.stem) - COMPATIBILITY) == []

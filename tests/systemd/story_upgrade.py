@@ -2,13 +2,12 @@
 import json
 import re
 
-from machines import PATH, Failure, each, wait
+from machines import Failure, each, wait
 from manual import expect, installs, sections, type_blocks, wait_members, wait_online
 from story_install import PACKAGES, ask_web, daemons
 
 NGINX = 'events {} http { server { listen 80; return 200 "hello from $hostname\\n"; } }\n'
 HELPERS = "quorumd|devd|alertd|cfsd|webd-http"
-PARKS = "test -e /run/cluster/gate"     # from 0.2.0 on
 LONGEST_GAP_S = 10      # a switch takes less than a second, but on a busy machine some more
 ASK = "while sleep 0.05; do curl -sfm1 -o /dev/null http://app1/ && date +%s.%N; done >/run/answers"
 
@@ -21,7 +20,6 @@ def last_release(site):
     """the packages of the last release, set up by its cluster create -i, run nginx and a file system"""
     one, two, three = nodes = site.nodes()
     for node in nodes:
-        node.path = f"{PATH}:/usr/cluster/bin"
         node.give_packages(site.last_release)
     each(nodes, lambda node: node.sh(f"apt install {PACKAGES} nginx; systemctl disable --now nginx"))
     one.write("/root/cluster.json", json.dumps({"name": "demo", "nodes": [
@@ -37,11 +35,10 @@ def last_release(site):
         node.write("/etc/nginx/web.conf", NGINX)
     one.sh("cluster service add web --address app1 --port 80 "
            "--run \"/usr/sbin/nginx -c /etc/nginx/web.conf -g 'daemon off;'\"")
-    if one.works(PARKS):
-        for node in nodes:
-            node.write("/etc/systemd/system/worker.service", "[Service]\nExecStart=sleep infinity\n")
-        one.sh("clrt register systemd:worker; clrg create worker-rg; "
-               "clrs create -g worker-rg -t systemd.worker worker; clrg online -eM worker-rg")
+    for node in nodes:
+        node.write("/etc/systemd/system/worker.service", "[Service]\nExecStart=sleep infinity\n")
+    one.sh("clrt register systemd:worker; clrg create worker-rg; "
+           "clrs create -g worker-rg -t systemd.worker worker; clrg online -eM worker-rg")
     one.sh("cldevice populate; mkfs.ext4 -q -b 4096 /dev/did/dsk/d1; cluster mount d1 /global/web")
     ask_web(site, wait_online(site, "web-rg"))
     site["client"].sh(f"systemd-run --unit=ask --property=StandardError=null sh -c '{ASK}'")
@@ -71,10 +68,7 @@ def old_daemons_new_programs(site, node):
 
 
 def old_daemons_new_unit_methods(node):
-    """Those of 0.2.0 cannot freeze a unit, and say so.  A new pmfd works with the old failfastd."""
-    if not node.works(PARKS):
-        return
-    can_freeze = json.loads(node.sh("scversions --json"))["level"] >= 3
+    """The old daemons freeze a unit of the new methods.  A new pmfd works with the old failfastd."""
     name = f"idle-{node.name}"
     node.write(f"/etc/systemd/system/{name}.service", "[Service]\nExecStart=sleep infinity\n")
     node.sh(f"clrt register systemd:{name}; clrg create -n {node.name} {name}-rg; "
@@ -82,17 +76,13 @@ def old_daemons_new_unit_methods(node):
     for before in (":", "systemctl reload parhelion-pmfd"):
         node.sh(f"{before}; clrg online -eM {name}-rg; systemctl is-active {name}; clrg offline {name}-rg")
         status = node.says("cluster status --short")
-        if not can_freeze:
-            expect("cannot freeze units and containers", status)
-        elif "cannot freeze" in status:
+        if "cannot freeze" in status:
             raise Failure(f"the old daemons do not freeze the unit: {status}")
     node.sh(f"clrg delete -F {name}-rg")
 
 
 def unit_is_guarded(site, node, other):
     """A node with the new programs guards a unit of the old release once it has run it."""
-    if not node.works("clrs list worker"):
-        return
     node.sh(f"clrg switch -n {other.name} worker-rg; clrg switch -n {node.name} worker-rg; "
             f"systemctl restart worker; clrg switch -n {other.name} worker-rg")
     if node.works("systemctl restart worker"):
@@ -104,9 +94,7 @@ def unit_is_guarded(site, node, other):
 
 
 def commits(node):
-    """From 0.2.0 on, the command succeeds and does nothing if no daemon knows a higher level."""
-    if not node.works(PARKS):
-        return node.works("scversions -c")
+    """The command succeeds and does nothing if no daemon knows a higher level."""
     before = json.loads(node.sh("scversions --json"))["level"]
     node.attempt("scversions -c")
     return json.loads(node.sh("scversions --json"))["level"] != before
@@ -124,7 +112,6 @@ def node_by_node(site):
         before = daemons(node)
         node.give_packages(site.packages)
         type_blocks(site, renamed([install]))
-        node.path = PATH
         old_daemons_new_programs(site, node)
         old_daemons_new_unit_methods(node)
         unit_is_guarded(site, node, other)

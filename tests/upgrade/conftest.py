@@ -28,12 +28,13 @@ def stages():
 
 @pytest.fixture
 def start(stages):
-    """start(commit, nodes) returns a running cluster of that release."""
+    """start(commit, nodes) returns a running cluster of that release.  With a level, it is uncommitted."""
     from clusterlab_lib import Lab
     from mixed_cluster import MixedCluster
     lab = Lab(f"upgrade-{os.getpid()}")
 
-    def make(commit, nodes):
+    def make(commit, nodes, level=""):
+        lab.variables["LAB_LEVEL"] = str(level)
         cluster = MixedCluster(lab, stages, commit)
         cluster.up(nodes=nodes, takeover_ms=2000, setup=str(HERE / "lab-setup"))
         return cluster

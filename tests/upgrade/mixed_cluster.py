@@ -25,6 +25,12 @@ class MixedCluster(Cluster):
                              done; true""", timeout=120)
         self.lab.crash(node)
 
+    def shut_down(self, members=None):
+        with contextlib.suppress(LabError):     # its machine may end before the command does
+            self.cmd("node1", "cluster", "shutdown", "-y", "-g", "0", timeout=120)
+        for node in members or self.nodes():
+            self.lab.wait_end(node, 60)
+
     def cut_all_power(self):
         for node in self.nodes():
             with contextlib.suppress(LabError):     # the last one may have panicked meanwhile
@@ -38,6 +44,17 @@ class MixedCluster(Cluster):
         self.power_off(node)
         self.boot(node, commit)
         self.wait_members(node=node)
+
+    def upgrade_stopped(self):
+        """All nodes stop, and boot with this tree."""
+        self.shut_down()
+        for node in self.nodes():
+            self.boot(node, "new")
+        for node in self.nodes():
+            self.wait_members(node=node)
+
+    def level(self, node="node1"):
+        return self.status(node)["level"]
 
     def node_of(self, status, name):
         return next(n for n in status["nodes"] if n["name"] == name)

@@ -44,7 +44,6 @@ ACTIONS = {
 
 class Story(NamedTuple):
     name: str
-    level: int
     lines: list[tuple[str, str]]    # the word before the colon or "", and the rest
 
 
@@ -52,7 +51,7 @@ def read():
     stories = []
     for line in pathlib.Path(__file__).with_name("commands.txt").read_text().splitlines():
         if line.startswith("== "):
-            stories.append(Story(line.split()[1], int(line.split()[2]), []))
+            stories.append(Story(line.split()[1], []))
         elif line and not line.startswith("#"):
             stories[-1].lines.append(re.fullmatch(r"(?:(\w+): )?(.*)", line).groups(""))
     return stories

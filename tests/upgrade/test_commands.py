@@ -1,13 +1,12 @@
-"""Every changing command of a release works during the upgrade from it, and after the commit."""
+"""Every changing command of the last release works during the upgrade from it, and after the commit."""
 import pathlib
 import re
 
 import pytest
 import stories
-from published import RELEASES
+from published import LAST, NEXT_LEVEL
 
 STORIES = stories.read()
-OLD = [release for release in RELEASES if release.level >= 2]
 # The nodes that run this tree.  The commands run on node2, and another node is the president.
 PHASES = {"new-commands": ["node2"], "new-president": ["node1", "node3"],
           "committed": ["node1", "node2", "node3"]}
@@ -16,7 +15,8 @@ SHORT_NAMES = "cldev cldg clintr cln clq clrg clrs clrslh clrssa clrt".split()
 NOT_BUILT = """claccess clnas clnasdevice clsnmphost clsnmpmib clsnmpuser cltelemetryattribute clzc
     clzonecluster""".split()
 # The last words of the commands that change nothing in a cluster.
-ONLY_READ = """check check-removal check-stop compare diff explain export fence-test history list list-checks
+ONLY_READ = """availability
+    check check-removal check-stop compare diff explain export fence-test history list list-checks
     list-cmds list-props log report show show-netprops show-rev show-schema simulate slots status timeline
     timers watch agentcheck clinfo clusterlab haget halockrun hastat hatimerun parhelion pnmptor pnmrtop
     pnmstat scdsbuilder scdsconfig scdscreate scha_cluster_get scha_election_get scha_resource_get
@@ -39,30 +39,26 @@ def changing_commands(release):
             if name.split()[0] not in SHORT_NAMES + NOT_BUILT and name.split()[-1] not in ONLY_READ}
 
 
-@pytest.mark.parametrize("release", OLD, ids=lambda release: release.commit)
-def test_the_stories_have_every_changing_command(release):
-    text = "\n".join(line for story in STORIES if story.level <= release.level
-                     for kind, line in story.lines if kind not in ("fails", "lab"))
-    missing = {name for name in changing_commands(release)
+def test_the_stories_have_every_changing_command():
+    text = "\n".join(line for story in STORIES for kind, line in story.lines if kind not in ("fails", "lab"))
+    missing = {name for name in changing_commands(LAST)
                if not re.search(rf"(^|[;|] |/bin/){name}($|[ ;])", text, re.M)}
     assert missing == set(NOT_IN_STORIES)
 
 
 @pytest.mark.parametrize("phase", PHASES)
-@pytest.mark.parametrize("release", OLD, ids=lambda release: release.commit)
-def test_each_story(start, release, phase):
-    cluster = start(release.commit, 3)
+def test_each_story(start, phase):
+    cluster = start(LAST.commit, 3)
     stories.prepare(cluster)
     for node in PHASES[phase]:
         cluster.reboot_with(node, "new")
-    assert cluster.status()["level"] == release.level
     if phase == "committed":
         cluster.do(stories.HERE, "scversions -c")
     elif cluster.president() == stories.HERE:
-        cluster.reboot_with(stories.HERE, "new" if stories.HERE in PHASES[phase] else release.commit)
+        cluster.reboot_with(stories.HERE, "new" if stories.HERE in PHASES[phase] else LAST.commit)
         assert cluster.president() != stories.HERE
+    assert cluster.level(stories.HERE) == (NEXT_LEVEL if phase == "committed" else LAST.level)
     for story in STORIES:
-        if story.level <= release.level:
-            for kind, line in story.lines:
-                stories.run_line(cluster, kind, line)
-            assert cluster.status(stories.HERE)["groups"] == [], story.name
+        for kind, line in story.lines:
+            stories.run_line(cluster, kind, line)
+        assert cluster.status(stories.HERE)["groups"] == [], story.name

@@ -1,8 +1,8 @@
-"""Attributes of new files are early only when no server of an old release can follow."""
+"""Early attributes of new files outlast their server, whichever release the next one has."""
 import select
 import subprocess
 
-import pytest
+from published import LAST
 
 GROUP, TOP = "global-web-rg", "/global/web"
 UNPACK = f"mkdir {TOP}/$0; tar cf - -C /etc/pam.d . | tar xf - -C {TOP}/$0"
@@ -48,10 +48,8 @@ def chmod_while_the_primary_dies(cluster, name):
     return is_early
 
 
-@pytest.mark.parametrize("release", ["4e63efa", "c5efcefe"])
-def test_attributes_wait_until_the_upgrade_is_committed(start, release):
-    cluster = start(release, 3)
-    cluster.do("node1", "cluster set -p takeover_time=2000")
+def test_attributes_are_early_before_and_after_the_commit(start):
+    cluster = start(LAST.commit, 3)
     cluster.lab.disk_add("files", "200M", kind="scsi")
     cluster.lab.sh("node1", f"""set -e; cldevice populate; mkfs.ext4 -q -b 4096 /dev/did/dsk/d1
         cluster mount d1 {TOP}""")
@@ -62,7 +60,7 @@ def test_attributes_wait_until_the_upgrade_is_committed(start, release):
         for writer, reader in (("node1", "node2"), ("node2", "node1")):
             cluster.lab.sh(writer, UNPACK.replace("$0", server + writer))
             cluster.lab.sh(reader, COMPARE.replace("$0", server + writer))
-    assert not chmod_while_the_primary_dies(cluster, "before")
+    assert chmod_while_the_primary_dies(cluster, "before")
     upgrade(cluster, "node1")
     cluster.do("node1", "scversions -c")
     assert chmod_while_the_primary_dies(cluster, "after")

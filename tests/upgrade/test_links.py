@@ -1,5 +1,6 @@
-"""Nodes of 0.3.0 know no TLS, so the links to them keep their handshakes until the commit."""
+"""The encrypted links between nodes of the last release and of this tree."""
 from link_tools import SIZE, TRANSFER, shows_files, write_during
+from published import LAST
 from test_filesystem_attributes import GROUP, TOP, upgrade
 
 
@@ -14,14 +15,14 @@ def use_links(cluster, client, server):
 
 
 def test_links_work_in_both_directions_and_through_the_commit(start):
-    cluster = start("3d5aebd4", 3)
+    cluster = start(LAST.commit, 3)
     cluster.lab.disk_add("files", "200M", kind="scsi")
     cluster.lab.sh("node1", f"""set -e; cldevice populate; mkfs.ext4 -q -b 4096 /dev/did/dsk/d1
         cluster mount d1 {TOP}; clnode set -p site=a node1 node2; clnode set -p site=b node3""")
     upgrade(cluster, "node3")
     for client, server in (("node1", "node3"), ("node3", "node1")):
         use_links(cluster, client, server)
-        assert shows_files(cluster, client)
+        assert not shows_files(cluster, client)
     upgrade(cluster, "node2")
     upgrade(cluster, "node1")
     use_links(cluster, "node3", "node2")

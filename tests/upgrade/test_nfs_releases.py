@@ -1,9 +1,10 @@
-"""Clients of NFS-Ganesha keep their locks when the group moves between release 0.4.0 and this tree."""
+"""Clients of NFS-Ganesha keep their locks when the group moves between the last release and this tree."""
 from nfs_lab import Holder, add_group
+from published import LAST
 
 
 def test_locks_move_between_the_releases(start):
-    cluster = start("1a9f64a3", 3)
+    cluster = start(LAST.commit, 3)
     cluster.do("node1", "clrt register SUNW.HAStoragePlus SUNW.nfs")
     add_group(cluster, 1, ["node1", "node2"])
     holders = [Holder(cluster, 1, family) for family in ("ipv4", "ipv6")]
@@ -15,7 +16,7 @@ def test_locks_move_between_the_releases(start):
 
     cluster.lab.crash("node1")
     check()
-    cluster.boot("node1", "1a9f64a3")
+    cluster.boot("node1", LAST.commit)
     cluster.wait_members(node="node1")
     cluster.lab.crash("node2")
     check()

@@ -1,5 +1,5 @@
-"""Nodes of 0.2.0 have no waked, but they pass the addresses of a start on."""
-from test_rolling import SECOND
+"""Waiting clients are woken when an address moves between the last release and this tree."""
+from published import LAST
 
 SERVER = ("import socket; s = socket.create_server(('', 7001)); held = []\n"
           "while True: held.append(s.accept()[0]); held[-1].send(b'server')")
@@ -7,7 +7,7 @@ SERVER = ("import socket; s = socket.create_server(('', 7001)); held = []\n"
 
 def test_new_nodes_wake_clients_beside_an_old_president(start):
     from waiting_clients import WaitingClients
-    cluster = start(SECOND, 3)
+    cluster = start(LAST.commit, 3)
     for line in ("clrg create g", "clrslh create -g g app1", "clrg online -eM g"):
         cluster.do("node1", line)
     for node in ("node2", "node3"):

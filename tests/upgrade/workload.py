@@ -103,7 +103,7 @@ def set_up(cluster, server=SERVER):
     lab.disk_add("tables", "300M", kind="scsi", wwid="naa.6001405bbbbbbbbb")
     for node in cluster.nodes():
         lab.exec(node, "sh", "-c", "cat >/opt/server.py", input=server)
-        # 4e63efa does not guard a mount point, and at a boot the service may be faster than the mount.
+        # At a boot the service may be faster than the mount.
         lab.sh(node, "mkdir -p /global/web && chattr +i /global/web")
         lab.sh(node, "echo '/dev/did/dsk/d2 /ha ext4 noauto 0 0' >>/etc/fstab")
     lab.sh("node1", f"""set -e; exec 2>&1
