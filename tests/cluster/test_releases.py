@@ -132,6 +132,14 @@ def test_all_that_holds_after_the_commit(booted):
     test_history_and_journal_are_whole(booted)
     test_each_export_is_read(booted)
 
+    last = max(entry["n"] for entry in booted.said["History"]["entries"])
+    raised = [entry["n"] for entry in rich.call(booted.lab, [("History", {})])[0]["entries"]
+              if entry["n"] > last and migrated.LEVEL in entry.get("set", {})]
+    assert len(raised) == 1
+    for number in last, *raised:
+        done = booted.cmd("node1", "cluster", "undo", str(number))
+        assert done.returncode and "has upgraded the tables" in done.stderr, done
+
 
 @pytest.mark.long
 @pytest.mark.parametrize("export", stored.find("exports/export*"), ids=stored.name)

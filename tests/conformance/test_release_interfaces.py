@@ -21,6 +21,8 @@ COMPATIBILITY = {
     "org.parhelion.Pmf error Failed has as_0_3: ?bool",
     "org.parhelion.Pmf method Run has as_0_3: ?bool",
 }
+# Only the commands of a cluster below level 3 sent this request.  config_change with "check" does the same.
+REHEARSE = {"request rehearse", *(f"request rehearse {name}" for name in ("nodes", "seconds", "steps"))}
 
 
 @functools.cache
@@ -35,4 +37,4 @@ def test_each_release_has_all_lists():
 
 @pytest.mark.parametrize("file", LISTS, ids=lambda file: f"{file.parent.name}-{file.stem}")
 def test_nothing_is_lost(file):
-    assert sorted(set(file.read_text().splitlines()) - present(file.stem) - COMPATIBILITY) == []
+    assert sorted(set(file.read_text().splitlines()) - present(file.stem) - COMPATIBILITY - REHEARSE) == []

@@ -74,8 +74,7 @@ def test_a_newcomer_says_why_it_is_excluded_and_harms_nobody(start, old, level):
     cluster.boot("node3", "new")
     cluster.wait_for(lambda s: cluster.node_of(s, "node3")["excluded"], "node3", why="the reason")
     said = " ".join(cluster.cmd("node3", "cluster", "status", "--short").stdout.split())
-    assert ("scversions -c" if old == LAST.commit else "cluster shutdown") in said, said
-    assert "interconnect" not in said
+    assert "scversions -c" in said and "cluster shutdown" in said and "interconnect" not in said, said
     cluster.do("node1", "scswitch -z -g web-rg -h node2")
     assert cluster.incarnations("node1") == {n: members[n] for n in ("node1", "node2")}
 
