@@ -101,7 +101,7 @@ def test_no_json_field_is_lost(booted):
     booted.cmd("node1", "clrg", "switch", "-n", "node1", "web-rg", check=True)
     rich.start_tag(booted.lab)
     now = fields_of(rich.answers(booted.lab))
-    if stored.has_storage(booted.release):      # as when it was recorded, an administrator starts the device group
+    if stored.has_storage(booted.release):      # as in the record, an administrator starts the device group
         for line in ("-F -g global-files-rg", "-F -g files", "-Z -g files", "-Z -g global-files-rg"):
             booted.cmd("node1", "scswitch", *line.split(), check=True)
         now |= fields_of(rich.answers(booted.lab))

@@ -1,0 +1,5 @@
+ccr_gennum	17
+ccr_checksum	8D3C1E325E4C37680AD2404FCF286122
+installed_nodes	
+path	/etc/ACME.app
+rtr	RESOURCE_TYPE = app; VENDOR_ID = ACME; RT_BASEDIR = /usr/bin; START = true; STOP = true;\n{ PROPERTY = Token_lifetime; EXTENSION; INT; DEFAULT = 60; TUNABLE = ANYTIME; }\n{ PROPERTY = Greeting; EXTENSION; STRING; DEFAULT = ""; TUNABLE = ANYTIME; }\n{ PROPERTY = Workers; EXTENSION; PER_NODE; INT; DEFAULT = 2; TUNABLE = ANYTIME; }\n
