@@ -36,7 +36,7 @@ class ClusterdDouble:
 
     def __init__(self, root, answers=None):
         self.path = pathlib.Path(root) / "run/cluster/clusterd.sock"
-        self.answers = {"Request": {}, "GetTable": NEWEST_LEVEL, **(answers or {})}
+        self.answers = {"Request": {}, "GetTable": NEWEST_LEVEL, "Availability": {"until": 0, "services": []}, **(answers or {})}
         self.calls = []                 # the steps of a config_change stand here as requests of their own
         self.changes = []               # the requests config_change
         self.refused = []

@@ -18,15 +18,16 @@ DISKS = [
 ]
 NODES = [
     {"name": "alpha", "id": 1, "state": "UP", "member": True, "reachable": True, "votes": 1, "default_votes": 1,
-     "votes_present": 1, "incarnation": 1795296300, "fenced": "", "quarantined": False},
+     "votes_present": 1, "incarnation": 1795296300, "fenced": "", "quarantined": False, "needed_for_quorum": False},
     {"name": "beta", "id": 2, "state": "UP", "member": True, "reachable": True, "votes": 1, "default_votes": 1,
-     "votes_present": 1, "incarnation": 1795296301, "fenced": "", "quarantined": False},
+     "votes_present": 1, "incarnation": 1795296301, "fenced": "", "quarantined": False, "needed_for_quorum": False},
 ]
 WELL = {**STATUS, **MORE_STATUS, "nodes": NODES, "paths": [{"a": "alpha:hme1", "b": "beta:hme1", "status": "Path online"}],
         "quorum": {"possible": 3, "needed": 2, "present": 3, "installmode": False, "devices": [DISK]}}
 # Beta is lost, fenced and quarantined, one device is in maintenance.
-POORLY = {**WELL, "nodes": [NODES[0], {**NODES[1], "state": "DOWN", "member": False, "reachable": False, "votes": 0,
-                                       "votes_present": 0, "incarnation": 0, "fenced": "by alpha on d4", "quarantined": True}],
+POORLY = {**WELL, "nodes": [{**NODES[0], "needed_for_quorum": True},
+                            {**NODES[1], "state": "DOWN", "member": False, "reachable": False, "votes": 0,
+                             "votes_present": 0, "incarnation": 0, "fenced": "by alpha on d4", "quarantined": True}],
           "disks": DISKS,
           "quorum": {"possible": 2, "needed": 2, "present": 2, "installmode": False, "devices": [DISK, SERVER]}}
 

@@ -61,11 +61,16 @@ LISTINGS = [
 ]
 
 
+ONE_LINK = ("clinterconnect:  The interconnect has only one link. To send the heartbeats over the public network, too: "
+            "clinterconnect add alpha:qfe1,public beta:eth1,public\n")
+
+
 @pytest.mark.parametrize("line, name, status", LISTINGS, ids=[row[0] for row in LISTINGS])
 def test_listing(line, name, status, root, run):
     with ClusterdDouble(root, answers(status)):
         got = run(*words(line))
-    assert (got.returncode, re.sub(r".*is quarantined.*\n", "", got.stderr)) == (OK, "")
+    notes = re.sub(r".*is quarantined.*\n", "", got.stderr)
+    assert (got.returncode, notes) == (OK, ONE_LINK if re.match(r"clint\w+ (show|status)", line) and status is WELL else "")
     golden(name + ".txt", got.stdout)
 
 
@@ -564,6 +569,16 @@ def test_wrong(line, code, text, root, run):
     assert clusterd.requests == []
 
 
+NEED_A_MEMBER = ["cluster roll --reboot -- apt-get -y upgrade", "cluster rotate-key -F"]
+
+
+@pytest.mark.parametrize("line", NEED_A_MEMBER)
+def test_refused_outside_the_cluster(line, root, run):
+    with ClusterdDouble(root, answers(NOT_MEMBER)) as clusterd:
+        got = run(*words(line))
+    assert (got.returncode, clusterd.requests) == (CL_ENOTCLMODE, []) and NOT_MEMBER["waiting_for"] in got.stderr
+
+
 def test_unknown_names_do_not_stop_the_others(root, run):
     with ClusterdDouble(root, answers()) as clusterd:
         got = run("clnode", "evacuate", "none", "beta", "nobody")
@@ -898,7 +913,7 @@ def test_every_option_is_tested(family, run):
     """The tables above have a row for each option of each subcommand."""
     from test_simulate import SIMULATED
     tried = [words(row[0]) for row in LISTINGS + REQUESTS + WRONG] + [["clnode", "list", "--json"], ["clnode", "show", "--json"]] + [
-        words(line) for line in SIMULATED]
+        words(line) for line in [*SIMULATED, *NEED_A_MEMBER]]
     for word in subcommands(run, family):
         if word in ("corosync-conf", "create", "timeline", "history", "diff", "undo", "export", "apply", "restore", "import", "manager", "mount", "umount") or (
                 family, word) in (("cluster", "check"), ("cluster", "availability")):

@@ -20,7 +20,8 @@ static void add_events(struct feed *feed, unsigned count)
 
 static void set_head(struct feed *feed, bool ready)
 {
-	_cleanup_json_ json_t *head = ju_pack("{sb,ss}", "ready", ready, "waiting_for", ready ? "" : "waiting for quorum");
+	_cleanup_json_ json_t *head = ju_pack("{sb,ss,so*}", "ready", ready, "waiting_for", ready ? "" : "waiting for quorum", "stale",
+					      ready ? NULL : ju_pack("{ss,ss}", "code", "outside", "what", "waiting for quorum"));
 
 	feed_set_head(feed, head, false);
 }

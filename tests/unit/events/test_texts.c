@@ -12,13 +12,13 @@
 #include "observe/events/problems.h"
 #include "observe/events/status.h"
 
-#define NODE(n)          "{'name':'" n "','state':'UP','member':true,'votes':1}"
+#define NODE(n)          "{'name':'" n "','state':'UP','member':true,'reachable':true,'votes':1}"
 #define PATH(a, b, link) "{'a':'" a ":p" link "','b':'" b ":p" link "','link':" link ",'status':'Path online'}"
 #define LINK(link)       PATH("n1", "n2", link) "," PATH("n1", "n3", link) "," PATH("n2", "n3", link)
 #define ON_N1            "'nodes':[{'node':'n1','state':'ONLINE','status':'OK'},{'node':'n2','state':'OFFLINE','status':'OFFLINE'}]"
 static const char healthy[] =
 	"{'ready':true,'self':'n3','president':'n3','nodes':[" NODE("n1") "," NODE("n2") "," NODE("n3") "],'paths':[" LINK("1") "," LINK("2") "],"
-	"'quorum':{'present':3,'needed':2,'possible':3,'devices':[{'name':'q','status':'Online'}]},"
+	"'quorum':{'present':3,'needed':2,'possible':3,'devices':[{'name':'q','status':'Online','enabled':true}]},"
 	"'ipmp':[{'node':'n1','adapter':'eth0','adapter_status':'Online'}],'disks':[{'name':'d1','paths':[{'node':'n2','status':'Ok'}]}],"
 	"'groups':[{'name':'web','managed':true," ON_N1 ",'resources':[{'name':'app'," ON_N1 "}]}],'explain':{'web':{" ON_N1 "}}}";
 
@@ -35,7 +35,8 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	{ "paths.0.rtt_us=250", "", "", "", "parhelion_link_round_trip_seconds{a=\"n1:p1\",b=\"n2:p1\",link=\"1\"} 0.00025\n" },
 	{ APP "values={\"elected_by\":\"role\",\"peer\":\"absent\"}", "", "", "",
 	  "parhelion_database_peer_streams{database=\"app\",node=\"n1\"} 0\n" },
-	{ DOWN("1") CUT("0") CUT("2") "quorum.present=2", "warning: n2 is down|info: 2 of 3 votes are present, 2 are needed", "risk: n2 is down",
+	{ DOWN("1") CUT("0") CUT("2") "quorum.present=2|nodes.0.needed_for_quorum=true",
+	  "warning: n2 is down|info: 2 of 3 votes are present, 2 are needed", "risk: n2 is down",
 	  "no other node can take web. If another node fails", "parhelion_node_up{node=\"n2\"} 0\n" },
 	{ N1_LOST, "info: n1 is lost, and may still run services", "motion: n1 does not answer", "may still run web",
 	  "parhelion_group_primaries{group=\"web\"} 0\n" },
@@ -45,9 +46,10 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	{ DOWN("0") DOWN("1") OFFLINE "nodes.0.fenced=by ipmi",
 	  "warning: n1 is down|warning: n1 was fenced by ipmi|warning: n2 is down|info: web is offline on n1", "down: web is down|risk: n2 is down",
 	  "n1 is down, and no other node can take the group. It was fenced by ipmi.", "parhelion_problems{level=\"down\"} 1\n" },
-	{ OFFLINE WEB "why=resource app failed to start on n2: bad port: 0; stays offline: 2 failed starts; remove the cause, then x",
+	{ OFFLINE WEB "reason={\"code\":\"start_failed\",\"resource\":\"app\",\"node\":\"n2\",\"detail\":\"bad port: 0\",\"offline\":\"given_up\"}",
 	  "info: web is offline on n1|error: web is down", "down: web is down", "\"output\":\"bad port: 0\"", "_wanted{group=\"web\"} 1\n" },
-	{ OFFLINE WEB "suspended=true|" WEB "why=n1 died; stays offline: suspended", "info: web is offline on n1|error: web is down",
+	{ OFFLINE WEB "suspended=true|" WEB "reason={\"code\":\"node_died\",\"node\":\"n1\",\"offline\":\"suspended\"}",
+	  "info: web is offline on n1|error: web is down",
 	  "down: web is down", "[\"clresourcegroup\",\"resume\",\"web\"]", "managed=\"false\"" },
 	{ OFFLINE WEB "admin_offline=true", "info: web is offline on n1|info: web was switched off", "", "", "_wanted{group=\"web\"} 0\n" },
 	{ OFFLINE WEB "nodes.1.state=PENDING_ONLINE", "info: web is offline on n1|info: web is starting on n2", "motion: web is starting on n2",
@@ -61,7 +63,8 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	  "parhelion_problem{group=\"web\",level=\"motion\",node=\"n1\"} 1\n" },
 	{ "explain.web.nodes.1.no_takeover=node is on standby", "", "risk: No other node can take web",
 	  "If n1 fails, it is down. Not n2: node is on standby.", "parhelion_group_spare_nodes{group=\"web\"} 0\n" },
-	{ "explain.web.nodes.1.no_takeover=2 failed starts within Pingpong_interval", "", "risk: No other node can take web",
+	{ "explain.web.nodes.1.no_takeover=2 failed starts within Pingpong_interval|explain.web.nodes.1.no_takeover_code=failed_starts",
+	  "", "risk: No other node can take web",
 	  "[\"clresourcegroup\",\"switch\",\"-n\",\"n1\",\"web\"]", "parhelion_group_spare_nodes{group=\"web\"} 0\n" },
 	{ APP "status=DEGRADED|" WEB "suspended=true", "warning: resource app is degraded on n1", "risk: app of web is degraded",
 	  "[\"clresourcegroup\",\"resume\",\"web\"]", "DEGRADED" },
@@ -217,7 +220,7 @@ static void test_gaps(void **unused)
 		{ DOWN("0") OFFLINE, DOWN("0") OFFLINE WEB "nodes.1.state=ONLINE", "_gap_seconds_sum{cause=\"node_failure\"} 1.2\n" },
 		{ OFFLINE, OFFLINE WEB "nodes.1.state=ONLINE", "le=\"0.5\"} 0\nparhelion_failover_gap_seconds_bucket{cause=\"move\",le=\"1\"} 1\n" },
 		{ APP "state=STARTING", "", "_gap_seconds_sum{cause=\"restart\"} 1\n" },
-		{ OFFLINE WEB "why=resource app failed to start on n1", OFFLINE WEB "nodes.1.state=ONLINE",
+		{ OFFLINE WEB "reason={\"code\":\"start_failed\"}", OFFLINE WEB "nodes.1.state=ONLINE",
 		  "_count{cause=\"resource_failure\"} 1\n" },
 		{ OFFLINE, "", "_gap_seconds_count{cause=\"restart\"} 1\n" },
 		{ OFFLINE WEB "admin_offline=true", "", "_gap_seconds_count{cause=\"restart\"} 0\n" },
