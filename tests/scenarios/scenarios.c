@@ -239,6 +239,8 @@ static int group_word(struct scenario *s, json_t *table, json_t *group, const ch
 			if (nodes_of(s, v, &nodes) < 0)
 				return -EINVAL;
 			set_state(group, nodes, placed[i].state);
+			if (placed[i].state == RG_ONLINE)
+				ju_set_int(group, "ran_on", nodeset_next(nodes, 0));
 			return 0;
 		}
 	for (size_t i = 0; i < ARRAY_SIZE(flags); i++)
@@ -408,7 +410,7 @@ static int read_resource(struct scenario *s, const char *line)
 		return bad(s, "not \"RESOURCE: TYPE ...\", or no type of a scenario");
 	}
 	w.v[0][strlen(w.v[0]) - 1] = '\0';
-	ju_set_new(ju_obj(group, "rs"), w.v[0], ju_pack("{so}", "nodes", states));
+	ju_set_new(ju_obj(group, "rs"), w.v[0], ju_pack("{so,s{}}", "nodes", states, "seen"));    /* its starts take nothing */
 	ju_set_strf(table, type_name(w.v[1]), "rs.%s.type", w.v[0]);
 	ju_set_strf(table, "TRUE", "rs.%s.enabled", w.v[0]);
 	ju_set_strf(table, "TRUE", "rs.%s.monitored", w.v[0]);

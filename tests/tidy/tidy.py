@@ -37,16 +37,12 @@ allowed = {
     ('banned', 'tests/unit/lib/test_scha.c', 'system'): 'a test, removes its own temporary directory',
     ('banned', 'tests/unit/pmf/test_varlink.c', 'strcpy'): 'a test, short constants',
     ('level', 'src/core/cmm/config.c', 'level > CMM_LEVEL'): 'refuses the tables of a newer release',
-    ('level', 'src/core/ops/upgrade.c', 'level <= cmm_config_votes'): 'the upgrade commit',
     ('level', 'src/core/ops/upgrade.c', 'level > cmm_config_votes'): 'the upgrade commit',
-    ('level', 'src/core/ops/fence_settings.c', 'level_of(before) == level_of'): 'the upgrade commit',
     ('level', 'src/cmd/cluster/scversions.c', 'highest > upgrade.level'): 'is an upgrade commit needed?',
     ('level', 'src/cmd/cluster/scversions.c', 'highest <= upgrade.level'): 'is an upgrade commit needed?',
     ('level', 'src/cmd/common/view.c', 'highest > upgrade.level'): 'is an upgrade commit needed?',
     ('level', 'src/observe/events/status.c', 'highest <= upgrade.level'): 'is an upgrade commit needed?',
     ('level', 'src/observe/web/page/views/nodes.js', 'highest_level > level'): 'is an upgrade commit needed?',
-    ('level', 'src/core/rgm/events.c', 'level != rgm->level'): 'notices a change',
-    ('level', 'src/node/clusterd/network/waker.c', 'level == w->level'): 'notices a change',
     ('level', 'src/core/ops/simulation.c', 'level != 0'): 'only a forecast gives a level',
     ('level', 'src/core/ops/fence_settings.c', 'level != level_without_first_device'): 'of fence devices',
     ('level', 'src/observe/events/problems.c', 'level == level'): 'of a problem',
@@ -149,7 +145,7 @@ WAITING = {name: 'a daemon waits for events, not for time' for name in ['sleep',
 NO_SLEEP = ['src/' + layer + '/' for layer in LAYERS if layer != 'cmd']
 
 # Only these files may compare levels of the cluster.  All others ask for a feature (base/feature.h).
-NEGOTIATES = ['src/base/feature.c', 'src/core/cmm/greeting.c', 'src/core/cmm/cmm.c']
+NEGOTIATES = ['src/base/feature.c', 'src/core/migration/', 'src/node/clusterd/engine/joining.c', 'src/core/cmm/greeting.c', 'src/core/cmm/cmm.c']
 # Here a level is something else: of a log, of detail, of fence devices, of folders or of processes.
 OTHER_LEVELS = ['src/api/dsdl/', 'src/base/log.c', 'src/cmd/agents/pmfadm', 'src/cmd/groups/scrgadm_print.c', 'src/cmd/nodes/fence_test.c',
                 'src/cmd/agents/scds_syslog.c', 'src/node/clusterd/leftovers.c', 'src/node/fence/', 'src/node/footprint/witness.bpf.c',
@@ -178,7 +174,7 @@ SENDS_TWICE = {
 
 # A misspelt key reads as the default; a misspelt member of a shape does not compile.  This number only falls.
 READ_BY_KEY = re.compile(r'\bju_(?:str|int|obj|arr|bool)\(')
-READS_BY_KEY = 1019
+READS_BY_KEY = 984
 READS_SLACK = 25
 
 MAX_LINES = 1200
@@ -319,7 +315,7 @@ def check_subjects():
     """Comments may give examples; code and texts must not know these subjects."""
     for f in sources:
         for prefix, pattern in FOREIGN_SUBJECTS.items():
-            if starts(f, [prefix]):
+            if starts(f, [prefix]) and not starts(f, ['src/core/migration/']):      # it knows what each subject has stored
                 text = TOKENS.sub(lambda m: '\n' * m.group(0).count('\n') if m.group(0)[0] == '/' else m.group(0), texts[f])
                 for m in pattern.finditer(text):
                     find('subject', f, text.count('\n', 0, m.start()) + 1, f'"{m.group(0)}" belongs to the folder of its subject', m.group(0))

@@ -182,15 +182,6 @@ static void test_nothing_counts_after_the_shutdown(void **state)
 	json_decref(online);
 }
 
-static void test_a_table_that_cannot_be_written_ends_the_member(void **state)
-{
-	(void)state;
-	w.broken[2] = "commit";
-	assert_string_equal(ask(describe("x")), "no answer");
-	assert_non_null(strstr(w.panic[2], "Cannot write table rgm_rg_g: it is full"));
-	assert_string_equal(w.panic[1], "");
-}
-
 /* ---- joining ---- */
 
 static json_t *fault(const char *text)
@@ -543,7 +534,7 @@ int main(void)
 		T(test_wall_clocks_are_compared),
 		T(test_nothing_is_done_after_the_lease), T(test_no_goodbye_while_a_group_runs), T(test_a_joiner_starts_nothing_while_all_shut_down),
 		T(test_nothing_counts_after_the_shutdown), T(test_votes),
-		T3(test_a_table_that_cannot_be_written_ends_the_member), T3(test_what_comes_before_the_snapshot_counts),
+		T3(test_what_comes_before_the_snapshot_counts),
 		T3(test_ready_when_the_snapshot_is_on_the_disk), T3(test_joiner_needs_a_snapshot_of_each_epoch),
 		T3(test_a_snapshot_of_another_epoch_is_not_taken), T3(test_ready_by_the_snapshot_of_this_epoch),
 		T3(test_a_message_between_epochs_is_not_in_the_journal),

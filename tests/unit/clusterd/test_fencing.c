@@ -70,22 +70,6 @@ static void test_a_disk_is_taken_for_each_node(void **state)
 	assert_int_equal(w.keys, ALL);
 }
 
-/* A very late request has removed the keys of the members.  They register again before they take the disk. */
-static void test_a_member_without_a_key_takes_the_disk(void **state)
-{
-	(void)state;
-	world_with_a_disk(3);
-	power_off(3);
-	view(N12);
-	run_for(lease_ms() / 2);
-	w.keys = node_bit(3);
-	wait_for_death(3, TAKEOVER);
-	assert_int_equal(lost_for(1), 0);
-	assert_int_equal(w.keys & ~N12, 0);
-	run_for(3000);
-	assert_int_equal(w.keys, N12);
-}
-
 static void test_the_disk_is_named(void **state)
 {
 	(void)state;
@@ -182,10 +166,6 @@ static void test_reservation_conflict(void **state)
 {
 	(void)state;
 	world_with_a_disk(3);
-	w.keys = N12;                                   /* a very late request removed the key; node 3 registers it again */
-	run_for(5000);
-	assert_string_equal(w.panic[3], "");
-	assert_int_equal(w.keys, ALL);
 	w.held = node_bit(3);
 	run_for(2500);
 	assert_int_equal(json_array_size(w.held_work[3]), 1);
@@ -415,7 +395,7 @@ int main(void)
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
 		T(test_a_disk_is_taken_before_a_node_is_dead), T(test_a_disk_is_taken_for_each_node),
-		T(test_a_member_without_a_key_takes_the_disk), T(test_the_disk_is_named), T(test_hanging_disk_times_out),
+ T(test_the_disk_is_named), T(test_hanging_disk_times_out),
 		T(test_request_lost_with_its_ring), T(test_timeout_begins_with_the_request),
 		T(test_take_of_an_earlier_president),
 		T(test_reservation_conflict), T(test_booted_node_registers_its_key_again),

@@ -61,6 +61,22 @@ static void take(uint32_t id, struct core_update *u)
 	core_update_done(u);
 }
 
+/* The bundle of a snapshot: an empty text removes the table. */
+static void unpack(struct node *n, const char *bundle)
+{
+	json_t *files, *text;
+	const char *table;
+	uint64_t gen;
+
+	assert_int_equal(ccr_parse(bundle, strlen(bundle), &gen, &files, NULL), 0);
+	json_object_foreach(files, table, text)
+		if (json_string_length(text))
+			json_object_set(n->disk, table, text);
+		else
+			json_object_del(n->disk, table);
+	json_decref(files);
+}
+
 static void write_one(uint32_t id)
 {
 	struct node *n = &w.node[id];
@@ -74,13 +90,13 @@ static void write_one(uint32_t id)
 	json_array_remove(n->writing, 0);
 	if (streq(op, "intent") && !fails) {
 		ju_set_str(n->disk, intent, ju_str(r, "text", ""));
-	} else if (streq(op, "commit") || streq(op, "write")) {
+	} else if (streq(op, "write")) {
+		unpack(n, ju_str(r, "text", ""));
+	} else if (streq(op, "commit")) {
 		ju_set_str(n->disk, table, ju_str(r, "text", ""));
 		json_object_del(n->disk, intent);
 	} else if (streq(op, "drop")) {
 		json_object_del(n->disk, intent);
-	} else if (streq(op, "forget")) {
-		json_object_del(n->disk, table);
 	} else if (streq(op, "history") && fails) {
 		ccr_history_failed(n->ccr);
 	} else if (streq(op, "history")) {
@@ -603,7 +619,7 @@ static void test_snapshot_makes_equal(void **state)
 	ju_set_str(w.node[4].disk, "mine", "x");
 	json_decref(own);
 	snapshot_to(1, 4);
-	assert_int_equal(json_array_size(w.node[4].writing), 4);
+	assert_int_equal(json_array_size(w.node[4].writing), 2);       /* the bundle and the history */
 	run();
 	assert_true(on_disk(4, "u"));
 	assert_true(on_disk(4, "t"));

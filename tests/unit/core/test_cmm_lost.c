@@ -585,7 +585,7 @@ static void test_only_this_proposal(void **state)
 	for (uint32_t from = 1; from <= 3; from++)
 		deliver_text(1, from, "{\"t\":\"stored\",\"epoch\":2}");
 	assert_int_equal(seen_by(1)->epoch, 0);
-	deliver_text(1, 1, "{\"t\":\"hello\",\"view\":[1,2,3],\"level_min\":1,\"level_max\":1,\"incarnation\":101,\"epoch\":1}");
+	deliver_text(1, 1, "{\"t\":\"hello\",\"view\":[1,2,3],\"level_min\":5,\"level_max\":5,\"incarnation\":101,\"epoch\":1}");
 	assert_int_equal(ju_int(last_sent(1, "epoch"), "epoch", 0), 2);
 }
 
@@ -601,7 +601,7 @@ static void test_each_proposal_is_stored_by_all(void **state)
 	run();
 	assert_int_equal(ju_int(last_sent(3, "stored"), "epoch", 0), 1);
 	for (uint32_t to = 1; to <= 3; to++)
-		deliver_text(to, 2, "{\"t\":\"hello\",\"view\":[1,2,3],\"level_min\":1,\"level_max\":1,\"incarnation\":201,\"epoch\":1}");
+		deliver_text(to, 2, "{\"t\":\"hello\",\"view\":[1,2,3],\"level_min\":5,\"level_max\":5,\"incarnation\":201,\"epoch\":1}");
 	run();
 	assert_int_equal(ju_int(last_sent(2, "epoch"), "epoch", 0), 2);
 	written(1, NULL);

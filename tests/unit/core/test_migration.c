@@ -12,7 +12,7 @@
 #include "core/rgm/rt.h"
 
 #define RTR(vendor, type, rest) \
-	"VENDOR_ID = " vendor "; RESOURCE_TYPE = " type "; RT_BASEDIR = /opt/t; STOP = stop; " rest
+	"RESOURCE_TYPE = " type "; VENDOR_ID = " vendor "; RT_BASEDIR = /opt/t; STOP = stop; " rest
 #define PROPERTY(name, type) "{ PROPERTY = " name "; EXTENSION; " type "; }"
 #define LIMIT		     PROPERTY("Outage_limit", "INT; DEFAULT = 0")
 #define WAIT_FOR	     PROPERTY("Wait_for", "STRING; DEFAULT = ONE_REPLICA")

@@ -98,6 +98,7 @@ static void test_command_line(void **state)
 
 	(void)state;
 	world_new(1, "g: a app");
+	((struct rt *)rs_find(world_rgm(1), "a")->rt)->holds.only = true;       /* so its start needs no claim */
 	/* Call the object directly, to check its update. */
 	for (int64_t ver = 0; !u.run && ver < 20; ver++) {
 		core_update_done(&u);
@@ -158,27 +159,6 @@ static void test_start_failures(void **state)
 		expect(i, failures[i].what, world_group_states("g"), failures[i].states);
 		expect(i, failures[i].what, world_resource_state(failures[i].resource, 1), failures[i].resource_state);
 	}
-}
-
-/* After Pingpong_interval, the group is tried again when a node joins. */
-static void test_failures_are_forgotten(void **state)
-{
-	(void)state;
-	world_new(2, "g Pingpong_interval=60: a svc - SOFT");
-	world_outcome("1:a.Start", 1);
-	world_outcome("2:a.Start", 1);
-	world_settle();
-	assert_string_equal(world_group_states("g"), "OFFLINE OFFLINE");
-	world_outcome("1:a.Start", 0);
-	world_time(59999);
-	world_crash(2);
-	world_dead(2);
-	world_settle();
-	assert_string_equal(world_group_state("g", 1), "OFFLINE");
-	world_time(1);
-	world_boot(2);
-	world_settle();
-	assert_string_equal(world_group_state("g", 1), "ONLINE");
 }
 
 /* Failover_mode HARD: does a failed stop end the node? */
@@ -1058,7 +1038,7 @@ int main(void)
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
 		T(test_order), T(test_command_line),
-		T(test_start_failures), T(test_failures_are_forgotten), T(test_stop_failures), T(test_processes_left_after_a_stop),
+		T(test_start_failures), T(test_stop_failures), T(test_processes_left_after_a_stop),
 		T(test_hard_has_limits), T(test_output_of_a_failed_method), T(test_stop_failed_is_cleared),
 		T(test_restarts), T(test_restart_of_one_resource), T(test_restart_that_fails),
 		T(test_giveover_looks_for_another_candidate),

@@ -22,7 +22,7 @@ static const char *const types[][3] = {
 	{ "HADS", "loghost", TEXTS("Disk_groups") TEXTS("Mount_table") },
 	{ "SUNW", "gds", "" },
 	{ "SUNW", "nfs", TEXTS("Server") },
-	{ "OCF", "heartbeat.IPaddr2", "" },
+	{ "OCF", "heartbeat.IPaddr", "" },
 	{ "OCF", "heartbeat.pgsql", "" },
 	{ "systemd", "nginx", "" },
 	{ "ACME", "vault", "\n#$holds only disks=Safe\n" TEXTS("Safe") },
@@ -119,8 +119,8 @@ static const struct {
 	{ "SUNW.nfs", "Server=KERNEL", "Auto", DATA_NONE, DATA },
 	{ "SUNW.nfs", "Server=GANESHA", "Auto", DATA_NONE, FREE },
 	{ "OCF.heartbeat.pgsql", "", "Auto", DATA_NONE, FREE },
-	{ "OCF.heartbeat.IPaddr2", "", "Auto", DATA_KERNEL_STATE, DATA },
-	{ "OCF.heartbeat.IPaddr2", "", "Lease", DATA_WAIVED, DATA },
+	{ "OCF.heartbeat.IPaddr", "", "Auto", DATA_KERNEL_STATE, DATA },
+	{ "OCF.heartbeat.IPaddr", "", "Lease", DATA_WAIVED, DATA },
 	{ "systemd.nginx", "", "Heartbeat_timeout", DATA_DECLARED, DATA },
 	{ "DCS.devicegroup", "Kind=md Devices=d1", "Auto", DATA_FENCED_DISK, DATA },
 	{ "DCS.devicegroup", "Kind=md Devices=d1,d2", "Auto", DATA_UNFENCED_DISK, DATA },
@@ -157,8 +157,10 @@ static void test_kinds(void **state)
 
 		load("rgm_rg_g", NULL);
 		group("g", rows[i].type, rows[i].settings, rows[i].after);
-		data_index(rgm);
 		rg = rg_find(rgm, "g");
+		rg->rs[0]->all.seen = json_object();
+		rgm->data.indexed = false;
+		data_index(rgm);
 		things_add_wanted(rg->rs[0], &taken);
 		lease_load = taken.things ? DATA : FREE;
 		if (rg->data.kind != rows[i].kind || lease_load != rows[i].load)
@@ -173,6 +175,7 @@ static void test_whom_a_group_waits_for(void **state)
 	(void)state;
 	group("raw", "DCS.devicegroup", "Kind=rawdisk Devices=d2", "Auto");
 	group("web", "SUNW.gds", "", "Auto");
+	rg_find(rgm, "web")->rs[0]->all.seen = json_object();
 	rgm_set_parked(rgm, two | three, 0);
 	assert_int_equal(rg_data_holders(rg_find(rgm, "raw")), two);
 	assert_int_equal(rg_data_holders(rg_find(rgm, "dg")), 0);
@@ -323,7 +326,6 @@ static void test_a_type_names_its_tools(void **state)
 		{ "ACME", "db", "#$tools log dump\n#$tools vacuum", "log dump vacuum" },
 		{ "ACME", "db_replica", "", "" },
 		{ "PARHELION", "mariadb_replica", "#$tools log", "log" },
-		{ "PARHELION", "postgresql_replica", "", "backup compare log peer recopy slots upgrade" },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "core/rgm/model.h"
 #include "rgm_world.h"
 #include "scha_err.h"
 
@@ -172,6 +173,8 @@ static void test_start_meets_stop(void **state)
 	world_expect("back", "trace", world_trace(), "p.Start | 2:d.Start");
 	assert_int_equal(world_ask_text(1, OFF("g")).code, 0);
 	(void)world_trace();
+	for (uint32_t id = 1; id <= 2; id++)    /* so its start needs no claim, which would come after the stop */
+		((struct rt *)rs_find(world_rgm(id), "d")->rt)->holds.only = true;
 	(void)world_request(2, world_json(BRING("g")));
 	(void)world_request(1, world_json(OFF("a")));
 	world_settle();

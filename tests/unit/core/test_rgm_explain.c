@@ -94,8 +94,7 @@ static void test_waits(void **state)
 		  "node1 could; node2 could | the group was switched off, and stays offline until you bring it online -> clresourcegroup online g" },
 		{ "suspended", "g: a svc", NULL, "{'op':'group_suspend','rg':'g'}", "g",
 		  "node1 here; node2 could | automatic recovery is suspended: the group does not move by itself -> clresourcegroup resume g" },
-		{ "quiesced", "g: a svc", NULL, "{'op':'group_quiesce','rg':'g'}", "g", "node1 here; node2 could | the group was quiesced: it "
-		  "does not move by itself -> ends with the next request for the group, or when a node joins or leaves the cluster" },
+		{ "quiesced while online", "g: a svc", NULL, "{'op':'group_quiesce','rg':'g'}", "g", "node1 here; node2 could" },
 		{ "a start failed", "g: a svc - NONE", "1:a.Start", NULL, "g", "node1 here; node2 could | resource a failed to start on node1 -> "
 		  "remove the cause, then clresourcegroup restart -n node1 g" },
 		{ "a stop failed", "g: a svc", "1:a.Stop", "{'op':'group_offline','rg':'g'}", "g", "node1 not; node2 could | resource a failed to "

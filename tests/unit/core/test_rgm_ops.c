@@ -559,9 +559,6 @@ static void test_fail_over_is_not_ignored(void **state)
 	a = world_ask_text(1, "{'op':'control','tag':'RESTART','rg':'g','rs':'a','fail_over':true}");
 	assert_int_equal(a.code, SCHA_ERR_INVAL);
 	assert_non_null(strstr(a.text, "only to RESOURCE_RESTART"));
-	a = world_ask_text(1, "{'op':'control','tag':'RESOURCE_RESTART','rg':'g','rs':'a','fail_over':true}");
-	assert_int_equal(a.code, SCHA_ERR_INVAL);
-	assert_non_null(strstr(a.text, "scversions -c"));
 }
 
 /* RESTART_ONLY allows Retry_count restarts within Retry_interval.  The next one is allowed when the first is older than the interval. */

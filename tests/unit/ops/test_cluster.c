@@ -702,7 +702,6 @@ static const struct { unsigned nodes; const char *before, *up, *request, *steps,
 	{ 3, DA("d", ""), "12", DR("d"), "111~d scrub@1 scrub@2 111", NULL },
 	{ 3, DA("d", DF("nofencing")), "", DR("d"), "111", NULL },
 
-	{ 3, "", "", D2("d", "scsi2"), "", "scversions -c" },
 	{ 3, "", "", D2("d", "scsi2"), "111~d scsi2_prepare@1 111~D", NULL },
 	{ 3, "", "", DA("d", DF("scsi2")), "", "exactly two nodes, but d has 3" },
 	{ 3, "", "", GF("scsi2"), "", "global_fencing is" },

@@ -13,7 +13,7 @@
 
 static const char rtr[] =
 	"RESOURCE_TYPE = app; VENDOR_ID = T; RT_BASEDIR = /opt/t; FAILOVER = TRUE; API_VERSION = 2;\n"
-	"START = start; STOP = stop; VALIDATE = check;\n"
+	"START = start; STOP = stop; VALIDATE = check;\n#$holds only\n"
 	"{ PROPERTY = Failover_mode; DEFAULT = SOFT; TUNABLE = ANYTIME; }\n"
 	"{ PROPERTY = Speed; EXTENSION; INT; DEFAULT = 1; TUNABLE = ANYTIME; DESCRIPTION = \"x\"; }\n"
 	"{ PROPERTY = Off; EXTENSION; INT; DEFAULT = 1; TUNABLE = WHEN_DISABLED; DESCRIPTION = \"x\"; }\n"
@@ -106,7 +106,7 @@ static int world(void **state)
 	w.now = 1000;
 	w.log = json_array();
 	w.engine = engine_new(&config);
-	load("infrastructure", ju_pack("{ss,ss,ss,ss}", "cluster.name", "c", "cluster.nodes.1.name", "n1",
+	load("infrastructure", ju_pack("{ss,ss,ss,ss,ss}", "cluster.name", "c", "cluster.properties.level", "5", "cluster.nodes.1.name", "n1",
 				       "cluster.properties.takeover_time", "640", "cluster.nodes.1.fence.1.passwd", "old"));
 	load("rgm_rt_T.app", ju_pack("{ss,ss,ss}", "rtr", rtr, "path", "/x", "installed_nodes", ""));
 	load("rgm_rg_g", ju_pack("{ss,ss,ss,ss,ss,ss,ss,ss,ss}", "rg.managed", "TRUE", "rs.a.type", "T.app", "rs.a.enabled", "TRUE",
