@@ -227,11 +227,9 @@ def test_only_the_primary_reports_a_missing_copy(line, node, degraded, root, run
 
 
 @pytest.mark.parametrize("line", ["cldg status", "scstat -D"])
-@pytest.mark.parametrize("devices, states, secondary", [("d1", "", "beta"), ("d1,d4", "", "-"), ("", "UpToDate/Outdated", "-"),
-                                                        ("", "Diskless/UpToDate", "beta")])
-def test_a_secondary_can_take_the_disks(line, devices, states, secondary, root, run):
-    data = group("data", {"alpha": "ONLINE", "beta": "OFFLINE"}, Kind="drbd" if states else "rawdisk", Devices=devices)
-    data["resources"][0]["nodes"] = [{"node": "alpha", "message": states and f"(this node/other node: {states})"}]
+@pytest.mark.parametrize("devices, secondary", [("d1", "beta"), ("d1,d4", "-")])
+def test_a_secondary_can_take_the_disks(line, devices, secondary, root, run):
+    data = group("data", {"alpha": "ONLINE", "beta": "OFFLINE"}, Kind="rawdisk", Devices=devices)
     with ClusterdDouble(root, answers({**SAMPLE, "device_groups": [data]})):
         assert f"data alpha {secondary}" in " ".join(run(*words(line)).stdout.split())
 
