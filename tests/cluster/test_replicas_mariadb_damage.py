@@ -3,6 +3,7 @@ import pytest
 from database_lab import until
 from test_replicas_mariadb import db, made  # noqa: F401
 from test_replicas_mariadb_users import PID, copied, everywhere, mark_files
+from test_replicas_tls_auto import send_request
 
 pytestmark = pytest.mark.long
 SLAVE_MUST_STOP = "ERROR 1198"
@@ -52,3 +53,15 @@ def test_a_replica_with_a_filter_is_copied(db):  # noqa: F811
     until(lambda: copied(db) == db.replicas[:1], db.story)
     db.settle()
     everywhere(db, "select concat('<', @@replicate_ignore_db, '>')", "<>")
+
+
+def test_a_stored_filter_is_ignored_and_named(db):  # noqa: F811
+    """Validate refuses a new filter, so the request leaves it out."""
+    before = db.lab.sh("node1", "scha_resource_get -O EXTENSION -R db Settings").splitlines()[-1]
+    send_request(db, op="resource_change", rs="db", force=True,
+                 ext={"Settings": f"{before};replicate-ignore-db=shop"})
+    until(lambda: "replicate-ignore-db is ignored" in db.story(), db.story)
+    db.command("restart")
+    everywhere(db, "select @@replicate_ignore_db = ''", "1")
+    db.command("set", "-u", "replicate-ignore-db")
+    until(lambda: "is ignored" not in db.story(), db.story)

@@ -31,12 +31,15 @@ def db(request, make_cluster):
     return db
 
 
+def send_request(db, **request):
+    call = {"method": "org.parhelion.Cluster.Request", "parameters": {"request": request}}
+    reply = json.loads(db.lab.exec("node1", "/usr/bin/python3", "-c", SEND, input=json.dumps(call)).stdout)
+    assert "error" not in reply and not reply["parameters"].get("code"), reply
+
+
 def declare_default(db, value):
     rtr = db.lab.sh("node1", "cat /shared/type").replace("DEFAULT = AUTO", f"DEFAULT = {value}")
-    call = {"method": "org.parhelion.Cluster.Request",
-            "parameters": {"request": {"op": "type_refresh", "rtr": rtr}}}
-    db.lab.exec("node1", "/usr/bin/python3", "-c", SEND, input=json.dumps(call))
-    assert value != "OFF" or setting(db) == "OFF"
+    send_request(db, op="type_refresh", rtr=rtr)
 
 
 def setting(db):
