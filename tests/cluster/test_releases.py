@@ -77,9 +77,10 @@ def test_the_resources_have_the_same_values(booted):
 
 def test_history_and_journal_are_whole(booted):
     history, journal = rich.call(booted.lab, [("History", {}), ("Journal", {"since_ms": 0})])
-    now = {entry["n"]: entry for entry in history["entries"]}
+    now = {(entry["n"], entry["table"]): entry for entry in history["entries"]}
     for entry in booted.said["History"]["entries"]:
-        assert now[entry["n"]] == entry or "passwd=" in entry["cmd"] and now[entry["n"]]["by"] == entry["by"]
+        found = now[entry["n"], entry["table"]]
+        assert found == entry or "passwd=" in entry["cmd"] and found["by"] == entry["by"]
     lines = stored.content(next(booted.release.glob("disks/node1/var/cluster/journal/journal*"))).splitlines()
     events = [(event["m"], event["e"]) for event in map(json.loads, lines) if "e" in event]
     assert events and set(events) <= {(event["m"], event.get("e")) for event in journal["entries"]}
@@ -98,16 +99,18 @@ def fields_of(said):
 
 
 def test_no_json_field_is_lost(booted):
-    booted.cmd("node1", "clrg", "switch", "-n", "node1", "web-rg", check=True)
     rich.start_tag(booted.lab)
-    now = fields_of(rich.answers(booted.lab))
+    now = fields_of(rich.answers(booted.lab))       # an upgraded cluster was recorded just after its boot
+    booted.cmd("node1", "clrg", "switch", "-n", "node1", "web-rg", check=True)
+    now |= fields_of(rich.answers(booted.lab))
     if stored.has_storage(booted.release):      # as in the record, an administrator starts the device group
         for line in ("-F -g global-files-rg", "-F -g files", "-Z -g files", "-Z -g global-files-rg"):
             booted.cmd("node1", "scswitch", *line.split(), check=True)
         now |= fields_of(rich.answers(booted.lab))
     lost = sorted(fields_of(booted.said) - now)
-    keys_of_tables = r"\.(set|configuration)\.cluster\."
-    lost = [field for field in lost if not re.search(keys_of_tables, field)]
+    keys_of_tables = r"\.(set|configuration)\.(cluster|rg|rs)\."
+    compatibility = r"\.([Cc]ompatibility|as_0_3) "      # withdrawn on purpose
+    lost = [field for field in lost if not re.search(f"{keys_of_tables}|{compatibility}", field)]
     assert not lost, "\n".join(lost)
 
 
