@@ -61,7 +61,7 @@ LISTINGS = [
 ]
 
 
-ONE_LINK = ("clinterconnect:  The interconnect has only one link. To send the heartbeats over the public network, too: "
+ONE_LINK = ("clinterconnect:  (C100000) The interconnect has only one link. To send the heartbeats over the public network, too: "
             "clinterconnect add alpha:qfe1,public beta:eth1,public\n")
 
 
@@ -70,7 +70,7 @@ def test_listing(line, name, status, root, run):
     with ClusterdDouble(root, answers(status)):
         got = run(*words(line))
     notes = re.sub(r".*is quarantined.*\n", "", got.stderr)
-    assert (got.returncode, notes) == (OK, ONE_LINK if re.match(r"clint\w+ (show|status)", line) and status is WELL else "")
+    assert (got.returncode, notes) == (OK, ONE_LINK if line.startswith("clint") else "")
     golden(name + ".txt", got.stdout)
 
 
@@ -576,7 +576,7 @@ NEED_A_MEMBER = ["cluster roll --reboot -- apt-get -y upgrade", "cluster rotate-
 def test_refused_outside_the_cluster(line, root, run):
     with ClusterdDouble(root, answers(NOT_MEMBER)) as clusterd:
         got = run(*words(line))
-    assert (got.returncode, clusterd.requests) == (CL_ENOTCLMODE, []) and NOT_MEMBER["waiting_for"] in got.stderr
+    assert (got.returncode, clusterd.requests) == (CL_ERECONF, []) and NOT_MEMBER["waiting_for"] in got.stderr
 
 
 def test_unknown_names_do_not_stop_the_others(root, run):

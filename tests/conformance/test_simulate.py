@@ -236,7 +236,7 @@ def test_an_invalid_snapshot(snapshot, root, run):
 
 PARKED = {**SNAPSHOT, "heartbeat_ms": 10000, "parked": [3], "tables": [
     table("infrastructure", **SNAPSHOT["tables"][0]["data"], **{"cluster.nodes.3.name": "gamma"}),
-    table("rgm_rt_ACME.app", rtr=RTR.replace("{", "\n#$upgrade\n#$holds nothing\n{")), *SNAPSHOT["tables"][2:]]}
+    table("rgm_rt_ACME.app", rtr=RTR.replace("{", "\n#$holds nothing\n{")), *SNAPSHOT["tables"][2:]]}
 
 
 @pytest.mark.parametrize("line", [

@@ -158,7 +158,8 @@ static void test_kinds(void **state)
 		load("rgm_rg_g", NULL);
 		group("g", rows[i].type, rows[i].settings, rows[i].after);
 		rg = rg_find(rgm, "g");
-		rg->rs[0]->all.seen = json_object();
+		if (rs_is_watched(rg->rs[0]))
+			rg->rs[0]->all.seen = json_object();
 		rgm->data.indexed = false;
 		data_index(rgm);
 		things_add_wanted(rg->rs[0], &taken);
