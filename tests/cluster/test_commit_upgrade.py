@@ -8,10 +8,11 @@ import pytest
 OLD_LEVEL = 5
 SETUP = f"""#!/bin/sh -e
 /usr/cluster/lib/sc/lab-setup
-cd /etc/cluster/ccr/global
-sed -i -e '/restrict_output/d' -e '/max_patience/d' -e 's/properties.level\\t.*/properties.level\\t{OLD_LEVEL}/' \\
-    -e '$a cluster.properties.compatibility\\tunknown' infrastructure
-/usr/cluster/lib/sc/ccradm recover infrastructure
+PATH=/usr/cluster/lib/sc:$PATH
+ccradm changekey -k cluster.properties.level -v {OLD_LEVEL} infrastructure
+ccradm delkey -k cluster.properties.restrict_output infrastructure
+ccradm delkey -k cluster.properties.max_patience infrastructure
+ccradm addkey -k cluster.properties.compatibility -v unknown infrastructure
 """
 RTR = """RESOURCE_TYPE = app; VENDOR_ID = ACME; RT_BASEDIR = /bin; START = true; STOP = true;
 VALIDATE = false;
