@@ -15,7 +15,8 @@ Features that need a higher level are refused.
 Without *-c* the command prints one of three answers: a commit is needed; it cannot be performed yet, with the node that it waits for; it is
 not needed.
 
-*scversions -c* raises the level. All nodes must be members and run the new release. After that a node with the old release is excluded, and
+*scversions -c* raises the level, and migrates the configuration: a setting that you have not set gets the default of a new cluster. All nodes
+must be members and run the new release, and no operation may be open. After that a node with the old release is excluded, and
 the resource types that come with Parhelion get their new methods and properties. A commit cannot be undone. If none is needed, the command
 says so and succeeds.
 
