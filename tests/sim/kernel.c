@@ -10,8 +10,7 @@
 
 static bool takes_secretly(const char *rs)
 {
-	return w.heartbeat_ms && w.seed / 3 % 2 && w.shape[1].primaries == 1 &&
-	       streq(rs, AGENT);
+	return w.heartbeat_ms && w.seed / 3 % 2 && w.shape[1].primaries == 1 && streq(rs, AGENT);
 }
 
 bool is_undoing(uint32_t id, const char *rs)

@@ -16,9 +16,9 @@ struct export_file {
 	json_t *present, *present_generations; /* the same of the cluster, when the file was read */
 	int version;			       /* 1 also for a file that was written by hand */
 	bool is_xml;
-	bool is_part;	  /* XML that has only some kinds of objects, or some objects */
-	bool is_old_text; /* a release has written it as version 1 */
-	bool is_cut;	  /* its last line is missing */
+	bool is_part;		 /* XML that has only some kinds of objects, or some objects */
+	bool is_old_text;	 /* a release has written it as version 1 */
+	bool is_cut;		 /* its last line is missing */
 	bool has_migrated_disks; /* the migration has made its table of disks, which so has no generation */
 };
 

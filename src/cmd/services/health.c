@@ -56,8 +56,7 @@ int service_refresh_type(const struct cmdline *line, const struct objects *objec
 	_cleanup_free_ char *table = NULL;
 	_cleanup_json_ json_t *data = NULL;
 
-	if (!foreign_is_type(type) || !registered || *registered->path ||
-	    cmdline_has(line, OPT_SHOW_ONLY) ||
+	if (!foreign_is_type(type) || !registered || *registered->path || cmdline_has(line, OPT_SHOW_ONLY) ||
 	    (!type_name_after(type, VENDOR_SYSTEMD) && service_can_limit_outage(line, objects, type)) ||
 	    rtr_table(type, &table, &data, &(struct err){ 0 }) < 0)
 		return EXIT_OK;

@@ -65,8 +65,8 @@ static size_t node_count(const struct service_change *c)
 /* The group of the address gets the properties that decide where the clients go. */
 static void add_standbys(const struct tables_change *t)
 {
-	static const char *const inherited[] = { "Nodelist",	  "Failback",	  "Auto_start_on_new_cluster",
-						 "Drain_timeout", "Site",	  "Max_patience",
+	static const char *const inherited[] = { "Nodelist",	  "Failback", "Auto_start_on_new_cluster",
+						 "Drain_timeout", "Site",     "Max_patience",
 						 "Priority" };
 	_cleanup_free_ char *count = xasprintf("%zu", node_count(t->c)),
 			    *affinity = xasprintf("++%s", t->c->service->group);

@@ -147,7 +147,8 @@ int cluster_availability(const struct cmdline *line)
 
 	if (since_parse(since, &params.since_ms) < 0)
 		return command_usage(line, "--since takes " SINCE_FORMS ", not \"%s\"", since);
-	r = CLIENT_READ(line, what, "Availability", availability_params_json(&params), availability_reply, &reply);
+	r = CLIENT_READ(line, what, "Availability", availability_params_json(&params), availability_reply,
+			&reply);
 	if (r != EXIT_OK)
 		return r;
 	if (name && !reply->services.n)

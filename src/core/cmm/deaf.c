@@ -12,7 +12,6 @@
  * No safety rule depends on this: a node may end its incarnation at any time. */
 #include "core/cmm/state.h"
 
-
 #define PERIOD_MIN_MS 1000u /* with short timers, a busy machine may need this long to renew its lease */
 
 static uint64_t period_ms(const struct cmm *cmm)

@@ -68,7 +68,8 @@ struct cmm_greeting greeting_of_self(const struct cmm *cmm)
 	text_printf(g.commit, sizeof g.commit, "%s", cmm->config.commit ? cmm->config.commit : "unknown");
 	if (g.ready)
 		g.level_min = MAX(g.level_min, cmm_level(cmm));
-	else if (g.level < g.level_min) /* the last release would run on these tables without their migration */
+	else if (g.level <
+		 g.level_min) /* the last release would run on these tables without their migration */
 		g.level_min = g.level_max;
 	return g;
 }
@@ -119,11 +120,12 @@ char *cmm_why_excluded(const struct cmm *cmm, uint32_t id)
 	if (out->level_max < in->level_max)
 		buf_printf(&b, "install the release of node %u on node %u", cmm->kept, id);
 	else
-		buf_printf(&b,
-			   "node by node, a cluster upgrades only from the last release, after \"scversions "
-			   "-c\": go back to the release of node %u on node %u, or run \"cluster shutdown\" on "
-			   "node %u and upgrade all nodes",
-			   cmm->kept, id, cmm->kept);
+		buf_printf(
+			&b,
+			"node by node, a cluster upgrades only from the last release, after \"scversions "
+			"-c\": go back to the release of node %u on node %u, or run \"cluster shutdown\" on "
+			"node %u and upgrade all nodes",
+			cmm->kept, id, cmm->kept);
 	return buf_take(&b);
 }
 

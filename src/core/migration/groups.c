@@ -159,7 +159,8 @@ static void store_part(const struct resource *r)
 	_cleanup_(service_member_done) struct service_member member =
 		service_member_of(r->group, r->data, r->name);
 
-	if (member.part != PART_NONE && !ju_strf(ju_obj(r->m->present, r->table), NULL, "rs.%s.type", r->name))
+	if (member.part != PART_NONE &&
+	    !ju_strf(ju_obj(r->m->present, r->table), NULL, "rs.%s.type", r->name))
 		service_member_store(&member, r->data, r->name);
 }
 

@@ -78,6 +78,7 @@ void step_cluster_defaults(const struct migration *m)
 	replace_default(m, "transport_heartbeat_timeout", (struct old_default){ "", heartbeat });
 	replace_default(m, "restrict_output", (struct old_default){ "", "enabled" });
 	replace_default(m, "max_patience", (struct old_default){ "", patience });
-	/* A new cluster has "reboot", which would start a machine that the administrator expects to stay off. */
+	/* A new cluster has "reboot", which would start a machine that the administrator expects to stay off.
+	 */
 	replace_default(m, "fencing_action", (struct old_default){ "", "off" });
 }

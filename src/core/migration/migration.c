@@ -39,7 +39,8 @@ void migration_replace_default(const struct migration *m, const char *table, con
 		json_object_del(data, key);
 }
 
-/* The upgrade commits up to 0.5.0 changed only the level.  So the last step meets the forms of all releases. */
+/* The upgrade commits up to 0.5.0 changed only the level.  So the last step meets the forms of all releases.
+ */
 static void step_from_0_5(const struct migration *m)
 {
 	const char *name;

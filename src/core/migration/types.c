@@ -2,12 +2,12 @@
 #include "base/paths.h"
 #include "base/type_name.h"
 #include "core/migration/steps.h"
-#include "core/rgm/refresh.h"
 #include "core/rgm/model.h"
+#include "core/rgm/refresh.h"
 
-#define OUTAGE_LIMIT                                                                                      \
+#define OUTAGE_LIMIT                                                                                       \
 	"{ PROPERTY = Outage_limit; EXTENSION; INT; MIN = 0; MAX = 3600; DEFAULT = 0; TUNABLE = ANYTIME; " \
-	"DESCRIPTION = \"Seconds within which a service that does not answer leaves its node, as for "    \
+	"DESCRIPTION = \"Seconds within which a service that does not answer leaves its node, as for "     \
 	"SUNW.gds\"; }"
 
 enum maker { BY_USER, FOR_UNIT, FOR_OCF_AGENT, FOR_SUPPLIED_SERVICE };
@@ -28,9 +28,9 @@ static const struct {
 		    "DESCRIPTION = \"Command line that checks the service, as for SUNW.gds\"; }" },
 	{ FOR_UNIT, "{ PROPERTY = Probe_timeout; EXTENSION; INT; MIN = 2; DEFAULT = 30; TUNABLE = ANYTIME; "
 		    "DESCRIPTION = \"Timeout of a probe, in seconds\"; }" },
-	{ FOR_UNIT,
-	  "{ PROPERTY = Local_files; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = ANYTIME; DESCRIPTION = "
-	  "\"Files and directories that the service writes, and that need not move with it\"; }" },
+	{ FOR_UNIT, "{ PROPERTY = Local_files; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = ANYTIME; "
+		    "DESCRIPTION = "
+		    "\"Files and directories that the service writes, and that need not move with it\"; }" },
 	/* 0.4.0 */
 	{ FOR_UNIT, OUTAGE_LIMIT },
 	/* 0.5.0 */

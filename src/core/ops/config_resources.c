@@ -97,7 +97,8 @@ void add_group_arg(const struct op *op, const struct prop_info *info, json_t *ar
 	add_validate_arg(args, "-g", info->name, all.len ? all.s : value);
 }
 
-/* An export has every property, so it does not show which ones a person has set.  Only Pass_defaults may be missing. */
+/* An export has every property, so it does not show which ones a person has set.  Only Pass_defaults may be
+ * missing. */
 static bool comes_from_export(const struct op *op, const struct rt *rt)
 {
 	bool all = true;

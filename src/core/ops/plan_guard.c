@@ -67,8 +67,7 @@ bool plan_lets_pass(struct op *op, struct core_update *u)
 	_cleanup_json_ json_t *tables = NULL;
 
 	if (!rgm->ccr || !json_object_get(plan_open(op), op->table) ||
-	    op->kind->start != start_group_change ||
-	    !op->args.force || !only_drops_dead_nodes(op, rg))
+	    op->kind->start != start_group_change || !op->args.force || !only_drops_dead_nodes(op, rg))
 		return false;
 	tables = ju_pack("{so,so}", op->table, json_deep_copy(op->data), PLAN_TABLE,
 			 json_deep_copy(plan_open(op)));

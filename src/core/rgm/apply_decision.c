@@ -104,8 +104,8 @@ static void do_switch(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decis
 void switch_without(struct rgm_rg *rg, nodeset nodes)
 {
 	rg->all.intent_nodes &= ~nodes;
-	if (rg->all.intent_nodes &&
-	    !rg_nodes_in(rg, RG_MASK_PENDING) && rg_nodes_in(rg, RG_MASK_ONLINE) == rg->all.intent_nodes) {
+	if (rg->all.intent_nodes && !rg_nodes_in(rg, RG_MASK_PENDING) &&
+	    rg_nodes_in(rg, RG_MASK_ONLINE) == rg->all.intent_nodes) {
 		rg->all.intent_nodes = 0;
 		rg_raise_version(rg);
 	}

@@ -91,7 +91,8 @@ static const char *back_end(void)
  * its lease.  Its children get the usual priority.  A priority set by the administrator stays. */
 static void raise_priority(void)
 {
-	if (getpriority(PRIO_PROCESS, 0) == 0 && (sched_getscheduler(0) & ~SCHED_RESET_ON_FORK) == SCHED_OTHER &&
+	if (getpriority(PRIO_PROCESS, 0) == 0 &&
+	    (sched_getscheduler(0) & ~SCHED_RESET_ON_FORK) == SCHED_OTHER &&
 	    sched_setscheduler(0, SCHED_OTHER | SCHED_RESET_ON_FORK, &(struct sched_param){ 0 }) == 0)
 		(void)setpriority(PRIO_PROCESS, 0, PRIO_MIN); /* pmfd works without it */
 }

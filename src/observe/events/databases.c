@@ -48,8 +48,10 @@ static json_t *unchecked(const struct subject *s, const struct resource_on_node 
 {
 	if (report_read(on->values).ready == SAID_YES)
 		return NULL;
-	return answer("unknown", "It is not known whether a replica would take over if %s failed now: %s has not been "
-		"checked in the last seconds.", s->primary->node, on->node);
+	return answer("unknown",
+		      "It is not known whether a replica would take over if %s failed now: %s has not been "
+		      "checked in the last seconds.",
+		      s->primary->node, on->node);
 }
 
 /* The election needs the answers of the members of the record, and any of them may have the most log. */

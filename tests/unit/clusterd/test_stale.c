@@ -95,11 +95,10 @@ static void test_a_parked_node_blames_nobody_and_catches_up(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_reasons_and_refusals),
-		cmocka_unit_test(test_a_request_waits_out_a_hiccup),
-		cmocka_unit_test(test_a_parked_node_blames_nobody_and_catches_up)
-	};
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_reasons_and_refusals),
+					    cmocka_unit_test(test_a_request_waits_out_a_hiccup),
+					    cmocka_unit_test(
+						    test_a_parked_node_blames_nobody_and_catches_up) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

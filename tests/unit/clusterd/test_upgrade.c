@@ -84,8 +84,8 @@ static void test_the_commit_migrates(void **state)
 static void test_the_commit_waits_for_an_operation(void **state)
 {
 	third_joins();
-	expect_text(ask(ju_pack("{ss,ss,ss,ss,si}", "op", "operation_begin", "rs", "service:web", "kind", "set",
-				"work", "{}", "base", 0)),
+	expect_text(ask(ju_pack("{ss,ss,ss,ss,si}", "op", "operation_begin", "rs", "service:web", "kind",
+				"set", "work", "{}", "base", 0)),
 		    "");
 	expect_text(commit_level(), "cluster operation wait web");
 	assert_int_equal(cmm_level(engine_cmm(w.engine[1])), CMM_LEVEL_MIN);
@@ -244,10 +244,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_the_commit_migrates, world_of_three, world_done),
 		cmocka_unit_test_setup_teardown(test_the_commit_waits_for_an_operation, world_of_three,
 						world_done),
-		cmocka_unit_test_setup_teardown(test_a_quorum_migrates_old_tables, world_of_three, world_done),
-		cmocka_unit_test_setup_teardown(test_the_commit_needs_all_nodes, world_of_three, world_done),
-		cmocka_unit_test_setup_teardown(test_a_type_is_refreshed, world_of_three,
+		cmocka_unit_test_setup_teardown(test_a_quorum_migrates_old_tables, world_of_three,
 						world_done),
+		cmocka_unit_test_setup_teardown(test_the_commit_needs_all_nodes, world_of_three, world_done),
+		cmocka_unit_test_setup_teardown(test_a_type_is_refreshed, world_of_three, world_done),
 		cmocka_unit_test_setup_teardown(test_shipped_types_are_refreshed_after_the_commit,
 						world_of_three, world_done),
 		cmocka_unit_test(test_takeover_time_neither_ends_nor_begins_the_parking),

@@ -113,7 +113,8 @@ static void test_joined(void **state)
 					 .run = "x",
 					 .files = LIST("/e", "/f"),
 					 .properties = LIST("outage_limit=9") },
-	       &(struct service_facts){ .can_limit_outage = true, .group = "shop", .address = "door", .needed = LIST("db") },
+	       &(struct service_facts){
+		       .can_limit_outage = true, .group = "shop", .address = "door", .needed = LIST("db") },
 	       "~shop Compared_files+=/e,/f\n"
 	       "b shop SUNW.gds R_description=service-with:a Resource_dependencies=door,db{ANY_NODE} "
 	       "Network_aware=FALSE Start_command=x outage_limit=9\n");
@@ -125,7 +126,10 @@ static void test_a_change(void **state)
 		ju_pack("{ss,ss,s[{ss,ss}]}", "name", "a", "type", "SUNW.gds:6", "properties", "name",
 			"Resource_dependencies", "value", "own,old{ANY_NODE}");
 	_cleanup_shape_ const struct resource_config *now = resource_config_read(json);
-	struct service_facts facts = { .can_limit_outage = true, .program = now, .group = "shop", .group_nodes = "n1",
+	struct service_facts facts = { .can_limit_outage = true,
+				       .program = now,
+				       .group = "shop",
+				       .group_nodes = "n1",
 				       .needed = LIST("db") };
 
 	(void)state;

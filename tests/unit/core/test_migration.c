@@ -17,11 +17,16 @@
 #define LIMIT		     PROPERTY("Outage_limit", "INT; DEFAULT = 0")
 #define WAIT_FOR	     PROPERTY("Wait_for", "STRING; DEFAULT = ONE_REPLICA")
 
-#define TYPES                                                                                    \
-	"'rgm_rt_SUNW.gds':{'path':'/gds','rtr':'" RTR("SUNW", "gds", "START = s;" LIMIT) "'},"  \
-	"'rgm_rt_T.app':{'path':'/app','rtr':'" RTR("T", "app", "START = s;") "'},"              \
-	"'rgm_rt_PARHELION.mariadb_replica':{'path':'/m','rtr':'"                                \
-	RTR("PARHELION", "mariadb_replica", "START = s;" WAIT_FOR) "'}"
+#define TYPES                                                                                              \
+	"'rgm_rt_SUNW.gds':{'path':'/gds','rtr':'" RTR(                                                    \
+		"SUNW", "gds",                                                                             \
+		"START = s;" LIMIT) "'},"                                                                  \
+				    "'rgm_rt_T.app':{'path':'/app','rtr':'" RTR(                           \
+					    "T", "app",                                                    \
+					    "START = s;") "'},"                                            \
+							  "'rgm_rt_PARHELION.mariadb_replica':{'path':'/"  \
+							  "m','rtr':'" RTR("PARHELION", "mariadb_replica", \
+									   "START = s;" WAIT_FOR) "'}"
 #define CLUSTER(keys)  "'infrastructure':{'cluster.properties.takeover_time':'340'" keys "}"
 #define WEB(keys)      "'rgm_rg_web-rg':{'rs.web.type':'SUNW.gds'" keys "}"
 #define WEB_IP	       ",'rs.web-ip.type':'SUNW.LogicalHostname'"
@@ -135,7 +140,8 @@ static void test_types(void **state)
 	} types[] = {
 		{ "'path':'','rtr':'" RTR("systemd", "t", "START = unit_start;") "'", "Probe_command", true },
 		{ "'path':'','rtr':'" RTR("OCF", "t", "START = ocf_start;") "'", "Outage_limit", true },
-		{ "'path':'','rtr':'" RTR("OCF", "t", "START = ocf_start;" LIMIT) "'", "Pass_defaults", true },
+		{ "'path':'','rtr':'" RTR("OCF", "t", "START = ocf_start;" LIMIT) "'", "Pass_defaults",
+		  true },
 		{ "'path':'/mine','rtr':'" RTR("OCF", "t", "START = ocf_start;") "'", "Outage_limit", false },
 		{ "'path':'/shipped','rtr':'" RTR("T", "t", "START = s;") "'", "Outage_limit", true },
 		{ "'path':'/copy','rtr':'" RTR("T", "t", "START = s;") "'", "Outage_limit", false },
@@ -149,7 +155,8 @@ static void test_types(void **state)
 		_cleanup_(rt_freep) struct rt *rt = NULL;
 		const char *text;
 
-		migrate(&(struct migration){ .tables = tables, .from = 1, .to = CMM_LEVEL, .shipped = shipped });
+		migrate(&(struct migration){
+			.tables = tables, .from = 1, .to = CMM_LEVEL, .shipped = shipped });
 		text = value_at(tables, "rgm_rt_t/rtr");
 		assert_int_equal(rtr_parse(text, strlen(text), "", &rt, NULL, NULL), 0);
 		if ((rt_param_find(rt, types[i].property) != NULL) != types[i].has)

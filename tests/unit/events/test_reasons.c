@@ -8,9 +8,9 @@
 #include <cmocka.h>
 
 #include "base/file.h"
+#include "core/migration/journal.h"
 #include "observe/events/problems.h"
 #include "observe/events/status.h"
-#include "core/migration/journal.h"
 
 static const char *manual_path;
 

@@ -3,9 +3,8 @@
  *   version 1   magic "EPOCH200"  seq  epoch  keys  synced  amnesia  sum
  *   version 2   magic "EPOCH202"  seq  epoch  keys  synced  amnesia  seen  seen_stamp  sum  clean  clean_sum
  *
- * clean_sum covers sum and clean.  A writer without that list leaves the last two words as they are; then they do not
- * fit, and no node is clean.
- * The record with the number seq is in slot seq % 2. */
+ * clean_sum covers sum and clean.  A writer without that list leaves the last two words as they are; then
+ * they do not fit, and no node is clean. The record with the number seq is in slot seq % 2. */
 #include "node/clusterd/disk/epoch_file.h"
 
 #include <errno.h>

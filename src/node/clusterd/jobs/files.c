@@ -191,8 +191,7 @@ static void on_timer(uv_timer_t *timer)
 	struct files *f = timer->data;
 	const struct node *node = f->node;
 
-	if (engine_is_ready(node->engine) && !node->stopping && !node->local &&
-	    !errand_of(f, "")) {
+	if (engine_is_ready(node->engine) && !node->stopping && !node->local && !errand_of(f, "")) {
 		install_all(f);
 		strlist_add(&argv, PREFIX_SC "/service_files");
 		strlist_add(&argv, "--look");

@@ -54,9 +54,8 @@ static json_t *configuration(const struct node *node, const struct waker *w)
 	FOR_EACH_NODE(id, w->alive & ~node_bit(node->self))
 		ju_push(peers, ju_pack("{si,so}", "id", (int)id, "addresses", addresses_of(table, id)));
 	return ju_pack("{si,sI,so,sO,so,sb}", "self", (int)node->self, "incarnation",
-		       (json_int_t)node->incarnation,
-		       "peers", peers, "services", w->services, "addresses", addresses_of(table, node->self),
-		       "has_containers", has_containers(table, node->self));
+		       (json_int_t)node->incarnation, "peers", peers, "services", w->services, "addresses",
+		       addresses_of(table, node->self), "has_containers", has_containers(table, node->self));
 }
 
 static void on_session(void *ctx, const json_t *request, const json_t *json)
