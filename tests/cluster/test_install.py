@@ -182,7 +182,8 @@ def test_the_same_protocol_is_not_enough_to_make_a_node(machines):
     for op in "check", "install":       # without a release
         said = machines.run("cluster create --serve", input=json.dumps({"op": op}) + "\n").stdout
         assert "install the same release" in json.loads(said.splitlines()[-1])["error"]
-    machines.replace("node2", "/usr/cluster/bin/parhelion", """echo '{"parhelion":"0.3.0","release":"0.4.0"}'""")
+    machines.replace("node2", "/usr/cluster/bin/parhelion",
+                     """echo '{"parhelion":"0.3.0","release":"0.4.0"}'""")
     machines.replace("node3", "/usr/cluster/bin/parhelion",
                      """echo '{"parhelion":"0.5.0","version":"9.9"}'""")
     machines.refused(CREATE, "node2: it has release 0.4.0", "node3: it has release 9.9")

@@ -92,6 +92,10 @@ static int rewrite_group_property(struct rewrite *w, const char *name, const cha
 	const struct prop_info *info = group_prop_find(name);
 	_cleanup_free_ char *canonical = NULL;
 
+	if (!info && streq(ju_strf(w->present, "", "rg.prop.%s", name), value) && *value) {
+		ju_set_strf(w->to, value, "rg.prop.%s", name); /* it stays until the upgrade commit */
+		return 0;
+	}
 	if (!info || (info->query_only && !streq(info->name, SUSPEND_PROPERTY)))
 		return err_set(&w->err, -EINVAL, "resource groups have no property %s that can be set", name);
 	if (prop_check(info, value, &canonical, &w->err) < 0)
