@@ -157,7 +157,8 @@ def cannot_connect(db, node):
         db.lab.sh(node, "nft delete table inet cut")
 
 
-@pytest.mark.parametrize("before", ["", "set gtid_domain_id = 0;"], ids=["own domain", "domain of the primary"])
+@pytest.mark.parametrize("before", ["", "set gtid_domain_id = 0;"],
+                         ids=["own domain", "domain of the primary"])
 def test_own_writes_do_not_raise_a_position(db, before):
     db.writer.stop()
     everywhere(db, "select @@gtid_binlog_pos", db.sql(db.primary, "select @@gtid_binlog_pos"))
