@@ -25,8 +25,3 @@ const struct health_policy policy_of_standbys = {
 	.has_standbys = true,
 	.command_share = 100,
 };
-
-const struct health_policy *health_policy_for(bool has_outage_limit)
-{
-	return has_outage_limit ? &policy_of_evidence : &policy_of_sun;
-}

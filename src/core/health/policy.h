@@ -16,5 +16,3 @@ struct health_policy {
 };
 
 extern const struct health_policy policy_of_sun, policy_of_evidence, policy_of_standbys;
-
-const struct health_policy *health_policy_for(bool has_outage_limit);

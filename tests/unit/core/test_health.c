@@ -234,12 +234,6 @@ static void test_a_pause_of_the_node_is_no_hang(void **state)
 	assert_int_not_equal(health_judge(&p.health, &p.config, 60000, &e).action, HEALTH_CURE);
 }
 
-static void test_the_commit_brings_the_judge(void **state)
-{
-	assert_ptr_equal(health_policy_for(false), &policy_of_sun);
-	assert_ptr_equal(health_policy_for(true), &policy_of_evidence);
-}
-
 static void test_only_a_plain_url_probe_is_recognised(void **state)
 {
 	static const char *const cases[][2] = {
@@ -269,7 +263,6 @@ int main(void)
 		cmocka_unit_test(test_the_clients_leave_only_for_a_standby_that_helps),
 		cmocka_unit_test(test_the_host_of_a_url),
 		cmocka_unit_test(test_a_pause_of_the_node_is_no_hang),
-		cmocka_unit_test(test_the_commit_brings_the_judge),
 		cmocka_unit_test(test_only_a_plain_url_probe_is_recognised),
 	};
 
