@@ -16,7 +16,10 @@ def stored_files(cluster, node):
     tops = [cluster.lab.disk_path(node, top) for top in ("/etc/cluster/ccr", "/var/cluster/ccr")]
     files = [file for top in tops for file in top.rglob("*") if file.is_file()]
     files.append(cluster.lab.disk_path(node, "/var/cluster/cmm/epoch"))
-    return {file: file.read_bytes() for file in files}
+    found = {file: file.read_bytes() for file in files}
+    # A node keeps a spare copy of this table, which the first releases neither write nor read.
+    found.setdefault(tops[0] / "infrastructure", found[tops[0] / "global/infrastructure"])
+    return found
 
 
 def history(cluster, node):
@@ -125,7 +128,7 @@ def test_an_old_node_is_not_waited_for(start, old):
     for node in ("node2", "node3"):
         cluster.boot(node, "new")
     status = cluster.wait_members(["node2", "node3"], "node2")
-    assert cluster.node_of(status, "node1")["commit"] == old
+    assert "install the release of node" in cluster.node_of(status, "node1")["excluded"]
     assert cluster.wait_online("web-rg", node="node2") in ("node2", "node3")
     assert "Node node1 is excluded" in cluster.do("node3", "cluster status")
     assert not cluster.status("node1").get("ready")
