@@ -9,7 +9,7 @@ def use_links(cluster, client, server):
     cluster.lab.sh(server, "echo secret >/tmp/key")
     receiver = cluster.lab.popen(server, TRANSFER, "", "3399", "/tmp/key", "/bin/grep", "-q", "copy")
     cluster.lab.sh(client, f"""set -e; echo secret >/tmp/key; yes telltale | head -c {SIZE} >/tmp/data
-        {TRANSFER} {address} 3399 /tmp/key /bin/echo copy
+        {TRANSFER} --tls {address} 3399 /tmp/key /bin/echo copy
         clrg switch -n {server} {GROUP}; pmfadm -L -h {address} | grep global-web""")
     assert receiver.wait(30) == 0
 
