@@ -56,7 +56,7 @@ static const char *value_at(const json_t *tables, const char *path)
 }
 
 static const struct row {
-	uint32_t level;
+	size_t level;
 	const char *tables, *path, *value;
 	const char *present; /* the tables are an export, and the cluster has these */
 	bool has_defaults;
@@ -109,14 +109,14 @@ static void test_keys(void **state)
 		_cleanup_json_ json_t *tables = parse(row->tables), *once = NULL;
 		_cleanup_json_ json_t *present = row->present ? parse(row->present) : NULL;
 		const struct migration m = { .tables = tables,
-					     .from = row->level,
+					     .from = (uint32_t)row->level,
 					     .to = CMM_LEVEL,
 					     .present = present,
 					     .has_defaults = row->has_defaults };
 
 		migrate(&m);
 		if (!streq(value_at(tables, row->path), row->value))
-			fail_msg("level %u, %s: %s is %s", row->level, row->tables, row->path,
+			fail_msg("level %zu, %s: %s is %s", row->level, row->tables, row->path,
 				 value_at(tables, row->path));
 		once = json_deep_copy(tables);
 		migrate(&m);
