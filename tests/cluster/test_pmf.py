@@ -106,15 +106,18 @@ class Failfast:
 
 
 class Node:
-    def __init__(self, root, pmfd=True, **env):
+    def __init__(self, root, pmfd=True, installed=False, **env):
+        """installed: its programs find their helpers in /usr/cluster."""
         self.root = root
+        self.prefix = ["unshare", "--mount", "sh", "-c", 'mount -t overlay -o "lowerdir=$0:/usr" overlay /usr && exec "$@"',
+                       BUILD / "stage/usr"] if installed else []
         self.env = {**os.environ, "PARHELION_ROOT": str(root), "PARHELION_PANIC": "log", **env}
         self.failfastd = self.daemon("failfastd", "failfastd.sock")
         self.pmfd = self.daemon("pmfd", "pmfd.sock") if pmfd else None
 
     def daemon(self, name, sock):
         log = open(self.root / f"{name}.log", "ab")
-        process = subprocess.Popen([BUILD / f"src/node/{name}/{name}"], env=self.env, stderr=log, stdout=log)
+        process = subprocess.Popen([*self.prefix, BUILD / f"src/node/{name}/{name}"], env=self.env, stderr=log, stdout=log)
         probe = Client if name == "pmfd" else Failfast
         def up():
             # A child that the previous daemon has just forked can still hold the old socket.
@@ -128,7 +131,7 @@ class Node:
         return process
 
     def adm(self, *args, env=None, **kw):
-        return subprocess.run([PARHELION, "pmfadm", *args], env={**self.env, **(env or {})}, capture_output=True,
+        return subprocess.run([*self.prefix, PARHELION, "pmfadm", *args], env={**self.env, **(env or {})}, capture_output=True,
                               text=True, timeout=60, **kw)
 
     def panic_reason(self, seconds=5):

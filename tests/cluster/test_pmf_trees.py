@@ -311,7 +311,7 @@ def with_key(root, key=b"k" * 128):
 def fixture_asked(tmp_path):
     """A node that other hosts can query, its address, and the environment of another host with the same key."""
     address = f"127.{os.getpid() >> 16 & 127 | 64}.{os.getpid() >> 8 & 255}.{os.getpid() & 255}"
-    node = Node(with_key(tmp_path), PMF_LISTEN=address)
+    node = Node(with_key(tmp_path), installed=True, PMF_LISTEN=address)
     Client(node.root).call("Status")        # pmfd answers only after it has opened all its sockets
     yield node, address, {"PARHELION_ROOT": str(with_key(tmp_path / "other"))}
     node.stop()

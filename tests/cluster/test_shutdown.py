@@ -71,7 +71,7 @@ def test_stop_of_one_node(cluster):
 
 def test_a_new_cluster_needs_no_commit(cluster):
     assert do(cluster, "scversions") == do(cluster, "scversions -c") == "Upgrade commit is NOT needed. All versions match.\n"
-    assert [n["highest_level"] for n in json.loads(do(cluster, "scversions --json", node="node2"))["nodes"]] == [5, 5, 5]
+    assert [n["highest_level"] for n in json.loads(do(cluster, "scversions --json", node="node2"))["nodes"]] == [6, 6, 6]
 
 
 def test_check_stop_knows_of_stranded_groups(cluster):

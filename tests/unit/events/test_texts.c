@@ -46,7 +46,8 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	{ DOWN("0") DOWN("1") OFFLINE "nodes.0.fenced=by ipmi",
 	  "warning: n1 is down|warning: n1 was fenced by ipmi|warning: n2 is down|info: web is offline on n1", "down: web is down|risk: n2 is down",
 	  "n1 is down, and no other node can take the group. It was fenced by ipmi.", "parhelion_problems{level=\"down\"} 1\n" },
-	{ OFFLINE WEB "why=given up|" WEB "reason={\"code\":\"start_failed\",\"resource\":\"app\",\"node\":\"n2\",\"detail\":\"bad port: 0\",\"offline\":\"given_up\"}",
+	{ OFFLINE WEB "why=given up|"
+	  WEB "reason={\"code\":\"start_failed\",\"resource\":\"app\",\"node\":\"n2\",\"detail\":\"bad port: 0\",\"offline\":\"given_up\"}",
 	  "info: web is offline on n1|error: web is down", "down: web is down", "\"output\":\"bad port: 0\"", "_wanted{group=\"web\"} 1\n" },
 	{ OFFLINE WEB "suspended=true|" WEB "why=n1 died|" WEB "reason={\"code\":\"node_died\",\"node\":\"n1\",\"offline\":\"suspended\"}",
 	  "info: web is offline on n1|error: web is down",
