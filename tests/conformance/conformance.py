@@ -186,7 +186,7 @@ def run_disk_forms(build, items, rtr, agents):
             if step["op"] == "group_add":
                 groups.append(group(step["rg"]))
         return {}
-    table = {**ANSWERS["GetTable"], "data": {**TABLE, "cluster.properties.level": "3"}}     # it has config_change
+    table = {**ANSWERS["GetTable"], "data": {**TABLE, "cluster.properties.level": "6"}}
     run_forms(build, items, {**ANSWERS, "CheckDisks": {"notes": []}, "Request": request, "GetType": {"name": "DCS.devicegroup"}, "GetTable": table,
                              "Status": lambda _: {**WELL, "disks": [disk], "device_groups": groups}}, rtr, agents)
 

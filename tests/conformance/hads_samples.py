@@ -58,7 +58,7 @@ RTR = {
 def table(parameters):
     name = parameters["table"]
     if name == "infrastructure":
-        return {"table": name, "generation": 1, "data": {"cluster.name": "demo", "cluster.properties.level": "3"}}
+        return {"table": name, "generation": 1, "data": {"cluster.name": "demo", "cluster.properties.level": "6"}}
     return {"table": name, "generation": 1, "data": {"rtr": RTR.get(name, "")}}
 
 

@@ -83,4 +83,4 @@ def answers(status=WELL, table=TABLE):
 
 def committed(status=WELL):
     """The same at a level that has config_change."""
-    return answers(status, {**TABLE, "cluster.properties.level": "3"})
+    return answers(status, {**TABLE, "cluster.properties.level": "6"})
