@@ -35,7 +35,7 @@ def test_mariadb_names_its_filter_and_is_cured(start):
     assert [db.sql(node, "select count(*) from scratch.t") for node in replicas] == ["2", "2"]
 
 
-def test_postgresql_needs_no_pg_hba_conf_and_limits_its_slots(start):
+def test_postgresql_names_a_missing_pg_hba_conf_and_limits_its_slots(start):
     cluster = start(SECOND, 3)
     db = Database(cluster)
     db.create()
@@ -45,4 +45,7 @@ def test_postgresql_needs_no_pg_hba_conf_and_limits_its_slots(start):
     assert client_sql(cluster.lab, "node3", "show max_slot_wal_keep_size") == "-1"
     cluster.upgrade_stopped()
     assert db.settle() != "node3"
+    until(lambda: "no client can log in" in db.story(), db.story)
+    cluster.lab.sh("node3", f"install -o postgres -m 600 /dev/null {db.data_dir}/pg_hba.conf")
+    until(lambda: "no client can log in" not in db.story(), db.story)
     assert client_sql(cluster.lab, "node3", "show max_slot_wal_keep_size") == "1GB"
