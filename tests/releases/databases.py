@@ -65,9 +65,14 @@ def record(db, folder, write):
     record_disks(lab, db.data_dir, folder)
 
 
+def nodes_of(lab):
+    """The nodes of all clusters in the lab."""
+    return [name for name in lab.names() if name.startswith("node")]
+
+
 def record_disks(lab, data_dir, folder):
     """All nodes lose their power.  One archive has them all, because they are nearly equal."""
-    nodes = [name for name in lab.names() if name.startswith("node")]
+    nodes = nodes_of(lab)
     for node in nodes:
         lab.freeze(node)
     for node in nodes:

@@ -179,7 +179,7 @@ STATES = {
 
 def record(db, facts, folder, write):
     said = {**facts, "engine": db.engine, "server": databases.server_version(db.engine),
-            "nodes": len(db.cluster.nodes()), "status": db.status()}
+            "nodes": len(databases.nodes_of(db.lab)), "status": db.status()}
     write(folder / "said.json", json.dumps(said, indent=1, sort_keys=True) + "\n")
     write(folder / "export-text.txt", db.lab.sh(db.member(), "cluster export --text"))
     databases.record_disks(db.lab, db.data_dir, folder)
