@@ -110,7 +110,8 @@ def test_no_json_field_is_lost(booted):
     lost = sorted(fields_of(booted.said) - now)
     keys_of_tables = r"\.(set|configuration)\.(cluster|rg|rs)\."
     compatibility = r"\.([Cc]ompatibility|as_0_3) "      # withdrawn on purpose
-    lost = [field for field in lost if not re.search(f"{keys_of_tables}|{compatibility}", field)]
+    of_a_moment = r"\.awaits_storage "       # only until the cluster file system is mounted after a boot
+    lost = [field for field in lost if not re.search(f"{keys_of_tables}|{compatibility}|{of_a_moment}", field)]
     assert not lost, "\n".join(lost)
 
 
