@@ -69,11 +69,13 @@ def test_an_old_cluster_must_be_stopped(lab, record):
     assert not upgrades(lab, table_of(record))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("daemon", ["pmfd", "failfastd"])
 def test_each_daemon_counts(lab, daemon):
     assert not upgrades(lab, table_of(published.RELEASES[1].commit), daemon)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("table", ["", "cluster.properties.level\tfive\n"], ids=["empty", "damaged"])
 def test_an_unknown_level_is_refused(lab, table):
     assert not upgrades(lab, table)
@@ -84,6 +86,7 @@ def test_a_committed_cluster_may_run(lab, level):
     assert upgrades(lab, table_of(LAST.commit).replace(f".level\t{LAST.level}\n", f".level\t{level}\n"))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("daemon, root", [("other", "/"), ("clusterd", "/run")], ids=["none", "in-container"])
 def test_a_stopped_node_may_have_any_release(lab, daemon, root):
     assert upgrades(lab, table_of(published.RELEASES[-1].commit), daemon, root)
