@@ -111,7 +111,8 @@ def test_no_json_field_is_lost(booted):
     keys_of_tables = r"\.(set|configuration)\.(cluster|rg|rs)\."
     compatibility = r"\.([Cc]ompatibility|as_0_3) "      # withdrawn on purpose
     of_a_moment = r"\.awaits_storage "       # only until the cluster file system is mounted after a boot
-    lost = [field for field in lost if not re.search(f"{keys_of_tables}|{compatibility}|{of_a_moment}", field)]
+    may_lack = "|".join([keys_of_tables, compatibility, of_a_moment])
+    lost = [field for field in lost if not re.search(may_lack, field)]
     assert not lost, "\n".join(lost)
 
 

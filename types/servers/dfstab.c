@@ -93,7 +93,8 @@ static int parse_clients(const char *text, struct strlist *clients, struct err *
 		const char *name = names.v[i];
 
 		if (*name == '@' ? !is_network(name + 1) : !consists_of(name, ALNUM "-_.") || !strchr(ALNUM, *name))
-			return err_set(err, -EINVAL, "\"%s\" is not a client; write a host name, an address, or a network like @198.51.100.0/24", name);
+			return err_set(err, -EINVAL, "\"%s\" is not a client; write a host name, an address, or a network like @198.51.100.0/24",
+				       name);
 		strlist_add(clients, name + (*name == '@'));
 	}
 	return 0;
