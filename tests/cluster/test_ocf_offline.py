@@ -19,7 +19,8 @@ def test_a_join_stops_it_and_a_check_finds_it(make_cluster):
     cluster.wait_online("job-rg", "node2", timeout=60)
     cluster.mend()
     cluster.wait_for(lambda _: not is_active(cluster, "node3"), why="the stop on node3")
-    assert is_active(cluster, "node2") and "where it should be off" in cluster.log("node3")
+    cluster.wait_for(lambda _: "where it should be off" in cluster.log("node3"), why="the output of Boot")
+    assert is_active(cluster, "node2")
     do(cluster, "ln -s /etc/hostname /etc/job", node="node3")
     assert "job runs on node2, but is active on this node" in cluster.cmd("node1", "cluster", "check").stdout
     assert "node3 is not fit for job-rg" in cluster.cmd("node1", "cluster", "status", "--short").stdout
