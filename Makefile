@@ -28,7 +28,7 @@ announce-demo:
 	@echo "make demo takes about 4 minutes on two cores, with its packages and the build; later runs take half a minute."
 
 announce-check:
-	@echo "make check takes about 9 minutes on two cores, and a few more the first time, for its packages and the build of the tests."
+	@echo "make check takes about 10 minutes on two cores, and a few more the first time, for its packages and the build of the tests."
 
 deps:
 	@packaging/install-deps
