@@ -99,6 +99,6 @@ int  ccr_restore(struct ccr *ccr, const json_t *snapshot, struct core_update *u,
 void ccr_gather(struct ccr *ccr, const json_t *const hellos[CMM_NODE_ID_MAX + 1], nodeset view, nodeset newest, struct core_update *u);
 bool ccr_is_gathering(const struct ccr *ccr);   /* some copies are still missing */
 void ccr_stop_gathering(struct ccr *ccr);       /* the formation was interrupted */
-/* Makes a commit of the gathered tables, {name: content}.  It needs no vote: it goes out with the snapshot, and no node is ready before it
- * has stored that. */
+/* Makes a commit of the gathered tables, {name: content}.  The commit needs no vote: the snapshot carries it, and a node is ready
+ * only after it has stored the snapshot. */
 void ccr_amend(struct ccr *ccr, json_t *tables, const char *message, int64_t wall_ms, struct core_update *u);

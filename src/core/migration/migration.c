@@ -39,8 +39,7 @@ void migration_replace_default(const struct migration *m, const char *table, con
 		json_object_del(data, key);
 }
 
-/* The upgrade commits up to 0.5.0 changed only the level.  So the last step meets the forms of all releases.
- */
+/* Upgrade commits up to 0.5.0 changed only the level, so this step meets the forms of all releases. */
 static void step_from_0_5(const struct migration *m)
 {
 	const char *name;
@@ -55,7 +54,7 @@ static void step_from_0_5(const struct migration *m)
 	step_complete_services(m);
 }
 
-/* By the level that a step leaves.  Both releases that call themselves 0.1.0 have level 1. */
+/* The index is the level before the step.  Both releases that call themselves 0.1.0 have level 1. */
 static void (*const steps[CMM_LEVEL])(const struct migration *m) = {
 	[1] = step_move_disks,	    /* 0.1.0 */
 	[2] = step_keep_events_off, /* 0.2.0 */

@@ -163,7 +163,7 @@ static const char *value_if_not_given(const struct op *op, const struct rt_param
 	return "";
 }
 
-/* Sun Cluster demands these.  Exports may have a resource without them, so it is only a warning. */
+/* Sun Cluster demands the properties of `required`.  An export may lack one, so this only warns. */
 static void warn_if_required(struct op *op, const struct rt *rt, const struct rt_param *p, const char *rs)
 {
 	static const char *const required[] = { "Retry_count", "Retry_interval", "Cheap_probe_interval",

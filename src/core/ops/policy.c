@@ -13,7 +13,7 @@ int need_not_system(struct op *op, const struct rgm_rg *rg)
 		       rg->name);
 }
 
-/* For the requests that Sun Cluster refuses for such a group, but the manual allows. */
+/* For the requests that Sun Cluster refuses for a group with RG_system, but our manual allows. */
 void warn_if_system(struct op *op, const struct rgm_rg *rg)
 {
 	if (!op->text && rg_prop_bool(rg, "RG_system"))

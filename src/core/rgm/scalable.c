@@ -188,7 +188,7 @@ static const struct rgm_rs *before_change(const struct rgm_rg *old, const struct
 	return rs->rg != rg ? rs : old ? rg_rs_find(old, rs->name) : NULL;
 }
 
-/* A pair that the tables have already does not block other changes. */
+/* A pair of `service` and `plain` that is already stored is accepted, so that it blocks no other change. */
 static int check_pair(const struct rgm_rg *old, const struct rgm_rg *rg, const struct rgm_rs *service, const struct rgm_rs *plain, struct err *err)
 {
 	_cleanup_free_ char *port = NULL;
