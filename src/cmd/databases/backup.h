@@ -10,7 +10,7 @@
 
 /* ---- database_backup.c ---- */
 
-/* Fails unless the cluster has the level, and the database a place for backups. */
+/* Fails unless the database has a place for backups. */
 int backup_need_place(const struct cmdline *line, const char *what, const struct database_view *db);
 /* Runs a step of the tool, or fails with its message.
  * *ret (may be NULL): its answer; caller decrefs. */

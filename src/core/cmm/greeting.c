@@ -66,10 +66,10 @@ struct cmm_greeting greeting_of_self(const struct cmm *cmm)
 
 	text_printf(g.release, sizeof g.release, "%s", PARHELION_VERSION);
 	text_printf(g.commit, sizeof g.commit, "%s", cmm->config.commit ? cmm->config.commit : "unknown");
+	/* A node with old tables joins no node of the last release, which would not migrate them. */
 	if (g.ready)
 		g.level_min = MAX(g.level_min, cmm_level(cmm));
-	else if (g.level <
-		 g.level_min) /* the last release would run on these tables without their migration */
+	else if (g.level < g.level_min)
 		g.level_min = g.level_max;
 	return g;
 }

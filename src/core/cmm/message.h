@@ -105,10 +105,10 @@ struct cmm_dead {
 	bool     parked, exposed;       /* see struct cmm_membership */
 };
 
-/* Sent by the president, the second deadline of a parked node has passed. */
+/* Sent by the president: the second deadline of a parked node has passed. */
 struct cmm_ended { uint32_t node; };
 
-/* Sent by the president, a node is fenced that was declared dead before. */
+/* Sent by the president: a node is fenced that was declared dead before. */
 struct cmm_fenced { uint32_t node; const char *by; };
 
 /* devices: bit id.  keep: the nodes whose keys stay; 0: the view. */

@@ -17,7 +17,6 @@
  * race is ignored. */
 #include "core/cmm/state.h"
 
-
 #define HEAD_BEATS 4u           /* head start; the other side may notice the silence up to three beats later */
 
 static unsigned count(nodeset set) { return (unsigned)__builtin_popcountll(set); }

@@ -78,7 +78,6 @@ void step_cluster_defaults(const struct migration *m)
 	replace_default(m, "transport_heartbeat_timeout", (struct old_default){ "", heartbeat });
 	replace_default(m, "restrict_output", (struct old_default){ "", "enabled" });
 	replace_default(m, "max_patience", (struct old_default){ "", patience });
-	/* A new cluster has "reboot", which would start a machine that the administrator expects to stay off.
-	 */
+	/* The "reboot" of a new cluster would start a machine that is expected to stay off. */
 	replace_default(m, "fencing_action", (struct old_default){ "", "off" });
 }

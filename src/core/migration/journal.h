@@ -3,8 +3,7 @@
 #pragma once
 #include "base/reason.h"
 
-/* The reason of a decision: `reason` if there is one, else what `why` tells.  NULL: nothing.  Caller decrefs.
- */
+/* The reason of a decision: `reason`, else what `why` tells.  NULL: nothing.  Caller decrefs. */
 json_t *reason_or_old(const json_t *reason, const char *why);
 /* The code of a note of the CMM. */
 const char *old_note_code(const char *text);

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-
 #define OPTIONAL .optional = true       /* members that are 0 or empty are left out */
 
 static const struct record_field node_fields[] = {

@@ -97,8 +97,7 @@ enum keeper_action_kind {
 	DO_WRITE_RECORD,    /* set, term, base, end_ms.  -ETIMEDOUT: the call stays open */
 	DO_AWAIT_RECORD,    /* end_ms: waits for the answer to that call again */
 	DO_PUBLISH,	    /* level, text, report */
-	/* These four go on in the background, because the cluster answers only after the methods have ended.
-	 */
+	/* These four go on in the background: the cluster answers only after the methods have ended. */
 	DO_MOVE_ROLE, /* text, in_place */
 	DO_RESTART_ROLE,
 	DO_TAKE_HANDOVER, /* promotion: ends the following, and restarts the role */

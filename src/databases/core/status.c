@@ -61,7 +61,7 @@ static void report_primary(const struct keeper *k, struct instance_report *repor
 	report->role = INSTANCE_PRIMARY;
 	report->serves = READERS_LAST;
 	report->protected = yes_or_no(holder_is_protected(k));
-	/* With an obstacle there is no takeover. */
+	/* always_waits describes a takeover, and SAID_NO means that none can happen. */
 	report->always_waits = k->view.durability == DURABILITY_ALWAYS && report->ready != SAID_NO;
 	report->timeline = FIGURE(k->holder.major);
 	if (waited->record.acks && waited->database.acks)
