@@ -7,7 +7,8 @@ NODES = ("node1", "node2")
 SPACE = "/var/lib/cluster-data"
 STATE = "/shared/drbd"
 
-# Files in STATE: hold.WORD makes a call with that word wait, and write "held"; "firewall" parts the nodes.
+# Files in STATE: hold.WORD makes a call with that word wait, and add its node to "held".
+# "firewall" parts the nodes.
 PROGRAM = r"""#!/bin/sh
 state=/shared/drbd self=$(hostname) peer=$(hostname | tr 12 21) started=/sys/block/drbd100
 . /etc/lab-drbd
@@ -15,7 +16,7 @@ is_connected() { test ! -e $state/firewall && ping -qc1 -W1 $peer >/dev/null; }
 primary() { cat $state/primary 2>/dev/null; }
 demote() { rm -f /dev/drbd100; test "$(primary)" != $self || rm $state/primary; }
 for word; do
-    while test -e "$state/hold.${word##*/}"; do echo $self >$state/held; sleep 0.1; done
+    while test -e "$state/hold.${word##*/}"; do echo $self >>$state/held; sleep 0.1; done
 done
 case "${0##*/} $*" in
 modprobe*)

@@ -46,15 +46,19 @@ def check_refusals(cluster, *rows):
             assert code and text in said and state() == before, (line, option, said)
 
 
-def crash_at(cluster, line, verb, victim):
-    """Returns what the operation says, after the node is back."""
+def crash_at(cluster, line, verb, victim, held="node"):
+    """Returns what the operation says, after the node is back.  held: the node that must have got to verb."""
     sh(cluster, f"touch {STATE}/hold.{verb}")
     cluster.lab.spawn("node1", "sh", "-c", line)
-    until(cluster, f"cat {STATE}/held", "node")
+    until(cluster, f"cat {STATE}/held", held)
     cluster.lab.crash(victim)
     said = attempt(cluster, f"rm {STATE}/hold.*; cluster operation wait app", "node3")[1]
     mend(cluster)
     return said
+
+
+def cure_in(said):
+    return said.split("To destroy its data: ")[1].splitlines()[0].rstrip(".")
 
 
 def test_a_wrong_addition_changes_nothing(cluster):
@@ -118,15 +122,22 @@ def test_while_a_node_is_down(cluster):
 def test_a_crash_undoes_the_creation(cluster, before, line, verb, victim):
     """The node that was down keeps its volume, and the repeated command names one cure for all of it."""
     sh(cluster, before)
-    assert "Failed to" in crash_at(cluster, line, verb, victim)
+    assert "Failed to" in crash_at(cluster, line, verb, victim, held=victim)
     assert sh(cluster, f"{SIZE}; cat /srv/a/file") == "a\n"
     if before == APP:
         sh(cluster, "pgrep -f '^sleep 9999' || cluster service move app -n node1")
     said = attempt(cluster, line)[1]
     assert f"on {victim}: a volume is left" in said, said
-    sh(cluster, said.split("To destroy its data: ")[1].splitlines()[0].rstrip("."), victim)
+    sh(cluster, cure_in(said), victim)
     sh(cluster, f"{line}; cluster service move app -n node2")
     assert sh(cluster, "cat /srv/a/file", "node2") == "a\n"
+
+
+def test_the_cure_is_whole_after_a_crash_before_the_file_of_drbd(cluster):
+    crash_at(cluster, ADD, "attach", "node2", held="node2")
+    sh(cluster, "rm /etc/drbd.d/app-data.res", "node2")
+    sh(cluster, cure_in(attempt(cluster, ADD)[1]), "node2")
+    sh(cluster, ADD)
 
 
 @pytest.mark.parametrize("victim", ["node1", "node2"])

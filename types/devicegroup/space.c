@@ -11,6 +11,7 @@
 #include "base/buf.h"
 #include "base/program.h"
 #include "devicegroup/blank.h"
+#include "devicegroup/fstab.h"
 
 #define META_MIB     16	   /* the least that blank_check() accepts */
 #define BITMAP_RATIO 32768 /* DRBD needs a bit for each 4 KiB */
@@ -184,7 +185,8 @@ static int find_room(const struct devices *d, struct space *s, int64_t size_mib,
 	return s->group ? 0 : check_file_room(mib, err);
 }
 
-/* A node that was down at the deletion has kept its configuration, too. */
+/* A node that was down at the deletion has kept its configuration, too.  One that has crashed during the
+ * creation may have only the line in fstab. */
 static int refuse_leftovers(const struct devices *d, const struct space *s, const struct pair *pair,
 			    struct err *err)
 {
@@ -194,8 +196,8 @@ static int refuse_leftovers(const struct devices *d, const struct space *s, cons
 	for (int i = PIECE_COUNT; i-- > 0;)
 		if (s->has_mib[i])
 			buf_printf(&cure, " %s", s->path[i]);
-	if (access(pair->file, F_OK) == 0)
-		buf_printf(&cure, "; rm /etc/drbd.d/%s.*; sed -i '\\,^%s/,d' /etc/fstab", d->name,
+	if (access(pair->file, F_OK) == 0 || fstab_check_free(d->mount_point, NULL) == -EEXIST)
+		buf_printf(&cure, "; rm -f /etc/drbd.d/%s.*; sed -i '\\,^%s/,d' /etc/fstab", d->name,
 			   pair->directory);
 	return err_set(err, -EEXIST,
 		       "a volume is left from an earlier device group %s.  To destroy its data: %s", d->name,
