@@ -136,13 +136,14 @@ static bool has_costly_probe(const struct resource *r)
 	       has_type(r, "PARHELION.postgresql");
 }
 
-/* Gives a service of 0.4.0 or earlier what "cluster service add" sets today. */
+/* Gives a service what "cluster service add" sets today.  Stored parts do not prove that 0.5.0 has added it,
+ * because each change stores them.  But in XML they are the only sign that a 0 is the user's choice. */
 static void service_defaults(const struct resource *r)
 {
 	_cleanup_(service_member_done) struct service_member member =
 		service_member_of(r->group, r->data, r->name);
 
-	if ((member.is_stored && r->m->from >= 5) ||
+	if ((member.is_stored && r->m->has_defaults) ||
 	    (member.part != PART_PROGRAM && member.part != PART_JOINED) || !has_service_address(r))
 		return;
 	drain_clients(r);

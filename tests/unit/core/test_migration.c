@@ -81,7 +81,8 @@ static const struct row {
 	{ 5, WEB(WEB_IP), "rgm_rg_web-rg/rg.prop.Drain_timeout", "3" },
 	{ 5, WEB(WEB_IP), "rgm_rg_web-rg/rs.web.ext.Outage_limit", "45" },
 	{ 4, WEB(WEB_IP ",'rs.web.ext.Outage_limit':'0'"), "rgm_rg_web-rg/rs.web.ext.Outage_limit", "0" },
-	{ 5, WEB(WEB_IP WEB_KEYS), "rgm_rg_web-rg/rs.web.ext.Outage_limit", "(none)" },
+	{ 5, WEB(WEB_IP WEB_KEYS), "rgm_rg_web-rg/rs.web.ext.Outage_limit", "45" },
+	{ 5, WEB(WEB_IP WEB_KEYS), "rgm_rg_web-rg/rg.prop.Drain_timeout", "3" },
 	{ 3, WEB(""), "rgm_rg_web-rg/rs.web.ext.Outage_limit", "(none)" },
 	{ 3, WEB(WEB_IP ",'rs.web.type':'T.app'"), "rgm_rg_web-rg/rs.web.ext.Outage_limit", "(none)" },
 
@@ -101,6 +102,8 @@ static const struct row {
 	{ 4, DATABASE(",'rs.db.ext.Replication_tls':'OFF'"), "rgm_rg_db/rs.db.ext.Replication_tls", "(none)",
 	  CLUSTER(""), true },
 	{ 4, WEB(WEB_IP), "rgm_rg_web-rg/rs.web.service", "(none)", WEB(WEB_IP) },
+	{ 5, WEB(WEB_IP WEB_KEYS ",'rs.web.ext.Outage_limit':'0'"), "rgm_rg_web-rg/rs.web.ext.Outage_limit",
+	  "0", CLUSTER(""), true },
 };
 
 static void test_keys(void **state)
