@@ -90,6 +90,16 @@ def test_the_own_export_changes_nothing_before_the_commit(cluster, form):
     assert not json.loads(run(cluster, f"cluster apply --exact --json /shared/export{form}"))["changed"]
 
 
+def test_the_commit_is_not_possible_during_an_operation(cluster):
+    def is_possible():
+        return json.loads(run(cluster, "scversions --json"))["commit_possible"]
+    cluster.lab.spawn("node1", "cluster", "roll", "sleep", "9998")
+    cluster.wait_for(lambda status: any(o["state"] == "running" for o in status.get("operations", [])))
+    assert not is_possible() and "has not ended" in run(cluster, "scversions -c", ok=False)
+    run(cluster, "cluster operation cancel -F cluster.roll; clnode unstandby +")
+    assert is_possible()
+
+
 def test_the_commit_raises_the_level_and_restarts_nothing(cluster):
     def process():
         return cluster.lab.sh(cluster.wait_online("job-rg"), "uname -n; pgrep -f '^/bin/sleep 9999'")

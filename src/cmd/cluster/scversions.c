@@ -6,6 +6,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
+#include "core/ops/operation_table.h"
 #include "observe/events/status.h"
 
 static int read_status(const struct cmdline *line, const char *what, struct view *view)
@@ -15,6 +16,14 @@ static int read_status(const struct cmdline *line, const char *what, struct view
 	if (r != EXIT_OK)
 		return r;
 	return *view->status->waiting_for ? client_need_current(line, what, view->status) : EXIT_OK;
+}
+
+static bool has_open_change(const struct status_reply *status)
+{
+	FOR_ALL(operation, status->operations)
+		if (operation_is_open(operation))
+			return true;
+	return status->has.open_change;
 }
 
 static void print_as_json(const struct status_reply *status)
@@ -29,7 +38,8 @@ static void print_as_json(const struct status_reply *status)
 				       (json_int_t)node->highest_level));
 	ju_set_int(all, "level", upgrade.level);
 	ju_set_bool(all, "commit_needed", upgrade.highest > upgrade.level);
-	ju_set_bool(all, "commit_possible", upgrade.highest > upgrade.level && !upgrade.waits_for);
+	ju_set_bool(all, "commit_possible",
+		    upgrade.highest > upgrade.level && !upgrade.waits_for && !has_open_change(status));
 	ju_set_new(all, "nodes", nodes);
 	print_json(all);
 }
