@@ -119,6 +119,19 @@ def test_the_newcomer_joins_when_the_others_follow(start, old, level):
     assert cluster.level("node3") == NEXT_LEVEL
 
 
+def test_a_newcomer_says_how_the_old_nodes_can_go_on(start):
+    cluster = start(RELEASES[1].commit, 3)
+    cluster.web()
+    cluster.cut_all_power()
+    cluster.boot("node3", "new")
+    cluster.lab.boot("node1")
+    cluster.wait_for(lambda s: "or stop this node" in s.get("waiting_for", ""), "node3", why="the cure")
+    cluster.lab.boot("node2")
+    cluster.power_off("node3")
+    cluster.wait_members(["node1", "node2"])
+    cluster.wait_online("web-rg")
+
+
 @pytest.mark.parametrize("old", [RELEASES[1].commit, FIRST])
 def test_an_old_node_is_not_waited_for(start, old):
     cluster = start(old, 3)

@@ -995,7 +995,8 @@ static char *waiting_for_quorum(const struct cmm *cmm)
 	if (cmm_excluded(cmm)) {
 		_cleanup_free_ char *why = cmm_why_excluded(cmm, nodeset_next(cmm_excluded(cmm), 0));
 
-		buf_printf(&b, "; %s", why);
+		/* On a tie the newer node stays, so excluded nodes that boot one by one never meet. */
+		buf_printf(&b, "; %s; or stop this node, so that the others can form the cluster", why);
 	}
 	return buf_take(&b);
 }
