@@ -36,8 +36,11 @@ void database_print_tls(const struct database_view *db)
 	if (db->instances->nodes.n < 2)
 		return;
 	if (wanted(db) != TLS_REQUIRED)
-		(void)printf("Replication does not require TLS.  To change that: cluster database "
+		(void)printf("Replication does not require TLS%s.  To change that: cluster database "
 			     "encrypt-replication %s\n",
+			     tls_is_auto(database_value(db, "Replication_tls"))
+				     ? " until all servers run and offer it"
+				     : "",
 			     db->config->name);
 	else if (unchecked.len)
 		(void)printf("Replicas use TLS, but cannot check the identity of %s: %s.\n", unchecked.s,
