@@ -17,7 +17,8 @@ ccradm addkey -k cluster.properties.compatibility -v unknown infrastructure
 RTR = """RESOURCE_TYPE = app; VENDOR_ID = ACME; RT_BASEDIR = /bin; START = true; STOP = true;
 VALIDATE = false;
 """
-UNDO = "cluster undo $(cluster history -n 1 | awk 'NR == 1 { print $1 }')"
+LAST_COMMIT = "cluster history -n 1 | awk 'NR == 1 { print $1 }'"
+UNDO = f"cluster undo $({LAST_COMMIT})"
 EDITS = {
     "cluster": "s/quarantine_minutes = 11/quarantine_minutes = 12/",
     "node": "s/mem.soft = 8/mem.soft = 9/",
@@ -103,14 +104,14 @@ def test_the_commit_is_not_possible_during_an_operation(cluster):
 def test_the_commit_raises_the_level_and_restarts_nothing(cluster):
     def process():
         return cluster.lab.sh(cluster.wait_online("job-rg"), "uname -n; pgrep -f '^/bin/sleep 9999'")
-    before = process()
+    before, old_commit = process(), int(run(cluster, LAST_COMMIT))
     assert run(cluster, "scversions") == "Upgrade commit is needed.\n"
     assert "compatibility = unknown" in settings(cluster) and "restrict_output" not in settings(cluster)
     run(cluster, "scversions -c")
     versions = json.loads(run(cluster, "scversions --json"))
     assert versions["level"] == versions["nodes"][0]["highest_level"] > OLD_LEVEL
     assert "compatibility" not in settings(cluster) and "restrict_output = enabled" in settings(cluster)
-    assert "has upgraded the tables" in run(cluster, UNDO.replace("$1", "$1 - 1"), ok=False)
+    assert "has upgraded the tables" in run(cluster, f"cluster undo {old_commit}", ok=False)
     check_apply_and_undo(cluster, "; ".join(EDITS.values()))
     assert process() == before
 
