@@ -23,6 +23,8 @@ def cluster(stages):
 @pytest.mark.parametrize("record", RECORDS, ids=lambda record: record.name)
 def test_node_by_node_and_back(cluster, record):
     def install(node, commit):
+        # A node that has just joined has no keys on the quorum devices yet.
+        cluster.wait_for(lambda s: not cluster.node_of(s, node)["needed_for_quorum"], node, why="the keys")
         cluster.power_off(node)
         cluster.boot(node, commit)
         stored.start(cluster, [node])
