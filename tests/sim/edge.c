@@ -309,6 +309,11 @@ static void put_shared_disk(json_t *disk)
 	w.device[w.disk].keys = w.scsi2 ? SCSI2_NODES : ((nodeset)1 << w.nodes) - 1;
 }
 
+uint32_t first_level(void)
+{
+	return !w.mixed_levels ? CMM_LEVEL : w.seed % 2 ? CMM_LEVEL_MIN : 1 + (uint32_t)(w.seed / 2 % (CMM_LEVEL_MIN - 1));
+}
+
 void initial_disk(json_t *disk)
 {
 	json_t *infra = ju_pack("{ss,ss}", "cluster.name", "sim", "cluster.properties.fencing_policy",
@@ -318,7 +323,7 @@ void initial_disk(json_t *disk)
 	put(infra, w.heartbeat_ms ?: w.takeover_ms, "cluster.properties.transport_heartbeat_timeout");
 	put(infra, w.seed % 3 * 2, "cluster.properties.fencing_startup_delay");
 	put(infra, 0, "cluster.properties.max_patience");       /* the migration would set it */
-	put(infra, !w.mixed_levels ? CMM_LEVEL : w.seed % 2 ? CMM_LEVEL_MIN : 1 + w.seed / 2 % (CMM_LEVEL_MIN - 1), "cluster.properties.level");
+	put(infra, first_level(), "cluster.properties.level");
 	for (uint32_t id = 1; id <= w.nodes; id++) {
 		_cleanup_free_ char *key = xasprintf("cluster.nodes.%u.name", id), *name = xasprintf("node%u", id);
 
