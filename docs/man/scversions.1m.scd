@@ -16,7 +16,7 @@ Without *-c* the command prints one of three answers: a commit is needed; it can
 not needed.
 
 *scversions -c* raises the level, and migrates the configuration: a setting that you have not set gets the default of a new cluster. All nodes
-must be members and run the new release, and no operation may be open. After that clusterd does not start with the old release, and
+must be members and run the new release, and no operation may be open. After that the clusterd of the old release refuses to start, and
 the resource types that come with Parhelion get their new methods and properties. A commit cannot be undone. If none is needed, the command
 says so and succeeds.
 

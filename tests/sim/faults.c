@@ -314,6 +314,7 @@ void calm_down(void)
 		unstall(id);
 		thaw(id);
 		resume(id);
+		/* A node with old tables refuses nodes of the last release, so those must be upgraded, too. */
 		if (w.node[id].up && (w.node[id].level > CMM_LEVEL || (w.node[id].level < CMM_LEVEL && first_level() < CMM_LEVEL_MIN)))
 			crash(id, "its software fits no other");
 		schedule(w.now + rnd_range(800, 6000), EV_BOOT, id, 0, NULL);

@@ -354,7 +354,7 @@ void device_op_ended(uint32_t id, uint64_t life, uint32_t device, json_t *reques
 void start_fence(uint32_t id, const json_t *request);
 void fence_ended(uint32_t id, json_t *request);
 void initial_disk(json_t *disk);
-uint32_t first_level(void);     /* of the tables; below that of the last release, all nodes must be upgraded in the end */
+uint32_t first_level(void);     /* the level of the tables at the first boot */
 void put_table(json_t *disk, const char *name, json_t *data /* taken */);
 
 /* containers.c */

@@ -995,7 +995,7 @@ static char *waiting_for_quorum(const struct cmm *cmm)
 	if (cmm_excluded(cmm)) {
 		_cleanup_free_ char *why = cmm_why_excluded(cmm, nodeset_next(cmm_excluded(cmm), 0));
 
-		/* On a tie the newer node stays, so excluded nodes that boot one by one never meet. */
+		/* Older nodes that boot one by one each lose a tie with this node and withdraw, so they never meet. */
 		buf_printf(&b, "; %s; or stop this node, so that the others can form the cluster", why);
 	}
 	return buf_take(&b);

@@ -136,8 +136,8 @@ static bool has_costly_probe(const struct resource *r)
 	       has_type(r, "PARHELION.postgresql");
 }
 
-/* Gives a service what "cluster service add" sets today.  Stored parts do not prove that 0.5.0 has added it,
- * because each change stores them.  But in XML they are the only sign that a 0 is the user's choice. */
+/* Gives a service what "cluster service add" sets today.  An XML export lists defaults, too, so there a
+ * service with stored parts keeps its values: 0.5.0 may have added the service, and the user chosen a 0. */
 static void service_defaults(const struct resource *r)
 {
 	_cleanup_(service_member_done) struct service_member member =
