@@ -48,9 +48,8 @@ An impaired node takes no group here. If its system disk cannot be written, the 
 A node that is no member may always be stopped. Nothing is changed.
 @more evacuate@
 For 60 seconds, or for the time of *-T*, and at least until the groups have left, no group returns automatically. To end this time early, run the command again with *-T 0*.
-Without *--strict*, a group that loses its last other node returns earlier. A group that has no other node at the evacuation goes offline;
-the command names it on standard error before anything stops. A group keeps running if its other nodes are up, but cannot take it: for example,
-they are not fit, have no room, or lack commits of its database. The command then fails. While a lost node may still run a group, that group keeps running, and the command waits.
+Without *--strict*, a group that loses its last other node returns earlier. A group keeps running if no other node can take it: for example,
+they are down, not fit, have no room, or lack commits of its database. The command then fails. *--strict* stops such a group, and names it first. While a lost node may still run a group, that group keeps running, and the command waits.
 To keep a node free without a time limit, use *standby*.
 @more export@
 *add -i* reads this file. See *clconfiguration*(5cl).

@@ -307,7 +307,7 @@ int start_evacuate(struct rgm *rgm, struct op *op, struct core_update *u)
 
 	if (!node)
 		return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration", name);
-	op_send(op, RGM_HOLD, &(struct rgm_hold) { .node = node, .until = rgm->now_ms + seconds * 1000, .yields = yields, .why = why,
+	op_send(op, RGM_HOLD, &(struct rgm_hold) { .node = node, .until = rgm->now_ms + seconds * 1000, .yields = true, .why = why,
 						    .strict = op->args.strict, .op = op->id }, u);
 	return 0;
 }

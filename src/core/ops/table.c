@@ -34,7 +34,7 @@ static const struct argument {
 	ARGUMENT(seconds,  "int", "time during which no group returns to the node by itself; for node_leave: longest wait; default: 60",
 		 .absent = 60),
 	ARGUMENT(strict,   "bool", "no group may start on the node, even if no other node is left"),
-	ARGUMENT(yields,   "bool", "a group stays on the node if no other node can run it"),
+	ARGUMENT(yields,   "bool", "the request succeeds although a group stays on the node, because no other node can run it"),
 	ARGUMENT(tag,      "string", "tag of scha_control(): RESTART, GIVEOVER, RESOURCE_RESTART ..."),
 	ARGUMENT(fail_over, "bool", "with RESOURCE_RESTART: a failed start moves the group even with Failover_mode NONE"),
 	ARGUMENT(status,   "string", "OK, DEGRADED, FAULTED, UNKNOWN, OFFLINE"),

@@ -33,7 +33,7 @@ static void hold_ended(struct rgm *rgm, uint32_t node, int64_t ended_ms)
 	raise_all_versions(rgm);
 }
 
-/* Is there another node for the group?  If an administrator evacuates the last one, the group goes down.  On standby it stays ("yields"). */
+/* Is there another node for the group?  Only a president of the last release sends a hold that does not yield, and so stops a group without one. */
 static bool has_other_node(const struct rgm_rg *rg, nodeset nodes)
 {
 	for (size_t i = 0; i < rg->node_count; i++) {
