@@ -621,7 +621,7 @@ cluster undo 41
 
 3	CL\_EINVAL: the command line or an argument is wrong.
 
-5	CL\_ERECONF: this node is not a member of the cluster now.
+5	CL\_ERECONF: this node is not a member of the cluster now, or has lost contact with it. A command that only reads may still show its old copy.
 
 6	CL\_EACCESS: permission denied.
 

@@ -10,7 +10,7 @@ scstat - show the state of the cluster
 # DESCRIPTION
 
 This command shows the state of the cluster as this node sees it. Without options it shows everything. It answers at once, even when the cluster is busy. On
-a node that is parked or not a member, it shows the last state that the node knew, and says on standard error why that is old.
+a node that is parked or not a member, it shows the last state that the node knew, says on standard error why that is old, and fails.
 
 # OPTIONS
 

@@ -109,7 +109,7 @@ class Cluster:
             done = self.cmd(node, "scstat", "--json")
         except LabError:
             return {}           # the node died meanwhile
-        return json.loads(done.stdout) if done.returncode == 0 else {}
+        return json.loads(done.stdout) if done.stdout else {}       # it fails if it shows an old copy
 
     def ask_status(self, node):
         """The same as status(), but from the socket of clusterd: a command costs much more."""

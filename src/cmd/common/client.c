@@ -133,31 +133,46 @@ static enum command_exit failure_code(const struct failure *f, const json_t *par
 /* ---- an old state ---- */
 
 /* File scope: whichever part of the command has read the state, the hint comes once, after all output. */
-static char *stale_hint;
+static struct {
+	char *hint;                     /* NULL: there is none, or it has been told */
+	bool is_shown, is_relied_on;    /* any answer was old; one about the configuration was, and no request has succeeded since */
+} old;
 
-static void remember_stale(json_t *reply)
+static void remember_stale(const char *method, json_t *reply)
 {
-	_cleanup_json_ json_t *head = json_copy(reply);
-	_cleanup_shape_ const struct status_reply *status = NULL;
-	const struct stale *stale;
+	_cleanup_shape_ const struct stale *stale = stale_read(json_object_get(reply, "stale"));
 
-	json_object_del(head, "groups");        /* there may be thousands */
-	status = status_reply_read(head);
-	stale = &status->stale;
+	if (!stale->json && !text_ends_with(method, ".Status"))
+		return;
 	client_forget_stale();
+	old.is_shown = stale->json;
+	old.is_relied_on = stale->json && (old.is_relied_on || text_ends_with(method, ".Config") || text_ends_with(method, ".ListTables"));
 	if (reason_kind(stale->code) == REASON_OUTSIDE)
-		stale_hint = xasprintf("This node (%s) is not a member of the cluster and may show old data - %s", status->self, stale->what);
+		old.hint = xasprintf("This node (%s) is not a member of the cluster and may show old data - %s", ju_str(reply, "self", path_hostname()),
+				     stale->what);
 	else if (stale->json)
-		stale_hint = xasprintf("This node (%s) shows old data - %s; %s", status->self, stale->what, stale->cure);
+		old.hint = xasprintf("This node (%s) shows old data - %s; %s", ju_str(reply, "self", path_hostname()), stale->what, stale->cure);
 }
 
-void client_forget_stale(void) { free(TAKE_PTR(stale_hint)); }
+void client_forget_stale(void) { free(TAKE_PTR(old.hint)); }
+void client_accept_stale(void) { old.is_shown = old.is_relied_on = false; }
 
 void client_tell_stale(const struct cmdline *line)
 {
-	if (stale_hint)
-		command_note(line, "%s", stale_hint);
+	if (old.hint)
+		command_note(line, "%s", old.hint);
 	client_forget_stale();
+}
+
+int client_end_stale(const struct cmdline *line, int code)
+{
+	bool only_reads = line->form->privilege == PRIVILEGE_NONE;
+	bool fails = code == EXIT_OK && (only_reads ? old.is_shown : old.is_relied_on);
+
+	if (fails || (only_reads && code != EXIT_NOT_MEMBER))
+		client_tell_stale(line);
+	client_accept_stale();
+	return fails ? EXIT_NOT_MEMBER : code;
 }
 
 int client_need_current(const struct cmdline *line, const char *what, const struct status_reply *status)
@@ -183,8 +198,7 @@ int client_call(const struct cmdline *line, const char *what, const char *method
 
 	r = vl_call_sync(path_state(PATH_CLUSTERD_SOCK), method, params, client_time_left(line), &reply, &error, &err);
 	if (r == 0) {
-		if (streq(method, "org.parhelion.Cluster.Status"))
-			remember_stale(reply);
+		remember_stale(method, reply);
 		*ret = reply;
 		return EXIT_OK;
 	}
@@ -266,6 +280,7 @@ static void request_end(const struct cmdline *line, struct request *q, int r, co
 	vl_conn_close(q->conn);
 	q->conn = NULL;
 	q->answer = json_incref((json_t *)params);
+	old.is_relied_on &= r < 0;
 	if (r < 0) {
 		const struct failure *f = failure_find(r, error);
 

@@ -13,8 +13,10 @@ int client_call(const struct cmdline *line, const char *what, const char *method
 /* The same without error messages and without the answer.  *ret_missing: the object does not exist. */
 int client_probe(const struct cmdline *line, const char *method, json_t *params /* taken */, bool *ret_missing);
 
-/* Says on stderr if the last Status was not current.  Each command that only reads ends with this. */
-void client_tell_stale(const struct cmdline *line);
+/* Each command ends with this, which returns its exit code.  One that has only read an old copy of the state does not succeed. */
+int  client_end_stale(const struct cmdline *line, int code);
+void client_accept_stale(void);         /* the command is about this node alone, so it may succeed with the copy that it has read */
+void client_tell_stale(const struct cmdline *line);     /* says on stderr that the state is not current */
 void client_forget_stale(void);         /* the command has said it in its own way */
 /* EXIT_OK, or EXIT_NOT_MEMBER after a message: the status is not current. */
 int  client_need_current(const struct cmdline *line, const char *what, const struct status_reply *status);

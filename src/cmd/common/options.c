@@ -575,9 +575,7 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	simulate_free(simulate);
 	if (fflush(stdout) != 0 && r == EXIT_OK)
 		return command_failed(line, EXIT_IO, "write the output", strerror(errno));
-	if (line->form->privilege == PRIVILEGE_NONE && r != EXIT_NOT_MEMBER)
-		client_tell_stale(line);
-	return r;
+	return client_end_stale(line, r);
 }
 
 int command_main(const struct command_info *command, int argc, char **argv)

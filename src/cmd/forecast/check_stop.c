@@ -116,6 +116,7 @@ static int judge(const struct cmdline *line, const struct status_reply *status, 
 	FOR_ALL(node, status->nodes)
 		if (node->member && strlist_has(&v->nodes, node->name))
 			stopped |= node_bit((uint32_t)node->id);
+	client_accept_stale(); /* a node that is no member may always stop */
 	if (!stopped)
 		return EXIT_OK;
 	FOR_ALL(node, v->nodes)

@@ -158,6 +158,7 @@ static int fetch_unparked(const struct cmdline *line, const char *what, struct h
 		hads_done(ret);
 	}
 	client_forget_stale();
+	client_accept_stale();
 	return r;
 }
 

@@ -192,6 +192,7 @@ int cluster_timeline(const struct cmdline *line)
 	else if (at && since_parse(at, &at_ms) < 0)
 		return command_usage(line, "--at takes seconds, HH:MM:SS or @MILLISECONDS, not \"%s\"", at);
 	r = CLIENT_READ(line, "read the state of the cluster", "Status", NULL, status_reply, &status);
+	client_accept_stale();          /* the journal has what this node has seen */
 	if (r == EXIT_OK)
 		r = CLIENT_READ(line, "read the journal", "Journal", ju_pack("{sI}", "since_ms", (json_int_t)since_ms), journal_reply, &journal);
 	if (r == EXIT_OK && (at || is_short))

@@ -195,7 +195,7 @@ static void method_config(struct vl_call *call, json_t *params, void *ctx)
 	if (ju_arr(params, "addresses"))
 		vl_reply(call, rgm_address_config(rgm, ju_arr(params, "addresses")));
 	else
-		reply_groups(node, call, params, rgm_config_head(rgm), rgm_group_config);
+		reply_groups(node, call, params, mark_stale(node, rgm_config_head(rgm)), rgm_group_config);
 }
 
 static void method_known_addresses(struct vl_call *call, json_t *json, void *ctx)
@@ -413,7 +413,7 @@ static void method_list_tables(struct vl_call *call, json_t *params, void *ctx)
 
 	(void)params;
 	ccr_each(c.ccr, add_table_name, &c);
-	vl_reply(call, ju_pack("{so,sI}", "tables", c.list, "last_commit", (json_int_t)ccr_last_commit(c.ccr)));
+	vl_reply(call, mark_stale(node, ju_pack("{so,sI}", "tables", c.list, "last_commit", (json_int_t)ccr_last_commit(c.ccr))));
 }
 
 static void method_get_table(struct vl_call *call, json_t *json, void *ctx)
@@ -451,7 +451,7 @@ static void method_history(struct vl_call *call, json_t *json, void *ctx)
 				json_array_append(found, e->json);
 		limit -= json_array_size(found) > before;
 	}
-	reply_array(call, ju_pack("{sI}", "last_commit", (json_int_t)ccr_last_commit(engine_ccr(node->engine))), "entries", found);
+	reply_array(call, mark_stale(node, ju_pack("{sI}", "last_commit", (json_int_t)ccr_last_commit(engine_ccr(node->engine)))), "entries", found);
 }
 
 /* An old journal may hold fence passwords. */
