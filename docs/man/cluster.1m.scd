@@ -278,7 +278,7 @@ package pgbouncer on each node. See /usr/share/doc/parhelion/databases-clients.m
 
 *--access* replaces the pg\_hba.conf of all nodes by the rules in _FILE_. The server of each node checks settings and rules first, also with *--dry-run*.
 
-Every user can read the values of *-s*. *--secret-setting* keeps a value out of the configuration, and so out of exports. Only root may be able to read its _FILE_. A dry run stores no secret.
+All roles can read the values of *-s*. *--secret-setting* keeps a value out of the configuration, and so out of exports. Only root may be able to read its _FILE_. A dry run stores no secret.
 @more database encrypt-replication@
 Lets all servers offer TLS, and then require it for replication. PostgreSQL only reloads; MariaDB restarts as with *database restart*.
 This is an operation; see *operation wait*. See /usr/share/doc/parhelion/databases-clients.md.

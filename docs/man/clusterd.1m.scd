@@ -116,7 +116,7 @@ Messages go to standard error and to syslog.
 
 # USERS
 
-Every user may read. Root and members of the group _cluster-admin_ may change the cluster. Members of the group _cluster-operate_ may
+Every user may read the state; commands, extension properties and the history need a role, such as the group _cluster-read_. Root and members of the group _cluster-admin_ may change the cluster. Members of the group _cluster-operate_ may
 start, stop, move and suspend services, and evacuate a node. They may not change the configuration or shut down the cluster. clusterd looks up
 the groups once a minute, so a new group member may have to wait that long. The history of the configuration records the user of each change. When the name
 service does not answer within a second, it records the user id: _uid 1000@node1_.

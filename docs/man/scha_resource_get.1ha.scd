@@ -10,7 +10,7 @@ scha_resource_get - print information about a resource
 # DESCRIPTION
 
 This command prints one value about a resource. *scha_cmds*(1ha) describes the output. The daemon of this node answers at once, even when the
-cluster is busy. Every user can run the command. Tags can be in upper or lower case.
+cluster is busy. Every user can run the command; an extension property with text needs root, a role, or a process of the same resource group. Tags can be in upper or lower case.
 
 # OPTIONS
 

@@ -1,7 +1,7 @@
 # base depends on no other folder.  varlink is a separate library, because it needs the event loop.
 subdir('shapes')
 base = static_library('base', shapes,
-  'breaks.c', 'buf.c', 'core.c', 'dependency.c', 'disk_names.c', 'err.c', 'fence_agent.c', 'infrastructure.c', 'json.c', 'lines.c', 'log.c', 'mem.c', 'message.c', 'paths.c', 'plain.c', 'program.c', 'project.c', 'quota.c', 'reason.c', 'record.c',
+  'breaks.c', 'buf.c', 'core.c', 'dependency.c', 'disk_names.c', 'err.c', 'fence_agent.c', 'infrastructure.c', 'json.c', 'lines.c', 'log.c', 'mem.c', 'message.c', 'paths.c', 'plain.c', 'hidden_line.c', 'program.c', 'project.c', 'quota.c', 'reason.c', 'record.c',
   'crontab.c', 'denial.c', 'disk_trial.c', 'expiry.c', 'feature.c', 'impairment.c',
   'file.c', 'reaper.c', 'resident.c', 'scan.c', 'stamp.c', 'secret.c', 'service_clock.c', 'serving.c', 'shape.c', 'slow_timer.c', 'text.c', 'type_name.c',
   include_directories: inc, dependencies: [jansson, dependency('threads')], pic: true)

@@ -1,4 +1,4 @@
-/* Secrets are in files that only root can read, never in the configuration, which every user can read.  Properties contain the path. */
+/* Secrets are in files that only root can read, never in the configuration, which every role can read.  Properties contain the path. */
 #pragma once
 #include "base/err.h"
 #include "base/json.h"
@@ -7,7 +7,7 @@
 #define SECRET_LINE_MAX 4096            /* bytes of the first line of a file; a longer one is refused */
 #define SECRET_FILE_MAX (256 * 1024)    /* bytes of a file; a larger one is refused */
 /* A format for the name of the refused property, and that of the right one without "_file". */
-#define SECRET_ADVICE "%s is a secret, and every user can read the configuration: write it into a file that only root can read, " \
+#define SECRET_ADVICE "%s is a secret, and all roles can read the configuration: write it into a file that only root can read, " \
 		      "the same on every node, and set %s_file=FILE"
 
 /* Is this parameter of a fence agent or a device a secret?  Never ask this for properties of resources: a type declares a secret by a

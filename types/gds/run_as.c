@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hidden_line.h"
 #include "gds/gds.h"
 
 #define CHECK_S 30 /* the name service may be slow */
@@ -23,13 +24,18 @@ static void put_word(FILE *out, const char *word)
 /* NULL: none of the properties is set. */
 static char *wrapped(scds_handle_t h, const char *verb, const char *line)
 {
-	bool needed = false;
+	bool needed = false, hides = line_sets_variable(line);
 	char *text = NULL;
 	size_t size;
 	FILE *out = open_memstream(&text, &size);
 
 	if (!out)
 		abort();
+	if (hides) {
+		(void)fputs("set --", out);
+		put_word(out, line);
+		(void)fputs("; export " LINE_VARIABLE "=\"$1\"; ", out);
+	}
 	(void)fprintf(out, "exec " PARHELION_PREFIX "/lib/sc/service_exec %s", verb);
 	for (size_t i = 0; i < sizeof properties / sizeof properties[0]; i++) {
 		char *value = gds_command(h, properties[i]);
@@ -38,7 +44,7 @@ static char *wrapped(scds_handle_t h, const char *verb, const char *line)
 		put_word(out, value);
 		free(value);
 	}
-	put_word(out, line);
+	put_word(out, hides ? "-" : line);
 	if (fclose(out) != 0)
 		abort();
 	if (needed)

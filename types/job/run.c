@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 
 #include "base/clock.h"
+#include "base/hidden_line.h"
 #include "base/scan.h"
 #include "core/ops/job_record.h"
 #include "job/job.h"
@@ -50,9 +51,10 @@ bool is_stopped(int64_t wait_ms)
 
 	(void)sigprocmask(SIG_UNBLOCK, &set, NULL);
 	(void)setpgid(0, 0);
+	(void)setenv(LINE_VARIABLE, method_str(m, "Job_command", ""), true);
 	execl(SERVICE_EXEC, SERVICE_EXEC, "run", method_str(m, "User", ""),
 	      method_str(m, "Working_directory", ""), method_str(m, "Environment_file", ""),
-	      method_str(m, "Job_command", ""), (char *)NULL);
+	      "-", (char *)NULL);
 	perror(SERVICE_EXEC);
 	_exit(127);
 }

@@ -1,6 +1,6 @@
 /* service_exec run|check|check-user USER DIRECTORY FILE COMMAND: runs a command of the shell as a user, in a
  * directory, with the variables of a file.  "" leaves one out.  The file is read here, as root, so its values
- * are in no command line and no table. */
+ * are in no command line and no table.  For the same reason COMMAND may be "-": it is in LINE_VARIABLE. */
 #include <errno.h>
 #include <grp.h>
 #include <pwd.h>
@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include "base/file.h"
+#include "base/hidden_line.h"
 #include "service/env_file.h"
 #include "service/service.h"
 
@@ -85,9 +86,11 @@ static int check_program(const char *user, const char *command, struct err *err)
 
 int service_exec(int argc, char **argv)
 {
+	_cleanup_free_ char *command = xstrdup(argc != 6 ? "" : streq(argv[5], "-") ? getenv(LINE_VARIABLE) ?: "" : argv[5]);
 	struct err err = { 0 };
 	int r;
 
+	(void)unsetenv(LINE_VARIABLE);
 	if (argc != 6)
 		r = err_set(&err, -EINVAL,
 			    "usage: service_exec run|check|check-user USER DIRECTORY FILE COMMAND");
@@ -96,9 +99,9 @@ int service_exec(int argc, char **argv)
 	else
 		r = enter(argv[2], argv[3], argv[4], &err);
 	if (r == 0 && streq(argv[1], "check"))
-		r = check_program(argv[2], argv[5], &err);
+		r = check_program(argv[2], command, &err);
 	if (r == 0 && streq(argv[1], "run")) {
-		execl("/bin/sh", "sh", "-c", argv[5], (char *)NULL);
+		line_exec(command);
 		r = err_set(&err, -errno, "cannot run /bin/sh: %s", strerror(errno));
 	}
 	if (r < 0)

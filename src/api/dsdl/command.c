@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 
+#include "base/hidden_line.h"
 #include "base/portable.h"
 #include "base/reaper.h"
 #include "base/service_clock.h"
@@ -21,7 +22,7 @@ static void child(const struct command *command)
 	(void)dup2(null, STDIN_FILENO);
 	if (command->output > 0)
 		(void)dup2(command->output, STDOUT_FILENO);
-	execl("/bin/sh", "sh", "-c", command->line, (char *)NULL);
+	line_exec(command->line);
 	_exit(127);
 }
 

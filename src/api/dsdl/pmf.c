@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 
+#include "base/hidden_line.h"
 #include "base/json.h"
 #include "api/dsdl/standby.h"
 #include "base/log.h"
@@ -43,8 +44,11 @@ static void set_shell_command(const struct scds *s, json_t *spec, const char *co
 	bool shell_counts = level >= 0 && level < INT16_MAX && !text_has_word(command, " \t\n;&|", "exec");
 	bool is_single = command_is_one_program(command);
 	_cleanup_free_ char *line = xasprintf("%s%s", shell_counts && is_single ? "exec " : "", command);
+	bool hides = scds_is_shipped(s) && line_sets_variable(line);
 
-	ju_set_new(spec, "argv", ju_pack("[s, s, o]", "/bin/sh", "-c", ju_string(line)));
+	ju_set_new(spec, "argv", ju_pack("[s, s, o]", "/bin/sh", "-c", ju_string(hides ? LINE_READER : line)));
+	if (hides)
+		ju_set_new(spec, "env", ju_pack("[o]", json_sprintf(LINE_VARIABLE "=%s", line)));
 	if (shell_counts && !is_single)
 		ju_set_int(spec, "level", level + 1);
 }
@@ -111,7 +115,7 @@ scha_err_t scds_pmf_start_env(scds_handle_t handle, scds_pmf_type_t program_type
 		standby_plumb(&s->m);
 	spec = spec_new(s, program_type, tag, command, child_monitor_level);
 	if (env) {
-		json_t *list = json_array();
+		json_t *list = json_incref(json_object_get(spec, "env")) ?: json_array();
 
 		for (char **e = env; *e; e++)
 			ju_push(list, ju_string(*e));

@@ -239,6 +239,8 @@ static json_t *extension_on(struct optag_query *q, const char *node)
 
 	if (!prop->extension)
 		return fail(q, SCHA_ERR_PROP);
+	if (prop->hidden)
+		return fail(q, SCHA_ERR_ACCESS);
 	return ju_pack("{ss,ss}", "type", prop->type, "value", ju_str(prop->values, node, prop->value));
 }
 

@@ -535,7 +535,7 @@ static void note_variable(struct container *c, const char *assignment)
 		*at = (char)tolower((unsigned char)*at);
 	if (strlen(value) > 1 && (secret_is_name(lower) || text_ends_with(lower, "_pass") || text_ends_with(lower, "_pwd") ||
 				  (login && strchr(login, '@') && memchr(login + 1, ':', strcspn(login + 1, "@")))))
-		strlist_take(c->notes, xasprintf("%s looks like a secret, and every user can read the configuration and the command lines; "
+		strlist_take(c->notes, xasprintf("%s looks like a secret, and every user can read the command line of podman; "
 						 "put it into a file that only root can read, and give podman --env-file FILE", name));
 }
 

@@ -35,7 +35,7 @@ static const struct schema_row rows[] = {
 	{ INFRA, "cluster.properties.global_fencing",  SCHEMA_WORD, 0, 0, GLOBAL_FENCING, "default for all shared disks" },
 	{ INFRA, "cluster.properties.fencing_action",  SCHEMA_WORD, 0, 0, "off,reboot", "what fence agents do to a node" },
 	{ INFRA, "cluster.properties.fencing_startup_delay", SCHEMA_NUMBER, 0, 86400, NULL, "in s; time to boot after a cold start" },
-	{ INFRA, "cluster.properties.restrict_output", SCHEMA_WORD, 0, 0, STATE, "users without a role see no output of applications" },
+	{ INFRA, "cluster.properties.restrict_output", SCHEMA_WORD, 0, 0, STATE, "users without a role see no output, commands or history" },
 	{ INFRA, "cluster.properties.calm_ring",       SCHEMA_WORD, 0, 0, STATE, "corosync has a long token, and is told of lost nodes" },
 	{ INFRA, "cluster.properties.max_patience",    SCHEMA_NUMBER, 0, 60000, NULL, "in ms; the longest wait for a silent node" },
 	{ INFRA, "cluster.properties.machines_pause",  SCHEMA_WORD, 0, 0, "auto,yes,no", "auto: yes, for 30 days after a pause" },

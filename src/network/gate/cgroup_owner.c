@@ -66,3 +66,19 @@ void cgroup_owners_forget(const struct strlist *removed)
 	for (size_t i = 0; i < removed->n; i++)
 		(void)unlink(removed->v[i]);
 }
+
+char *cgroup_owner_of_process(pid_t pid)
+{
+	static const char top[] = "/sys/fs/cgroup";
+	_cleanup_free_ char *path = NULL;
+	char *resource = NULL;
+	struct stat st;
+
+	FOR_LINES(line, "/proc/%d/cgroup", (int)pid)
+		if (text_after(line, "0::/") && !path)
+			path = xasprintf("%s%s", top, line + strlen("0::"));
+	for (; path && !resource && strlen(path) > strlen(top); *strrchr(path, '/') = '\0')
+		if (stat(path, &st) == 0)
+			resource = cgroup_owner(st.st_ino);
+	return resource;
+}

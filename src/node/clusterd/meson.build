@@ -1,5 +1,5 @@
 engine = static_library('engine',
-  'api/output_filter.c', 'api/stale.c', 'api/tracker.c',
+  'api/output_filter.c', 'api/private_values.c', 'api/stale.c', 'api/tracker.c',
   'disk/quarantine.c', 'disk/space.c',
   'engine/engine.c', 'engine/engine_fence.c', 'engine/engine_log.c', 'engine/engine_members.c', 'engine/engine_net.c',
   'engine/engine_disk.c', 'engine/engine_park.c', 'engine/engine_patience.c', 'engine/writes.c',

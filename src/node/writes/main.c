@@ -46,23 +46,6 @@ struct watcher {
 
 /* ---- who has written where ---- */
 
-/* NULL: none.  Caller frees. */
-static char *resource_of(pid_t pid)
-{
-	static const char top[] = "/sys/fs/cgroup";
-	_cleanup_free_ char *path = NULL;
-	char *resource = NULL;
-	struct stat st;
-
-	FOR_LINES(line, "/proc/%d/cgroup", (int)pid)
-		if (text_after(line, "0::/") && !path)
-			path = xasprintf("%s%s", top, line + strlen("0::"));
-	for (; path && !resource && strlen(path) > strlen(top); *strrchr(path, '/') = '\0')
-		if (stat(path, &st) == 0)
-			resource = cgroup_owner(st.st_ino);
-	return resource;
-}
-
 static struct alias *alias_of(struct watcher *w, uint64_t mount)
 {
 	for (size_t i = 0; i < ALIASES_MAX; i++)
@@ -116,7 +99,7 @@ static void settle_first(struct watcher *w)
 /* The descriptor of an event would keep a server from getting a lease on the file. */
 static void take_event(struct watcher *w, const struct fanotify_event_metadata *event, int64_t now_ms)
 {
-	_cleanup_free_ char *resource = event->pid > 0 ? resource_of(event->pid) : NULL, *link = NULL;
+	_cleanup_free_ char *resource = event->pid > 0 ? cgroup_owner_of_process(event->pid) : NULL, *link = NULL;
 	struct statx st;
 	int fd;
 

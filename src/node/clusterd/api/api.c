@@ -16,10 +16,15 @@
 #include "base/secret.h"
 #include "base/shapes/cluster.h"
 #include "core/ccr/history.h"
+#include "node/clusterd/api/private_values.h"
+#include "network/gate/cgroup_owner.h"
+#include "core/rgm/model.h"
+#include "base/scan.h"
 #include "cluster_varlink.h"
 #include "scha_err.h"
 
-#define NOT_FOUND "org.parhelion.Cluster.NotFound"
+#define NOT_FOUND   "org.parhelion.Cluster.NotFound"
+#define PARENTS_MAX 16
 
 /* sc_zonesd runs as root, so it says with the parameter "without_role" whether its own caller has no role. */
 bool api_hides_output(const struct node *node, const struct vl_call *call, const json_t *params)
@@ -32,6 +37,32 @@ bool api_hides_output(const struct node *node, const struct vl_call *call, const
 static json_t *for_caller(const struct node *node, const struct vl_call *call, const json_t *params, json_t *reply)
 {
 	return api_hides_output(node, call, params) ? output_filter(reply) : reply;
+}
+
+/* The group of which the caller is a process; NULL: none.  su and sudo move their child to another cgroup, so the parents count, too. */
+static const char *group_of_caller(const struct node *node, const struct vl_call *call)
+{
+	struct process_stat st = { .parent = vl_call_peer(call)->pid };
+
+	for (int depth = 0; depth < PARENTS_MAX && st.parent > 1; depth++) {
+		_cleanup_free_ char *resource = cgroup_owner_of_process(st.parent);
+		const struct rgm_rs *rs = resource ? rs_find(engine_rgm(node->engine), resource) : NULL;
+
+		if (rs)
+			return rs->rg->name;
+		if (!scan_process(st.parent, &st))
+			break;
+	}
+	return NULL;
+}
+
+/* True: the call needs a role, and has been answered with an error. */
+static bool refuse_without_role(const struct node *node, struct vl_call *call, const json_t *params)
+{
+	if (!api_hides_output(node, call, params))
+		return false;
+	api_refuse(call, SCHA_ERR_ACCESS, "the configuration may contain passwords, so this needs root or a member of the group cluster-read");
+	return true;
 }
 
 /* Adds "stale" to a reply about the state, unless that is current.  Returns the reply, which may be NULL. */
@@ -114,13 +145,14 @@ struct groups_reader {
 	json_t      *(*of)(const struct rgm *rgm, const char *name);
 	struct strlist names;
 	size_t         at;
+	char          *own;             /* only this group has its private values; NULL: all have */
 };
 
 static bool next_group(void *ctx, struct buf *out)
 {
 	struct groups_reader *r = ctx;
 	json_t *group = r->at < r->names.n ? r->of(draft_of(engine_rgm(r->node->engine), r->params), r->names.v[r->at]) : NULL;
-	_cleanup_free_ char *text = group ? ju_dump(group) : NULL;
+	_cleanup_free_ char *text = group ? ju_dump(r->own && !streq(r->own, r->names.v[r->at]) ? group_without_private(group) : group) : NULL;
 
 	json_decref(group);
 	if (text)
@@ -134,6 +166,7 @@ static void groups_read(void *ctx)
 
 	strlist_done(&r->names);
 	json_decref(r->params);
+	free(r->own);
 	free(r);
 }
 
@@ -147,6 +180,8 @@ static void reply_groups(struct node *node, struct vl_call *call, json_t *params
 	r->node = node;
 	r->of = of;
 	r->params = json_incref(params);
+	if (of == rgm_group_config && api_hides_output(node, call, params))
+		r->own = xstrdup(group_of_caller(node, call) ?: "");
 	rgm_group_names(draft_of(engine_rgm(node->engine), params), &r->names);
 	vl_reply_list(call, head, "groups", &list, r);
 }
@@ -191,9 +226,13 @@ static void method_config(struct vl_call *call, json_t *params, void *ctx)
 {
 	struct node *node = ctx;
 	const struct rgm *rgm = draft_of(engine_rgm(node->engine), params);
+	json_t *reply = ju_arr(params, "addresses") ? rgm_address_config(rgm, ju_arr(params, "addresses")) : NULL;
+	const json_t *groups = reply && api_hides_output(node, call, params) ? json_object_get(reply, "groups") : NULL;
 
-	if (ju_arr(params, "addresses"))
-		vl_reply(call, rgm_address_config(rgm, ju_arr(params, "addresses")));
+	for (size_t i = 0; i < json_array_size(groups); i++)
+		(void)group_without_private(json_array_get(groups, i));
+	if (reply)
+		vl_reply(call, reply);
 	else
 		reply_groups(node, call, params, mark_stale(node, rgm_config_head(rgm)), rgm_group_config);
 }
@@ -263,8 +302,11 @@ static void method_get_resource(struct vl_call *call, json_t *json, void *ctx)
 
 	if (resource && params->lease)
 		ju_set_int(resource, "lease_left_ms", api_lease_left_ms(node));
-	if (resource && is_storage_awaited(node) && rgm_may_use_global_storage(rgm, ju_str(resource, "group", "")))
+	group = ju_str(resource, "group", "");
+	if (resource && is_storage_awaited(node) && rgm_may_use_global_storage(rgm, group))
 		ju_set_bool(resource, "awaits_storage", true);
+	if (resource && api_hides_output(node, call, json) && !streq(group_of_caller(node, call) ?: "", group))
+		(void)resource_without_private(resource);
 	if (rgm)
 		found(call, for_caller(node, call, json, mark_stale(node, resource)), SCHA_ERR_RSRC, "resource", name);
 }
@@ -277,7 +319,7 @@ static void method_get_group(struct vl_call *call, json_t *json, void *ctx)
 
 	if (group && params->params)
 		ju_set_new(group, "params", rgm_group_params());
-	if (group && params->files)
+	if (group && params->files && !api_hides_output(ctx, call, json))
 		(void)json_object_set_new(group, "files", rgm_group_files(rgm, params->group));        /* fails for NULL */
 	if (rgm)
 		found(call, mark_stale(ctx, group), SCHA_ERR_RG, "resource group", params->group);
@@ -356,6 +398,8 @@ static void method_snapshot(struct vl_call *call, json_t *params, void *ctx)
 				   engine_clock(node->engine, node_now()));
 	tables = json_incref(json_object_get(snapshot, "tables"));
 	json_object_del(snapshot, "tables");
+	for (size_t i = 0; api_hides_output(node, call, params) && i < json_array_size(tables); i++)
+		(void)table_without_private(engine_rgm(node->engine), json_array_get(tables, i));
 	reply_array(call, for_caller(node, call, params, snapshot), "tables", tables);
 }
 
@@ -426,6 +470,10 @@ static void method_get_table(struct vl_call *call, json_t *json, void *ctx)
 				   (json_int_t)ccr_table_gen(engine_ccr(node->engine), name), "data",
 				   streq(name, "infrastructure") ? api_without_secrets(data) : json_incref((json_t *)(uintptr_t)data)) : NULL;
 
+	if (o && table_is_private(name) && refuse_without_role(node, call, json)) {
+		json_decref(o);
+		return;
+	}
 	if (o && streq(name, OPERATION_TABLE) && vl_call_peer(call)->role < VL_ADMIN)
 		ju_set_new(o, "data", operation_table_excerpt(data, vl_call_has_role(call)));
 	if (o && params->has.key)
@@ -440,8 +488,11 @@ static void method_history(struct vl_call *call, json_t *json, void *ctx)
 	struct node *node = ctx;
 	const json_t *entries = ccr_history(engine_ccr(node->engine));
 	int64_t limit = params->has.limit ? params->limit : CCR_HISTORY_ENTRIES;
-	json_t *found = json_array();
+	json_t *found;
 
+	if (refuse_without_role(node, call, json))
+		return;
+	found = json_array();
 	for (size_t i = json_array_size(entries); i > 0 && limit > 0; i--) {
 		_cleanup_json_ json_t *tables = history_by_table(json_array_get(entries, i - 1));
 		size_t before = json_array_size(found);

@@ -116,16 +116,28 @@ static void filter_sentences(json_t *object)
 	}
 }
 
-/* Is its "why" the output of a method, or a status message? */
+/* Is its "why" the output of a method, a status message, or a command? */
 static bool is_event_with_output(const json_t *object)
 {
 	return member_is(object, "kind", "method") ||
-	       (member_is(object, "kind", "status") && is_fault(object, "to")) ||
+	       member_is(object, "kind", "config") || (member_is(object, "kind", "status") && is_fault(object, "to")) ||
 	       (member_is(object, "kind", "resource") && !json_object_get(object, "reason"));
+}
+
+/* A message of the log may have properties, whole tables, and the command that has set them. */
+static void filter_message(json_t *message)
+{
+	static const char *const keys[] = { "props", "ext", "any", "args", "data", "tables", "steps" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
+		(void)json_object_del(message, keys[i]);
+	hide(message, "cmd");
 }
 
 static void filter_members(json_t *object)
 {
+	if (json_object_get(object, "t"))
+		filter_message(object);
 	hide(object, "output");
 	hide(object, "said");
 	hide(object, "no_position");

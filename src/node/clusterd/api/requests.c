@@ -165,7 +165,7 @@ static int refuse_ocf_secrets(struct node *node, const struct client_request *re
 
 			if (is_login && takes_password_file(type))
 				return err_set(err, -EPERM,
-					       "every user can read Connect_string, so give only the user "
+					       "all roles can read Connect_string, so give only the user "
 					       "there, and write the password into Password_file");
 			if (!is_login && type_name_after(type, VENDOR_OCF))
 				return err_set(err, -EPERM, SECRET_ADVICE, name, name);
