@@ -16,7 +16,7 @@ const struct route routes[] = {
 	{ "POST",   WEB_API "session", ROLE_NONE, DO_LOGIN,   "logs in, with user and password or with a ticket",
 	  "user:string password:string ticket:string" },
 	{ "GET",    WEB_API "session", ROLE_READ, DO_SESSION, "the user, the role, the CSRF token, and the addresses of the other nodes" },
-	{ "DELETE", WEB_API "session", ROLE_READ, DO_LOGOUT,  "logs out, and ends the tickets of the session on all nodes" },
+	{ "DELETE", WEB_API "session", ROLE_READ, DO_LOGOUT,  "logs out, and ends the sessions and tickets of this login on all nodes" },
 	{ "POST",   WEB_API "ticket",  ROLE_READ, DO_TICKET,  "makes a short-lived ticket that logs the same user in on another node" },
 	{ "GET",    WEB_API "state",   ROLE_READ, DO_STATE,   "status, reasons and problems; the last known ones if this node is not a member" },
 	{ "GET",    WEB_API "events",  ROLE_READ, DO_EVENTS,

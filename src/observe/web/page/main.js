@@ -101,6 +101,7 @@ function draw() {
   document.title = store.session ? [news, view.title, clusterName()].filter(Boolean).join(' · ') : 'Log in · Parhelion';
   render(!store.session ? login() : html`
     ${header(view)}
+    ${store.logoutFault ? html`<p class="old-data" role="alert"><strong>You are still logged in.</strong> ${store.logoutFault} Log out again, here or on another node.</p>` : ''}
     ${oldDataWarning()}
     <main tabindex="-1" class=${isLive() ? '' : 'old'} aria-label=${view.title}>${content(view)}</main>
     <p class="spoken" role="status">${news}</p>

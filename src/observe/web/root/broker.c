@@ -46,7 +46,7 @@ struct task {
 	int64_t  id;
 	char     user[USER_MAX + 1], address[INET6_ADDRSTRLEN];
 	struct token cookie;
-	struct token came_by;           /* of a login with a ticket: its nonce */
+	struct token login;             /* of a login with a ticket: the id of its session */
 	bool     by_password;           /* a login whose user is not proven yet */
 	bool     is_check;              /* of an account; the user cannot prevent it by running many jobs */
 	bool     changes;               /* it must not run twice */
@@ -172,7 +172,9 @@ static void finish_login(const struct task *task, const char *body)
 	struct session *session = session_begin(&task->broker->sessions, account->user, account->has.role ? account->role : ROLE_READ, task->ends);
 
 	memcpy(session->address, task->address, sizeof session->address);
-	session->came_by = task->came_by;
+	if (!task->by_password)
+		session->id = task->login;
+	session->has_tickets = !task->by_password;
 	session->checked_ms = uv_now(task->broker->loop);
 	count_login(task, -1);
 	log_notice("%s has logged in from %s with a %s, role %s", session->user, task->address, task->by_password ? "password" : "ticket",
@@ -259,7 +261,7 @@ static void login_by_ticket(struct task *task, const struct web_request *request
 		return;
 	}
 	text_printf(task->user, sizeof task->user, "%s", ticket->user);
-	text_printf(task->came_by.text, sizeof task->came_by.text, "%s", ticket->nonce);
+	text_printf(task->login.text, sizeof task->login.text, "%s", ticket->session);
 	task->ends = ticket->ends;
 	start_job(task, request, ROLE_NONE, NULL);
 }
@@ -312,7 +314,7 @@ static void finish_logout(void *ctx, const json_t *request)
 	reply_with(&task, answer_ok(json_object()), ju_pack("{ss}", "cookie", ""));
 }
 
-/* The ticket that the session came by works once on each node, so it ends, too.  The answer waits until the other nodes know. */
+/* Ends the sessions and tickets of this login on all nodes.  The answer waits until they know. */
 static void log_out(const struct task *task, struct session *session)
 {
 	_cleanup_json_ json_t *request = ju_pack("{sI,sI}", "generation", (json_int_t)task->generation, "id", (json_int_t)task->id);
@@ -320,8 +322,6 @@ static void log_out(const struct task *task, struct session *session)
 
 	if (session->has_tickets)
 		strlist_add(&ids, session->id.text);
-	if (*session->came_by.text)
-		strlist_add(&ids, session->came_by.text);
 	session_end(&task->broker->sessions, session);
 	if (ids.n)
 		logouts_add(task->broker->logouts, &ids, json_incref(request));
@@ -363,10 +363,19 @@ static void serve_user(struct task *task, const struct route *route, struct sess
 	}
 }
 
+/* NULL: the user has logged out on another node, so the session has ended now.  session may be NULL. */
+static struct session *unless_logged_out(struct broker *broker, struct session *session)
+{
+	if (!session || !session->has_tickets || !logout_list_has(session->id.text))
+		return session;
+	session_end(&broker->sessions, session);
+	return NULL;
+}
+
 void broker_handle(struct broker *broker, const struct web_request *request)
 {
 	const struct route *route = route_find(request->method, request->path, NULL);
-	struct session *session = session_find(&broker->sessions, request->cookie, time(NULL));
+	struct session *session = unless_logged_out(broker, session_find(&broker->sessions, request->cookie, time(NULL)));
 	struct task task = { .broker = broker, .generation = broker->generation, .id = request->id };
 
 	text_printf(task.address, sizeof task.address, "%s", request->address);
@@ -422,6 +431,8 @@ static void on_expiry(uv_timer_t *timer)
 	struct broker *broker = timer->data;
 
 	sessions_expire(&broker->sessions, time(NULL));
+	for (size_t i = 0; i < SESSIONS_MAX; i++)
+		(void)unless_logged_out(broker, &broker->sessions.all[i]);
 	logouts_expire();
 	forget_shared(broker);
 	for (int i = 0; i < CHECKS_MAX; i++)

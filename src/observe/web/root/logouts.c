@@ -6,8 +6,9 @@
 #include "observe/web/root/sessions.h"
 #include "observe/web/web.h"
 
-#define KEEP_S	    (2L * TICKET_S) /* a ticket is valid so long on a node whose clock is late */
+#define KEEP_S	    (SESSION_S + 2L * TICKET_S) /* a login lasts so long on a node whose clock is late */
 #define RETRY_MS    1000
+#define RETRY_MAX_MS 15000
 #define JOB_LIMIT_S 20
 #define UNTOLD_MAX  1024 /* ids; above that, those that the answering nodes have got are not repeated */
 
@@ -19,6 +20,7 @@ struct logouts {
 	json_t *waiting;  /* requests for the next job */
 	json_t *sent;	  /* the part of untold that the running job has; NULL: no job runs */
 	json_t *answered; /* requests of the running job */
+	uint64_t misses;  /* jobs since the last logout */
 };
 
 static void tell_nodes(struct logouts *logouts);
@@ -44,7 +46,7 @@ static void on_job_done(void *ctx, unsigned status, const char *body)
 	for (size_t i = 0; i < json_array_size(answered); i++)
 		logouts->told(logouts->ctx, json_array_get(answered, i));
 	if (json_array_size(logouts->waiting) || json_object_size(logouts->untold))
-		uv_timer_start(&logouts->retry, on_retry, json_array_size(logouts->waiting) ? 0 : RETRY_MS,
+		uv_timer_start(&logouts->retry, on_retry, json_array_size(logouts->waiting) ? 0 : MIN(RETRY_MS * (1 + logouts->misses++ / TICKET_S), (uint64_t)RETRY_MAX_MS),
 			       0);
 }
 
@@ -75,6 +77,7 @@ void logouts_add(struct logouts *logouts, const struct strlist *ids, json_t *req
 		ju_set_int(logouts->untold, id, time(NULL) + KEEP_S);
 	}
 	ju_push(logouts->waiting, request);
+	logouts->misses = 0;
 	if (!logouts->sent)
 		tell_nodes(logouts);
 }

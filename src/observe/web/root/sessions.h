@@ -15,9 +15,8 @@
 
 struct session {
 	struct token cookie, csrf;
-	struct token id;                /* in its tickets; no secret */
-	struct token came_by;           /* the nonce of the ticket of its login; "": a password */
-	bool      has_tickets;          /* it has made one */
+	struct token id;                /* of the login with a password; the same on each node that tickets carry it to.  No secret */
+	bool      has_tickets;          /* it has made one, or has come by one */
 	char      user[USER_MAX + 1];   /* "": this place is free */
 	enum role role;
 	int64_t   ends;

@@ -119,7 +119,7 @@ function onVisibility() {
 
 function begin(session) {
   forgetAnswers();
-  update(store, { session, state: null, silentSince: 0, notice: '' });
+  update(store, { session, state: null, silentSince: 0, notice: '', logoutFault: '' });
   listen();
   renewTicket();
 }
@@ -127,7 +127,13 @@ function begin(session) {
 export const logIn = (credentials) => call('POST', 'session', credentials).then(begin);
 
 // The reload removes all data of the user from the page.
-export const logOut = () => call('DELETE', 'session').finally(() => location.reload());
+export const logOut = () => call('DELETE', 'session').then(() => location.reload(), (error) => {
+  if (error.status === 401) location.reload();
+  else update(store, { logoutFault: error.message });
+});
+
+// The button Back may bring a page from the memory of the browser, with the data of a login that has ended.
+addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
 
 // Asks for the login and the state together, so that the first picture usually has both.
 async function resume(notice = '') {
