@@ -5,6 +5,7 @@
 
 #include "HAStoragePlus/claims.h"
 #include "HAStoragePlus/devices.h"
+#include "base/infrastructure.h"
 #include "devicegroup/devicegroup.h"
 #include "devicegroup/further.h"
 #include "devicegroup/space.h"
@@ -162,11 +163,28 @@ static int check_claims(const struct method *m, struct err *err)
 	return r;
 }
 
+static int check_network(const struct method *m, struct err *err)
+{
+	_cleanup_shape_ const struct status_reply *status = NULL;
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
+
+	if (!m->create || !strieq(method_str(m, "Kind", ""), "drbd") || !strchr(method_str(m, "Devices", ""), ':'))
+		return 0;               /* the administrator has chosen the network of a resource that was made by hand */
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR ||
+	    ASK_READ("GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply, &table, err) != SCHA_ERR_NOERR)
+		return -EIO;
+	if (!status->shares_interconnect || streq(infra_cluster(table->data, CLUSTER_ACCEPTS_CLEAR_DRBD), "yes"))
+		return 0;
+	return err_set(err, -EPERM, "DRBD cannot encrypt, and would send the data over the network of the clients; give the nodes a private one, "
+		       "or run: cluster set -p accept_unencrypted_drbd=yes");
+}
+
 static int validate(struct method *m, struct err *err)
 {
 	if (!m->create && streq(method_old(m, "Devices"), method_str(m, "Devices", "")))
 		return check(m, err);
-	return check_unique(m, err) ?: check(m, err) ?: check_claims(m, err);   /* check() would advise to wipe the disk of another group */
+	/* check() would advise to wipe the disk of another group. */
+	return check_network(m, err) ?: check_unique(m, err) ?: check(m, err) ?: check_claims(m, err);
 }
 
 /* ---- the tool of "cluster service" ---- */

@@ -348,6 +348,7 @@ static const struct property_row { const char *label, *key, *dflt; } net_rows[] 
 	{ "calm_ring",        "calm_ring", NULL },
 	{ "max_patience",     "max_patience", NULL },
 	{ "machines_pause",   "machines_pause", NULL },
+	{ "accept_unencrypted_drbd", "accept_unencrypted_drbd", NULL },
 };
 
 static void print_property_rows(const struct view *view, const struct property_row *rows, size_t n)

@@ -472,6 +472,12 @@ static void check_calm_ring(struct change *r, const char *value)
 		change_refuse(r, SCHA_ERR_INVAL, "calm_ring is enabled or disabled, not \"%s\"", value);
 }
 
+static void check_acceptance(struct change *r, const char *value)
+{
+	if (!streq(value, "yes") && !streq(value, "no"))
+		change_refuse(r, SCHA_ERR_INVAL, "a risk is accepted by yes, or refused by no, not \"%s\"", value);
+}
+
 static void check_machines_pause(struct change *r, const char *value)
 {
 	if (!streq(value, "auto") && !streq(value, "yes") && !streq(value, "no"))
@@ -547,6 +553,7 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		{ "calm_ring",          CLUSTER_CALM_RING,          check_calm_ring },
 		{ "max_patience",       CLUSTER_MAX_PATIENCE_MS,    check_max_patience },
 		{ "machines_pause",     CLUSTER_MACHINES_PAUSE,     check_machines_pause },
+		{ "accept_unencrypted_drbd", CLUSTER_ACCEPTS_CLEAR_DRBD, check_acceptance },
 	};
 	const char *name, *heartbeat = ju_str(r->op->args.props, "heartbeat_timeout", NULL);
 	struct err err = { 0 };

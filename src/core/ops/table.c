@@ -233,7 +233,7 @@ static const struct op_kind kinds[] = {
 	    "no name: removes the list", CONFIG }, .aim = aim_new_nodes },
 	{ { "cluster_set", "props", "sets name, takeover_time, heartbeat_timeout, fencing_policy, fencing_action, fencing_startup_delay, "
 	  "global_fencing, quarantine_deaths, quarantine_minutes, loghost_timeout, transition_timeout, min_probe_timeout, private_netaddr, "
-	  "restrict_output, calm_ring, max_patience, machines_pause", CONFIG },
+	  "restrict_output, calm_ring, max_patience, machines_pause, accept_unencrypted_drbd", CONFIG },
 	  .aim = aim_cluster_set, .scrub = scrub_followers },
 	{ { "reconfigure", "", "calls the services of the 2.x API again on all nodes, with the present logical hosts", OPERATES }, start_reconfigure,
 	  outcome_none },

@@ -205,6 +205,8 @@ json_t *api_status_head(struct node *node)
 	delay_watch_status(node->delays, status);
 	if (leaselink_strangers(node->lease))
 		ju_set_new(status, "strangers", nodeset_to_json(leaselink_strangers(node->lease)));
+	if (devices_share_interconnect(node->devices, ccr_table(engine_ccr(node->engine), "infrastructure")))
+		ju_set_bool(status, "shares_interconnect", true);
 	if (node->keys)
 		key_watch_status(node->keys, status);
 	if (waiting)

@@ -8,6 +8,7 @@
 #include "base/disk_names.h"
 #include "base/infrastructure.h"
 #include "base/paths.h"
+#include "base/scan.h"
 #include "base/shapes/cluster.h"
 #include "base/shapes/daemons.h"
 #include "core/ccr/ccr.h"
@@ -25,6 +26,8 @@ struct devices {
 	bool had_mount_points;  /* when this node was up last; cfsd may have to end their guards */
 	bool parked;
 	json_t *links;          /* of the last NetReport; NULL: none yet */
+	struct strlist outward;         /* the adapters with a default route */
+	bool     has_public_adapter;
 	json_t *shared;         /* the last result of shared_names() */
 	json_t *volumes;        /* and of volumes_elsewhere() */
 	json_t *inputs;         /* the tables and links at the last request */
@@ -169,6 +172,16 @@ static void configure_names(struct devices *d, const struct ccr *ccr)
 
 /* ---- the configuration of cfsd ---- */
 
+/* Beside a private network, "cluster create" makes the public one a second link.  So a single link may be the public one. */
+static bool has_one_link(const json_t *table, uint32_t self)
+{
+	unsigned links = 0;
+
+	for (size_t link = 0; link < LINKS_MAX; link++)
+		links += *infra_link(table, self, link, LINK_ADDRESS) != '\0';
+	return links == 1;
+}
+
 /* The start method has published epoch and port of the server. */
 static void add_server(const struct devices *d, const struct filesystem_config *filesystem, const json_t *table, size_t place)
 {
@@ -185,6 +198,8 @@ static void add_server(const struct devices *d, const struct filesystem_config *
 	ju_set_int(filesystem->json, "port", port);
 	json_object_set_new(filesystem->json, "addresses",
 			    route.server == d->self ? ju_pack("[s]", "127.0.0.1") : cfs_links_addresses(table, d->links, route, &working));
+	if (has_one_link(table, d->self) || devices_share_interconnect(d, table))
+		ju_set_bool(filesystem->json, "is_public", true);
 	public = working || route.server == d->self ? NULL : cfs_links_public_address(table, d->links, route.server);
 	if (public) {
 		ju_set_new(filesystem->json, "addresses", public);
@@ -233,6 +248,19 @@ void devices_links(struct devices *d, const json_t *report)
 {
 	json_decref(d->links);
 	d->links = json_deep_copy(json_object_get(report, "links"));
+	d->has_public_adapter = json_array_size(json_object_get(report, "adapters"));
+	strlist_done(&d->outward);
+	FOR_LINES(line, "/proc/net/route")
+		if (text_after(line + strcspn(line, "\t"), "\t00000000\t"))
+			strlist_take(&d->outward, xstrndup(line, strcspn(line, "\t")));
+}
+
+bool devices_share_interconnect(const struct devices *d, const json_t *table)
+{
+	for (size_t link = 0; link < LINKS_MAX; link++)
+		if (*infra_private_address(table, d->self, link) && strlist_has(&d->outward, infra_link(table, d->self, link, LINK_ADAPTER)))
+			return true;
+	return !d->has_public_adapter;
 }
 
 void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm, uint32_t level)

@@ -15,6 +15,8 @@ struct devices *devices_new(uv_loop_t *loop, uint32_t self,
 void devices_configure(struct devices *devices, const struct ccr *ccr);
 /* Both are for the next devices_filesystems().  report: the NetReport of this node. */
 void devices_links(struct devices *devices, const json_t *report);
+/* The interconnect is not private: this node has no other adapter, or its default route leads there.  table: the infrastructure. */
+bool devices_share_interconnect(const struct devices *devices, const json_t *table);
 void devices_park(struct devices *devices, bool parked);
 /* Sends the cluster file systems, the members and the level in force to cfsd, if they have changed. */
 void devices_filesystems(struct devices *devices, const struct ccr *ccr, const struct rgm *rgm, uint32_t level);
