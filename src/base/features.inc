@@ -2,3 +2,4 @@
  * details for docs/formats.md. */
 
 FEATURE(MIGRATION, 6, "the migration", "tables without the forms and defaults of earlier releases")
+FEATURE(GUARDS, 6, "the wait for nodes that nothing stops", "the request node_guard; keys guard.ID in service_state")

@@ -32,6 +32,7 @@ static const struct field cluster_fields[INFRA_CLUSTER_COUNT] = {
 	[CLUSTER_MAX_PATIENCE_MS]     = { "properties.max_patience", "0" },
 	[CLUSTER_MACHINES_PAUSE]      = { "properties.machines_pause", "auto" },
 	[CLUSTER_ACCEPTS_CLEAR_DRBD] = { "properties.accept_unencrypted_drbd", "no" },
+	[CLUSTER_ACCEPTS_UNFENCED] = { "properties.accept_unfenced_data", "no" },
 	[CLUSTER_FORCED_EPOCH]        = { "properties.forced_epoch", "" },
 };
 static const struct field node_fields[INFRA_NODE_COUNT] = {

@@ -30,6 +30,8 @@ REASON(SUSPENDED, "suspended", "Suspend_automatic_recovery is TRUE", "error", .c
 REASON(ELECTION, "election", "{hindrances}", "error",
        .cure = "Bring these nodes back; the group then starts by itself. If their data are gone, clresource accept-loss goes on without them. "
                "If a restored database has no copy left, use cluster database restore.")
+REASON(UNCONFIRMED, "unconfirmed", "{hindrances}", "error",
+       .cure = "Start that node again. Or switch it off, and then run clnode confirm-off with its name.")
 REASON(NOT_DESIRED, "not_desired", "Desired_primaries is 0")
 
 /* A node cannot run it. */
@@ -88,6 +90,7 @@ REASON(WAITS_GIVEN_UP, "waits_given_up", "no node can run the group now", .step 
 REASON(WAITS_ELECTION, "waits_election", "{detail}",
        .step = "bring these nodes back; if their data are gone: clresource accept-loss {resource}; "
                "if a restored database has no copy left: cluster database restore")
+REASON(WAITS_CONFIRMATION, "waits_confirmation", "{detail}", .step = "start {node} again; or switch it off, then clnode confirm-off {node}")
 REASON(UNMANAGED, "unmanaged", "the group is unmanaged", .step = "clresourcegroup online -eM {group}")
 REASON(NOT_MEMBER, "not_member", "this node is not a member of the cluster, so it cannot say more",
        .step = "run clnode status to see what the node waits for")

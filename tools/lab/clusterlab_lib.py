@@ -224,7 +224,8 @@ class Lab:
         self.cgroup = root / self.name if root else None
         self.helper = _helper()
         self._lock_fd = None
-        self.variables = dict(self.default_variables)       # more environment for programs in the nodes; only names with LAB in front arrive
+        # Simulated machines have no watchdog, and most of their disks no reservations.
+        self.variables = {"LAB_ACCEPT_UNFENCED_DATA": "yes", **self.default_variables}       # more environment for programs in the nodes; only names with LAB in front arrive
 
     # ---- state ----
 

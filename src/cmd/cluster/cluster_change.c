@@ -34,7 +34,8 @@ int cluster_report(const struct cmdline *line)
 static const char *const properties[] = {
 	"installmode", "takeover_time", "global_fencing", "fencing_policy", "quarantine_deaths", "quarantine_minutes",
 	"loghost_timeout", "transition_timeout", "min_probe_timeout", "private_netaddr", "fencing_action", "fencing_startup_delay",
-	"heartbeat_timeout", "restrict_output", "calm_ring", "max_patience", "machines_pause", "accept_unencrypted_drbd", NULL,
+	"heartbeat_timeout", "restrict_output", "calm_ring", "max_patience", "machines_pause",
+	"accept_unencrypted_drbd", "accept_unfenced_data", NULL,
 };
 
 /* installmode has its own request.  *ret_mode NULL: it was not given. */

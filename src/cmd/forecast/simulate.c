@@ -155,7 +155,8 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 	struct simulation_config config = { .wall_ms = s->at, .detect_ms = (uint32_t)s->detect_ms, .takeover_ms = (uint32_t)s->takeover_ms,
 					    .heartbeat_ms = (uint32_t)s->heartbeat_ms, .fenced = set_of(&s->fenced),
 					    .level = (uint32_t)f->status->level,
-					    .parked = set_of(&s->parked), .exposed = set_of(&s->exposed), .method = end_method, .ctx = f };
+					    .parked = set_of(&s->parked), .exposed = set_of(&s->exposed), .unguarded = set_of(&s->unguarded),
+					    .unconfirmed = set_of(&s->unconfirmed), .method = end_method, .ctx = f };
 	_cleanup_json_ json_t *status = NULL;
 	struct err err = { 0 };
 

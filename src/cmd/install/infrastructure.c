@@ -236,6 +236,7 @@ static int put_cluster(struct making *m, const struct cluster_description *descr
 	infra_set_cluster(m->table, CLUSTER_LEVEL, level_text);
 	infra_set_cluster(m->table, CLUSTER_FENCING_ACTION, "reboot");
 	infra_set_cluster(m->table, CLUSTER_RESTRICT_OUTPUT, "enabled");
+	infra_set_cluster(m->table, CLUSTER_ACCEPTS_UNFENCED, description->accept_unfenced_data ? "yes" : "");
 	infra_set_cluster(m->table, CLUSTER_MAX_PATIENCE_MS, patience_text);
 	infra_set_cluster(m->table, CLUSTER_ID, id_text);
 	infra_set_cluster(m->table, CLUSTER_TAKEOVER_MS, takeover_text);

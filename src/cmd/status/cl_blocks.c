@@ -348,6 +348,7 @@ static const struct property_row { const char *label, *key, *dflt; } net_rows[] 
 	{ "calm_ring",        "calm_ring", NULL },
 	{ "max_patience",     "max_patience", NULL },
 	{ "machines_pause",   "machines_pause", NULL },
+	{ "accept_unfenced_data", "accept_unfenced_data", NULL },
 	{ "accept_unencrypted_drbd", "accept_unencrypted_drbd", NULL },
 };
 

@@ -39,6 +39,7 @@ static const struct schema_row rows[] = {
 	{ INFRA, "cluster.properties.calm_ring",       SCHEMA_WORD, 0, 0, STATE, "corosync has a long token, and is told of lost nodes" },
 	{ INFRA, "cluster.properties.max_patience",    SCHEMA_NUMBER, 0, 60000, NULL, "in ms; the longest wait for a silent node" },
 	{ INFRA, "cluster.properties.accept_unencrypted_drbd", SCHEMA_WORD, 0, 0, "yes,no", "DRBD may cross the network of the clients" },
+	{ INFRA, "cluster.properties.accept_unfenced_data", SCHEMA_WORD, 0, 0, "yes,no", "shared data fail over although nothing stops a lost node" },
 	{ INFRA, "cluster.properties.machines_pause",  SCHEMA_WORD, 0, 0, "auto,yes,no", "auto: yes, for 30 days after a pause" },
 	{ INFRA, "cluster.properties.<property>",      SCHEMA_TEXT, 0, 0, NULL, "other properties of the cluster" },
 	{ INFRA, NODE "name",                          SCHEMA_NAME, 0, 0, NULL, "the name of the node" },

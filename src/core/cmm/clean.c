@@ -1,5 +1,5 @@
 /* Clean nodes are absent nodes that need no fencing: they have left in order, have been fenced, were declared
- * dead and have no fence agent, or never were members.
+ * dead and neither have a fence agent nor are unguarded, or never were members.
  *
  * That must be known after a cold start, so the set is a part of each proposed epoch, and of its record on
  * the disk.  While the epoch is in force, the log adds nodes to it.
@@ -36,4 +36,14 @@ void clean_add(struct cmm *cmm, nodeset nodes, struct cmm_update *u)
 nodeset cmm_clean(const struct cmm *cmm)
 {
 	return cmm->clean;
+}
+
+void cmm_set_unguarded(struct cmm *cmm, nodeset unguarded)
+{
+	cmm->unguarded = unguarded;
+}
+
+nodeset cmm_unconfirmed(const struct cmm *cmm, nodeset unguarded)
+{
+	return unguarded & ~cmm->clean & ~cmm->membership.members & ~cmm->membership.lost & ~cmm->excluded;
 }

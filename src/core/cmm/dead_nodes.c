@@ -115,7 +115,7 @@ void lost_on_dead(struct cmm *cmm, const struct cmm_event *event, struct cmm_upd
 		cmm->membership.exposed |= dead->exposed ? absent & ~cmm->ended : 0;
 	} else {
 		parking_release(cmm, dead->node);
-		if (dead->how != DEATH_LEASE || !nodeset_has(cmm->config.votes.fence, dead->node))
+		if (dead->how != DEATH_LEASE || !nodeset_has(cmm->config.votes.fence | cmm->unguarded, dead->node))
 			clean_add(cmm, absent, u);
 	}
 	if (nodeset_has(cmm->membership.lost, dead->node))

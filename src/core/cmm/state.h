@@ -169,6 +169,7 @@ struct cmm {
 	nodeset  declared;              /* nodes declared dead in the log since the epoch came into force */
 	nodeset  ended, ended_sent;     /* the same for the second deadline; said by this president, but not delivered yet */
 	nodeset  awaited;               /* see cmm_set_awaited() */
+	nodeset  unguarded;             /* see cmm_set_unguarded() */
 	nodeset  left;                  /* nodes that have sent leave: dead without a wait */
 	bool     stale;                 /* less than half of the lease is left: this node must not declare nodes dead or order fencing */
 	nodeset  dead_sent;             /* nodes that this president has declared dead; the message is not delivered yet */

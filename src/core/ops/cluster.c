@@ -554,6 +554,7 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		{ "max_patience",       CLUSTER_MAX_PATIENCE_MS,    check_max_patience },
 		{ "machines_pause",     CLUSTER_MACHINES_PAUSE,     check_machines_pause },
 		{ "accept_unencrypted_drbd", CLUSTER_ACCEPTS_CLEAR_DRBD, check_acceptance },
+		{ "accept_unfenced_data", CLUSTER_ACCEPTS_UNFENCED, check_acceptance },
 	};
 	const char *name, *heartbeat = ju_str(r->op->args.props, "heartbeat_timeout", NULL);
 	struct err err = { 0 };

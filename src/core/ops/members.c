@@ -26,6 +26,7 @@ static struct core_context context_of(const struct members *m, uint32_t node)
 		const struct core core_ = core_at(m, node, i_); \
 		struct core_update u_ = { 0 }; \
 		rgm_set_parked((m)->rgm[node], (m)->membership.parked, (m)->membership.exposed); \
+		rgm_set_unconfirmed((m)->rgm[node], (m)->unconfirmed); \
 		CORE_TELL(&core_, event, &context_, ##__VA_ARGS__, &u_); \
 		(m)->take((m)->ctx, node, &u_); \
 	}

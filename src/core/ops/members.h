@@ -11,6 +11,7 @@ struct members {
 	struct ccr *ccr;
 	struct cmm_membership membership;
 	nodeset  live;                  /* members that have cores */
+	nodeset  unconfirmed;           /* core/rgm/guards.h */
 	uint32_t president;
 	int64_t  clock_ms;
 	nodeset  cut_off;               /* nodes without public network; from the snapshot */

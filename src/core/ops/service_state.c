@@ -5,6 +5,7 @@
 #include "core/ops/job_record.h"
 #include "core/ops/op.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/guards.h"
 
 #define TEXT_MAX 256
 
@@ -170,6 +171,20 @@ int start_files_synced(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_SEQID, "another sync of %s has come between; repeat the command",
 			       rg->name);
 	ju_set_strf(op->data, op->args.name, FILES_KEY "%s", rg->name);
+	return 0;
+}
+
+int start_node_guard(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	_cleanup_free_ char *key = xasprintf(GUARD_KEY "%u", op->machine);
+
+	if (*op->args.kind && !streq(op->args.kind, GUARD_WATCHDOG) && !streq(op->args.kind, GUARD_VIRTUAL))
+		return op_fail(op, SCHA_ERR_INVAL, "kind must be watchdog, virtual or empty");
+	copy_table(rgm, op);
+	if (*op->args.kind)
+		ju_set_str(op->data, key, op->args.kind);
+	else
+		(void)json_object_del(op->data, key);
 	return 0;
 }
 

@@ -2,6 +2,7 @@
  *
  *     job.RESOURCE  a JobRecord, as JSON
  *     files.GROUP   the id of the bundle of its last sync (src/node/files)
+ *     guard.ID      what ends that node when it hangs (core/rgm/guards.h)
  *
  * A table that is only read may be NULL. */
 #pragma once

@@ -547,6 +547,7 @@ int simulation_continue(struct simulation *r, const json_t *snapshot, struct err
 		due_add(r, DUE_DEAD, r->config.takeover_ms)->node = id;
 	membership->parked = r->config.parked;
 	membership->exposed = r->config.exposed;
+	r->members.unconfirmed = r->config.unconfirmed;
 	FOR_EACH_NODE(id, membership->parked)
 		due_add(r, DUE_ENDED, r->config.heartbeat_ms)->node = id;
 	FOR_EACH_NODE(id, ready) {
@@ -594,6 +595,7 @@ static void dead(struct simulation *r, uint32_t node)
 		r->members.membership.parked |= node_bit(node);
 		due_add(r, DUE_ENDED, r->config.heartbeat_ms - silent_ms)->node = node;
 	}
+	r->members.unconfirmed |= node_bit(node) & r->config.unguarded & ~r->config.fenced;
 	members_dead(&r->members, node);
 }
 
@@ -613,6 +615,7 @@ void simulation_join(struct simulation *r, uint32_t node)
 	r->members.membership.lost &= ~node_bit(node);
 	r->members.membership.parked &= ~node_bit(node);
 	r->members.membership.exposed &= ~node_bit(node);
+	r->members.unconfirmed &= ~node_bit(node);
 	r->members.membership.member[node] = (struct cmm_member) { .incarnation = ++r->members.incarnation };
 	members_tell(&r->members);
 	snapshot = rgm_snapshot(simulation_rgm(r));

@@ -39,6 +39,7 @@ struct simulation_config {
 	uint32_t patience_ms[NODE_ID_MAX + 1];  /* how long the others wait for that node after its crash */
 	nodeset  fenced;        /* nodes with a fence agent, which is assumed to work within takeover_ms */
 	nodeset  parked, exposed;       /* at the beginning; see struct cmm_membership */
+	nodeset  unguarded, unconfirmed;        /* core/rgm/guards.h; the second at the beginning */
 	/* Called when a method starts.  Sets *ret, which is zeroed before, to the result that the method will have. */
 	void   (*method)(void *ctx, const struct simulation_run *run, struct simulation_end *ret);
 	void    *ctx;

@@ -169,6 +169,8 @@ static const struct op_kind kinds[] = {
 	  outcome_none, .ignores_group = true },
 	{ { "files_synced", "rg name other", "all nodes of the group install this bundle of files; other: the last one, or \"\"",
 	    CONFIG }, start_files_synced, outcome_none, .ignores_group = true },
+	{ { "node_guard", "kind", "this node notes what ends it when it hangs: watchdog, virtual (a watchdog in a virtual machine), or \"\"", CONFIG },
+	  start_node_guard, outcome_none, .ignores_group = true, .feature = FEATURE_GUARDS },
 	{ { "service_forget", "", "drops the runs and syncs of jobs and groups that were removed", CONFIG }, start_service_forget,
 	  outcome_none, .ignores_group = true },
 	{ { "table_change", "table base data check? types? groups?", "replaces a table of the repository, with the checks of the other requests",
@@ -233,7 +235,7 @@ static const struct op_kind kinds[] = {
 	    "no name: removes the list", CONFIG }, .aim = aim_new_nodes },
 	{ { "cluster_set", "props", "sets name, takeover_time, heartbeat_timeout, fencing_policy, fencing_action, fencing_startup_delay, "
 	  "global_fencing, quarantine_deaths, quarantine_minutes, loghost_timeout, transition_timeout, min_probe_timeout, private_netaddr, "
-	  "restrict_output, calm_ring, max_patience, machines_pause, accept_unencrypted_drbd", CONFIG },
+	  "restrict_output, calm_ring, max_patience, machines_pause, accept_unencrypted_drbd, accept_unfenced_data", CONFIG },
 	  .aim = aim_cluster_set, .scrub = scrub_followers },
 	{ { "reconfigure", "", "calls the services of the 2.x API again on all nodes, with the present logical hosts", OPERATES }, start_reconfigure,
 	  outcome_none },

@@ -5,6 +5,8 @@
 
 /* holders.c: the machines that are declared dead, but may still write the data of the group. */
 nodeset rg_data_holders(const struct rgm_rg *rg);
+/* Those of them for which no timer runs any more (guards.h). */
+nodeset rg_unconfirmed_holders(const struct rgm_rg *rg);
 /* The same if these machines were parked.  exposed: those that may still write to fenced disks. */
 nodeset rg_holders_among(const struct rgm_rg *rg, nodeset machines, nodeset exposed);
 /* {group: GroupData} of the groups with data, also through their device groups; caller

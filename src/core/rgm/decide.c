@@ -139,17 +139,30 @@ static void explain_start(const struct rgm *rgm, const struct rgm_rg *rg, nodese
 /* The nodes that may still run the group, or hold its data. */
 static nodeset unsure_nodes(const struct rgm_rg *rg) { return rg_might_run(rg) | rg_data_holders(rg); }
 
-/* Does the group wait for an election that needs a person, also through the groups that it needs? */
-static bool awaits_stuck_election(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
+/* Does the group wait for a person, in an election or for a node to be confirmed off, also through the groups that it needs? */
+static bool awaits_person(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
 {
 	_cleanup_(buf_done) struct buf stuck = { 0 };
 	struct rg_action unused = { 0 };
 
-	for (size_t depth = 0; rg && !elects(rg) && depth < rgm->rg_count; depth++)
-		rg = not_yet_there(rgm, rg, id);
+	for (size_t depth = 0; rg && !elects(rg) && depth < rgm->rg_count; depth++, rg = not_yet_there(rgm, rg, id))
+		if (rg_unconfirmed_holders(rg))
+			return true;
 	if (rg && elects(rg) && !rg_nodes_in(rg, RG_MASK_ONLINE | RG_MASK_PENDING))
 		(void)election_next(rg_elected_resource(rg), &unused, &stuck);
 	return stuck.len;
+}
+
+static bool rests_for_unconfirmed(const struct rgm_rg *rg, struct rg_action *a)
+{
+	uint32_t id = nodeset_next(rg_unconfirmed_holders(rg), 0);
+	_cleanup_free_ char *text = id ? xasprintf("%s may still write its data, because nothing has fenced it", rgm_node_name(rg->rgm, id)) : NULL;
+
+	if (!id)
+		return false;
+	a->offline = REASON_UNCONFIRMED;
+	stays_offline(rg, text, "", a);
+	return true;
 }
 
 static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset want, nodeset online, struct rg_action *a)
@@ -169,6 +182,8 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 		return;
 	/* The lost nodes may still run the group.  With them, would a start here exceed Maximum_primaries? */
 	if (unsure && nodeset_count(unsure | online | node_bit(id)) > rg_prop_int(rg, "Maximum_primaries")) {
+		if (rests_for_unconfirmed(rg, a))
+			return;
 		act(a, ACTION_WAIT, 0);
 		why(a, "waiting until %s is fenced or %s", rgm_node_name(rgm, nodeset_next(unsure, 0)),
 		    nodeset_has(rg_data_holders(rg), nodeset_next(unsure, 0)) ? "heartbeat_timeout is over, because it may still write the data" :
@@ -188,7 +203,7 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 	other = not_yet_there(rgm, rg, id);
 	if (other) {
 		wait_for(rgm, other, id, "online", a);
-		if (awaits_stuck_election(rgm, other, id))
+		if (awaits_person(rgm, other, id))
 			act(a, ACTION_NONE, 0);         /* so no request waits for it */
 		return;
 	}

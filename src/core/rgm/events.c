@@ -25,6 +25,7 @@ static struct rgm *at(void *core, const struct core_context *c)
 	if (c->cmm) {
 		rgm_set_spare(rgm, cmm_can_spare(c->cmm, c->self));
 		rgm_set_parked(rgm, cmm_membership(c->cmm)->parked, cmm_membership(c->cmm)->exposed);
+		rgm_set_unconfirmed(rgm, cmm_unconfirmed(c->cmm, rgm_unguarded(rgm)));
 	}
 	return rgm;
 }

@@ -1,6 +1,7 @@
 /* Why a group is where it is, why not elsewhere, what it waits for, and the cure.  The functions that decide (placement.c, decide.c) give
  * the answers, so the explanation always matches what the cluster does. */
 #include "core/health/health.h"
+#include "core/rgm/data.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
@@ -242,6 +243,8 @@ static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *
 			resource_waits(rgm, rg->rs[i], id, list);
 	if (a.offline == REASON_ELECTION)
 		WAITS(list, REASON_WAITS_ELECTION, .detail = a.hindrances, .resource = rg_elected_resource(rg)->name);
+	else if (a.offline == REASON_UNCONFIRMED)
+		WAITS(list, REASON_WAITS_CONFIRMATION, .detail = a.hindrances, .node = rgm_node_name(rgm, nodeset_next(rg_unconfirmed_holders(rg), 0)));
 	else if (!busy && (a.what == ACTION_NONE || a.what == ACTION_REST || a.what == ACTION_PREEMPT || a.what == ACTION_FAILBACK))
 		nowhere(rgm, rg, list);
 	else if (is_suspended(rg))

@@ -5,6 +5,7 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
+#include "core/rgm/guards.h"
 #include "core/rgm/holdings.h"
 #include "core/rgm/index.h"
 #include "core/rgm/links.h"
@@ -487,6 +488,7 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 		load_infrastructure(rgm, data);
 		for (size_t i = 0; i < rgm->rg_count; i++)
 			load_nodelist(rgm, rgm->rgs[i]);
+		guards_load(rgm);
 		raise_all_versions(rgm);
 	} else if (strncmp(table, TABLE_RT, strlen(TABLE_RT)) == 0) {
 		r = load_type(rgm, table + strlen(TABLE_RT), data, u, err);
@@ -505,6 +507,8 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 		rgm->records.pruned = false;
 	} else if (streq(table, OPERATION_TABLE)) {
 		load_roll(rgm, data);
+	} else if (streq(table, SERVICE_TABLE)) {
+		guards_load(rgm);
 	}
 	if (u)
 		exec_wake_waiting(rgm, u);

@@ -13,6 +13,7 @@
 #include <errno.h>
 
 #include "core/rgm/deps.h"
+#include "core/rgm/guards.h"
 #include "core/rgm/links.h"
 #include "core/rgm/method_order.h"
 
@@ -200,7 +201,7 @@ static int check_new(struct rgm *rgm, struct rgm_rg *rg, bool complete, struct e
 /* The marks of one search stay for the next, so all groups together cost one search. */
 int graph_check_draft(const struct rgm_rg *old, struct rgm_rg *rg, struct err *err)
 {
-	return check_new(rg->rgm, rg, true, err) ?: modes_check(old, rg, err) < 0 ? -EDOM : 0;
+	return check_new(rg->rgm, rg, true, err) ?: modes_check(old, rg, err) < 0 ? -EDOM : guards_check(old, rg, err);
 }
 
 int graph_check(struct rgm *rgm, const char *name, const json_t *data, bool complete, struct err *err)
@@ -216,7 +217,7 @@ int graph_check(struct rgm *rgm, const char *name, const json_t *data, bool comp
 	deps_index(rgm);
 	for (size_t i = 0; i < rgm->resource_count; i++)
 		rgm->resources[i]->mark = MARK_NONE;
-	r = r ?: check_new(rgm, rg, complete, err) ?: modes_check(old, rg, err) < 0 ? -EDOM : 0;
+	r = r ?: check_new(rgm, rg, complete, err) ?: modes_check(old, rg, err) < 0 ? -EDOM : guards_check(old, rg, err);
 	rg_swap(rgm, name, old);
 	rg_free(rg);
 	deps_index(rgm);

@@ -7,6 +7,7 @@
  * is so for the nodes that are absent when a cluster forms. */
 #include "core/rgm/containers.h"
 #include "core/rgm/data.h"
+#include "core/rgm/guards.h"
 #include "core/rgm/holdings.h"
 #include "core/rgm/things.h"
 
@@ -69,23 +70,26 @@ struct question {
 	const json_t *wanted;
 	bool own_group; /* what is held for this group counts */
 	bool exposed;	/* the holder may still write to fenced disks */
+	bool is_late;	/* its second deadline is over, so only evidence of unfenced data counts */
 };
 
-static bool makes_wait(enum data_kind kind, bool exposed)
+static bool makes_wait(const struct question *q, enum data_kind kind)
 {
-	return kind > DATA_FENCED_DISK || (kind == DATA_FENCED_DISK && exposed);
+	if (q->is_late)
+		return data_need_fencing(kind);
+	return kind > DATA_FENCED_DISK || (kind == DATA_FENCED_DISK && q->exposed);
 }
 
-static bool may_be_wanted(const json_t *wanted, const char *key, enum data_kind kind)
+static bool may_be_wanted(const struct question *q, const char *key, enum data_kind kind)
 {
 	const char *wanted_key;
 	json_t *v;
 
-	json_object_foreach((json_t *)wanted, wanted_key, v) {
+	json_object_foreach((json_t *)q->wanted, wanted_key, v) {
 		bool is_vague = !thing_has_identity(key) || !thing_has_identity(wanted_key);
 
 		if (thing_kind(v) != DATA_NONE &&
-		    (streq(key, wanted_key) || thing_kind(v) == DATA_UNSEEN ||
+		    (streq(key, wanted_key) || (thing_kind(v) == DATA_UNSEEN && !q->is_late) ||
 		     (is_vague && thing_is_disk(kind) && thing_is_disk(thing_kind(v)))))
 			return true;
 	}
@@ -102,7 +106,7 @@ static bool group_is_in_the_way(const struct question *q, const json_t *of_group
 		json_object_foreach(things, key, v) {
 			enum data_kind kind = MAX(thing_kind(v), thing_kind_now(q->rg->rgm, key, v));
 
-			if (makes_wait(kind, q->exposed) && (is_own || may_be_wanted(q->wanted, key, kind)))
+			if (makes_wait(q, kind) && (is_own || may_be_wanted(q, key, kind)))
 				return true;
 		}
 	return false;
@@ -137,7 +141,7 @@ static bool may_hold_wanted(const struct question *q, uint32_t machine)
 
 	if (nodeset_has(machines_of(q->rg) | q->rg->data_left_on, machine))
 		json_object_foreach((json_t *)q->wanted, key, kind)
-			if (makes_wait(thing_kind(kind), q->exposed))
+			if (makes_wait(q, thing_kind(kind)))
 				return true;
 	return false;
 }
@@ -151,6 +155,7 @@ static nodeset holders(struct question q, nodeset machines, nodeset exposed)
 		return 0;
 	FOR_EACH_NODE(machine, machines) {
 		q.exposed = nodeset_has(exposed, machine);
+		q.is_late = nodeset_has(rgm->data.unconfirmed & ~rgm->data.parked, machine);
 		if (!rgm->node[machine].holdings && (q.own_group || !rg_is_scalable(q.rg)) &&
 		    may_hold_wanted(&q, machine))
 			found |= node_bit(machine);
@@ -176,7 +181,12 @@ nodeset rg_holders_among(const struct rgm_rg *rg, nodeset machines, nodeset expo
 
 nodeset rg_data_holders(const struct rgm_rg *rg)
 {
-	return rg_holders_among(rg, rg->rgm->data.parked, rg->rgm->data.exposed);
+	return rg_holders_among(rg, rg->rgm->data.parked | rg->rgm->data.unconfirmed, rg->rgm->data.exposed);
+}
+
+nodeset rg_unconfirmed_holders(const struct rgm_rg *rg)
+{
+	return rg_holders_among(rg, rg->rgm->data.unconfirmed & ~rg->rgm->data.parked, 0);
 }
 
 nodeset rgm_lost_machines(const struct rgm *rgm)
@@ -192,12 +202,12 @@ nodeset rs_other_holders(const struct rgm_rs *rs)
 {
 	_cleanup_(taken_done) struct taken wanted = { 0 };
 	const struct rgm *rgm = rs->rg->rgm;
-	nodeset lost = rgm_lost_machines(rgm);
+	nodeset lost = rgm_lost_machines(rgm), absent = lost | rgm->data.parked | rgm->data.unconfirmed;
 
-	if (!lost && !rgm->data.parked)
+	if (!absent)
 		return 0;
 	things_add_wanted(rs, &wanted);
-	return holders((struct question){ .rg = rs->rg, .wanted = wanted.things }, lost | rgm->data.parked,
+	return holders((struct question){ .rg = rs->rg, .wanted = wanted.things }, absent,
 		       lost | rgm->data.exposed);
 }
 
@@ -205,6 +215,11 @@ void rgm_set_parked(struct rgm *rgm, nodeset parked, nodeset exposed)
 {
 	rgm->data.parked = parked;
 	rgm->data.exposed = exposed;
+}
+
+void rgm_set_unconfirmed(struct rgm *rgm, nodeset unconfirmed)
+{
+	rgm->data.unconfirmed = unconfirmed;
 }
 
 nodeset rgm_awaited(const struct rgm *rgm)

@@ -32,7 +32,7 @@ struct claims {
 	json_t *waiting;    /* groups with a method that holdings_allow() has held back */
 	json_t *footprints; /* see rgm_set_footprints() */
 	json_t *suspects;   /* {key of a stray: {resource: true}}: these ran here when it appeared */
-	nodeset absent[3];  /* lost, parked and exposed machines at the last event */
+	nodeset absent[4];  /* lost, parked, exposed and unconfirmed machines at the last event */
 	struct {
 		json_t *groups, *seen; /* NULL: no message is on its way */
 		uint64_t n;
@@ -406,7 +406,7 @@ static void wake_waiting(struct rgm *rgm, struct claims *c, struct core_update *
 
 void holdings_work(struct rgm *rgm, bool settled, struct core_update *u)
 {
-	const nodeset absent[] = { rgm_lost_machines(rgm), rgm->data.parked, rgm->data.exposed };
+	const nodeset absent[] = { rgm_lost_machines(rgm), rgm->data.parked, rgm->data.exposed, rgm->data.unconfirmed };
 	struct claims *c = claims_of(rgm);
 	bool wakes = memcmp(absent, c->absent, sizeof absent) != 0;
 

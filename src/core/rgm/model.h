@@ -324,6 +324,7 @@ struct rgm {
 		json_t  *cluster_fs;    /* mount point -> true if each member mounts it by itself */
 		struct rgm_rg *servers; /* list of the groups that serve a cluster file system or global device */
 		nodeset  parked, exposed;       /* see struct cmm_membership */
+		nodeset  unguarded, unconfirmed;        /* guards.h */
 	} data;
 	struct claims *claims;          /* what this node holds, and has told the members; holdings.c */
 	struct draft *drafts;           /* draft.c */

@@ -66,6 +66,8 @@ void rgm_set_spare(struct rgm *rgm, bool spare);
 
 /* See struct cmm_membership.  Groups with data do not start while such a node may hold them. */
 void rgm_set_parked(struct rgm *rgm, nodeset parked, nodeset exposed);
+void rgm_set_unconfirmed(struct rgm *rgm, nodeset unconfirmed);        /* guards.h has both terms */
+nodeset rgm_unguarded(const struct rgm *rgm);
 /* The machines whose fencing would let a group start sooner, if they are absent. */
 nodeset rgm_awaited(const struct rgm *rgm);
 /* Says that clients of this machine keep their connections.  NULL: the members know that of all its groups.  Caller decrefs. */

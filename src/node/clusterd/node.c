@@ -289,6 +289,7 @@ void node_take(struct node *node, struct engine_update *u)
 	scaler_look(node->scaler, engine_rgm(node->engine));
 	waker_look(node);
 	writers_look(node);
+	upkeep_look(node);
 	json_array_foreach(update.release, i, v)
 		waker_release(node, v);
 	arrivals_look(&node->arrivals, node->loop, engine_rgm(node->engine), &update);

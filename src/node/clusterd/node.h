@@ -87,6 +87,7 @@ struct node {
 	struct files *files;
 	struct child *write_watcher;    /* NULL until a resource needs it */
 	uint64_t writers_digest;        /* of the tables that it knows */
+	struct upkeep *upkeep;
 	struct runners *runners;
 	int64_t client_counter;
 };
@@ -123,6 +124,10 @@ void writers_look(struct node *node);
 void footprints_tell(struct node *node);        /* gives them to the engine, if they have changed */
 void footprints_log_strays(const struct node *node);    /* before a panic: they may be why the node cannot rejoin */
 uint32_t footprints_private_network(void *node);
+
+/* upkeep.c */
+void upkeep_look(struct node *node);            /* after each event */
+void node_request(struct node *node, json_t *request /* taken */);     /* of clusterd itself; nobody gets the answer.  Not within node_take() */
 
 /* load.c.  Exits if this node cannot start. */
 void node_load(struct node *node);

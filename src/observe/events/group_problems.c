@@ -615,6 +615,20 @@ static void check_inspection(struct search *s, const struct group_status *group,
 	}
 }
 
+static void check_guards(struct search *s, const struct group_status *group)
+{
+	const struct node_status *node = takeover_awaits_person(s->status, group);
+
+	if (node)
+		add(s, RISK,
+		    (struct draft){ text(s, "%s would not fail over by itself", group->name),
+				    text(s, "Its data are not fenced, and %s %s. After a crash it waits for clnode confirm-off.",
+					 node->name, node->unguarded),
+				    "Give each node a fence agent. Or accept that a node which hangs can overwrite the data.",
+				    .command = "cluster set -p accept_unfenced_data=yes", .group = group->name,
+				    .of_many = "would not fail over by themselves" });
+}
+
 void group_problems_find(struct search *s, const struct group_status *group)
 {
 	_cleanup_shape_ const struct explain_reply *told =
@@ -660,4 +674,6 @@ void group_problems_find(struct search *s, const struct group_status *group)
 	else
 		check_instances(s, group);
 	check_vital_nodes(s, group);
+	if (primaries)
+		check_guards(s, group);
 }

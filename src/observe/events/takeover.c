@@ -62,6 +62,31 @@ static bool lacks_watchdog(const struct node_status *node)
 	return node->has.watchdog_s && !node->watchdog_s;
 }
 
+static bool is_unguarded(const struct node_status *node)
+{
+	return node->has.unguarded;
+}
+
+static bool nothing_stops(const struct node_status *node)
+{
+	return is_unguarded(node) && lacks_agent(node);
+}
+
+static bool needs_fencing(const struct group_data *data)
+{
+	return text_has_word("unfenced_disk unknown_disk network_filesystem", " ", data->kind);
+}
+
+const struct node_status *takeover_awaits_person(const struct status_reply *status, const struct group_status *group)
+{
+	_cleanup_shape_ const struct group_data *data = group_data_read(json_object_get(status->group_data, group->name));
+	const char *name = needs_fencing(data) && streq(data->group, group->name) && group->nodes.n > 1 && !status->fencing_required
+				   ? first_machine(status, group, nothing_stops)
+				   : NULL;
+
+	return name ? status_machine(status, name) : NULL;
+}
+
 static const struct takeover *answer(int64_t after_ms, const char *when, const char *protection,
 				     const char *cure)
 {
@@ -77,6 +102,7 @@ static const struct takeover *of_waiting(const struct status_reply *status, cons
 {
 	const char *unfenced = first_machine(status, group, lacks_agent);
 	const char *unwatched = first_machine(status, group, lacks_watchdog);
+	const char *unguarded = needs_fencing(data) ? first_machine(status, group, is_unguarded) : NULL;
 	int64_t heartbeat_ms = status->heartbeat_timeout_ms;
 	_cleanup_(buf_done) struct buf protection = { 0 };
 	_cleanup_free_ char *cure = NULL, *thing = plain_text(data->thing);
@@ -87,6 +113,11 @@ static const struct takeover *of_waiting(const struct status_reply *status, cons
 	    !text_ends_with(data->thing, data->resource))
 		buf_printf(&protection, " (%s)", thing);
 	buf_puts(&protection, ", ");
+	if (unguarded) {
+		buf_printf(&protection, "and %s %s", unguarded, status_machine(status, unguarded)->unguarded);
+		cure = xasprintf("clnode set -p fence.1.agent=AGENT ... %s", unfenced ?: "");
+		return answer(0, unfenced ? "after clnode confirm-off" : "when the node is fenced", protection.s, unfenced ? cure : "");
+	}
 	if (!status_nodes_park(status)) {
 		buf_puts(&protection, "and a node that stands still and goes on can lose writes");
 		cure = parking_command(status);

@@ -271,6 +271,7 @@ void engine_begin_event(struct engine *e, struct engine_time now, struct engine_
 	*u = (struct engine_update) { .acts = e->acts, .load = e->park.load, .parked = e->park.parked, .timer_ms = e->timer_ms };
 	if (now.lease)
 		cmm_show_lease(e->cmm, now.lease);
+	cmm_set_unguarded(e->cmm, rgm_unguarded(e->rgm));
 	if (cmm_lease_is_over(e->cmm, now.mono_ms) && !cmm_parks(e->cmm))
 		(void)snprintf(u->panic, sizeof u->panic, "%s", CMM_LEASE_OVER);
 	e->context.now_ms = now.mono_ms;

@@ -149,7 +149,8 @@ json_t *status_snapshot(const struct cmm *cmm, const struct ccr *ccr, const stru
 	if (ccr_table(ccr, DISKTABLE))
 		ju_push(t.list, ju_pack("{ss,sI,so}", "table", DISKTABLE, "generation", (json_int_t)ccr_table_gen(ccr, DISKTABLE), "data",
 					disk_facts(ccr)));
-	return ju_pack("{sI,so,so,so,ss,sI,sI,sI,so,so}", "heartbeat_ms", (json_int_t)cmm_heartbeat_ms(cmm), "fenced",
+	return ju_pack("{so,so,sI,so,so,so,ss,sI,sI,sI,so,so}", "unguarded", nodeset_to_json(rgm_unguarded(rgm)), "unconfirmed",
+		       nodeset_to_json(cmm_unconfirmed(cmm, rgm_unguarded(rgm))), "heartbeat_ms", (json_int_t)cmm_heartbeat_ms(cmm), "fenced",
 		       nodeset_to_json(cmm_config_votes(cmm)->fence), "parked", nodeset_to_json(cmm_membership(cmm)->parked), "exposed",
 		       nodeset_to_json(cmm_membership(cmm)->exposed), "self", rgm_node_name(rgm, self), "at", (json_int_t)wall_ms, "detect_ms",
 		       (json_int_t)(timers->token_ms + timers->consensus_ms),
