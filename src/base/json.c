@@ -384,3 +384,12 @@ json_t *ju_pack(const char *fmt, ...)
 	assert(o && !*p.fmt);
 	return o;
 }
+
+json_t *strings_json(const struct strlist *list)
+{
+	json_t *array = json_array();
+
+	for (size_t i = 0; i < list->n; i++)
+		ju_push(array, ju_string(list->v[i]));
+	return array;
+}

@@ -27,6 +27,8 @@ void        ju_push(json_t *a, json_t *value);                          /* takes
 /* The keys of an object in alphabetical order, terminated by NULL.  The texts are borrowed; the caller frees the array. */
 const char **ju_keys(const json_t *o);
 struct buf;
+struct strlist;
+json_t *strings_json(const struct strlist *list);
 /* Appends o as compact text.  sorted: with its keys in alphabetical order. */
 void        ju_write(struct buf *out, const json_t *o, bool sorted);
 char       *ju_dump(const json_t *o);           /* compact, keys sorted; caller frees */

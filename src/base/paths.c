@@ -95,3 +95,12 @@ void daemon_ready(void)
 	tell_starter();
 	tell_systemd();
 }
+
+bool path_is_in(const char *path, const char *directory)
+{
+	size_t n = strlen(directory);
+
+	while (n && directory[n - 1] == '/')
+		n--;
+	return strncmp(path, directory, n) == 0 && (path[n] == '/' || !path[n]);
+}

@@ -67,3 +67,5 @@ void daemon_ready(void);
 #define PATH_ROLL           "/var/cluster/roll"
 #define PATH_ROLL_OUTPUT    PATH_ROLL "/output"         /* of the command of the last roll */
 #define PATH_REJOIN_LOG     PATH_LOGS "/rejoin.log"
+/* Is the path that directory, or below it? */
+bool path_is_in(const char *path, const char *directory);

@@ -43,6 +43,7 @@ REASON(DISKS_DISABLED, "disks_disabled", "the device group is disabled")
 REASON(TYPE_MISSING, "type_missing", "resource type {detail} is not installed there")
 REASON(OTHER_SITE, "other_site", "the group is kept in site {detail}",
        .cure = "Add another node of that site to its Nodelist, or let the group leave it: clresourcegroup set -p Site= GROUP.")
+REASON(BOUND, "bound", "its data in {detail} are on {node}")
 REASON(STANDBY, "standby", "node is on standby")
 REASON(HELD, "held", "kept off the node for a while after an evacuation or displacement")
 REASON(MUST_SHARE, "must_share", "{detail}{group}: {group} must run on the same node")

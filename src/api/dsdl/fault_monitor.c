@@ -69,7 +69,7 @@ void status_send(struct status_sender *sender, const struct method *m, scha_rsst
 
 void status_send_online(struct status_sender *sender, const struct method *m, const struct inspection *found)
 {
-	bool is_new = !streq(found->replaced, sender->told.replaced) || !streq(found->local_files, sender->told.local_files);
+	bool is_new = !streq(found->replaced, sender->told.replaced);
 	_cleanup_json_ json_t *values = inspection_values(found, m);
 	_cleanup_free_ char *text = inspection_text(found);
 

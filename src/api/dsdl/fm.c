@@ -127,11 +127,11 @@ static void inspect_and_report(struct scds *s)
 	struct inspection found = s->status.told;
 
 	*found.replaced = '\0';
-	inspect_writes(&found, &s->m);
 	if (pmf_list(prefix, false, &status, NULL) == 0)
 		FOR_ALL(tag, status->tags)
 			for (size_t i = 0; i < tag->pids.n && text_ends_with(tag->tag, ".svc"); i++)
 				inspect_process(&found, &s->m, (pid_t)tag->pids.v[i]);
+	inspection_bind(&found, &s->m);
 	status_send_online(&s->status, &s->m, &found);
 }
 

@@ -7,6 +7,7 @@
 
 #include "api/dsdl/local_files.h"
 #include "api/dsdl/mount_alias.h"
+#include "api/lib/ask.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/paths.h"
@@ -16,6 +17,9 @@
 
 #define DELETED	  " (deleted)"
 #define FILES_MAX 1000 /* of a process */
+
+constexpr int BIND_TIMEOUT_MS = 2000;
+constexpr int BIND_RETRY_MS = 60000;
 
 struct process {
 	pid_t pid;
@@ -129,65 +133,51 @@ static const char *replaced_file(struct process *p)
 
 /* ---- files ---- */
 
-static bool is_below(const char *path, const char *directory)
-{
-	const char *rest = text_after(path, directory);
-
-	return rest && (!*rest || *rest == '/' || text_ends_with(directory, "/"));
-}
-
-static bool may_stay(const struct method *m, const char *path)
-{
-	_cleanup_(strlist_done) struct strlist allowed = { 0 };
-	bool stays = path_is_scratch(path);
-
-	method_list(m, "Local_files", &allowed);
-	for (size_t i = 0; i < allowed.n; i++)
-		stays |= *allowed.v[i] && is_below(path, allowed.v[i]);
-	return stays;
-}
-
 static bool looks_for_files(const struct method *m)
 {
 	return method_prop(m, "Local_files") && !method_bool(m, "Scalable", false);
 }
 
 /* The list takes as many as fit. */
-static void add_place(struct inspection *found, const char *path)
+static void add_place(char list[static PLACES_BYTES], const struct method *m, const char *path)
 {
 	_cleanup_(strlist_done) struct strlist known = { 0 };
-	size_t length = strlen(found->local_files);
-	char plain[sizeof found->local_files];
+	size_t length = strlen(list);
 
-	plain_copy(plain, sizeof plain, path);
-	strlist_split(&known, found->local_files, ",");
-	for (size_t i = 0; i < known.n; i++)
-		if (is_below(plain, known.v[i] + (i && *known.v[i] == ' ')))
+	method_list(m, "Local_files", &known);
+	strlist_split(&known, list, ",");
+	FOR_ALL(place, known)
+		if (*place && path_is_in(path, place))
 			return;
-	if (!length || length + strlen(", ") + strlen(plain) < sizeof plain)
-		text_printf(found->local_files + length, sizeof plain - length, "%s%s", length ? ", " : "",
-			    plain);
-}
-
-static void add_file(struct inspection *found, const char *file)
-{
-	_cleanup_free_ char *directory = data_directory_of(file);
-
-	add_place(found, directory);
+	if (length + strlen(",") + strlen(path) < PLACES_BYTES)
+		text_printf(list + length, PLACES_BYTES - length, "%s%s", length ? "," : "", path);
 }
 
 void inspect_directory(struct inspection *found, const struct method *m, const char *path)
 {
-	if (looks_for_files(m) && !may_stay(m, path) && path_is_local(path))
-		add_place(found, path);
+	if (looks_for_files(m) && !path_is_scratch(path) && path_is_local(path))
+		add_place(found->places, m, path);
 }
 
-void inspect_writes(struct inspection *found, const struct method *m)
+/* Only a local file is examined: another one may hang. */
+static void inspect_file(struct inspection *found, const struct method *m, const char *path)
 {
-	if (looks_for_files(m))
-		FOR_LINES(file, "%s/%s", path_state(PATH_WRITES), m->rs)
-			if (!may_stay(m, file) && path_is_local(file) && access(file, F_OK) == 0)
-				add_file(found, file);
+	_cleanup_(strlist_done) struct strlist own = { 0 };
+	_cleanup_free_ char *place = NULL;
+	struct stat st;
+
+	method_list(m, "Local_files", &own);
+	FOR_ALL(allowed, own)
+		if (*allowed && path_is_in(path, allowed))
+			return;
+	if (!path_is_local(path)) {
+		place = host_directory_of(path, path_hostname());
+		if (place)
+			add_place(found->named, m, place);
+	} else if (stat(path, &st) == 0 && S_ISREG(st.st_mode)) {
+		place = data_directory_of(path);
+		add_place(found->places, m, place);
+	}
 }
 
 /* The path of an open file on the node.  NULL: it has none.  Caller frees. */
@@ -207,7 +197,7 @@ static char *path_on_node(pid_t pid, const char *fd, const char *inside)
 	return NULL;
 }
 
-/* The link of a descriptor has its mode.  Only a local file is examined: another one may hang. */
+/* The link of a descriptor has its mode. */
 static void inspect_open_files(struct inspection *found, const struct method *m, pid_t pid)
 {
 	unsigned count = 0;
@@ -225,9 +215,8 @@ static void inspect_open_files(struct inspection *found, const struct method *m,
 			continue;
 		read_link(inside, pid, name);
 		path = path_is_scratch(inside) ? NULL : path_on_node(pid, fd, inside);
-		if (path && !may_stay(m, path) && path_is_local(path) && stat(path, &st) == 0 &&
-		    S_ISREG(st.st_mode))
-			add_file(found, path);
+		if (path && !path_is_scratch(path))
+			inspect_file(found, m, path);
 	}
 }
 
@@ -259,9 +248,6 @@ char *inspection_text(const struct inspection *found)
 	buf_puts(&text, "Service is online.");
 	if (*found->replaced)
 		buf_printf(&text, " %s was replaced on disk.", found->replaced);
-	if (*found->local_files)
-		buf_printf(&text, " %s %s not move with it.", found->local_files,
-			   strstr(found->local_files, ", ") ? "do" : "does");
 	return buf_take(&text);
 }
 
@@ -269,8 +255,30 @@ json_t *inspection_values(const struct inspection *found, const struct method *m
 {
 	const char *nfs_server = ju_str(m->resource->values, NFS_VALUE, NULL); /* Start has published it */
 
-	return ju_pack("{ss*,ss*,ss*,ss*}", "seen_on",
-		       *found->replaced || *found->local_files ? m->resource->self : NULL, "replaced",
-		       *found->replaced ? found->replaced : NULL, "local_files",
-		       *found->local_files ? found->local_files : NULL, NFS_VALUE, nfs_server);
+	return ju_pack("{ss*,ss*,ss*}", "seen_on", *found->replaced ? m->resource->self : NULL, "replaced",
+		       *found->replaced ? found->replaced : NULL, NFS_VALUE, nfs_server);
+}
+
+static bool tell_places(const struct method *m, const char *places, const char *kind)
+{
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+
+	strlist_split(&list, places, ",");
+	return !list.n ||
+	       ask_cluster(ASK_CLUSTER("Request"),
+			   ju_pack("{s{ss,ss,so,ss*}}", "request", "op", "service_bind", "rs", m->rs, "names",
+				   strings_json(&list), "kind", kind),
+			   BIND_TIMEOUT_MS, NULL, NULL) == SCHA_ERR_NOERR;
+}
+
+void inspection_bind(struct inspection *found, const struct method *m)
+{
+	size_t length = strlen(found->places) + strlen(found->named);
+
+	if (length == found->told_length || monotonic_ms() < found->retry_ms)
+		return;
+	if (tell_places(m, found->places, NULL) && tell_places(m, found->named, "named"))
+		found->told_length = length;
+	else
+		found->retry_ms = monotonic_ms() + BIND_RETRY_MS;
 }

@@ -4,10 +4,15 @@
 
 #include "api/lib/method.h"
 
-/* Paths, as values of the resource; "": none was seen. */
+#define PLACES_BYTES 1024
+
+/* Paths; "": none was seen. */
 struct inspection {
-	char replaced[257];    /* a program or script that runs, and has changed on disk since */
-	char local_files[257]; /* "A, B": the service writes there, and a failover leaves that behind */
+	char replaced[257];	   /* a program or script that runs, and has changed on disk since */
+	char places[PLACES_BYTES]; /* with commas: the service keeps data there, on a disk of this node */
+	char named[PLACES_BYTES];  /* the same on other storage, but under the name of this host */
+	size_t told_length;	   /* of these two, which only grow, when the cluster was last told */
+	int64_t retry_ms;
 };
 
 /* Adds what this process shows.  Files count only for a resource
@@ -15,8 +20,8 @@ struct inspection {
 void inspect_process(struct inspection *found, const struct method *m, pid_t pid);
 /* The same for a directory in which the service is known to keep its data. */
 void inspect_directory(struct inspection *found, const struct method *m, const char *path);
-/* The same for the files that the service has written and closed on this node, since the boot. */
-void inspect_writes(struct inspection *found, const struct method *m);
+/* Has the group bound to this node, if there are new places (core/rgm/bindings.h). */
+void inspection_bind(struct inspection *found, const struct method *m);
 /* The status message and the values of a service that is online.  The caller frees, and decrefs. */
 char *inspection_text(const struct inspection *found);
 json_t *inspection_values(const struct inspection *found, const struct method *m);

@@ -43,7 +43,7 @@ int agent_from_unit(struct agent *agent, const char *name, const char *text, str
 int agent_from_container(struct agent *agent, const char *command, struct buf *ret_run, struct buf *ret_stop, struct strlist *notes,
 			 struct err *err);
 /* For a service: what follows "podman run", quoted, without the options that the cluster sets.  The caller frees the results in any case. */
-struct container_line { struct buf arguments; char *image; int stop_s; struct strlist notes; };
+struct container_line { struct buf arguments; char *image; int stop_s; struct strlist notes, written; };
 int  container_arguments(const char *command, struct container_line *ret, struct err *err);
 void container_line_done(struct container_line *line);  /* also after an error */
 /* Splits a line like systemd and shells: blanks, "..", '..', \.  -EINVAL: missing closing quote. */

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <limits.h>
 
+#include "base/shape.h"
 #include "cmd/agents/builder.h"
 #include "cmd/agents/signame.h"
 #include "base/secret.h"
@@ -494,7 +495,7 @@ struct container {
 	const char *image;
 	int         stop_s;             /* --stop-timeout */
 	bool        is_service;         /* of "cluster service add" */
-	struct strlist *notes;
+	struct strlist *notes, *written;
 	struct err *err;
 };
 
@@ -539,6 +540,25 @@ static void note_variable(struct container *c, const char *assignment)
 						 "put it into a file that only root can read, and give podman --env-file FILE", name));
 }
 
+/* The value of -v or --mount: podman keeps a volume with a name on the node. */
+static void note_volume(struct container *c, const char *option, const char *value)
+{
+	_cleanup_(strlist_done) struct strlist parts = { 0 };
+	const char *name = NULL;
+
+	strlist_split(&parts, value, ":,");
+	if (!streq(option, "--mount"))
+		name = parts.n > 1 && !strchr("/.$", *value) ? parts.v[0] : NULL;
+	else if (strlist_has(&parts, "type=volume"))
+		FOR_ALL(part, parts)
+			name = name ?: text_after(part, "source=") ?: text_after(part, "src=");
+	FOR_ALL(part, parts)
+		if (text_has_word("ro readonly ro=true readonly=true", " ", part))
+			return;
+	if (name)
+		strlist_add(c->written, name);
+}
+
 /* Reads an option at words[i]; *ret_used: 1, or 2 if its value is the next word. */
 static int container_option(struct container *c, const struct strlist *words, size_t i, size_t *ret_used)
 {
@@ -565,6 +585,8 @@ static int container_option(struct container *c, const struct strlist *words, si
 		*ret_used = takes && !equals ? 2 : 1;
 		if (streq(name, "-e") || streq(name, "--env"))
 			note_variable(c, value);
+		if (c->is_service && text_has_word("-v --volume --mount", " ", name))
+			note_volume(c, name, value);
 		if (streq(name, "--stop-timeout") && number_parse(value, 0, INT_MAX / 2, &c->stop_s) < 0)
 			return err_set(c->err, -EINVAL, "--stop-timeout takes a number of seconds, not \"%s\"", value);
 		if (kind == PUBLISH)
@@ -651,7 +673,7 @@ int container_arguments(const char *command, struct container_line *ret, struct 
 {
 	_cleanup_(strlist_done) struct strlist words = { 0 };
 	struct strlist *notes = &ret->notes;
-	struct container c = { .is_service = true, .stop_s = PODMAN_STOP_S, .notes = notes, .err = err };
+	struct container c = { .is_service = true, .stop_s = PODMAN_STOP_S, .notes = notes, .written = &ret->written, .err = err };
 	int r = shell_line_split(command, &words, notes, err);
 
 	if (r == 0 && (!words.n || !streq(words.v[0], "podman")))
@@ -668,4 +690,5 @@ void container_line_done(struct container_line *line)
 	buf_done(&line->arguments);
 	free(line->image);
 	strlist_done(&line->notes);
+	strlist_done(&line->written);
 }

@@ -142,6 +142,7 @@ static const struct option_info service_options[] = {
 	{ 'D', "data", "DIRECTORY[,..]", "its files, which must move with it", true },
 	{ 'k', "disk", "DISK", "with --data: an empty shared disk such as d1, or NODE:DISK,NODE:DISK for DRBD; it gets a copy of the files" },
 	{ OPT_SIZE, "size", "SIZE", "with --data: mirror the files with DRBD in free space of two nodes, such as 20G; later: grow to it" },
+	{ OPT_LOCAL, "local", "PATH[,..]", "it writes there, but each node may have its own files; so they do not bind it to a node", true },
 	{ OPT_FILES, "files", "PATH[,..]", "further files and directories that must be the same on all its nodes", true },
 	{ OPT_EXCLUDE, "exclude", "PATH[,..]", "those that are meant to differ; * is allowed", true },
 	{ OPT_WITH, "with", "SERVICE", "join the group and the address of this service" },
@@ -156,15 +157,15 @@ static const struct option_info service_options[] = {
 	CLIENT_OPTIONS, ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
-	{ "6", "34uderPDksfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add,
+	{ "6", "34uderPDksLfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add,
 	  NULL, { "SERVICE", 1, 1 }, .plans = true },
-	{ "t", "34PDksfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
+	{ "t", "34PDksLfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
-	{ "c", "34PDksfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 },
+	{ "c", "34PDksLfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 },
 	  .plans = true },
 };
 static const struct form service_set_forms[] = {
-	{ "", SERVICE_SET_OPTIONS, "346cuderPDsfxNHbonp", PRIVILEGE_CHANGE,
+	{ "", SERVICE_SET_OPTIONS, "346cuderPDsLfxNHbonp", PRIVILEGE_CHANGE,
 	  "change a service; an empty argument removes a setting.  Restarts it only if it must, and goes back if it then fails",
 	  cluster_service_set, NULL, { "SERVICE", 1, 1 } },
 };
@@ -383,9 +384,12 @@ static const struct form operation_cancel_forms[] = {
 	{ "", "F", NULL, PRIVILEGE_CHANGE, "undo it, unless it is past its point of no return", cluster_operation_cancel, NULL,
 	  { "DATABASE|SERVICE", 1, 1 } },
 };
-static const struct option_info roll_options[] = { { OPT_REBOOT, "reboot", NULL, "reboot each node, after the command" } };
+static const struct option_info roll_options[] = {
+	{ OPT_REBOOT, "reboot", NULL, "reboot each node, after the command" },
+	{ OPT_STOP_BOUND, "stop-bound", NULL, "let a service that is bound to its node be down during the turn of that node" },
+};
 static const struct form roll_forms[] = {
-	{ "", "4", NULL, PRIVILEGE_CHANGE, "empty one node after the other, run the command there as root, and put the node back into service",
+	{ "", "46", NULL, PRIVILEGE_CHANGE, "empty one node after the other, run the command there as root, and put the node back into service",
 	  cluster_roll, NULL, { "COMMAND", 0, OPERANDS_MANY } },
 };
 static const struct option_info simulate_options[] = {

@@ -18,6 +18,7 @@ int cluster_status(const struct cmdline *line);
 int cluster_set(const struct cmdline *line);
 int cluster_rename(const struct cmdline *line);
 #define OPT_REBOOT '4'
+#define OPT_STOP_BOUND '6'
 int cluster_roll(const struct cmdline *line);
 int cluster_simulate(const struct cmdline *line);
 int cluster_shutdown(const struct cmdline *line);

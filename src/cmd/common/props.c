@@ -122,15 +122,6 @@ int props_read(const struct cmdline *line, char letter, const char *const *known
 	return r;
 }
 
-json_t *strings_json(const struct strlist *list)
-{
-	json_t *array = json_array();
-
-	for (size_t i = 0; i < list->n; i++)
-		ju_push(array, ju_string(list->v[i]));
-	return array;
-}
-
 json_t *links_json(const struct cmdline *line, char letter)
 {
 	_cleanup_(strlist_done) struct strlist list = { 0 };

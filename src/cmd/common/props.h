@@ -10,7 +10,6 @@ const char *pair_read(const struct cmdline *line, char letter, const char *text,
 /* Reads all -letter NAME=VALUE[,NAME=VALUE...] into an object.  known: NULL-terminated list of names; NULL: any name.  Returns EXIT_OK, or the exit
  * code after an error message: EXIT_USAGE, EXIT_PROPERTY for an unknown name. */
 int props_read(const struct cmdline *line, char letter, const char *const *known, json_t *ret);
-json_t *strings_json(const struct strlist *list);
 /* Links of a node: "10.0.0.3" or "eth1=10.0.0.3", separated by commas.  NULL after an error message. */
 json_t *links_json(const struct cmdline *line, char letter);
 /* In a list of names, such as Nodelist, drops the blanks beside commas.  The arrays of an agent may need theirs.  Caller frees. */

@@ -6,7 +6,7 @@
 #include "cmd/common/props.h"
 #include "cmd/common/view.h"
 #include "cmd/forecast/foretell.h"
-#include "observe/events/takeover.h"
+#include "base/reason.h"
 
 #define HOLD_MOST_S 65535       /* documented */
 
@@ -98,19 +98,6 @@ static json_t *more_masters(const struct plan *plan, const struct group_config *
 	return switch_to(nodes, false);
 }
 
-static void warn_of_local_files(const struct plan *plan, const struct group_status *group)
-{
-	FOR_ALL(resource, group->resources)
-		FOR_ALL(on, resource->nodes) {
-			const char *files = resource_finding(resource, on, "local_files");
-			_cleanup_free_ char *cure = files ? local_files_cure(group, resource->name, files) : NULL;
-
-			if (files && !strlist_has(&plan->nodes, on->node))
-				command_note(plan->line, "What %s has written in %s stays on %s. To keep it, move the service back and run: %s",
-					     resource->name, files, on->node, cure);
-		}
-}
-
 static json_t *these_masters(const struct plan *plan, const struct group_config *group)
 {
 	const struct group_status *status = FIND(plan->objects->status->groups, name, group->name) ?: &no_group_status;
@@ -122,7 +109,6 @@ static json_t *these_masters(const struct plan *plan, const struct group_config 
 	if (reason_kind(status->reason.code) == REASON_START_FAILED && strlist_has(&plan->nodes, status->reason.node) && plan->masters.n &&
 	    !is_master(plan, status->reason.node))
 		command_note(plan->line, "The last start of %s on %s has failed", group->name, status->reason.node);
-	warn_of_local_files(plan, status);
 	return with_force(plan->line, request);
 }
 

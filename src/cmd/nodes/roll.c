@@ -10,6 +10,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
 #include "cmd/operations/order.h"
+#include "observe/events/status.h"
 #include "operations/cluster/roll.h"
 
 #define ROLL_WHAT     "roll the cluster"
@@ -53,6 +54,24 @@ static int check_nodes(const struct cmdline *line, const struct status_reply *st
 	return EXIT_OK;
 }
 
+static int check_bound(const struct cmdline *line, const struct status_reply *status)
+{
+	FOR_ALL(group, status->groups) {
+		const struct group_binding *bound = &group->bound;
+		_cleanup_free_ char *why =
+			xasprintf("%s is bound to %s by its data in %s, so it would be down during the turn of that node; "
+				  "add --stop-bound, or see cluster status",
+				  bound->resource, bound->node, bound->places);
+
+		if (!bound->json || !group_is_wanted(group))
+			continue;
+		if (!cmdline_has(line, OPT_STOP_BOUND))
+			return command_failed(line, EXIT_STATE, ROLL_WHAT, why);
+		(void)printf("%s will be down during the turn of %s.\n", bound->resource, bound->node);
+	}
+	return EXIT_OK;
+}
+
 static int begin(const struct cmdline *line, struct operation_driver *driver, const struct roll_facts *facts)
 {
 	_cleanup_json_ json_t *json = roll_facts_json(facts);
@@ -88,6 +107,7 @@ static int begin_anew(const struct cmdline *line, struct operation_driver *drive
 	return begin(line, driver,
 		     &(struct roll_facts){ .command = line->operands,
 					   .reboots = cmdline_has(line, OPT_REBOOT),
+					   .stops_bound = cmdline_has(line, OPT_STOP_BOUND),
 					   .pending = nodes });
 }
 
@@ -99,6 +119,7 @@ static int go_on(const struct cmdline *line, struct operation_driver *driver)
 	(void)printf("The last roll has stopped. This one continues with the remaining nodes: %s\n",
 		     facts.pending);
 	facts.is_checked = facts.has.is_checked = false;
+	facts.stops_bound = facts.has.stops_bound = cmdline_has(line, OPT_STOP_BOUND);
 	return begin(line, driver, &facts);
 }
 
@@ -143,7 +164,7 @@ int cluster_roll(const struct cmdline *given)
 		has_same_goal(&line, driver.work) && realtime_ms() - driver.operation->ended < SAME_ROLL_MS;
 	if (is_repeated && streq(driver.operation->state, OPERATION_DONE) && *driver.operation->untold)
 		return report_last(&line, &driver);
-	r = check_nodes(&line, driver.scene.status);
+	r = check_nodes(&line, driver.scene.status) ?: check_bound(&line, driver.scene.status);
 	if (r != EXIT_OK)
 		return r;
 	return is_repeated && is_half_done(&driver) ? go_on(&line, &driver) : begin_anew(&line, &driver);

@@ -51,10 +51,6 @@ static void tell_outcome(const struct cmdline *line, const struct service *s, in
 			      "Only the device group %s stays, with a copy of %s.  The corrected command "
 			      "will use it.\n",
 			      s->data.device_group, s->data.directory);
-	else if (!code && cmdline_has(line, OPT_RUN) && !s->data.directory && !s->scalable && !s->host &&
-		 !cmdline_has(line, OPT_STANDBY) && isatty(STDERR_FILENO))
-		command_note(line, "Files that the program writes stay on their node.  To move them, use "
-				   "cluster service set --data");
 }
 
 /* The configuration does not say on which addresses a program listens. */

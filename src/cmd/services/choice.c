@@ -32,6 +32,7 @@ static const struct field {
 }, lists[] = {
 	TEXT(OPT_FILES, "--files", files),
 	TEXT(OPT_EXCLUDE, "--exclude", exclude),
+	TEXT(OPT_LOCAL, "--local", local),
 	TEXT(OPT_NEEDS, "--needs", needs),
 	TEXT('p', "-p", properties),
 };

@@ -49,6 +49,11 @@ static json_t *describe(const struct objects *objects, const struct resource_con
 			ju_push(notes, service_note_json(&(struct service_note){ .node = on->node,
 										 .text = on->message }));
 	}
+	const struct group_binding *bound = &group_status(objects, rs->group)->bound;
+	_cleanup_free_ char *binding = xasprintf("The service is bound to its data in %s", bound->places);
+
+	if (bound->json)
+		ju_push(notes, service_note_json(&(struct service_note){ .node = bound->node, .text = binding }));
 	FOR_ALL(finding, group_status(objects, rs->group)->findings)
 		ju_push(notes, service_note_json(&(struct service_note){ .node = finding->node,
 									 .text = finding->text }));
@@ -75,6 +80,7 @@ static json_t *describe(const struct objects *objects, const struct resource_con
 		.reload = resource_prop(rs, "Reload_command")->value,
 		.files = group_prop(group, "Compared_files"),
 		.exclude = group_prop(group, "Excluded_files"),
+		.local = resource_prop(rs, "Local_files")->value,
 		.nodelist = group_prop(group, "Nodelist"),
 	});
 }
@@ -130,6 +136,7 @@ static void print_blocks(const struct service_listing_list *services)
 		print_row("Reload", service->reload);
 		print_row("Files", service->files);
 		print_row("Excluded files", service->exclude);
+		print_row("Local files", service->local);
 		print_row("Nodes", service->nodelist);
 	}
 }

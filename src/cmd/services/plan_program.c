@@ -218,6 +218,7 @@ static void plan_new(const struct service_choice *choice, const struct service_f
 {
 	bool has_own_address = address && !choice->is_scalable && !choice->has_standbys && !facts->front;
 	_cleanup_free_ char *needed = dependencies(facts, has_own_address ? address : "");
+	_cleanup_(strlist_done) struct strlist local = { 0 };
 
 	if (address && choice->is_scalable)
 		plan_property(properties, "Scalable", "TRUE");
@@ -237,9 +238,28 @@ static void plan_new(const struct service_choice *choice, const struct service_f
 		take_property(properties, "Resource_dependencies_offline_restart",
 			      service_part_name(choice->name, PART_STORAGE));
 	else if (choice->data && service_type_is_unit(choice->type))
-		plan_property(properties, "Local_files", choice->data);
+		strlist_add(&local, choice->data);
+	FOR_ALL(paths, choice->local)
+		strlist_add(&local, paths);
+	if (local.n)
+		take_property(properties, "Local_files", strlist_join(&local, ","));
 	add_commands(choice, facts->lacks_data ? choice->data : NULL, properties);
 	add_health(choice, facts, choice->type ?: GENERIC_TYPE, properties);
+}
+
+/* --local adds to those that it has, as --data does; "" removes all.  Caller frees. */
+static char *more_local_files(const struct service_choice *choice, const struct resource_config *now)
+{
+	_cleanup_(strlist_done) struct strlist all = { 0 }, given = { 0 };
+
+	FOR_ALL(paths, choice->local)
+		strlist_split(&given, paths, ",");
+	if (given.n)
+		strlist_split(&all, resource_prop(now, "Local_files")->value, ",");
+	FOR_ALL(path, given)
+		if (!strlist_has(&all, path))
+			strlist_add(&all, path);
+	return strlist_join(&all, ",");
 }
 
 static void plan_change(const struct service_choice *choice, const struct service_facts *facts,
@@ -263,6 +283,8 @@ static void plan_change(const struct service_choice *choice, const struct servic
 			      dependencies(facts, resource_prop(now, "Resource_dependencies")->value));
 	if (address && !facts->address)
 		strlist_take(properties, xasprintf("Resource_dependencies+=%s", address));
+	if (choice->local.n)
+		take_property(properties, "Local_files", more_local_files(choice, now));
 	add_commands(choice, NULL, properties);
 	if (*(choice->probe ?: "") && !*resource_prop(now, "Probe_command")->value)
 		add_health(choice, facts, now->type, properties);

@@ -25,6 +25,7 @@ static void guess_done(struct guess *g)
 	strlist_done(&g->choice.files);
 	strlist_done(&g->choice.exclude);
 	strlist_done(&g->choice.needs);
+	strlist_done(&g->choice.local);
 	strlist_done(&g->choice.properties);
 	strlist_done(&g->texts);
 	service_facts_done(&g->facts);
@@ -95,6 +96,8 @@ static void guess_program(const struct resource_config *rs, struct guess *g)
 	choice->type = choice->run ? NULL : rs->type;
 	if ((choice->run || service_type_is_unit(rs->type)) && setting(rs, "Probe_command"))
 		choice->probe = keep(g, probe_of(setting(rs, "Probe_command")));
+	if (setting(rs, "Local_files"))
+		strlist_add(&choice->local, setting(rs, "Local_files"));
 	if (*needs)
 		strlist_add(&choice->needs, needs);
 }

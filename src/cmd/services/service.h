@@ -23,7 +23,7 @@
 #define OPT_STANDBY    'b'
 #define OPT_NO_STANDBY 'o'
 
-#define SERVICE_SET_OPTIONS "346cuderPDksfxNRCHbonpaKB5"
+#define SERVICE_SET_OPTIONS "346cuderPDksLfxNRCHbonpaKB5"
 
 int cluster_service_list(const struct cmdline *line);
 int cluster_service_move(const struct cmdline *line);

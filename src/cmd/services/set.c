@@ -140,6 +140,7 @@ int service_set_steps(const struct cmdline *line, const struct service_change *c
 static const char *obstacle(const struct cmdline *line, const struct service_change *c)
 {
 	const struct group_config *group = group_config(c->objects, c->service->group);
+	const struct group_binding *bound = &group_status(c->objects, group->name)->bound;
 	bool is_plain = !service_has_joined(c->service);
 	bool copies = cmdline_has(line, OPT_DATA) &&
 		      (cmdline_has(line, OPT_DISK) || cmdline_has(line, OPT_SIZE) || c->storage->json);
@@ -171,6 +172,8 @@ static const char *obstacle(const struct cmdline *line, const struct service_cha
 		return "--size needs --data";
 	if (cmdline_has(line, OPT_DISK) && !cmdline_has(line, OPT_DATA))
 		return "--disk needs --data";
+	if (copies && bound->json && !streq(bound->node, c->objects->status->self))
+		return "its data are on the node that it is bound to; run the command there";
 	if (copies && masters.n && !strlist_has(&masters, c->objects->status->self))
 		return "the files are on the node that runs the service; run the command there";
 	return NULL;
@@ -239,6 +242,8 @@ int cluster_service_set(const struct cmdline *line)
 		return r;
 	c.address = service_address(&objects, c.service);
 	c.storage = service_part(&objects, c.service->name, PART_STORAGE);
+	if (cmdline_has(line, OPT_STANDBY) && group_status(&objects, c.service->group)->has.bound)
+		return command_failed(line, EXIT_STATE, what, STANDBY_DATA_TEXT "; see cluster service status");
 	if (cmdline_has(line, OPT_STANDBY) || cmdline_has(line, OPT_NO_STANDBY))
 		return service_set_standby(line, what, &c);
 	c.adds_address = cmdline_has(line, OPT_ADDRESS) && !c.address->json;

@@ -110,18 +110,27 @@ static void inspect_settings(struct unit *unit, const struct method *m, struct i
 	}
 }
 
+static bool has_other_nodes(const struct scds *s)
+{
+	const char *mode = json_string_value(json_object_get(s->replies.group->properties, "RG_mode"));
+
+	return s->replies.group->nodes.n > 1 && !strieq(mode ?: "", "SCALABLE");
+}
+
 /* The storage of a resource that has one is not mounted on all nodes, so only its monitor can tell. */
-void unit_check_state_directory(struct unit *unit, struct scds *s)
+int unit_check_state_directory(struct unit *unit, struct scds *s, struct err *err)
 {
 	struct inspection found = { 0 };
 	scds_hasp_status_t storage;
 
 	inspect_settings(unit, &s->m, &found);
-	if (*found.local_files && s->m.create &&
-	    scds_hasp_check((scds_handle_t)s, &storage) == SCHA_ERR_NOERR && storage == SCDS_HASP_NO_RESOURCE)
-		(void)printf("caution: the files of unit %s in %s will not move with it; cluster service add "
-			     "--data %s moves them\n",
-			     unit->name, found.local_files, found.local_files);
+	if (!*found.places || !s->m.create || !has_other_nodes(s) ||
+	    scds_hasp_check((scds_handle_t)s, &storage) != SCHA_ERR_NOERR || storage != SCDS_HASP_NO_RESOURCE)
+		return 0;
+	return err_set(err, -EINVAL,
+		       "unit %s keeps its data in %s, which would not move with it; add --data %s to move them, or "
+		       "--local %s (Local_files) if each node may have its own",
+		       unit->name, found.places, found.places, found.places);
 }
 
 void unit_inspect(struct unit *unit, const struct method *m, struct inspection *found)
@@ -130,8 +139,8 @@ void unit_inspect(struct unit *unit, const struct method *m, struct inspection *
 
 	*found->replaced = '\0';
 	inspect_settings(unit, m, found);
-	inspect_writes(found, m);
 	if (*cgroup)
 		FOR_LINES(pid, "/sys/fs/cgroup%s/cgroup.procs", cgroup)
 			inspect_process(found, m, (pid_t)strtol(pid, NULL, 10));
+	inspection_bind(found, m);
 }

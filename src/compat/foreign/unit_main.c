@@ -83,8 +83,8 @@ static int check_unit(struct unit *unit, const struct task *task, struct err *er
 	if (why_not)
 		printf("caution: unit %s cannot be frozen: %s. While it runs, its node does not park, and reboots after a short loss of the "
 		       "interconnect; see systemd_types(5)\n", unit->name, why_not);
-	unit_check_state_directory(unit, task->s);
-	return unit_check_not_enabled(unit, err) ?: unit_check_probe(task->s, err) ?: offline_check(task->s, is_active, unit, err);
+	return unit_check_not_enabled(unit, err) ?: unit_check_probe(task->s, err) ?: unit_check_state_directory(unit, task->s, err) ?:
+	       offline_check(task->s, is_active, unit, err);
 }
 
 /* ---- Init, Boot and Fini ---- */

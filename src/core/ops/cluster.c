@@ -16,6 +16,7 @@
 #include "core/ops/nodetable.h"
 #include "core/ops/ops.h"
 #include "core/ops/votesteps.h"
+#include "core/rgm/bindings.h"
 #include "core/rgm/sites.h"
 
 /* ---- the table ---- */
@@ -356,6 +357,18 @@ static void look_for_database(const char *table, const json_t *data, void *ctx)
 		(void)nodetable_has_database(table, data, need->name, need->id, &need->err);
 }
 
+/* only_running: for a standby.  Otherwise the node is removed, and its id may be given to a new one. */
+static void need_no_bound_group(struct change *r, uint32_t id, bool only_running)
+{
+	const struct rgm_rg *rg = r->progress == CHANGE_NEW && r->op->ops ? rg_bound_to(r->op->ops->rgm, id, only_running) : NULL;
+	_cleanup_free_ char *text = rg ? binding_text(rg) : NULL;
+
+	if (text && only_running)
+		change_refuse(r, SCHA_ERR_STATE, BOUND_TO_NODE_TEXT, text, "standby");
+	else if (text)
+		change_refuse(r, SCHA_ERR_STATE, "%s", text);
+}
+
 void aim_node_remove(struct change *r, context *c, json_t *goal)
 {
 	uint32_t id = change_find_node(c, r->op->args.node);
@@ -370,6 +383,7 @@ void aim_node_remove(struct change *r, context *c, json_t *goal)
 		change_refuse(r, SCHA_ERR_STATE, "node %s is up; shut it down first, then remove it from another node", need.name);
 	if (nodeset_has(cmm_membership(c->cmm)->lost | cmm_membership(c->cmm)->parked, id))
 		change_refuse(r, SCHA_ERR_STATE, "node %s is lost, but it is not certain yet that it is dead; if it is off, use -F", need.name);
+	need_no_bound_group(r, id, false);
 	if (c->ccr)
 		ccr_each(c->ccr, look_for_database, &need);
 	look_for_need("infrastructure", c->table, &need);
@@ -641,6 +655,8 @@ void aim_node_set(struct change *r, context *c, json_t *goal)
 		}
 		if (!fence && streq(property, PRIVATE_NAME) && *value)
 			check_private_name(r, c, id, value);
+		if (streq(name, "standby") && streq(value, "yes"))
+			need_no_bound_group(r, id, true);
 		if (streq(name, "site"))
 			check_site(r, c, value);
 		if ((streq(name, "globalzoneshares") || streq(name, "defaultpsetmin")) && *value)
@@ -661,7 +677,7 @@ void aim_roll_standby(struct change *r, context *c, json_t *goal)
 
 	if (!id || (*infra_node(goal, id, NODE_STANDBY) && !*infra_node(goal, id, NODE_STANDBY_BY)))
 		return;
-	infra_set_node(goal, id, NODE_STANDBY, enabled ? "yes" : "");
+	infra_set_node(goal, id, NODE_STANDBY, !enabled ? "" : r->op->args.strict ? "strict" : "yes");
 	infra_set_node(goal, id, NODE_STANDBY_BY, enabled ? STANDBY_BY_ROLL : "");
 }
 

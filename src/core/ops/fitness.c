@@ -4,6 +4,7 @@
 
 #include "core/ops/op.h"
 #include "core/ops/survey.h"
+#include "core/rgm/bindings.h"
 #include "core/rgm/copies.h"
 #include "core/rgm/files.h"
 #include "core/rgm/moves.h"
@@ -87,10 +88,25 @@ static void warn_of_files(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 					     rg->name, finding->text, finding->resource);
 }
 
+/* No force overrides this.  A group that only moves along may be offline. */
+static int need_data_there(struct op *op, const struct rgm_rg *group, const struct rgm_rg *switched, nodeset nodes)
+{
+	_cleanup_free_ char *text = NULL;
+
+	if (!group->bound.node ||
+	    (group == switched ? nodes == node_bit(group->bound.node) : !new_nodes(group, switched, nodes)))
+		return 0;
+	text = binding_text(group);
+	return op_fail(op, SCHA_ERR_STATE, "%s", text);
+}
+
 int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 {
 	_cleanup_list_ struct rg_list groups = rg_switched_along(rg);
 
+	FOR_ALL(group, groups)
+		if (!op->moves_disks && need_data_there(op, group, rg, nodes) < 0)
+			return -EINVAL;
 	if (op->args.force || op->moves_disks)
 		return 0;
 	FOR_ALL(group, groups)

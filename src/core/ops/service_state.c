@@ -4,6 +4,7 @@
 #include "base/type_name.h"
 #include "core/ops/job_record.h"
 #include "core/ops/op.h"
+#include "core/rgm/bindings.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/guards.h"
 
@@ -174,6 +175,33 @@ int start_files_synced(struct rgm *rgm, struct op *op, struct core_update *u)
 	return 0;
 }
 
+int start_service_bind(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	const struct rgm_rs *rs = need_rs(rgm, op);
+	_cleanup_(strlist_done) struct strlist places = { 0 };
+	_cleanup_free_ char *record = NULL;
+
+	if (!rs)
+		return -EINVAL;
+	op->rg[0] = '\0'; /* a stop of the group may wait for the answer */
+	if (rs->rg->all.on[op->from].state == RG_OFFLINE)
+		return op_fail(op, SCHA_ERR_STATE, "resource group %s is offline on %s", rs->rg->name,
+			       rgm_node_name(rgm, op->from));
+	for (size_t i = 0; i < json_array_size(op->args.names); i++) {
+		const char *place = json_string_value(json_array_get(op->args.names, i));
+
+		if (*place != '/' || strlen(place) >= TEXT_MAX || strpbrk(place, ",\n"))
+			return op_fail(op, SCHA_ERR_INVAL, "a place is a full path of less than %d bytes, without a comma", TEXT_MAX);
+		strlist_add(&places, place);
+	}
+	record = binding_with(rs, op->from, &places, streq(op->args.kind ?: "", "named"));
+	if (!record)
+		return 0;
+	copy_table(rgm, op);
+	ju_set_strf(op->data, record, BOUND_KEY "%s", rs->name);
+	return 0;
+}
+
 int start_node_guard(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	_cleanup_free_ char *key = xasprintf(GUARD_KEY "%u", op->machine);
@@ -191,5 +219,7 @@ int start_node_guard(struct rgm *rgm, struct op *op, struct core_update *u)
 int start_service_forget(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	copy_table(rgm, op);
+	if (!ccr_table(rgm->ccr, PLAN_TABLE)) /* its undo may bring a binding back */
+		(void)bindings_prune(rgm, op->data);
 	return 0;
 }

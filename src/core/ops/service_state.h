@@ -1,8 +1,9 @@
 /* The table SERVICE_TABLE.  It is no configuration, so no export has it.
  *
- *     job.RESOURCE  a JobRecord, as JSON
- *     files.GROUP   the id of the bundle of its last sync (src/node/files)
- *     guard.ID      what ends that node when it hangs (core/rgm/guards.h)
+ *     job.RESOURCE    a JobRecord, as JSON
+ *     files.GROUP     the id of the bundle of its last sync (src/node/files)
+ *     bound.RESOURCE  where it keeps data on one node (core/rgm/bindings.h)
+ *     guard.ID        what ends that node when it hangs (core/rgm/guards.h)
  *
  * A table that is only read may be NULL. */
 #pragma once

@@ -1,6 +1,7 @@
 /* Requests that move groups and resources, including scha_control; and the results of requests. */
 #include "core/ops/op.h"
 #include "core/cmm/cmm.h"
+#include "core/rgm/bindings.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
@@ -118,7 +119,8 @@ static nodeset preferred_nodes(const struct rgm *rgm, const struct rgm_rg *rg)
 	nodeset nodes = rg_ideal(rgm, rg);
 
 	for (size_t i = 0; i < rg->node_count && !nodes; i++)
-		if (nodeset_has(rgm_up_nodes(rgm), rg->nodelist[i]) && !rgm->node[rg->nodelist[i]].standby)
+		if (nodeset_has(rgm_up_nodes(rgm), rg->nodelist[i]) && !rgm->node[rg->nodelist[i]].standby &&
+		    (!rg->bound.node || rg->bound.node == rg->nodelist[i]))
 			nodes = node_bit(rg->nodelist[i]);
 	return nodes;
 }
@@ -304,9 +306,13 @@ int start_evacuate(struct rgm *rgm, struct op *op, struct core_update *u)
 	bool yields = op->args.yields;
 	_cleanup_free_ char *why = xasprintf("%s was %s by %s", name, yields ? "put on standby" : "evacuated", op->by);
 	int64_t seconds = MAX((int64_t)HOLD_LEAST_S, op->args.seconds);
+	const struct rgm_rg *staying = op->args.strict ? NULL : rg_bound_to(rgm, node, true);
+	_cleanup_free_ char *bound = staying ? binding_text(staying) : NULL;
 
 	if (!node)
 		return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration", name);
+	if (bound)
+		return op_fail(op, SCHA_ERR_STATE, BOUND_TO_NODE_TEXT, bound, yields ? "standby" : "evacuate");
 	op_send(op, RGM_HOLD, &(struct rgm_hold) { .node = node, .until = rgm->now_ms + seconds * 1000, .yields = true, .why = why,
 						    .strict = op->args.strict, .op = op->id }, u);
 	return 0;

@@ -125,13 +125,6 @@ const struct rgm_rs *rg_service(const struct rgm_rg *rg)
 	return rg->rs[rg->rs_count - 1];
 }
 
-static bool is_below(const char *path, const char *directory)
-{
-	const char *rest = text_after(path, directory);
-
-	return rest && (!*rest || *rest == '/' || text_ends_with(directory, "/"));
-}
-
 int compared_files_check(const char *paths, struct err *err)
 {
 	static const char *const own[] = { FILES_OF_NODE };
@@ -143,8 +136,8 @@ int compared_files_check(const char *paths, struct err *err)
 		    text_has_word(path, "/", "."))
 			return err_set(err, -EINVAL,
 				       "%s must be a full path, without \".\", \"..\" or \"//\"", path);
-		for (size_t i = 0; i < ARRAY_SIZE(own) && !is_below(path, PATH_ALERTS); i++)
-			if (is_below(path, own[i]) || is_below(own[i], path))
+		for (size_t i = 0; i < ARRAY_SIZE(own) && !path_is_in(path, PATH_ALERTS); i++)
+			if (path_is_in(path, own[i]) || path_is_in(own[i], path))
 				return err_set(err, -EINVAL,
 					       "each node needs its own %s; instead of %s name the files "
 					       "of the service",

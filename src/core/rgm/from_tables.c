@@ -2,6 +2,7 @@
 #include "base/infrastructure.h"
 #include "base/shapes/cluster.h"
 #include "core/ccr/ccr.h"
+#include "core/rgm/bindings.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
@@ -74,6 +75,20 @@ static void load_roll(struct rgm *rgm, const json_t *data)
 	FOR_ALL(name, roll->pending)
 		if (!roll->has.ended && rgm_node_id(rgm, name))
 			rgm->roll_pending |= node_bit(rgm_node_id(rgm, name));
+}
+
+/* ---- the state of services ---- */
+
+/* The disks of a bound group follow it, so all groups may have to decide again. */
+static void load_service_state(struct rgm *rgm)
+{
+	bool has_changed = false;
+
+	guards_load(rgm);
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		has_changed |= binding_load(rgm->rgs[g]);
+	if (has_changed)
+		raise_all_versions(rgm);
 }
 
 /* ---- types ---- */
@@ -419,6 +434,7 @@ static void rg_take_table(struct rgm *rgm, struct rgm_rg *rg, const json_t *data
 	links_read(rg);
 	loads_read(rg);
 	rg->balances = rg_find_balanced(rg);
+	(void)binding_load(rg);
 }
 
 struct rgm_rg *rg_from_table(struct rgm *rgm, const char *name, const json_t *data)
@@ -508,7 +524,7 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 	} else if (streq(table, OPERATION_TABLE)) {
 		load_roll(rgm, data);
 	} else if (streq(table, SERVICE_TABLE)) {
-		guards_load(rgm);
+		load_service_state(rgm);
 	}
 	if (u)
 		exec_wake_waiting(rgm, u);

@@ -12,6 +12,7 @@
  * Groups have a graph of their own: RG_dependencies and strong affinities. */
 #include <errno.h>
 
+#include "core/rgm/bindings.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/guards.h"
 #include "core/rgm/links.h"
@@ -198,10 +199,15 @@ static int check_new(struct rgm *rgm, struct rgm_rg *rg, bool complete, struct e
 	return check_circles(rgm, rg, err);
 }
 
+static int check_data(const struct rgm_rg *old, const struct rgm_rg *rg, struct err *err)
+{
+	return binding_check(old, rg, err) ?: guards_check(old, rg, err);
+}
+
 /* The marks of one search stay for the next, so all groups together cost one search. */
 int graph_check_draft(const struct rgm_rg *old, struct rgm_rg *rg, struct err *err)
 {
-	return check_new(rg->rgm, rg, true, err) ?: modes_check(old, rg, err) < 0 ? -EDOM : guards_check(old, rg, err);
+	return check_new(rg->rgm, rg, true, err) ?: modes_check(old, rg, err) < 0 ? -EDOM : check_data(old, rg, err);
 }
 
 int graph_check(struct rgm *rgm, const char *name, const json_t *data, bool complete, struct err *err)
@@ -217,7 +223,7 @@ int graph_check(struct rgm *rgm, const char *name, const json_t *data, bool comp
 	deps_index(rgm);
 	for (size_t i = 0; i < rgm->resource_count; i++)
 		rgm->resources[i]->mark = MARK_NONE;
-	r = r ?: check_new(rgm, rg, complete, err) ?: modes_check(old, rg, err) < 0 ? -EDOM : guards_check(old, rg, err);
+	r = r ?: check_new(rgm, rg, complete, err) ?: modes_check(old, rg, err) < 0 ? -EDOM : check_data(old, rg, err);
 	rg_swap(rgm, name, old);
 	rg_free(rg);
 	deps_index(rgm);

@@ -1,5 +1,6 @@
 /* The model as JSON, for the daemon's socket: docs/api/org.parhelion.Cluster.varlink. */
 #include "base/shapes/cluster.h"
+#include "core/rgm/bindings.h"
 #include "core/rgm/data.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/election.h"
@@ -129,10 +130,10 @@ static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 	}
 	for (size_t i = 0; i < rg->rs_count; i++)
 		ju_push(resources, rs_status_json(rgm, rg->rs[i]));
-	return ju_pack("{ss,sI,sI,sb,sb,sb,ss,sO*,so,so,so*}", "name", rg->name, "moved", (json_int_t)rg->all.moved, "moved_at",
+	return ju_pack("{ss,sI,sI,sb,sb,sb,ss,sO*,so,so,so*,so*}", "name", rg->name, "moved", (json_int_t)rg->all.moved, "moved_at",
 		       (json_int_t)rg->all.moved_ms, "managed", rg->managed, "admin_offline", rg->all.admin_offline, "suspended",
 		       rg_prop_bool(rg, "Suspend_automatic_recovery"), "why", rg->all.why ? rg->all.why : "", "reason", rg->all.reason,
-		       "nodes", nodes, "resources", resources, "findings", rg->all.findings ? findings_json(rgm, rg) : NULL);
+		       "nodes", nodes, "resources", resources, "findings", rg->all.findings ? findings_json(rgm, rg) : NULL, "bound", binding_json(rg));
 }
 
 /* ---- device groups ---- */
@@ -251,6 +252,7 @@ static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 
 	hash = hash_number(hash_text(hash, ju_str(rg->all.reason, "code", "")), json_object_size(rg->all.reason));
 	hash = hash_number(hash_number(hash_number(hash, rg->gen), rg->all.moved), rg->all.admin_offline);
+	hash = hash_number(hash_text(hash, rg->bound.places), 2 * (uint64_t)rg->bound.node + rg->bound.is_named);
 	for (size_t n = 0; n < rg->node_count; n++) {
 		uint32_t id = rg->nodelist[n];
 

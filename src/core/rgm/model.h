@@ -90,6 +90,9 @@ enum data_kind { DATA_NONE, DATA_WAIVED, DATA_FENCED_DISK, DATA_UNSEEN, DATA_DEC
 		 DATA_UNKNOWN_DISK, DATA_UNFENCED_DISK, DATA_KIND_COUNT };
 struct rg_data { enum data_kind kind; const struct rgm_rs *rs; char thing[80]; };       /* rs: has them; NULL: none */
 
+/* bindings.h.  node 0: the group is not bound.  places: with commas; as many as fit. */
+struct rg_binding { uint32_t node; const struct rgm_rs *rs; char places[256]; bool is_named; };
+
 /* On_off_switch, Monitored_switch: the value for all nodes, and the nodes where it differs. */
 struct rs_switch { bool all; nodeset on, off; };
 
@@ -166,6 +169,7 @@ struct rgm_rg {
 	struct rgm_rg *component;               /* groups that are connected have the same root; freeze.c */
 	unsigned       mark;                    /* scratch of a search */
 	struct rg_data data;                    /* by data_index() */
+	struct rg_binding bound;
 	struct rgm_rg *next_server;             /* in rgm.data.servers */
 	int64_t        online_ms;               /* when this member last saw the group come online */
 	nodeset        data_left_on;            /* absent nodes that were in its Nodelist when they were lost */

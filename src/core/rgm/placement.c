@@ -63,12 +63,16 @@ static const struct rt *missing_type(const struct rgm *rgm, const struct rgm_rg 
 /* Other groups can be online with disabled resources.  The users of a device group would then run without their disks. */
 static bool has_disabled_disks(const struct rgm_rg *rg, uint32_t id) { return rg_is_device_group(rg) && !rs_enabled(rg->rs[0], id); }
 
+static bool is_bound_elsewhere(const struct rgm_rg *rg, uint32_t id) { return rg->bound.node && rg->bound.node != id; }
+
 /* Why the node cannot run the group. */
 static enum reason_kind is_unable(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
 	const struct rt *missing = missing_type(rgm, rg, id);
 	enum node_state state = rgm->node[id].state;
 
+	if (is_bound_elsewhere(rg, id))
+		return why_not(why, REASON_BOUND, FIELDS(.detail = rg->bound.places, .node = rgm_node_name(rgm, rg->bound.node)));
 	if (state != NODE_UP)
 		return why_not(why, REASON_NODE_NOT_UP, FIELDS(.detail = state == NODE_JOINING ? "joining" : state == NODE_LOST ? "lost" : "down"));
 	if (rgm->node[id].stopped)
@@ -302,7 +306,8 @@ bool rg_only_lacks_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t
 bool rg_has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes)
 {
 	FOR_EACH_NODE(id, nodes & rg_nodelist(rg) & rgm_running_nodes(rgm) & ~(rgm->containers & rgm_draining_nodes(rgm)))
-		if (rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE && !rg_is_kept_off(rg, id) && !load_has_rival(rg, id))
+		if (rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE && !rg_is_kept_off(rg, id) && !load_has_rival(rg, id) &&
+		    !is_bound_elsewhere(rg, id))
 			return true;
 	return false;
 }
@@ -633,7 +638,7 @@ static nodeset switched_nodes(const struct rgm *rgm, const struct rgm_rg *rg, un
 	char why[WHY_NOT_SIZE];
 
 	for (uint32_t id = nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
-		if (is_excluded(rgm, rg, id, depth, why) || has_disabled_disks(rg, id) ||
+		if (is_excluded(rgm, rg, id, depth, why) || has_disabled_disks(rg, id) || is_bound_elsewhere(rg, id) ||
 		    (rg->all.on[id].state == RG_OFFLINE && load_exceeds(rgm, rg, id, true, why)))
 			left &= ~node_bit(id);
 	return left;

@@ -19,6 +19,7 @@
 #include "node/clusterd/jobs/boot_mounts.h"
 #include "node/clusterd/jobs/files.h"
 #include "node/clusterd/jobs/runners.h"
+#include "node/clusterd/jobs/writers.h"
 #include "node/clusterd/network/knocker.h"
 #include "node/clusterd/network/waker.h"
 #include "node/clusterd/rejoin.h"

@@ -85,8 +85,7 @@ struct node {
 	struct projects *projects;
 	struct space_watch *space;
 	struct files *files;
-	struct child *write_watcher;    /* NULL until a resource needs it */
-	uint64_t writers_digest;        /* of the tables that it knows */
+	struct writers *writers;        /* NULL until this node is a member */
 	struct upkeep *upkeep;
 	struct runners *runners;
 	int64_t client_counter;
@@ -120,7 +119,6 @@ void node_send(struct node *node, const json_t *message);
 
 /* footprints.c */
 void footprints_begin(struct node *node);
-void writers_look(struct node *node);
 void footprints_tell(struct node *node);        /* gives them to the engine, if they have changed */
 void footprints_log_strays(const struct node *node);    /* before a panic: they may be why the node cannot rejoin */
 uint32_t footprints_private_network(void *node);

@@ -122,15 +122,6 @@ void tag_signal_all(struct tag *tag, int signal)
 		tag_order(tag, SUPER_SIGNAL, signal);
 }
 
-json_t *strings_json(const struct strlist *list)
-{
-	json_t *array = json_array();
-
-	for (size_t i = 0; i < list->n; i++)
-		ju_push(array, ju_string(list->v[i]));
-	return array;
-}
-
 void tag_keep(const struct tag *tag)
 {
 	json_t *notes = json_array();

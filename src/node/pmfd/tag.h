@@ -57,7 +57,6 @@ void tag_gone(struct tag *tag);
 void tag_order(struct tag *tag, enum super_order_type type, int signal);
 /* Also reaches the processes below the level of the tag.  The tag must be stopping. */
 void tag_signal_all(struct tag *tag, int signal);
-json_t *strings_json(const struct strlist *list);
 /* Saves everything that tag_adopt() needs.  The supervisor knows the rest, which is needed to start the
  * command again. */
 void tag_keep(const struct tag *tag);

@@ -318,6 +318,34 @@ static void add_failed_start(struct search *s, const struct reason *reason, stru
 	add(s, DOWN, p);
 }
 
+static const char *tell_binding(struct search *s, const struct group_binding *bound)
+{
+	return text(s, "%s keeps its data in %s, %s %s.", bound->resource, bound->places,
+		    bound->is_named ? "under the name of" : "on a disk of", bound->node);
+}
+
+static void add_bound(struct search *s, const struct group_status *group)
+{
+	const struct group_binding *bound = &group->bound;
+
+	add(s, RISK,
+	    (struct draft){ text(s, "%s is bound to %s", bound->resource, bound->node),
+			    join(s, tell_binding(s, bound), "If that node fails, it waits for it."),
+			    sentence(s, bound->cure), .node = bound->node, .group = group->name,
+			    .of_many = "are bound to the nodes of their data" });
+}
+
+static void add_bound_and_down(struct search *s, const struct group_status *group)
+{
+	const struct group_binding *bound = &group->bound;
+
+	add(s, DOWN,
+	    (struct draft){ text(s, "%s waits for %s", group->name, bound->node), tell_binding(s, bound),
+			    text(s, "Start %s, or end its standby. To go on without these data: clresource set -p Local_files+=%s %s",
+				 bound->node, bound->places, bound->resource),
+			    .node = bound->node, .group = group->name, .of_many = "wait for the nodes of their data" });
+}
+
 /* The group should run, and is offline everywhere. */
 static void check_offline(struct search *s, const struct group_status *group)
 {
@@ -332,9 +360,12 @@ static void check_offline(struct search *s, const struct group_status *group)
 			   .command = row->subcommand ? group_command(s, group, row->subcommand) : NULL };
 	size_t absent_count;
 	const struct group_on_node *absent = absent_node(s, group, &absent_count);
+	const struct node_status *home = status_machine(s->status, group->bound.node);
 
 	if (absent && absent_count == group->nodes.n) {
 		blame_machine(s, s->stranded, absent, group);
+	} else if (group->has.bound && (!home->member || *home->standby)) {
+		add_bound_and_down(s, group);
 	} else if (!reason->has.offline) {
 		add(s, MOTION,
 		    (struct draft){ text(s, "%s waits to start", group->name),
@@ -373,6 +404,10 @@ static void check_takeover(struct search *s, const struct group_status *group)
 	size_t absent_count;
 	const struct group_on_node *absent = absent_node(s, group, &absent_count);
 
+	if (group->has.bound && group->nodes.n > 1) {
+		add_bound(s, group);
+		return;
+	}
 	if (group->suspended) {
 		add(s, RISK,
 		    (struct draft){ text(s, "%s would not fail over", name),
@@ -583,8 +618,7 @@ static void check_inspection(struct search *s, const struct group_status *group,
 	const char *g = group->name, *r = resource->name;
 
 	FOR_ALL(on, resource->nodes) {
-		const char *replaced = resource_finding(resource, on, "replaced"),
-			   *files = resource_finding(resource, on, "local_files");
+		const char *replaced = resource_finding(resource, on, "replaced");
 
 		if (replaced)
 			add(s, RISK,
@@ -597,21 +631,6 @@ static void check_inspection(struct search *s, const struct group_status *group,
 				    .node = on->node, .group = g,
 				    .command = text(s, "clresourcegroup restart -n %s %s", on->node, g),
 				    .of_many = "run programs that were replaced" });
-		_cleanup_free_ char *cure = files ? local_files_cure(group, r, files) : NULL;
-
-		if (files && group->nodes.n > 1)
-			add(s, RISK,
-			    (struct draft){ text(s, "%s has files that do not move with it", r),
-					    text(s,
-						 "It writes in %s, on a disk of %s alone. After a failover "
-						 "it has other files.",
-						 files, on->node),
-					    text(s,
-						 "Put them on a disk that moves: %s. If it does not need "
-						 "them, add them to the property Local_files of %s.",
-						 cure, r),
-					    .node = on->node, .group = g,
-					    .of_many = "have files that do not move with them" });
 	}
 }
 

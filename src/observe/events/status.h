@@ -25,7 +25,7 @@ const struct resource_on_node *resource_on(const struct resource_status *resourc
 
 bool group_runs_on(const struct status_reply *status, const struct group_on_node *on);  /* online there, perhaps in part, and the machine answers */
 bool resource_runs_on(const struct resource_on_node *on);
-/* What the monitor of a service that runs has seen on this node: "replaced" or "local_files" (api/dsdl/inspect.h).  NULL: nothing. */
+/* What the monitor of a service that runs has seen on this node: "replaced" (api/dsdl/inspect.h).  NULL: nothing. */
 const char *resource_finding(const struct resource_status *resource, const struct resource_on_node *on, const char *name);
 unsigned group_primaries(const struct status_reply *status, const struct group_status *group);  /* number of nodes where it runs */
 enum reason_kind group_why_offline(const struct group_status *group);

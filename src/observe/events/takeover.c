@@ -6,7 +6,6 @@
 #include "observe/events/status.h"
 
 #define HEARTBEAT_ADVISED_MS 10000
-#define PLAIN_IN_SHELL	     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./@+"
 
 /* The kinds of data for which a group waits until the second deadline. */
 static const struct {
@@ -140,31 +139,6 @@ char *takeover_why_unparkable(const struct status_reply *status)
 			 status->self, (double)status->takeover_time_ms / 1000, status->cannot_park);
 }
 
-char *local_files_cure(const struct group_status *group, const char *resource, const char *places)
-{
-	_cleanup_free_ char *storage = xasprintf("%s-fs", resource), *list = NULL;
-	_cleanup_(strlist_done) struct strlist given = { 0 }, plain = { 0 };
-
-	strlist_split(&given, places, ",");
-	FOR_ALL(item, given) {
-		const char *place = item + strspn(item, " ");
-
-		strlist_add(&plain, place[strspn(place, PLAIN_IN_SHELL)] ? "DIRECTORY" : place);
-	}
-	list = strlist_join(&plain, ",");
-	return xasprintf("cluster service set %s --data %s%s", resource, list,
-			 FIND(group->resources, name, storage) ? "" : " --size SIZE");
-}
-
-static bool has_local_files(const struct group_status *group)
-{
-	FOR_ALL(resource, group->resources)
-		FOR_ALL(on, resource->nodes)
-			if (resource_finding(resource, on, "local_files"))
-				return true;
-	return false;
-}
-
 const struct takeover *takeover_at_earliest(const struct status_reply *status,
 					    const struct group_status *group)
 {
@@ -172,6 +146,8 @@ const struct takeover *takeover_at_earliest(const struct status_reply *status,
 		group_data_read(ju_obj(status->group_data, group->name));
 	_cleanup_free_ char *cure = NULL;
 
+	if (group->has.bound)
+		return answer(0, "never", "it is bound to the node of its data", "");
 	if (status->fencing_required)
 		return answer(0, "when the node is fenced", "fencing_policy is required", "");
 	for (size_t i = 0; i < ARRAY_SIZE(waiting_kinds); i++)
@@ -180,8 +156,7 @@ const struct takeover *takeover_at_earliest(const struct status_reply *status,
 	if (streq(data->kind, "fenced_disk"))
 		return answer(status->takeover_time_ms, "after", "reservations protect its disks", "");
 	if (!data->json)
-		return answer(status->takeover_time_ms, "after",
-			      has_local_files(group) ? "its files do not move" : "no shared data", "");
+		return answer(status->takeover_time_ms, "after", "no shared data", "");
 	cure = xasprintf(FIND(status->device_groups, name, data->group)
 				 ? "cldevicegroup set -p takeover_after=Auto %s"
 				 : "clresourcegroup set -p Takeover_after=Auto %s",

@@ -13,7 +13,5 @@ char *takeover_text(const struct takeover *takeover);
 char *takeover_parking_advice(const struct status_reply *status);
 /* A sentence if the node that gave the status should park, but cannot; else NULL.  Caller frees. */
 char *takeover_why_unparkable(const struct status_reply *status);
-/* The command that lets files move with a service.  places: its finding "local_files".  Caller frees. */
-char *local_files_cure(const struct group_status *group, const char *resource, const char *places);
 /* A node of the group after whose loss its own data would wait for clnode confirm-off; NULL: none. */
 const struct node_status *takeover_awaits_person(const struct status_reply *status, const struct group_status *group);

@@ -39,6 +39,21 @@ bool roll_is_pending(const struct runner *r, const char *node)
 	return text_has_word(facts(r)->pending, ",", node);
 }
 
+bool roll_stops(const struct runner *r, const struct group_status *group, const char *node)
+{
+	return facts(r)->stops_bound && group->has.bound &&
+	       streq(status_machine(r->scene->status, group->bound.node)->name, node);
+}
+
+/* check-stop has shown that all other groups can leave. */
+static bool is_strict(const struct runner *r)
+{
+	FOR_ALL(group, r->scene->status->groups)
+		if (roll_stops(r, group, facts(r)->node))
+			return true;
+	return false;
+}
+
 static bool has_pending_node(const struct runner *r)
 {
 	return *facts(r)->pending;
@@ -120,11 +135,12 @@ static enum step_result judge_stop(struct runner *r, const char *node)
 			r, SCHA_ERR_STATE,
 			"without %s the cluster would wait for the system disk of %s; see cluster status",
 			node, verdict->waits_for_disks.v[0]);
-	if (verdict->stranded.n)
-		return runner_fail(r, SCHA_ERR_STATE,
-				   "without %s, group %s would not serve; give it another node or take it "
-				   "offline, and see clnode check-stop %s",
-				   node, verdict->stranded.v[0], node);
+	FOR_ALL(group, verdict->stranded)
+		if (!roll_stops(r, FIND(r->scene->status->groups, name, group) ?: &no_group_status, node))
+			return runner_fail(r, SCHA_ERR_STATE,
+					   "without %s, group %s would not serve; give it another node or take it "
+					   "offline, and see clnode check-stop %s",
+					   node, group, node);
 	return STEP_DONE;
 }
 
@@ -255,7 +271,8 @@ static enum step_result set_standby(struct runner *r, bool enabled)
 	const char *node = facts(r)->node;
 
 	return runner_request(r,
-			      ju_pack("{ss,ss,sb}", "op", "roll_standby", "node", node, "enabled", enabled),
+			      ju_pack("{ss,ss,sb,so*}", "op", "roll_standby", "node", node, "enabled", enabled, "strict",
+				      enabled && is_strict(r) ? json_true() : NULL),
 			      runner_text(r, "cluster roll: %s %s", enabled ? "standby" : "unstandby", node));
 }
 
@@ -267,7 +284,7 @@ static enum step_result drain(struct runner *r)
 	runner_say(r, "%s: moving its groups away", node);
 	return set_standby(r, true)
 		       ?: runner_request(r, ju_pack("{ss,ss,si,sb}", "op", "evacuate", "node", node, "seconds", 1,
-						    "yields", true), "cluster roll")
+						    is_strict(r) ? "strict" : "yields", true), "cluster roll")
 		       ?: roll_await_empty(r) ?: roll_await_proof(r);
 }
 

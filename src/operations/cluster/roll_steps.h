@@ -5,6 +5,8 @@
 
 /* ---- roll.c ---- */
 
+/* May the group be down during the turn of this node? */
+bool roll_stops(const struct runner *r, const struct group_status *group, const char *node);
 bool roll_is_pending(const struct runner *r, const char *node);
 
 /* ---- roll_waits.c; each fails if a fault lasts ---- */

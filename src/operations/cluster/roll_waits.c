@@ -69,7 +69,15 @@ enum step_result roll_await_node(struct runner *r)
 
 /* ---- groups ---- */
 
-/* Those that are managed and not switched off, with the device groups.  For _cleanup_list_. */
+static bool is_stopped_by_roll(const struct runner *r, const struct group_status *group)
+{
+	const struct node_status *home = status_machine(r->scene->status, group->bound.node);
+
+	return home->standby_by_roll && roll_stops(r, group, home->name);
+}
+
+/* Those that are managed, and that neither an administrator nor the roll has switched off, with the device
+ * groups.  For _cleanup_list_. */
 static struct group_status_list wanted_groups(const struct runner *r)
 {
 	struct group_status_list wanted = { 0 };
@@ -78,7 +86,7 @@ static struct group_status_list wanted_groups(const struct runner *r)
 		if (group_is_wanted(group))
 			LIST_ADD(wanted, group);
 	FOR_ALL(group, r->scene->status->groups)
-		if (group_is_wanted(group))
+		if (group_is_wanted(group) && !is_stopped_by_roll(r, group))
 			LIST_ADD(wanted, group);
 	return wanted;
 }
@@ -170,7 +178,7 @@ static bool needs_proof(const struct runner *r, const struct group_status *group
 		else if (roll_is_pending(r, machine))
 			return false;
 	}
-	return is_listed && count_expected(r, group);
+	return is_listed && !group->has.bound && count_expected(r, group);
 }
 
 /* Changes with each move and each restart, also if the clock has stepped back. */

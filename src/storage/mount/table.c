@@ -39,15 +39,6 @@ bool mount_line_has_disk(const struct mount_line *line)
 	return !mount_line_is_bind(line) && (line->device[0] == '/' || mount_device_is_tag(line->device));
 }
 
-bool path_is_in(const char *path, const char *directory)
-{
-	size_t n = strlen(directory);
-
-	while (n && directory[n - 1] == '/')
-		n--;
-	return strncmp(path, directory, n) == 0 && (path[n] == '/' || !path[n]);
-}
-
 int mount_point_check(char *path, struct err *err)
 {
 	size_t n = strlen(path);

@@ -6,6 +6,7 @@
 #pragma once
 #include "base/buf.h"
 #include "base/err.h"
+#include "base/paths.h"
 
 #define PATH_MOUNT_FAULT "/run/cluster/mount-fault"     /* from "cluster mount --all" for clusterd: the first error in a table */
 #define MOUNTS_MAX 64
@@ -44,7 +45,5 @@ int  mount_table_find(const char *text, const char *name, const char *point, str
 
 /* -EINVAL: not a full path below /, or not in its shortest form.  Trailing slashes are removed from path first. */
 int  mount_point_check(char *path, struct err *err);
-/* Is path in this directory, at any depth, or the directory itself? */
-bool path_is_in(const char *path, const char *directory);
 /* "a\040b" -> "a b", up to the first blank; caller frees.  The kernel writes paths in the same form. */
 char *mount_unescape(const char *text);

@@ -116,7 +116,7 @@ static void add_table(const char *table, const json_t *data, void *ctx)
 	struct snapshot_tables *t = ctx;
 	bool infrastructure = streq(table, "infrastructure");
 
-	if (infrastructure || text_after(table, "rgm_"))
+	if (infrastructure || text_after(table, "rgm_") || streq(table, SERVICE_TABLE))
 		ju_push(t->list, ju_pack("{ss,sI,so}", "table", table, "generation", (json_int_t)ccr_table_gen(t->ccr, table), "data",
 					 infrastructure ? placement_facts(data) : json_incref((json_t *)(uintptr_t)data)));
 }

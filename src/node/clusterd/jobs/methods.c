@@ -9,6 +9,7 @@
  *     a method makes a new update. */
 #include "base/clock.h"
 #include "base/denial.h"
+#include "node/clusterd/jobs/writers.h"
 #include "node/clusterd/node.h"
 
 #include <inttypes.h>
@@ -27,6 +28,7 @@
 #define REFUSED_MAX_MS 10000            /* a method fails if pmfd has refused it for this time */
 #define MONITORS_WAIT_MS 500            /* Monitor_start waits at most this long for services that are starting */
 #define PROJECT_WAIT_MS 1000            /* a start method waits at most this long until pmfd has the settings of its project */
+#define WRITERS_WAIT_MS 3000            /* the end of a Stop waits at most this long until the cluster knows its data */
 #define LEFT_MS 5000                    /* processes that remain after a stop method have this time to end by themselves */
 
 struct method {
@@ -42,6 +44,8 @@ struct method {
 	bool              kill;         /* the method still has to be killed */
 	struct footprint_window window; /* only if the run has a watch */
 	json_t           *ended;        /* its result, kept while we look at what it has done to the kernel */
+	uint64_t          ended_ms;
+	int64_t           ticket;       /* of writers_are_settled() */
 	json_t           *result;       /* kept while we ask pmfd for leftover processes, or search for a denial */
 	struct { uv_work_t work; int64_t since_ms; char *text; } denial;
 };
@@ -84,12 +88,28 @@ static struct footprint_watch *watch_of(const struct method *m)
 	return m->run->has.watch && !m->run->has.container ? m->methods->node->footprint : NULL;
 }
 
+/* Where a service has written decides whether its group may move.  A cluster that cannot record that must not keep the stop from ending. */
+static bool awaits_writers(struct method *m)
+{
+	struct node *node = m->methods->node;
+
+	if (!strieq(m->run->method, "Stop") || m->run->has.container || m->run->last || m->kill)
+		return false;
+	m->ended_ms = m->ended_ms ?: uv_now(node->loop);
+	if (writers_are_settled(node, m->run->rs, &m->ticket) || uv_now(node->loop) - m->ended_ms >= WRITERS_WAIT_MS)
+		return false;
+	step_soon(m->methods, RETRY_MS);
+	return true;
+}
+
 static void report_end(struct method *m)
 {
 	struct methods *methods = m->methods;
 	struct engine_update u;
 	struct method **link = &methods->running;
 
+	if (awaits_writers(m))
+		return;
 	if (watch_of(m) && !footprint_close(watch_of(m), &m->window, m->run->run))
 		return;
 	if (watch_of(m))

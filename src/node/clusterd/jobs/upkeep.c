@@ -1,6 +1,7 @@
 /* What this node does by itself a moment after the state of the cluster has changed. */
 #include "base/feature.h"
 #include "base/scan.h"
+#include "core/rgm/bindings.h"
 #include "core/rgm/guards.h"
 #include "node/clusterd/api/api.h"
 
@@ -41,6 +42,19 @@ static bool tell_guard(struct node *node)
 	return false;
 }
 
+/* A binding that has ended must not come back when Local_files is changed again. */
+static void forget_bindings(struct node *node)
+{
+	const struct ccr *ccr = engine_ccr(node->engine);
+	_cleanup_json_ json_t *table = NULL;
+
+	if (!cmm_is_president(engine_cmm(node->engine)) || ccr_table(ccr, PLAN_TABLE))
+		return;
+	table = json_copy((json_t *)ccr_table(ccr, SERVICE_TABLE));
+	if (bindings_prune(engine_rgm(node->engine), table))
+		node_request(node, ju_pack("{ss}", "op", "service_forget"));
+}
+
 static void on_turn(uv_timer_t *timer)
 {
 	struct node *node = timer->data;
@@ -48,6 +62,7 @@ static void on_turn(uv_timer_t *timer)
 	if (!engine_is_ready(node->engine) || node->off)
 		return;
 	node->upkeep->changes = rgm_changes(engine_rgm(node->engine));
+	forget_bindings(node);
 	if (!tell_guard(node))
 		(void)uv_timer_start(timer, on_turn, 10 * (uint64_t)UPKEEP_MS, 0);
 }

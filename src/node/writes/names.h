@@ -1,0 +1,13 @@
+/* Files that get a name without a write: by rename(), link() or symlink().  The kernel reports these with
+ * the handle of their directory, which not every file system has. */
+#pragma once
+#include <sys/fanotify.h>
+
+#include "base/buf.h"
+
+#define NAME_FLAGS  FAN_REPORT_DFID_NAME
+#define NAME_EVENTS (FAN_CREATE | FAN_MOVED_TO | FAN_ONDIR)
+
+/* Returns a descriptor of O_PATH; -1: the file is gone, or is a directory that was made empty.
+ * file_systems: a directory of each one that is watched. */
+int name_open(const struct fanotify_event_metadata *event, const struct strlist *file_systems);
