@@ -1,3 +1,4 @@
+#include "base/buf.h"
 #include "base/paths.h"
 
 #include <errno.h>
@@ -103,4 +104,12 @@ bool path_is_in(const char *path, const char *directory)
 	while (n && directory[n - 1] == '/')
 		n--;
 	return strncmp(path, directory, n) == 0 && (path[n] == '/' || !path[n]);
+}
+
+bool path_is_in_any(const char *path, const struct strlist *directories)
+{
+	for (size_t i = 0; i < directories->n; i++)
+		if (path_is_in(path, directories->v[i]))
+			return true;
+	return false;
 }

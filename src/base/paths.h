@@ -69,3 +69,5 @@ void daemon_ready(void);
 #define PATH_REJOIN_LOG     PATH_LOGS "/rejoin.log"
 /* Is the path that directory, or below it? */
 bool path_is_in(const char *path, const char *directory);
+struct strlist;
+bool path_is_in_any(const char *path, const struct strlist *directories);

@@ -11,10 +11,7 @@ static bool is_given(const struct cmdline *line, char option, const char *path)
 
 	FOR_ALL(list, line->values[(unsigned char)option])
 		strlist_split(&given, list, ",");
-	FOR_ALL(directory, given)
-		if (path_is_in(path, directory))
-			return true;
-	return false;
+	return path_is_in_any(path, &given);
 }
 
 static int check_local(const struct cmdline *line)

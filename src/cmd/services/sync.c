@@ -41,7 +41,7 @@ struct sync {
 	struct strlist differing; /* the others whose files would change */
 	struct strlist editors;	  /* those with edits that would be replaced */
 	struct strlist ahead;	  /* those with edits that stay */
-	size_t changes;
+	size_t changes, large;
 };
 
 static void sync_done(struct sync *s)
@@ -105,6 +105,9 @@ static void take_plan(struct sync *s, const char *node, const char *output)
 
 		(void)printf("%s: %s %s%s\n", node, path, change->change,
 			     change->is_edit ? " (it was edited there)" : "");
+		s->large += change->is_large;
+		if (change->is_large)
+			continue;
 		s->changes += !change->stays;
 		if (change->stays || change->is_edit)
 			add_once(change->stays ? &s->ahead : &s->editors, node);
@@ -187,7 +190,7 @@ static int show_difference(struct sync *s)
 
 	if (r != EXIT_OK)
 		return r;
-	if (!s->changes && !s->ahead.n)
+	if (!s->changes && !s->ahead.n && !s->large)
 		(void)puts("The other members have the same files.");
 	(void)fflush(stdout);
 	(void)show_notes(s, &s->self, &matched); /* the sync does not depend on them */
@@ -377,5 +380,9 @@ int cluster_service_sync(const struct cmdline *line)
 			(void)printf("%s: gets the files when it is back\n", node);
 	if (r == EXIT_OK && (is_suspect || group_status(&objects, s.service->group)->findings.n))
 		r = check_group(&s);
+	if (r == EXIT_OK && s.large)
+		r = command_failed(line, EXIT_STATE, what,
+				   "the other files are in place, but large ones still differ; copy them with "
+				   "rsync, or leave them out with cluster service set --exclude");
 	return r;
 }

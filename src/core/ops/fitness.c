@@ -11,6 +11,8 @@
 #include "core/rgm/obstacles.h"
 #include "core/rgm/placement.h"
 
+constexpr int SHARE_TIMEOUT_S = 60;
+
 /* The nodes where `group` would start, after it has stopped on a node where it works. */
 static nodeset new_nodes(const struct rgm_rg *group, const struct rgm_rg *switched, nodeset nodes)
 {
@@ -100,7 +102,33 @@ static int need_data_there(struct op *op, const struct rgm_rg *group, const stru
 	return op_fail(op, SCHA_ERR_STATE, "%s", text);
 }
 
-int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
+/* The node that serves gives its files to the others.  Its tool fails if a new node still has older ones. */
+static void share_files(struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u)
+{
+	struct rgm *rgm = rg->rgm;
+	uint32_t from = nodeset_next(
+		rg_nodes_in(rg, IN(RG_ONLINE)) & ~rgm->containers & ~rgm_impaired_nodes(rgm), 0);
+	_cleanup_(buf_done) struct buf order = { 0 };
+
+	if (!from || !(nodes & ~rgm->containers) || rgm->is_forecast || !rg_shares_files(rg))
+		return;
+	buf_puts(&order, "share to");
+	FOR_EACH_NODE(id, nodes & ~rgm->containers)
+		buf_printf(&order, " %s", rgm_node_name(rgm, id));
+	op_run(rgm, op,
+	       &(struct run){ .method = METHOD_COUNT,
+			      .program = TOOL,
+			      .mode = FILES_CHECK,
+			      .input = order.s,
+			      .rs = rg_service(rg)->name,
+			      .type = rg_service(rg)->rt->name,
+			      .rg = rg->name,
+			      .timeout = SHARE_TIMEOUT_S,
+			      .nodes = node_bit(from) },
+	       u);
+}
+
+int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u)
 {
 	_cleanup_list_ struct rg_list groups = rg_switched_along(rg);
 
@@ -112,6 +140,10 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 	FOR_ALL(group, groups)
 		FOR_EACH_NODE(id, new_nodes(group, rg, nodes) & rgm_hung_nodes(rg->rgm))
 			return refuse_hung_disk(op, group, id);
+	for (; !op->waiting && op->shared < groups.n; op->shared++)
+		share_files(op, groups.v[op->shared], new_nodes(groups.v[op->shared], rg, nodes), u);
+	if (op->waiting)
+		return OP_LATER;
 	/* A simulated check would always pass. */
 	if (!op->survey && !rg->rgm->is_forecast) {
 		FOR_ALL(group, groups) {

@@ -62,6 +62,7 @@ struct op {
 	uint64_t   patient_until_ms;    /* node_leave: end of the wait for absent nodes; 0: it has not waited */
 	uint64_t   incarnation;         /* node_leave: of that node, when the wait began */
 	bool       moves_disks;         /* device groups of the group were sent to its new nodes */
+	size_t     shared;              /* of a switch: so many of its groups have been asked to share their files */
 
 	/* giveover */
 	uint32_t   target;
@@ -102,6 +103,7 @@ struct run {
 	const char *mode;               /* of Validate: "-c" or "-u" */
 	int64_t     timeout;
 	json_t     *args;               /* NULL: none */
+	const char *input;              /* of a tool; NULL: that of the request */
 	bool        yields;             /* see struct rgm_run */
 	unsigned    number;             /* of one of several runs at a time, for survey_ran(); else 0 */
 	nodeset     nodes;              /* not used for Update, which runs where the resource is online */
@@ -239,7 +241,7 @@ struct rgm_decision by_hand(const struct rgm_rg *rg, const struct op *op, enum d
 /* Switches the group to nodes that the cluster has chosen for a request. */
 void decide_best_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, const char *text, struct core_update *u);
 /* fitness.c: may the group be switched to these nodes?  OP_LATER: they are being checked. */
-int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes);
+int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u);
 #define FILE_USER_TEXT "resource group %s is online and uses the cluster file system %s: switch it off first"
 #define BOUND_TO_NODE_TEXT "%s; to stop it meanwhile: clnode %s --strict"        /* binding_text(), and the subcommand */
 bool stop_failed(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg);        /* true: op_fail() was called */

@@ -289,7 +289,7 @@ static void on_ran(struct ops *ops, const struct message *message)
 	_cleanup_free_ char *id = xstrndup(ran->id, (size_t)(number - ran->id));
 	struct op *op = op_find(ops, id);
 	const struct rgm *rgm = ops->rgm;
-	const char *said = !ran->timed_out ? ran->output : ran->stuck ? ran->stuck : "";
+	const char *said = !ran->timed_out ? ran->tool_output ?: ran->output : ran->stuck ? ran->stuck : "";
 	_cleanup_free_ char *output = NULL;
 	uint32_t from = message_sender(rgm, message);
 
@@ -313,6 +313,9 @@ static void on_ran(struct ops *ops, const struct message *message)
 	if (op->phase == OP_VALIDATING) {
 		op_fail(op, SCHA_ERR_METHOD, "Validate %s on %s%s%.900s", ran->timed_out ? "timed out" : "refused the change",
 			rgm_node_name(rgm, from), *output ? ": " : "", output);
+	} else if (op->phase == OP_NEW) {       /* fitness.c */
+		op_fail(op, SCHA_ERR_STATE, "nothing was stopped, because %.900s, or switch with --force",
+			*output && !ran->timed_out ? output : "the files of the nodes could not be compared in time; try again");
 	} else if (op->phase == OP_CHECKING) {
 		op->refused |= node_bit(from);
 		op->target = 0;
@@ -418,6 +421,8 @@ void op_forget_nodes(const struct rgm *rgm, struct op *op)
 	if (!before)
 		return;
 	op->waiting &= ~rgm_hung_nodes(rgm);
+	if (op->phase == OP_NEW)
+		return;
 	if (op->phase != OP_CHECKING) {
 		note_left_out(rgm, op, before & ~op->waiting, "The change was made, but Update has not ended");
 	} else if (before != op->waiting) {
@@ -445,7 +450,8 @@ void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_u
 	const struct rgm_run message = {
 		.id = id, .method = run->method == METHOD_COUNT ? run->program : rt_method_names[run->method], .rs = run->rs, .type = run->type,
 		.rg = run->rg, .mode = run->mode, .timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, op, run), .yields = run->yields,
-		.tool_input = op->args.tool_input, .draft = op->whole && run->method == METHOD_VALIDATE ? op->whole->id : NULL,
+		.tool_input = run->input ?: op->args.tool_input,
+		.draft = op->whole && run->method == METHOD_VALIDATE ? op->whole->id : NULL,
 	};
 
 	op->waiting = op->asked = message.nodes;

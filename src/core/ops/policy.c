@@ -89,7 +89,7 @@ int start_group_remaster(struct rgm *rgm, struct op *op, struct core_update *u)
 	ideal = rg_ideal(rgm, rg);
 	if (!rg->managed || rg->all.admin_offline || !ideal)
 		return 0;
-	r = need_fit_nodes(op, rg, ideal);
+	r = need_fit_nodes(op, rg, ideal, u);
 	if (r == 0)
 		decide_best_nodes(op, rg, ideal, "remastered", u);
 	return r;

@@ -241,7 +241,7 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_NODE, "container %s does not run, or sc_ng_zones does not run in it",
 			       rgm_node_name(rgm, nodeset_next(down, 0)));
 	/* Run all checks before the device groups move, because their move stops the resource group. */
-	if (nodes && (r = need_fit_nodes(op, rg, nodes) ?: check_device_groups(rgm, op, rg, nodes) ?: check_nodes(rgm, op, rg, nodes, true)
+	if (nodes && (r = need_fit_nodes(op, rg, nodes, u) ?: check_device_groups(rgm, op, rg, nodes) ?: check_nodes(rgm, op, rg, nodes, true)
 			  ?: check_destination(rgm, op, rg, nodes) ?: bring_device_groups(rgm, op, rg, nodes, u)))
 		return r;
 	if (nodes ? check_nodes(rgm, op, rg, nodes, false) < 0 : (!preferred && check_off(op, rg) < 0))

@@ -63,6 +63,12 @@ static bool is_recovery(const struct rgm_rg *rg, uint32_t id, unsigned depth)
 	return !is_healthy(rg, id) || (!is_sent_away && has_fault_as_reason(rg, id));
 }
 
+bool stop_is_planned(const struct rgm_rg *rg)
+{
+	deps_index(rg->rgm);
+	return !is_recovery(rg, rg->rgm->self, LINK_DEPTH);
+}
+
 bool drain_is_wanted(const struct rgm_rg *rg)
 {
 	const struct rgm *rgm = rg->rgm;
@@ -73,8 +79,7 @@ bool drain_is_wanted(const struct rgm_rg *rg)
 	for (size_t i = 0; i < rg->rs_count; i++)
 		if (rg->rs[i]->here.restart || rg->rs[i]->here.running == METHOD_START)
 			return false;
-	deps_index(rgm);
-	return !is_recovery(rg, rgm->self, LINK_DEPTH);
+	return stop_is_planned(rg);
 }
 
 /* The other servers of the group may pass their clients on to it, so all wait.  A worker has no clients. */

@@ -10,6 +10,7 @@
 #define DRAIN "Drain" /* the name of that run */
 
 bool rg_has_drain_timeout(const struct rgm_rg *rg);
+bool stop_is_planned(const struct rgm_rg *rg); /* on this node: no failure is its cause */
 /* For the decision that stops the group on this node, before it changes the state. */
 bool drain_is_wanted(const struct rgm_rg *rg);
 bool drain_precedes_restart(const struct rgm_rs *rs); /* by an administrator */

@@ -2,10 +2,12 @@
 
 #include <errno.h>
 
+#include "base/feature.h"
 #include "base/paths.h"
 #include "base/shapes/cluster.h"
 #include "base/type_name.h"
 #include "core/rgm/data.h"
+#include "core/rgm/method_exec.h"
 #include "core/rgm/things.h"
 
 /* The swap, lock and backup files of vim, nano, Emacs and Kate. */
@@ -77,6 +79,39 @@ static void add_unit_or_container(const struct rgm_rs *rs, struct strlist *units
 					    .image = image }));
 }
 
+static void add_web_server(const struct rgm_rs *rs, json_t *list)
+{
+	_cleanup_free_ char *unit = unit_name(rs);
+	const char *directory = prop(rs, "Confdir_list");
+	bool is_apache = rt_name_matches(rs->rt->name, "SUNW.apache") || streq(unit ?: "", "apache2.service");
+
+	if (!is_apache && !rt_name_matches(rs->rt->name, "PARHELION.nginx") &&
+	    !streq(unit ?: "", "nginx.service"))
+		return;
+	ju_push(list, group_web_server_json(&(struct group_web_server){
+			      .is_apache = is_apache,
+			      .directory = *directory ? directory
+					   : is_apache ? "/etc/apache2"
+						       : "/etc/nginx" }));
+}
+
+static void add_sharing(const struct rgm_rg *rg, json_t *files)
+{
+	json_t *web = json_array(), *validators = json_array();
+
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		const struct rgm_rs *rs = rg->rs[i];
+
+		add_web_server(rs, web);
+		if (rs->rt->methods[METHOD_VALIDATE] && (*prop(rs, "Confdir_list") || *prop(rs, "Validate_command")))
+			ju_push(validators, ju_pack("{so}", "argv",
+						    method_argv(rg->rgm, rs->rt, METHOD_VALIDATE, rs->name, rg->name)));
+	}
+	ju_set_bool(files, "shared", true);
+	ju_set_new(files, "web", web);
+	ju_set_new(files, "validators", validators);
+}
+
 /* Only one node has the files of storage that moves. */
 static void add_storage(const struct rgm_rs *rs, struct strlist *ret)
 {
@@ -115,6 +150,11 @@ bool rg_has_files(const struct rgm_rg *rg)
 		return false;
 	add_implied(rg, &known, list);
 	return known.n || json_array_size(list) || *rg_prop(rg, "Compared_files");
+}
+
+bool rg_shares_files(const struct rgm_rg *rg)
+{
+	return level_has(rg->rgm->level, FEATURE_SHARED_FILES) && rg_has_files(rg);
 }
 
 const struct rgm_rs *rg_service(const struct rgm_rg *rg)
@@ -168,6 +208,8 @@ json_t *rgm_group_files(const struct rgm *rgm, const char *group)
 	json = group_files_json(&files);
 	ju_set_new(json, "commands", list);
 	ju_set_new(json, "containers", containers);
+	if (level_has(rgm->level, FEATURE_SHARED_FILES))
+		add_sharing(rg, json);
 	strlist_done(&files.units);
 	strlist_done(&files.chosen);
 	strlist_done(&files.known);

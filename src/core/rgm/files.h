@@ -16,6 +16,7 @@
 #define FILES_MISSED "missed the last sync"
 
 bool rg_has_files(const struct rgm_rg *rg);
+bool rg_shares_files(const struct rgm_rg *rg); /* they become the common version without a sync */
 /* The resource that stands for the group in findings: the service of that name, or else the last one. */
 const struct rgm_rs *rg_service(const struct rgm_rg *rg);
 /* Checks a value of Compared_files. */

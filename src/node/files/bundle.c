@@ -164,3 +164,16 @@ int bundle_fetch(const char *group, const char *id, const struct file_bundle **r
 		    : err_set(err, -ENOENT, "no member gives this node the files of the sync%s%s",
 			      why.code ? ": " : "; repeat it on a node that has them", why.text);
 }
+
+int newest_bundle(const char *group, char **ret, struct err *err)
+{
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
+	struct err why = { 0 };
+	scha_err_t e =
+		ASK_READ("GetTable", ju_pack("{ss}", "table", SERVICE_TABLE), get_table_reply, &table, &why);
+
+	if (e != SCHA_ERR_NOERR && e != SCHA_ERR_INVAL /* the table does not exist yet */)
+		return err_set(err, -EIO, "%s", why.text);
+	*ret = xstrdup(synced_bundle(table ? table->data : NULL, group));
+	return 0;
+}

@@ -23,3 +23,5 @@ const struct file_bundle *bundle_read(const char *group, const char *id);
 int bundle_fetch(const char *group, const char *id, const struct file_bundle **ret, struct err *err);
 int bundle_keep(const char *group, const char *id, const json_t *bundle, struct err *err);
 bool bundle_id_is_valid(const char *id);
+/* The id of the last sync; "": there was none.  Caller frees. */
+int newest_bundle(const char *group, char **ret, struct err *err);

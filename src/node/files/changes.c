@@ -8,7 +8,9 @@ int comparison_read(struct comparison *c, struct err *err)
 {
 	c->present = json_object();
 	FOR_ALL(root, c->wanted->roots) {
-		int r = tree_add(c->present, root, &c->wanted->excluded, NULL, err);
+		int r = tree_is_large(c->wanted->entries, root)
+				? tree_add_large(c->present, root, &c->wanted->excluded, err)
+				: tree_add(c->present, root, &c->wanted->excluded, NULL, err);
 
 		if (r < 0)
 			return r;
@@ -65,11 +67,18 @@ static bool covers(const struct file_bundle *bundle, const char *path)
 	return false;
 }
 
+static bool is_large(const struct comparison *c, const char *path)
+{
+	return tree_is_large(c->present, path) || tree_is_large(c->wanted->entries, path);
+}
+
 /* The aspects that the bundle would change.  An entry without attributes says nothing about them. */
 static unsigned wanted_aspects(const struct comparison *c, const char *path)
 {
 	_cleanup_shape_ const struct file_entry *wanted = tree_entry(c->wanted->entries, path);
 
+	if (is_large(c, path))
+		return 0;
 	return tree_difference(c->present, c->wanted->entries, path) &
 	       ~(wanted->attributes ? 0u : ASPECT_ATTRIBUTES);
 }
@@ -129,6 +138,17 @@ void changed_paths(const struct comparison *c, struct strlist *ret, struct strli
 				    path);
 }
 
+void large_paths(const struct comparison *c, struct strlist *ret)
+{
+	_cleanup_(strlist_done) struct strlist paths = { 0 };
+
+	paths_of_both(c->present, c->wanted->entries, &paths);
+	FOR_ALL(path, paths)
+		if (is_large(c, path) && tree_difference(c->present, c->wanted->entries, path) &&
+		    !(ret->n && path_is_in(path, ret->v[ret->n - 1])))
+			strlist_add(ret, path);
+}
+
 const char *change_text(const struct comparison *c, const char *path)
 {
 	_cleanup_shape_ const struct file_entry *is = tree_entry(c->present, path),
@@ -169,6 +189,21 @@ bool needs_force(const struct comparison *c, const char *path)
 	       mtime_of(c->present, path) > source_mtime(c, path);
 }
 
+bool is_older(const struct comparison *c, const char *path)
+{
+	if (!has(c->present, path) || (covers(c->last, path) && !is_large(c, path) && !is_edited(c, path)))
+		return true;
+	return mtime_of(c->present, path) <= source_mtime(c, path);
+}
+
+/* Without a common version, only a person can tell an old file from one that the source has never had. */
+static bool may_be_own(const struct comparison *c, const char *path)
+{
+	_cleanup_shape_ const struct file_entry *is = tree_entry(c->present, path);
+
+	return needs_force(c, path) || (streq(is->kind, KIND_FILE) && !has(c->wanted->entries, path));
+}
+
 /* A new node has the files of its installation, which are younger than the bundle, but no edits. */
 bool is_later_edit(const struct comparison *c, const char *path)
 {
@@ -176,7 +211,7 @@ bool is_later_edit(const struct comparison *c, const char *path)
 
 	if (covers(c->last, path))
 		return is_edited(c, path) && (is_younger || !c->wanted->force);
-	return c->last && is_younger;
+	return (c->last && is_younger) || (c->is_unasked && may_be_own(c, path));
 }
 
 /* ---- a sync from a node that has missed one ---- */
@@ -234,15 +269,24 @@ int merge_missed(const struct comparison *c, const struct file_bundle *own, stru
 	return 0;
 }
 
-void edited_roots(const struct file_bundle *own, const struct file_bundle *last, struct strlist *ret)
+void edited_paths(const struct file_bundle *own, const struct file_bundle *last, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist paths = { 0 };
 
 	paths_of_both(own->entries, last->entries, &paths);
 	FOR_ALL(path, paths)
 		if (tree_difference(own->entries, last->entries, path) && covers(own, path) &&
-		    covers(last, path))
-			FOR_ALL(root, own->roots)
-				if (path_is_in(path, root) && !strlist_has(ret, root))
-					strlist_add(ret, root);
+		    !tree_is_large(own->entries, path) && !tree_is_large(last->entries, path))
+			strlist_add(ret, path);
+}
+
+void edited_roots(const struct file_bundle *own, const struct file_bundle *last, struct strlist *ret)
+{
+	_cleanup_(strlist_done) struct strlist paths = { 0 };
+
+	edited_paths(own, last, &paths);
+	FOR_ALL(path, paths)
+		FOR_ALL(root, own->roots)
+			if (covers(last, path) && path_is_in(path, root) && !strlist_has(ret, root))
+				strlist_add(ret, root);
 }

@@ -31,9 +31,7 @@ bool path_is_installed(const char *path)
 	return false;
 }
 
-/* Containers often mount these, and packages list some.  A sync must not copy them unless the user says so.
- */
-static bool belongs_to_node(const char *path)
+bool belongs_to_node(const char *path)
 {
 	static const char *const own[] = {
 		FILES_OF_NODE, "/etc/fstab",	   "/etc/group",	  "/etc/gshadow",

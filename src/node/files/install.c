@@ -306,7 +306,7 @@ static int flush_edit(struct work *w, const char *path)
 	return 0;
 }
 
-int flush_edits(const struct comparison *c, struct err *err)
+static int flush_edits(const struct comparison *c, struct err *err)
 {
 	const json_t *last = (c->last ?: &no_file_bundle)->entries;
 	_cleanup_json_ json_t *both = json_copy(c->present);
@@ -319,4 +319,13 @@ int flush_edits(const struct comparison *c, struct err *err)
 		if (tree_difference(c->present, last, path) && flush_edit(&w, path) < 0)
 			return -EIO;
 	return 0;
+}
+
+/* An edit that a power cut took back would look like a new one, and the status would advise to spread it. */
+int keep_edits(const char *group, const struct file_bundle *own, struct err *err)
+{
+	_cleanup_free_ char *installed = store_installed(group);
+	_cleanup_shape_ const struct file_bundle *last = bundle_read(group, installed);
+
+	return flush_edits(&(struct comparison){ own, last, own->entries }, err);
 }

@@ -5,5 +5,5 @@
  * or NULL; caller frees. */
 int install_paths(const char *group, const struct comparison *c, const struct strlist *paths, char **ret_kept,
 		  struct err *err);
-/* Writes the paths of this node that are not as in c->last to its disk.  c->wanted has their roots. */
-int flush_edits(const struct comparison *c, struct err *err);
+/* Writes the paths of `own` that are not as in the last sync to the disk. */
+int keep_edits(const char *group, const struct file_bundle *own, struct err *err);

@@ -12,6 +12,7 @@
 #include "base/slow_timer.h"
 #include "core/ops/service_state.h"
 #include "node/files/bundle.h"
+#include "node/files/share.h"
 
 #define SEEN	 "/run/cluster/files-seen.json"
 #define ANSWERS	 "/run/cluster/files-answers.json"
@@ -88,9 +89,13 @@ int look_for_changes(char *const *groups, struct err *err)
 	if (pmf_key_read(&key, err) < 0)
 		return -EIO;
 	tell_alerts(before, now, &key);
+	if (!freopen("/dev/null", "w", stdout)) /* clusterd reads only that line */
+		return err_set(err, -errno, "cannot open /dev/null: %s", strerror(errno));
 	for (; *groups; groups++)
-		if (is_due(before, now, answers, *groups, &key))
+		if (is_due(before, now, answers, *groups, &key)) {
+			(void)share(*groups, "changed", NULL); /* the check reports what still differs */
 			ju_push(due, ju_string(*groups));
+		}
 	if (json_array_size(due) &&
 	    ask_cluster(ASK_CLUSTER("Request"),
 			ju_pack("{s{ss,sO}}", "request", "op", "cluster_check", "names", due), ASK_TIMEOUT_MS,

@@ -1,6 +1,5 @@
 /* service_files GROUP "ORDER [ARGUMENT]", or service_files --look GROUP...  See README.md. */
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 
 #include "api/lib/ask.h"
@@ -9,6 +8,8 @@
 #include "node/files/bundle.h"
 #include "node/files/install.h"
 #include "node/files/look.h"
+#include "node/files/receive.h"
+#include "node/files/share.h"
 
 #define LISTED_BYTES 40000 /* a tool may print 64 KiB */
 
@@ -18,19 +19,6 @@ static void print(json_t *json /* taken */)
 
 	json_decref(json);
 	(void)puts(line);
-}
-
-/* The id of the last sync; "": there was none.  Caller frees. */
-static int newest_bundle(const char *group, char **ret, struct err *err)
-{
-	_cleanup_shape_ const struct get_table_reply *table = NULL;
-	scha_err_t e =
-		ASK_READ("GetTable", ju_pack("{ss}", "table", SERVICE_TABLE), get_table_reply, &table, err);
-
-	if (e != SCHA_ERR_NOERR && e != SCHA_ERR_INVAL /* the table does not exist yet */)
-		return -EIO;
-	*ret = xstrdup(synced_bundle(table ? table->data : NULL, group));
-	return 0;
 }
 
 static void observe(const char *subject, const char *value)
@@ -111,16 +99,7 @@ static int catch_up(const char *group, const struct file_bundle *own, struct err
 	return merge_missed(&(struct comparison){ missed, last, own->entries }, own, err);
 }
 
-/* An edit that a power cut took back would look like a new one, and the status would advise to spread it. */
-static int keep_edits(const char *group, const struct file_bundle *own, struct err *err)
-{
-	_cleanup_free_ char *installed = store_installed(group);
-	_cleanup_shape_ const struct file_bundle *last = bundle_read(group, installed);
-
-	return flush_edits(&(struct comparison){ own, last, own->entries }, err);
-}
-
-/* A path that this node lacks would be removed on all others.  Prints the id. */
+/* Prints the id. */
 static int pack(const char *group, const char *how, struct err *err)
 {
 	_cleanup_(group_tree_done) struct group_tree t = { 0 };
@@ -132,9 +111,10 @@ static int pack(const char *group, const char *how, struct err *err)
 	if (r < 0)
 		return r;
 	FOR_ALL(root, t.group->files.chosen)
-		if (faccessat(AT_FDCWD, root, F_OK, AT_SYMLINK_NOFOLLOW) < 0)
-			return err_set(err, -ENOENT,
-				       "this node has no %s; run the command on the node that has it", root);
+		if (tree_is_large(t.tree, root))
+			return too_large(root, err);
+	if (need_chosen_roots(&t, err) < 0)
+		return -ENOENT;
 	if (!t.roots.n)
 		return err_set(err, -ENOENT,
 			       "the service has no files to compare on this node; name them with cluster "
@@ -153,36 +133,22 @@ static int drop(const char *group, const char *id, struct err *err)
 	return unlink(path) < 0 ? err_set(err, -errno, "cannot remove %s: %s", path, strerror(errno)) : 0;
 }
 
-static void comparison_done(struct comparison *c)
-{
-	shape_free(c->wanted);
-	shape_free(c->last);
-	json_decref(c->present);
-}
-
-static int compare(const char *group, const char *id, struct comparison *c, struct strlist *ret_paths,
-		   struct strlist *ret_staying, struct err *err)
-{
-	_cleanup_free_ char *installed = store_installed(group);
-	int r = bundle_fetch(group, id, &c->wanted, err) ?: comparison_read(c, err);
-
-	c->last = bundle_read(group, installed);
-	if (r == 0)
-		changed_paths(c, ret_paths, ret_staying);
-	return r;
-}
-
 /* Prints FileChanges. */
 static int plan(const char *group, const char *id, struct err *err)
 {
 	_cleanup_(comparison_done) struct comparison c = { 0 };
-	_cleanup_(strlist_done) struct strlist paths = { 0 }, staying = { 0 };
+	_cleanup_(strlist_done) struct strlist paths = { 0 }, staying = { 0 }, large = { 0 };
 	_cleanup_json_ json_t *list = json_array();
 	size_t bytes = 0;
 	int r = compare(group, id, &c, &paths, &staying, err);
 
 	if (r < 0)
 		return r;
+	large_paths(&c, &large);
+	FOR_ALL(path, large)
+		if ((bytes += strlen(path) + 100) < LISTED_BYTES)
+			ju_push(list, file_change_json(&(struct file_change){
+					      .path = path, .change = "differs, but is too large to be copied", .is_large = true }));
 	for (int edits = 1; edits >= 0; edits--)
 		FOR_ALL(path, paths)
 			if (needs_force(&c, path) == edits && (bytes += strlen(path) + 80) < LISTED_BYTES)
@@ -202,45 +168,8 @@ static int plan(const char *group, const char *id, struct err *err)
 							: "stays away, because only that node has removed it",
 					.stays = true }));
 	print(ju_pack("{sO,sI}", "changes", list, "unlisted",
-		      (json_int_t)(paths.n + staying.n - json_array_size(list))));
+		      (json_int_t)(paths.n + staying.n + large.n - json_array_size(list))));
 	return 0;
-}
-
-/* A slow order must not undo a later sync. */
-static int check_is_newest(const char *group, const char *id, struct err *err)
-{
-	_cleanup_free_ char *newest = NULL;
-
-	if (newest_bundle(group, &newest, err) < 0)
-		return -EIO;
-	return streq(newest, id) ? 0 : err_set(err, -ECANCELED, "a later sync has replaced this one");
-}
-
-/* -ECANCELED: a repetition would change nothing. */
-static int install(const char *group, const char *id, struct err *err)
-{
-	_cleanup_close_ int lock = store_lock(group, err);
-	_cleanup_free_ char *installed = store_installed(group), *kept = NULL;
-	_cleanup_(comparison_done) struct comparison c = { 0 };
-	_cleanup_(strlist_done) struct strlist paths = { 0 }, staying = { 0 };
-	int r;
-
-	if (lock < 0 || streq(installed, id))
-		return MIN(lock, 0);
-	r = check_is_newest(group, id, err) ?: compare(group, id, &c, &paths, &staying, err);
-	r = r ?: bundle_keep(group, id, c.wanted->json, err);
-	FOR_ALL(path, paths)
-		if (r == 0 && is_later_edit(&c, path))
-			r = err_set(
-				err, -ECANCELED,
-				"%s was edited on this node, so it keeps all its files; run cluster service "
-				"sync --force on the node with the right ones",
-				path);
-	r = r ?: install_paths(group, &c, &paths, &kept, err) ?: store_set_installed(group, id, err);
-	if (r == 0 && paths.n)
-		(void)printf("%zu changed as on %s%s%s", paths.n, c.wanted->node,
-			     kept ? "; the old versions are in " : "", kept ?: "");
-	return r;
 }
 
 static int obey(const char *group, const char *text, struct err *err)
@@ -250,7 +179,8 @@ static int obey(const char *group, const char *text, struct err *err)
 		int (*run)(const char *group, const char *argument, struct err *err);
 		bool takes_id;
 	} orders[] = { { "digest", digest },   { "notes", notes },     { "pack", pack },
-		       { "drop", drop, true }, { "plan", plan, true }, { "install", install, true } };
+		       { "drop", drop, true }, { "plan", plan, true }, { "install", install, true },
+{ "follow", follow, true }, { "share", share } };
 
 	for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
 		const char *rest = text_after(text, orders[i].word);

@@ -1,13 +1,17 @@
 #include "node/files/roots.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <sys/stat.h>
 
 #include "api/dsdl/inspect.h"
+#include "api/dsdl/local_files.h"
 #include "api/lib/ask.h"
+#include "base/paths.h"
 #include "base/scan.h"
 #include "core/rgm/files.h"
 #include "node/files/implied.h"
+#include "node/files/web.h"
 #include "storage/mount/table.h"
 
 /* in_path: a name without "/" is a program, not a file of the directory.  Caller frees. */
@@ -53,6 +57,14 @@ static void add_script(const struct group_command *command, struct strlist *ret)
 		strlist_add(ret, path);
 }
 
+int too_large(const char *root, struct err *err)
+{
+	return err_set(err, -EFBIG,
+		       "with %s the service has more than %u MiB or %u files, which is too much for "
+		       "configuration; exclude some, or keep them with --data",
+		       root, TREE_BYTES_MAX >> 20, TREE_FILES_MAX);
+}
+
 /* If the root is a link, what it leads to counts, too. */
 static int add_root(struct group_tree *t, const char *given, const struct pmf_key *key, struct err *err)
 {
@@ -71,11 +83,18 @@ static int add_root(struct group_tree *t, const char *given, const struct pmf_ke
 		r = tree_add(own, real, excluded, &t->omissions, err);
 	if (r < 0 || !json_object_size(own))
 		return r;
+	if (!t->group->files.shared && tree_has_large(own))
+		return too_large(root, err);
 	r = tree_add(t->tree, root, excluded, NULL, err)
 		    ?: real ? tree_add(t->tree, real, excluded, NULL, err)
 			    : 0;
 	if (r < 0)
 		return r;
+	if (!t->group->files.shared && tree_is_large(t->tree, real ?: root)) {
+		json_object_del(t->tree, root);
+		json_object_del(t->tree, real ?: root);
+		return too_large(root, err);
+	}
 	strlist_add(&t->roots, root);
 	if (real)
 		strlist_add(&t->roots, real);
@@ -114,6 +133,52 @@ static int add_container(struct group_tree *t, const struct group_container *con
 	return 0;
 }
 
+/* A start page of one line that names its node shows which node serves. */
+static void exclude_test_pages(struct group_tree *t, const char *directory)
+{
+	FOR_NAMES(name, "%s", directory) {
+		char text[200];
+		ssize_t n = text_after(name, "index.") ? scan_text(text, sizeof text, "%s/%s", directory, name) : 0;
+
+		if (n > 0 && (size_t)n < sizeof text - 1 && strcspn(text, "\n") + 1 >= (size_t)n &&
+		    text_has_word(text, " \n<>.,!", t->group->self)) {
+			strlist_take(&t->excluded, xasprintf("%s/%s", directory, name));
+			omissions_add(&t->omissions, t->excluded.v[t->excluded.n - 1],
+				      "names its node, so it is neither compared nor copied");
+		}
+	}
+}
+
+/* A path on shared storage is not touched: it may hang. */
+static bool is_new_root(const struct group_tree *t, const struct strlist *known, const char *path)
+{
+	return !path_is_in_any(path, known) && !belongs_to_node(path) && !strstr(path, "//") && !tree_excludes(&t->excluded, path) &&
+	       path_is_local(path);
+}
+
+/* The pages come last, so that their size does not keep a certificate from being copied. */
+static void add_web_servers(struct group_tree *t, struct strlist *known)
+{
+	_cleanup_(strlist_done) struct strlist pages = { 0 }, files = { 0 };
+
+	FOR_ALL(server, t->group->files.web)
+		web_server_files(server, &pages, &files);
+	FOR_ALL(path, files)
+		if (is_new_root(t, known, path))
+			strlist_add(known, path);
+	strlist_sort(&pages);
+	FOR_ALL(given, pages) {
+		_cleanup_free_ char *path = xstrndup(given, strlen(given) - text_ends_with(given, "/"));
+
+		if (!*path || !is_new_root(t, known, path))
+			continue;
+		strlist_add(known, path);
+		strlist_add(&t->pages, path);
+		strlist_take(&t->pages, realpath(path, NULL) ?: xstrdup(path));
+		exclude_test_pages(t, t->pages.v[t->pages.n - 1]);
+	}
+}
+
 static int find_known(struct group_tree *t, bool with_images, json_t *answers, struct strlist *ret,
 		      struct err *err)
 {
@@ -127,6 +192,7 @@ static int find_known(struct group_tree *t, bool with_images, json_t *answers, s
 		r = r ?: unit_files(unit, answers, ret, err);
 	FOR_ALL(container, t->group->files.containers)
 		r = r ?: add_container(t, container, with_images, answers, ret, err);
+	add_web_servers(t, ret);
 	return r;
 }
 
@@ -169,6 +235,7 @@ void group_tree_done(struct group_tree *t)
 	strlist_done(&t->omissions.patterns);
 	strlist_done(&t->excluded);
 	strlist_done(&t->roots);
+	strlist_done(&t->pages);
 }
 
 static void note_entry(struct group_tree *t, const char *path)
@@ -176,7 +243,9 @@ static void note_entry(struct group_tree *t, const char *path)
 	_cleanup_shape_ const struct file_entry *entry = tree_entry(t->tree, path);
 	_cleanup_free_ char *real = streq(entry->kind, KIND_LINK) ? realpath(path, NULL) : NULL;
 
-	if (real && !json_object_get(t->tree, real) && !path_is_installed(real) &&
+	if (streq(entry->kind, KIND_LARGE))
+		omissions_add(&t->omissions, path, "is too large to be copied, so it is only compared");
+	if (real && !json_object_get(t->tree, real) && !tree_is_large(t->tree, real) && !path_is_installed(real) &&
 	    !path_is_in(real, "/dev") && !tree_excludes(&t->excluded, real))
 		omissions_add(&t->omissions, path, "is a link whose target is neither compared nor copied");
 }
@@ -195,4 +264,13 @@ void group_tree_notes(struct group_tree *t, struct strlist *ret)
 		strlist_take(ret, more ? xasprintf("%s (and %zu more) %s", paths[0], more, reason)
 				       : xasprintf("%s %s", paths[0], reason));
 	}
+}
+
+int need_chosen_roots(const struct group_tree *t, struct err *err)
+{
+	FOR_ALL(root, t->group->files.chosen)
+		if (faccessat(AT_FDCWD, root, F_OK, AT_SYMLINK_NOFOLLOW) < 0)
+			return err_set(err, -ENOENT,
+				       "this node has no %s; run the command on the node that has it", root);
+	return 0;
 }

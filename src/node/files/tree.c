@@ -17,6 +17,7 @@
 #include "base/psk.h"
 #include "base/text.h"
 #include "node/files/attributes.h"
+#include "node/files/large.h"
 
 #define DEPTH_MAX    64
 #define DIGEST_BYTES 12
@@ -63,14 +64,6 @@ static void note_patterns(struct walk *w, const char *path)
 			strlist_add(&w->omissions->patterns, pattern);
 }
 
-static int too_large(struct walk *w, const char *path)
-{
-	return err_set(w->err, -EFBIG,
-		       "with %s the service has more than %u MiB or %u files, which is too much for "
-		       "configuration; exclude some, or keep them with --data",
-		       path, TREE_BYTES_MAX >> 20, TREE_FILES_MAX);
-}
-
 static int cannot_read(struct walk *w, const char *path)
 {
 	return err_set(w->err, -errno, "cannot read %s: %s", path, strerror(errno));
@@ -84,7 +77,7 @@ static int read_content(struct walk *w, int fd, const char *path, struct buf *re
 	while ((n = read(fd, part, sizeof part)) > 0) {
 		buf_add(ret, part, (size_t)n);
 		if (w->bytes + ret->len > TREE_BYTES_MAX)
-			return too_large(w, path);
+			return -EFBIG;
 	}
 	return n < 0 ? cannot_read(w, path) : 0;
 }
@@ -130,6 +123,18 @@ static void add_entry(struct walk *w, const char *path, const struct stat *st, c
 
 	ju_set_new(w->found, path, file_entry_json(&entry));
 	w->bytes += data->len;
+}
+
+int tree_add_large(json_t *tree, const char *root, const struct strlist *excluded, struct err *err)
+{
+	_cleanup_free_ char *digest = NULL;
+	struct file_entry entry = { .kind = KIND_LARGE, .user = "", .group = "" };
+	int r = large_digest(root, excluded, &digest, &entry.mtime, err);
+
+	entry.data = digest;
+	if (r == 0 && entry.mtime)
+		ju_set_new(tree, root, file_entry_json(&entry));
+	return r;
 }
 
 static int visit(struct walk *w, int dir_fd, const char *name, const char *path, unsigned depth);
@@ -182,7 +187,9 @@ static int visit(struct walk *w, int dir_fd, const char *name, const char *path,
 	if (!text_is_utf8(path))
 		return err_set(w->err, -EILSEQ, "the name %s is not UTF-8; rename or exclude it", path);
 	if (++w->files > TREE_FILES_MAX || depth > DEPTH_MAX)
-		return too_large(w, path);
+		return -EFBIG;
+	if (S_ISREG(st.st_mode) && st.st_size > TREE_BYTES_MAX)
+		return tree_add_large(w->found, path, w->excluded, w->err);
 	if (S_ISLNK(st.st_mode))
 		buf_add(&data, target,
 			(size_t)MAX(readlinkat(dir_fd, name, target, sizeof target), (ssize_t)0));
@@ -218,7 +225,29 @@ int tree_add(json_t *tree, const char *root, const struct strlist *excluded, str
 	r = visit(&w, AT_FDCWD, root, root, 0);
 	if (r == 0)
 		json_object_update(tree, found);
-	return r;
+	return r == -EFBIG ? tree_add_large(tree, root, excluded, err) : r;
+}
+
+bool tree_is_large(const json_t *tree, const char *path)
+{
+	_cleanup_free_ char *above = xstrdup(path);
+	_cleanup_shape_ const struct file_entry *entry = NULL;
+
+	while (*above && !json_object_get(tree, above))
+		*strrchr(above, '/') = '\0';
+	entry = tree_entry(tree, above);
+	return streq(entry->kind, KIND_LARGE);
+}
+
+bool tree_has_large(const json_t *tree)
+{
+	const char *path;
+	json_t *entry;
+
+	json_object_foreach((json_t *)tree, path, entry)
+		if (tree_is_large(tree, path))
+			return true;
+	return false;
 }
 
 const struct file_entry *tree_entry(const json_t *tree, const char *path)

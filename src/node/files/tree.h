@@ -11,6 +11,7 @@
 #define KIND_FILE      "file"
 #define KIND_DIRECTORY "directory"
 #define KIND_LINK      "link"
+#define KIND_LARGE     "large" /* compared, but not copied; see large.h */
 
 /* What a walk has left out. */
 struct omissions {
@@ -20,10 +21,13 @@ struct omissions {
 void omissions_add(struct omissions *omissions /* may be NULL */, const char *path, const char *reason);
 
 /* Adds the root, and all below it that is on its file system.  Sockets, devices and pipes are left out.  A
- * root that does not exist adds nothing.  -EFBIG: the tree would exceed a limit; it is then unchanged.
- * omissions may be NULL. */
+ * root that does not exist adds nothing.  A file above TREE_BYTES_MAX is KIND_LARGE.  So is the whole root, if
+ * the tree would exceed a limit.  omissions may be NULL. */
 int tree_add(json_t *tree, const char *root, const struct strlist *excluded, struct omissions *omissions,
 	     struct err *err);
+int tree_add_large(json_t *tree, const char *root, const struct strlist *excluded, struct err *err);
+bool tree_is_large(const json_t *tree, const char *path); /* or below a root that is */
+bool tree_has_large(const json_t *tree);
 bool tree_excludes(const struct strlist *excluded, const char *path);
 /* An empty record if the tree lacks the path.  The caller calls shape_free(). */
 const struct file_entry *tree_entry(const json_t *tree, const char *path);

@@ -9,6 +9,7 @@
  *     a method makes a new update. */
 #include "base/clock.h"
 #include "base/denial.h"
+#include "core/rgm/drain.h"
 #include "node/clusterd/jobs/writers.h"
 #include "node/clusterd/node.h"
 
@@ -102,6 +103,11 @@ static bool awaits_writers(struct method *m)
 	return true;
 }
 
+static bool reads_files(const struct method *m)
+{
+	return strieq(m->run->method, "Start") || streq(m->run->argv.v[0], PREFIX_SC "/service_reload");
+}
+
 static void report_end(struct method *m)
 {
 	struct methods *methods = m->methods;
@@ -116,6 +122,8 @@ static void report_end(struct method *m)
 		footprints_tell(methods->node);
 	if (m->run->has.watch && (!watch_of(m) || m->window.has_failed))
 		ju_set_bool(m->ended, "unwatched", true);
+	if (ju_int(m->ended, "exit", -1) == 0 && !m->run->has.container && reads_files(m))
+		files_were_read(methods->node->files, m->run->rg);
 	while (*link != m)
 		link = &(*link)->next;
 	*link = m->next;
@@ -428,9 +436,17 @@ static bool awaits_project(const struct method *m)
 	return true;
 }
 
+static bool is_first_of_stop(const struct method *m)
+{
+	return strieq(m->run->method, "Monitor_stop") || streq(m->run->method, DRAIN) || strieq(m->run->method, "Stop");
+}
+
 static bool awaits_files(const struct method *m)
 {
-	if (!files_hold(m->methods->node->files, m->run->rg))
+	struct files *files = m->methods->node->files;
+	bool stops = !m->run->last && !m->run->has.container && is_first_of_stop(m);
+
+	if (is_start(m) ? !files_hold(files, m->run->rg) : !stops || !files_hold_stop(files, m->run->rg))
 		return false;
 	step_soon(m->methods, RETRY_MS);
 	return true;
@@ -439,7 +455,7 @@ static bool awaits_files(const struct method *m)
 /* A scalable service can bind its address only when this node has it.  A watched method waits for a look at the kernel. */
 static bool is_held(struct method *m)
 {
-	if (is_start(m) && (scaler_holds(m->methods->node->scaler, m->run->rs) || awaits_project(m) || awaits_files(m)))
+	if ((is_start(m) && (scaler_holds(m->methods->node->scaler, m->run->rs) || awaits_project(m))) || awaits_files(m))
 		return true;
 	return watch_of(m) && !footprint_open(watch_of(m), &m->window, m->run->run, m->run->rs, m->run->watch);
 }
