@@ -73,7 +73,8 @@ layers = [
   'compat/foreign', 'compat/pacemaker',
   'observe/availability', 'observe/events', 'observe/web',
   'operations', 'databases/instance', 'databases/backups', 'databases/shell', 'databases/engines',
-  'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/nodecheck', 'node/files', 'node/footprint', 'node/writes', 'node/failfastd', 'node/pmfd', 'node/clusterd',
+  'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/nodecheck', 'node/copies', 'node/files', 'node/footprint', 'node/writes',
+  'node/failfastd', 'node/pmfd', 'node/clusterd',
   'cmd',
 ]
 foreach layer : layers

@@ -71,3 +71,9 @@ void daemon_ready(void);
 bool path_is_in(const char *path, const char *directory);
 struct strlist;
 bool path_is_in_any(const char *path, const struct strlist *directories);
+
+/* The directory .NAME with this end has what was below the mount point NAME; see src/node/copies. */
+#define ATTIC_SUFFIX ".before-cluster"
+/* In the data directory of a database, while old_copies keeps its server from starting. */
+#define DATABASE_LOCK_NOTE "CLUSTER-README"
+#define DATABASE_LOCK_HEAD "# Locked at the removal of Parhelion."

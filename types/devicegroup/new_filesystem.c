@@ -14,6 +14,7 @@
 #include "base/scan.h"
 #include "devicegroup/fstab.h"
 #include "storage/mount/filesystem.h"
+#include "storage/mount/guard.h"
 #include "storage/mount/table.h"
 
 #define BLOCK_BYTES 4096
@@ -44,6 +45,11 @@ static bool has_files(const char *directory)
 
 int filesystem_check_no_writer(const char *directory, struct err *err)
 {
+	if (path_is_immutable(directory))
+		return err_set(err, -EPERM,
+			       "the data of %s are on the disk of an earlier service; name that disk, or begin "
+			       "without them after: chattr -i %s && chmod 755 %s",
+			       directory, directory, directory);
 	FOR_NAMES(pid, "/proc")
 		FOR_NAMES(fd, "/proc/%s/fd", isdigit((unsigned char)*pid) ? pid : "none") {
 			_cleanup_free_ char *link = xasprintf("/proc/%s/fd/%s", pid, fd);

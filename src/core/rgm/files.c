@@ -200,7 +200,7 @@ json_t *rgm_group_files(const struct rgm *rgm, const char *group)
 	add_excluded(rg, &files.excluded);
 	containers = json_array();
 	files.details = true;
-	strlist_split(&files.excluded, EDITOR_FILES, ",");
+	strlist_split(&files.excluded, EDITOR_FILES ",.*" ATTIC_SUFFIX, ",");
 	for (size_t i = 0; i < rg->rs_count; i++)
 		add_unit_or_container(rg->rs[i], &files.units, containers);
 	FOR_EACH_READ(group_finding, finding, rg->all.findings)

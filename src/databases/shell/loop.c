@@ -3,12 +3,15 @@
 #include <signal.h>
 #include <stdio.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include "api/dsdl/pmf_client.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/paths.h"
 #include "base/portable.h"
+#include "base/scan.h"
 #include "databases/instance/memory.h"
 #include "databases/shell/probe.h"
 #include "databases/shell/shell.h"
@@ -233,6 +236,21 @@ static int listen_when_disks_answer(const char *role, struct err *err)
 	return control_listen(role, err);
 }
 
+/* The package was removed, and is back.  If this fails, the server says why it cannot start. */
+static void unlock_data(const struct instance *in)
+{
+	_cleanup_free_ char *recovery = instance_data_path(in, "recovery.conf"),
+			    *note = instance_data_path(in, DATABASE_LOCK_NOTE),
+			    *space = instance_data_path(in, "ibdata1");
+	char head[sizeof DATABASE_LOCK_HEAD];
+	AS_USER(in);
+
+	if (scan_text(head, sizeof head, "%s", recovery) > 0 && streq(head, DATABASE_LOCK_HEAD))
+		(void)unlink(recovery);
+	if (access(note, F_OK) == 0 && chmod(space, 0660) == 0)
+		(void)unlink(note);
+}
+
 int keeper_run(struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *role = xstrdup(method_str(in->m, "Role", ""));
@@ -244,6 +262,7 @@ int keeper_run(struct instance *in, struct err *err)
 		return listener;
 	(void)signal(SIGPIPE, SIG_IGN);
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
+	unlock_data(in);
 	shell_init(&s, in, role);
 	s.listener = listener;
 	s.news_fd = news_open(role);

@@ -85,6 +85,7 @@ struct node {
 	struct projects *projects;
 	struct space_watch *space;
 	struct files *files;
+	struct copies *copies;
 	struct writers *writers;        /* NULL until this node is a member */
 	struct upkeep *upkeep;
 	struct runners *runners;
@@ -122,6 +123,8 @@ void footprints_begin(struct node *node);
 void footprints_tell(struct node *node);        /* gives them to the engine, if they have changed */
 void footprints_log_strays(const struct node *node);    /* before a panic: they may be why the node cannot rejoin */
 uint32_t footprints_private_network(void *node);
+
+void copies_look(struct node *node);            /* copies.c; when the state of the groups has changed */
 
 /* upkeep.c */
 void upkeep_look(struct node *node);            /* after each event */

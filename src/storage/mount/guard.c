@@ -46,7 +46,7 @@ static int set_tree(char *top, bool on)
 	return MIN(r, 0);
 }
 
-static bool is_immutable(const char *path)
+bool path_is_immutable(const char *path)
 {
 	struct statx st;
 
@@ -66,7 +66,7 @@ static int guard_below(const char *parent, const char *name, bool on)
 	path = xasprintf("/proc/self/fd/%d/%s", tree, name);
 	if (on && mkdir(path, 0755) < 0 && errno != EEXIST)
 		return -errno;
-	if (is_immutable(path) == on)
+	if (path_is_immutable(path) == on)
 		return 0;
 	r = set_tree(path, on);
 	top = set_immutable(path, on);

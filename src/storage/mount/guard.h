@@ -10,3 +10,4 @@
  * does not touch that file system.  -E2BIG: the directory itself is guarded, but it has too many files.
  * -EOPNOTSUPP: its file system has no such flag. */
 int mount_point_guard(const char *point, bool on, struct err *err);
+bool path_is_immutable(const char *path);

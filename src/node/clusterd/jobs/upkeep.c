@@ -63,6 +63,7 @@ static void on_turn(uv_timer_t *timer)
 		return;
 	node->upkeep->changes = rgm_changes(engine_rgm(node->engine));
 	forget_bindings(node);
+	copies_look(node);
 	if (!tell_guard(node))
 		(void)uv_timer_start(timer, on_turn, 10 * (uint64_t)UPKEEP_MS, 0);
 }
