@@ -140,7 +140,7 @@ After each property, the parentheses show its default and when you can change it
 	8 s used less than 5 % of a processor, moved less than 200 kB/s, and not waited for a disk. After the whole limit, a node with one failed start counts, too.
 
 *Local_files* (empty; anytime)
-	Files and directories that the application may write without a warning that they do not move.
+	Files and directories that the application may write, although they do not move. Other data on a disk of its node bind the group to that node.
 
 # FILES
 

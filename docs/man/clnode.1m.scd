@@ -109,7 +109,7 @@ Use it for maintenance, or to keep a machine in reserve. Standby continues after
 a group, the group still comes to the standby node, and leaves it when another node can run it. That also holds if the other nodes are not fit,
 have no room, or lack commits of a database. With *--strict* the group stays offline instead, and the command names it first. You cannot
 switch a group to a standby node by hand. Without *--strict*, a suspended group keeps running, and so does the last replica of a database with
-Durability=ALWAYS. That also holds for *evacuate*.
+Durability=ALWAYS. That also holds for *evacuate*. If a group is bound to the node by its data, *standby* needs *--strict*.
 @more status@
 Members are Online, other nodes Offline. Containers follow as _NODE:NAME_. With *-v* a second line shows the id, the state, the incarnation, and whether the node
 is fenced or quarantined, and when each of its fence devices last answered.

@@ -151,6 +151,7 @@ others.
 Write *--* before the command, and use *sh -c* for a line of the shell. For each node the roll checks the stop as *clnode check-stop* does, puts the node on
 standby, runs the command, reboots the node with *reboot*(8), ends the standby, and waits until all groups serve and all replicas have caught up. Without a
 command and without *--reboot* it only moves the groups, which restarts every service. The node with the fewest groups is first, and groups prefer finished nodes.
+If a service is bound to a node by its data, the roll does not begin without *--stop-bound*.
 
 The command runs as root in /, with no input and no time limit. Its output is in _/var/cluster/roll/output_ on that node, which only root can read. It must exit
 with 0, and must not reboot the node or stop the cluster software. Every user can read its words. A roll runs it at most once on a node.
@@ -311,7 +312,7 @@ Each type that has Outage\_limit gets 45. *--needs* sets Resource\_dependencies 
 *--container* sets Start\_command, Stop\_command and Validate\_command for a container with the name parhelion-_SERVICE_. It uses the network of its node and the
 cgroup of its resource, so *-p*, *--network*, *--memory* and *--cpus* of podman are refused. No image is pulled.
 
-*--files* and *--exclude* set the group properties Compared\_files and Excluded\_files. *--with* creates no group: the resource joins that of the other service,
+*--local* adds to the property Local\_files; an empty value clears it. *--files* and *--exclude* set the group properties Compared\_files and Excluded\_files. *--with* creates no group: the resource joins that of the other service,
 and depends on its address.
 
 *--data* adds _SERVICE_-fs of the type *SUNW.HAStoragePlus*(5). Without *--disk* or *--size*, the directory must be on a cluster file system, have a line in /etc/fstab, or have a device group

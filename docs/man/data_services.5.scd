@@ -41,7 +41,7 @@ the group fails over. A server that answers that it has too many connections get
 	Default: 0, no limit. *cluster service add* sets 45.
 
 *Local_files*
-	Files and directories that the server may write without a warning that they do not move.
+	Files and directories that the server may write, although they do not move. Other data on a disk of its node bind the group to that node.
 
 *Monitor_retry_count*, *Monitor_retry_interval*
 	A fault monitor that dies is restarted this often (4) in this many minutes (2).

@@ -12,7 +12,7 @@ letters, digits and the characters "-\_.@". The type can have one resource, in a
 *Validate*, *Monitor_check*
 	Refuse a unit that is missing, masked, or started at boot. If a generator has linked it to another unit, that one must not start at boot.
 	Also disable sockets and timers that would start the unit; that is not checked.
-	Warn about a unit that cannot park, and about a StateDirectory= that does not move.
+	Refuse a new resource whose StateDirectory= does not move, unless *Local_files* names it. Warn about a unit that cannot park.
 
 *Init*, *Boot*
 	Write the files below on each node of the group, and reload systemd, so that a failover does not wait for that.

@@ -109,7 +109,7 @@ bool path_is_in(const char *path, const char *directory)
 bool path_is_in_any(const char *path, const struct strlist *directories)
 {
 	for (size_t i = 0; i < directories->n; i++)
-		if (path_is_in(path, directories->v[i]))
+		if (*directories->v[i] == '/' && path_is_in(path, directories->v[i]))
 			return true;
 	return false;
 }

@@ -17,14 +17,6 @@ bool rs_can_bind(const struct rgm_rs *rs)
 	return rs_prop(rs, "Local_files") && !rg_is_scalable(rs->rg);
 }
 
-static bool is_in_any(const char *place, const struct strlist *directories)
-{
-	FOR_ALL(directory, *directories)
-		if (*directory == '/' && path_is_in(place, directory))
-			return true;
-	return false;
-}
-
 /* The sendmail of Exim writes to its spool in the process of whoever sends the mail. */
 static bool is_of_other_program(const struct rgm_rs *rs, const char *place)
 {
@@ -39,7 +31,7 @@ static bool counts(const struct rgm_rs *rs, const char *place, bool is_named)
 	strlist_split(&exempt, rs_prop(rs, "Local_files") ?: "", ",");
 	for (size_t i = 0; i < rs->rg->rs_count && !is_named; i++)
 		strlist_split(&exempt, rs_prop(rs->rg->rs[i], "FilesystemMountPoints") ?: "", ",");
-	return rs_can_bind(rs) && !is_in_any(place, &exempt) && !is_of_other_program(rs, place);
+	return rs_can_bind(rs) && !path_is_in_any(place, &exempt) && !is_of_other_program(rs, place);
 }
 
 /* ---- records ---- */
@@ -57,7 +49,7 @@ static bool add_places(const struct rgm_rs *rs, const struct strlist *places, bo
 	size_t before = list->n;
 
 	FOR_ALL(place, *places)
-		if (list->n < PLACES_MAX && counts(rs, place, is_named) && !is_in_any(place, list))
+		if (list->n < PLACES_MAX && counts(rs, place, is_named) && !path_is_in_any(place, list))
 			strlist_add(list, place);
 	return list->n > before;
 }
