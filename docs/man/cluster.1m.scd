@@ -442,6 +442,9 @@ or auto: yes for 30 days after a pause. *timers* shows the effect of both.
 With calm\_ring=enabled, the default, the token timeout of corosync is a second longer than *timers* shows, and missing beats end a ring. With disabled, the
 token does; an idle node then needs more processor time.
 
+accept\_unfenced\_data is no (the default) or yes. With yes, data on a disk without reservations or on a file server fail over from a node that has neither a fence agent
+nor a watchdog that runs on in a pause; that node may then overwrite them. With accept\_unencrypted\_drbd=yes, a new DRBD volume may use the network of the clients.
+
 restrict\_output is enabled (the default) or disabled. If it is enabled, users
 without a role see a fixed text in the place of the output of methods and applications, and of the status message of a faulted or degraded resource. Root and the
 members of cluster-read, cluster-operate and cluster-admin have a role; in a container only root has one.
