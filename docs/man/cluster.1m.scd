@@ -357,7 +357,7 @@ Enables its resource, and brings its group online if that is offline. Other serv
 @more service sync@
 Copies the compared files of its group with content, mode, owner, links, ACLs and extended attributes, and removes those that this node lacks.
 Without *--force* it undoes no change that another node has made since the last common version. Each node keeps what was replaced below
-/var/cluster/files, also after *service remove*. _SERVICE_ may be any resource. The limits are 4 MiB and 2000 files.
+/var/cluster/files, also after *service remove*. _SERVICE_ may be any resource. It copies up to 4 MiB and 2000 files, and fails if larger ones differ.
 With *--reload* it watches the service as *service set* does.
 @more show@
 Shows the cluster, its nodes, quorum devices, shared disks and resource types, and the resource groups with their resources.

@@ -154,6 +154,8 @@ static int check_nodes(const struct offer *o, bool is_common, const char *names,
 		if (!result->ok)
 			return err_set(err, -ECANCELED, "%s would serve other files than %s: %s", result->node,
 				       o->t.group->self, result->output);
+	if (o->t.group->files.differ) /* the switch would warn of a difference that has ended */
+		(void)request(ju_pack("{ss,s[s]}", "op", "cluster_check", "names", o->t.group->name), NULL);
 	return 0;
 }
 
