@@ -2,7 +2,7 @@ scdoc = find_program('scdoc', required: false)
 pages = {
   '1': ['clusterlab', 'zonename'],
   '1ha': ['agentcheck'],
-  '1m': ['alertd', 'clusterd', 'failfastd', 'halockrun', 'hatimerun', 'mount.cfs', 'pmfadm', 'pmfd', 'quorumd', 'scqsd', 'webd'],
+  '1m': ['alertd', 'clusterd', 'failfastd', 'halockrun', 'hatimerun', 'mount.cfs', 'old_copies', 'pmfadm', 'pmfd', 'quorumd', 'scqsd', 'webd'],
   '3ha': ['hads', 'scds_calls', 'scds_get_ext_property', 'scds_property_functions', 'scha_election_get'],
   '5': ['HADS.loghost', 'SUNW.HAStorage', 'SUNW.HAStoragePlus', 'SUNW.LogicalHostname', 'SUNW.SharedAddress', 'SUNW.gds',
         'SUNW.apache', 'SUNW.dns', 'SUNW.nfs', 'SUNW.oracle', 'PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql',
