@@ -288,6 +288,8 @@ void acknowledge(uint32_t id, const json_t *answer)
 	database_answered(id, (uint64_t)ju_int(answer, "client", 0), ju_int(answer, "code", 1));
 	job_answered(id, (uint64_t)ju_int(answer, "client", 0), ju_int(answer, "code", 1));
 	w.drops += ju_int(answer, "code", 1) == 0 && ju_bool(a, "drops", false);
+	if (ju_int(answer, "code", 1) == 0 && ju_bool(a, "binds", false))
+		binding_answered((uint32_t)ju_int(a, "node", 0));
 	w.confirmed |= ju_int(answer, "code", 1) == 0 && ju_bool(a, "confirms", false);
 	if (a && ju_int(answer, "code", 1) == SCHA_ERR_SEQID && json_object_get(a, "value"))
 		ju_push(w.denied, ju_pack("[I,I]", (json_int_t)ju_int(a, "group", 0), (json_int_t)ju_int(a, "value", 0)));

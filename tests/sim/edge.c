@@ -235,6 +235,7 @@ void fence_ended(uint32_t id, json_t *request)
 static const char type_rtr[] =
 	"RESOURCE_TYPE = app; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim; FAILOVER = TRUE; API_VERSION = 2;\n"
 	"START = start; STOP = stop; MONITOR_START = mon_start; MONITOR_STOP = mon_stop; VALIDATE = validate;\n";
+static const char local_rtr[] = "{ PROPERTY = Local_files; EXTENSION; STRING; DEFAULT = \"\"; }\n";
 static const char nfs_rtr[] =
 	"RESOURCE_TYPE = nfs; VENDOR_ID = SUNW; RT_BASEDIR = /opt/sim; FAILOVER = TRUE; API_VERSION = 2;\n"
 	"START = start; STOP = stop; MONITOR_START = mon_start; MONITOR_STOP = mon_stop; VALIDATE = validate;\n#$holds server\n";
@@ -323,6 +324,8 @@ void initial_disk(json_t *disk)
 	put(infra, w.heartbeat_ms ?: w.takeover_ms, "cluster.properties.transport_heartbeat_timeout");
 	put(infra, w.seed % 3 * 2, "cluster.properties.fencing_startup_delay");
 	put(infra, 0, "cluster.properties.max_patience");       /* the migration would set it */
+	if (accepts_unfenced_data())
+		ju_set_str(infra, "cluster.properties.accept_unfenced_data", "yes");
 	put(infra, first_level(), "cluster.properties.level");
 	for (uint32_t id = 1; id <= w.nodes; id++) {
 		_cleanup_free_ char *key = xasprintf("cluster.nodes.%u.name", id), *name = xasprintf("node%u", id);
@@ -351,7 +354,7 @@ void initial_disk(json_t *disk)
 	if (w.disk)
 		put_shared_disk(disk);
 	ju_set_int(disk, "keys", (int64_t)((1u << (w.devices + 1)) - 2));
-	_cleanup_free_ char *app_rtr = xasprintf("%s%s%s", type_rtr, w.boots ? boot_rtr : "", mode_rtr);
+	_cleanup_free_ char *app_rtr = xasprintf("%s%s%s%s", type_rtr, w.boots ? boot_rtr : "", mode_rtr, local_rtr);
 	put_table(disk, "rgm_rt_SIM.app", ju_pack("{ss}", "rtr", app_rtr));
 	_cleanup_free_ char *nfs = xasprintf("%s%s%s%s", nfs_rtr, w.boots ? boot_rtr : "", mode_rtr, version_3_rtr);
 	if (w.load_limit)

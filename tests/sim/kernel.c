@@ -3,6 +3,7 @@
  * In half of the clusters that park, the application of g1 mounts a disk or adds an address, and its type
  * does not say so.  Its first starts may take nothing, and a stop may leave it.  A node that rejoins keeps
  * all that it holds until it has undone that, or until failfastd ends it. */
+#include "core/rgm/guards.h"
 #include "core/rgm/let_go.h"
 #include "sim.h"
 
@@ -23,6 +24,15 @@ static bool has_thing(uint32_t id)
 	return (w.node[id].has_thing && can_write(id)) || is_undoing(id, AGENT);
 }
 
+/* Without a watchdog, a kernel that hangs may still write at any later time. */
+static bool may_write_later(uint32_t id, uint32_t judge)
+{
+	const struct rgm *rgm = engine_rgm(w.node[judge].engine);
+
+	return w.node[id].up && w.node[id].has_thing && !accepts_unfenced_data() && !w.mixed_levels &&
+	       data_need_fencing(rs_find(rgm, AGENT)->rg->data.kind);
+}
+
 void kernel_method_begins(uint32_t id, const char *rs, const char *method)
 {
 	if (!takes_secretly(rs) || !streq(method, "Start") || (!w.things_taken && chance(50)))
@@ -30,7 +40,7 @@ void kernel_method_begins(uint32_t id, const char *rs, const char *method)
 	w.things_taken++;
 	w.node[id].has_thing = true;
 	for (uint32_t other = 1; other <= w.nodes && has_thing(id); other++)
-		if (other != id && has_thing(other))
+		if (other != id && (has_thing(other) || may_write_later(other, id)))
 			fail("node%u takes the disk or address of %s, but node%u still has it", id, rs,
 			     other);
 }

@@ -1,6 +1,6 @@
 sim = executable('sim', 'sim.c', 'world.c', 'ring.c', 'wire.c', 'node.c', 'disk.c', 'edge.c', 'containers.c', 'device_groups.c', 'database.c',
   'database_engine.c', 'database_jobs.c', 'database_keeper.c', 'database_admin.c', 'database_operations.c', 'database_commands.c', 'database_runner.c',
-  'database_peer.c', 'database_tools.c', 'faults.c', 'admin.c', 'changes.c', 'slow_plans.c', 'drains.c', 'jobs.c', 'ailments.c', 'standbys.c', 'patient.c', 'shape.c', 'hints.c', 'history.c', 'kernel.c', 'pauses.c', 'sides.c', 'stalls.c', 'roll.c', 'services.c', 'tally.c', 'watcher.c', 'observers.c', 'checks.c', include_directories: inc, dependencies: [availability_dep, health_dep, operations_dep, engine_dep, failfast_core_dep])
+  'database_peer.c', 'database_tools.c', 'faults.c', 'admin.c', 'bindings.c', 'changes.c', 'slow_plans.c', 'drains.c', 'jobs.c', 'ailments.c', 'standbys.c', 'patient.c', 'shape.c', 'hints.c', 'history.c', 'kernel.c', 'pauses.c', 'sides.c', 'stalls.c', 'roll.c', 'services.c', 'tally.c', 'watcher.c', 'observers.c', 'checks.c', include_directories: inc, dependencies: [availability_dep, health_dep, operations_dep, engine_dep, failfast_core_dep])
 # With sanitizers a seed takes ten times as long.
 test('sim', sim, args: ['-n', '100', '-j', '2'], timeout: 1800, is_parallel: false, suite: ['sim'] + long_with_sanitizers)
 if has_sanitizers

@@ -45,6 +45,7 @@ static void run_method(uint32_t id, const json_t *run)
 	check_start(id, rs, method);
 	check_storage_method(id, rs, method);
 	kernel_method_begins(id, rs, method);
+	binding_method_begins(id, rs, method);
 	job_method_begins(id, rs, method);
 	service_method_begins(id, rs, method);
 	standby_method_begins(rs, method);
@@ -447,6 +448,8 @@ void ran(uint32_t id, uint64_t run)
 	    service_method_waits(id, run, rs, method, ju_bool(r, "killed", false)))
 		return;
 	kernel_method_ends(id, rs, method);
+	if (n->up)
+		binding_method_ends(id, rs, method);
 	if (!n->up)
 		return;
 	code = !w.calm && streq(method, "Start") && (chance(3) || ju_bool(r, "killed", false)) ? 1 : 0;

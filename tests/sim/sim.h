@@ -200,6 +200,7 @@ struct world {
 	bool     calm;                  /* no more faults */
 	uint32_t absent;                /* this node does not boot after the faults stop */
 	uint64_t absent_until;          /* until this time; 0: all nodes boot */
+	uint32_t bound_to;      /* bindings.c; 0: no node */
 	bool     confirmed;     /* the cluster has accepted that the absent node is off */
 	uint64_t counter;               /* number of admin requests */
 	uint64_t kept_gen[GROUPS];      /* the newest acknowledged commit of a description */
@@ -488,3 +489,11 @@ bool administer_slow_plan(uint32_t id);         /* false: no request was sent */
 uint64_t slow_plan_method(uint32_t id, const char *rs, const char *method);
 void check_slow_plans(uint32_t id);
 void check_dropped_node(void);                  /* after the recovery */
+
+/* bindings.c */
+void binding_method_begins(uint32_t id, const char *rs, const char *method);
+void binding_method_ends(uint32_t id, const char *rs, const char *method);
+void binding_answered(uint32_t id);
+
+/* No node has a watchdog that the cluster knows of. */
+static inline bool accepts_unfenced_data(void) { return w.seed % 5 < 2; }
