@@ -15,7 +15,7 @@ export BUILD SUITE PARHELION_CACHE
 
 .NOTPARALLEL:
 .PHONY: announce-demo announce-check check-fresh check-oldest check-arm64 deb-trixie whole recipes
-.PHONY: coverage configure product check-source check-programs servers costs releases axe-core deb-of-release sim-release
+.PHONY: check-servers coverage configure product check-source check-programs servers costs releases axe-core deb-of-release sim-release
 .PHONY: all build deps stage demo lint fuzz check check-unit check-changed check-release stage-trixie check-agents check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check rpm rpm-check sim sim-long sim-operations sim-cfs model mutants bench-month bench-failover bench-peers bench-agents bench-idle bench-jobs bench-writes bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
@@ -79,6 +79,10 @@ check-source check-programs: build
 servers: long-packages
 	@packaging/fresh-debian trixie postgresql pgbackrest >/dev/null
 	@for package in $(if $(shell command -v micromamba),seaweedfs postgresql=15 postgresql=17 postgresql=18); do tools/lab/conda-tree $$package >/dev/null || exit; done
+
+# Twenty servers of Debian under real clients: those with data must be bound to their node.  check-servers [SECONDS=300]
+check-servers: product
+	@$(PYTHON) -B tests/servers.py $(STAGE) $(SECONDS)
 
 # Also runs the tests that take long (two minutes of chaos, thousands of tags, all kinds of quorum devices), and 20,000 seeds of the simulator.
 # TESTS=FILES runs only these files; so it does for check-agents, check-upgrade, check-web and vm.
