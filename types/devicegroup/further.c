@@ -89,7 +89,8 @@ static int copy_one(const struct devices *d, const char *directory, struct err *
 			     directory, d->name);
 		return 0;
 	}
-	r = filesystem_check_no_writer(directory, err) ?: RUN(err, "rm", "-rf", part, copy);
+	r = filesystem_check_not_sealed(directory, err) ?: filesystem_check_no_writer(directory, err);
+	r = r ?: RUN(err, "rm", "-rf", part, copy);
 	if (r == 0)
 		r = access(directory, F_OK) == 0 ? RUN(err, "cp", "-aT", "--preserve=xattr", directory, part)
 						 : make_empty(part, d->owner, err);

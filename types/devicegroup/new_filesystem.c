@@ -45,11 +45,6 @@ static bool has_files(const char *directory)
 
 int filesystem_check_no_writer(const char *directory, struct err *err)
 {
-	if (path_is_immutable(directory))
-		return err_set(err, -EPERM,
-			       "the data of %s are on the disk of an earlier service; name that disk, or begin "
-			       "without them after: chattr -i %s && chmod 755 %s",
-			       directory, directory, directory);
 	FOR_NAMES(pid, "/proc")
 		FOR_NAMES(fd, "/proc/%s/fd", isdigit((unsigned char)*pid) ? pid : "none") {
 			_cleanup_free_ char *link = xasprintf("/proc/%s/fd/%s", pid, fd);
@@ -106,12 +101,22 @@ static int check_point(const char *point, struct err *err)
 	return 0;
 }
 
+int filesystem_check_not_sealed(const char *directory, struct err *err)
+{
+	return !path_is_immutable(directory)
+		       ? 0
+		       : err_set(err, -EPERM,
+				 "the data of %s are on the disk of an earlier service; name that disk, or begin "
+				 "without them after: chattr -i %s && chmod 755 %s",
+				 directory, directory, directory);
+}
+
 static int check_files(const struct devices *d, const char *device, struct err *err)
 {
 	const char *point = d->mount_point;
 
 	if (!has_files(point))
-		return 0;
+		return *d->copy_from && is_source(d) ? filesystem_check_not_sealed(point, err) : 0;
 	if (!*d->copy_from)
 		return err_set(err, -EEXIST, "%s is not an empty directory: choose another mount point",
 			       point);
