@@ -10,7 +10,7 @@
 
 #define TEXT_MAX 256
 
-/* A copy of the table, without the jobs and groups that are gone.  Caller decrefs. */
+/* A copy of the table, without the resources and groups that are gone.  Caller decrefs. */
 static json_t *pruned_table(const struct rgm *rgm)
 {
 	json_t *data = json_copy((json_t *)ccr_table(rgm->ccr, SERVICE_TABLE)) ?: json_object(), *value;
@@ -19,6 +19,7 @@ static json_t *pruned_table(const struct rgm *rgm)
 
 	json_object_foreach_safe(data, next, key, value)
 		if ((text_after(key, JOB_KEY) && !rs_find(rgm, text_after(key, JOB_KEY))) ||
+		    (text_after(key, BOUND_KEY) && !rs_find(rgm, text_after(key, BOUND_KEY))) ||
 		    (text_after(key, FILES_KEY) && !rg_find(rgm, text_after(key, FILES_KEY))))
 			json_object_del(data, key);
 	return data;

@@ -166,6 +166,7 @@ static void on_line(void *ctx, const char *line, size_t length)
 		strlist_done(&w->resources);
 		FOR_ALL(name, config->resources)
 			strlist_add(&w->resources, name);
+		w->budget_ns = BURST_NS; /* a new service writes much at its first start */
 		forget(w);
 		subscribe(w);
 	}
