@@ -157,8 +157,8 @@ static const struct option_info service_options[] = {
 	CLIENT_OPTIONS, ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
-	{ "6", "34uderPDksLfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add,
-	  NULL, { "SERVICE", 1, 1 }, .plans = true },
+	{ "6", "34uderPDksLfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs",
+	  cluster_service_add, NULL, { "SERVICE", 1, 1 }, .plans = true },
 	{ "t", "34PDksLfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
 	{ "c", "34PDksLfxwNRCHSbnp52", NULL, PRIVILEGE_CHANGE, "the same for a container", cluster_service_add, NULL, { "SERVICE", 1, 1 },

@@ -141,6 +141,7 @@ static struct {
 static void remember_stale(const char *method, json_t *reply)
 {
 	_cleanup_shape_ const struct stale *stale = stale_read(json_object_get(reply, "stale"));
+	const char *self = ju_str(reply, "self", path_hostname());
 
 	if (!stale->json && !text_ends_with(method, ".Status"))
 		return;
@@ -148,10 +149,9 @@ static void remember_stale(const char *method, json_t *reply)
 	old.is_shown = stale->json;
 	old.is_relied_on = stale->json && (old.is_relied_on || text_ends_with(method, ".Config") || text_ends_with(method, ".ListTables"));
 	if (reason_kind(stale->code) == REASON_OUTSIDE)
-		old.hint = xasprintf("This node (%s) is not a member of the cluster and may show old data - %s", ju_str(reply, "self", path_hostname()),
-				     stale->what);
+		old.hint = xasprintf("This node (%s) is not a member of the cluster and may show old data - %s", self, stale->what);
 	else if (stale->json)
-		old.hint = xasprintf("This node (%s) shows old data - %s; %s", ju_str(reply, "self", path_hostname()), stale->what, stale->cure);
+		old.hint = xasprintf("This node (%s) shows old data - %s; %s", self, stale->what, stale->cure);
 }
 
 void client_forget_stale(void) { free(TAKE_PTR(old.hint)); }

@@ -36,7 +36,7 @@ static bool is_healthy(const struct rgm_rg *rg, uint32_t id)
 static bool has_fault_as_reason(const struct rgm_rg *rg, uint32_t id)
 {
 	const struct rgm_node *node = &rg->rgm->node[id];
-	enum reason_kind kind = reason_kind(ju_str(rg->all.reason, "code", ""));
+	enum reason_kind kind = rg_reason_kind(rg);
 
 	if ((node->draining || node->standby) && rg->all.intent == INTENT_NONE && !rg->all.restart)
 		return false;

@@ -244,7 +244,8 @@ static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *
 	if (a.offline == REASON_ELECTION)
 		WAITS(list, REASON_WAITS_ELECTION, .detail = a.hindrances, .resource = rg_elected_resource(rg)->name);
 	else if (a.offline == REASON_UNCONFIRMED)
-		WAITS(list, REASON_WAITS_CONFIRMATION, .detail = a.hindrances, .node = rgm_node_name(rgm, nodeset_next(rg_unconfirmed_holders(rg), 0)));
+		WAITS(list, REASON_WAITS_CONFIRMATION, .detail = a.hindrances,
+		      .node = rgm_node_name(rgm, nodeset_next(rg_unconfirmed_holders(rg), 0)));
 	else if (!busy && (a.what == ACTION_NONE || a.what == ACTION_REST || a.what == ACTION_PREEMPT || a.what == ACTION_FAILBACK))
 		nowhere(rgm, rg, list);
 	else if (is_suspended(rg))

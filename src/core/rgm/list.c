@@ -133,7 +133,8 @@ static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 	return ju_pack("{ss,sI,sI,sb,sb,sb,ss,sO*,so,so,so*,so*}", "name", rg->name, "moved", (json_int_t)rg->all.moved, "moved_at",
 		       (json_int_t)rg->all.moved_ms, "managed", rg->managed, "admin_offline", rg->all.admin_offline, "suspended",
 		       rg_prop_bool(rg, "Suspend_automatic_recovery"), "why", rg->all.why ? rg->all.why : "", "reason", rg->all.reason,
-		       "nodes", nodes, "resources", resources, "findings", rg->all.findings ? findings_json(rgm, rg) : NULL, "bound", binding_json(rg));
+		       "nodes", nodes, "resources", resources, "findings", rg->all.findings ? findings_json(rgm, rg) : NULL,
+		       "bound", binding_json(rg));
 }
 
 /* ---- device groups ---- */

@@ -565,3 +565,8 @@ void rgm_reset(struct rgm *rgm)
 	rgm_clear(rgm);
 	*rgm = (struct rgm) { .self = old.self, .ccr = old.ccr, .now_ms = old.now_ms, .spare = old.spare, .changes = old.changes + 1 };
 }
+
+enum reason_kind rg_reason_kind(const struct rgm_rg *rg)
+{
+	return reason_kind(ju_str(rg->all.reason, "code", ""));
+}

@@ -363,6 +363,7 @@ size_t type_resource_count(const struct rgm *rgm, const struct rt *rt);
 const char *rs_prop(const struct rgm_rs *rs, const char *name);         /* value in force; NULL: the type does not have it */
 const char *rg_prop(const struct rgm_rg *rg, const char *name);         /* value in force; "" when it has none */
 void rg_set_why(struct rgm_rg *rg, const char *why, json_t *reason /* taken */);
+enum reason_kind rg_reason_kind(const struct rgm_rg *rg);       /* why it is where it is */
 void rg_because(struct rgm_rg *rg, enum reason_kind kind, const struct reason *fields);
 void rg_set_findings(struct rgm_rg *rg, const json_t *findings /* copied; may be NULL */);
 void rg_reconsider(struct rgm_rg *rg);                  /* the president decides again on it, and on the groups that look at it; decide.c */

@@ -45,7 +45,7 @@ struct rg_list rg_switched_along(const struct rgm_rg *rg)
 /* A group that has failed, or makes room for another one, must not wait. */
 static bool is_sent_away(const struct rgm_rg *rg, uint32_t id)
 {
-	enum reason_kind kind = reason_kind(ju_str(rg->all.reason, "code", ""));
+	enum reason_kind kind = rg_reason_kind(rg);
 
 	if (kind == REASON_BY_HAND && rg->all.intent == INTENT_SWITCH)
 		return true;

@@ -97,7 +97,7 @@ static int need_no_user(const char *point, struct err *err)
 
 			uses = uses || leads_into(pid, name, point);
 		}
-		if (uses && atoi(pid) != getpid())
+		if (uses && strtol(pid, NULL, 10) != getpid())
 			return err_set(err, -EBUSY, "process %s uses an old copy of the data in %s; stop it", pid,
 				       point);
 	}

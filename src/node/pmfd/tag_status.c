@@ -29,9 +29,8 @@ json_t *tag_json(const struct tag *tag, uid_t caller)
 	_cleanup_free_ char *said = xstrdup(may_see ? tag->said : "");
 
 	return ju_pack("{s:s, s:o, s:i, s:i, s:s?, s:i, s:o, s:I, s:i, s:o, s:s, s:o}", "tag", tag->name,
-		       "argv",
-		       may_see || !tag->of ? strings_json(&tag->argv) : ju_pack("[ss]", tag->argv.v[0], SECRET_HIDDEN), "retries", tag->retry.retries, "period",
-		       tag->retry.period_min, "action", tag->action, "level", tag->level, "env",
+		       "argv", may_see || !tag->of ? strings_json(&tag->argv) : ju_pack("[ss]", tag->argv.v[0], SECRET_HIDDEN),
+		       "retries", tag->retry.retries, "period", tag->retry.period_min, "action", tag->action, "level", tag->level, "env",
 		       may_see ? strings_json(&tag->shown_env) : json_array(), "owner",
 		       (json_int_t)tag->owner, "failures",
 		       (int)retry_count(&tag->retry, clock_ms(CLOCK_MONOTONIC)), "pids", tag_pids(tag),

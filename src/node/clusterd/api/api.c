@@ -39,19 +39,26 @@ static json_t *for_caller(const struct node *node, const struct vl_call *call, c
 	return api_hides_output(node, call, params) ? output_filter(reply) : reply;
 }
 
+/* Unlike the file stat, this one does not wait for a process that is in execve().  0: it is gone. */
+static pid_t parent_of(pid_t pid)
+{
+	FOR_LINES(line, "/proc/%d/status", pid)
+		if (text_after(line, "PPid:"))
+			return (pid_t)strtol(text_after(line, "PPid:"), NULL, 10);
+	return 0;
+}
+
 /* The group of which the caller is a process; NULL: none.  su and sudo move their child to another cgroup, so the parents count, too. */
 static const char *group_of_caller(const struct node *node, const struct vl_call *call)
 {
-	struct process_stat st = { .parent = vl_call_peer(call)->pid };
+	pid_t pid = vl_call_peer(call)->pid;
 
-	for (int depth = 0; depth < PARENTS_MAX && st.parent > 1; depth++) {
-		_cleanup_free_ char *resource = cgroup_owner_of_process(st.parent);
+	for (int depth = 0; depth < PARENTS_MAX && pid > 1; depth++, pid = parent_of(pid)) {
+		_cleanup_free_ char *resource = cgroup_owner_of_process(pid);
 		const struct rgm_rs *rs = resource ? rs_find(engine_rgm(node->engine), resource) : NULL;
 
 		if (rs)
 			return rs->rg->name;
-		if (!scan_process(st.parent, &st))
-			break;
 	}
 	return NULL;
 }

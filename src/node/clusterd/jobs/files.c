@@ -216,7 +216,7 @@ static bool moves_as_planned(const struct rgm_rg *rg)
 	const struct rgm *rgm = rg->rgm;
 
 	return rg->all.on[rgm->self].state == RG_PENDING_OFFLINE &&
-	       reason_kind(ju_str(rg->all.reason, "code", "")) != REASON_BY_HAND &&
+	       rg_reason_kind(rg) != REASON_BY_HAND &&
 	       !nodeset_has(rgm_impaired_nodes(rgm), rgm->self) && stop_is_planned(rg) && rg_goal(rgm, rg) &&
 	       !nodeset_has(rg_goal(rgm, rg), rgm->self);
 }

@@ -103,9 +103,12 @@ static bool awaits_writers(struct method *m)
 	return true;
 }
 
-static bool reads_files(const struct method *m)
+static bool has_read_files(const struct method *m)
 {
-	return strieq(m->run->method, "Start") || streq(m->run->argv.v[0], PREFIX_SC "/service_reload");
+	_cleanup_shape_ const struct method_result *result = method_result_read(m->ended);
+
+	return result->has.exit && result->exit == 0 && !m->run->has.container &&
+	       (strieq(m->run->method, "Start") || streq(m->run->argv.v[0], PREFIX_SC "/service_reload"));
 }
 
 static void report_end(struct method *m)
@@ -122,7 +125,7 @@ static void report_end(struct method *m)
 		footprints_tell(methods->node);
 	if (m->run->has.watch && (!watch_of(m) || m->window.has_failed))
 		ju_set_bool(m->ended, "unwatched", true);
-	if (ju_int(m->ended, "exit", -1) == 0 && !m->run->has.container && reads_files(m))
+	if (has_read_files(m))
 		files_were_read(methods->node->files, m->run->rg);
 	while (*link != m)
 		link = &(*link)->next;

@@ -45,9 +45,11 @@ static void on_job_done(void *ctx, unsigned status, const char *body)
 		log_notice("a logout has not reached all nodes, and is repeated: %s", body);
 	for (size_t i = 0; i < json_array_size(answered); i++)
 		logouts->told(logouts->ctx, json_array_get(answered, i));
-	if (json_array_size(logouts->waiting) || json_object_size(logouts->untold))
-		uv_timer_start(&logouts->retry, on_retry, json_array_size(logouts->waiting) ? 0 : MIN(RETRY_MS * (1 + logouts->misses++ / TICKET_S), (uint64_t)RETRY_MAX_MS),
-			       0);
+	if (json_array_size(logouts->waiting))
+		uv_timer_start(&logouts->retry, on_retry, 0, 0);
+	else if (json_object_size(logouts->untold))
+		uv_timer_start(&logouts->retry, on_retry,
+			       MIN(RETRY_MS * (1 + logouts->misses++ / TICKET_S), (uint64_t)RETRY_MAX_MS), 0);
 }
 
 static void tell_nodes(struct logouts *logouts)
