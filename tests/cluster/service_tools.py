@@ -8,6 +8,7 @@ printf '[engine]\\ncgroup_manager="cgroupfs"\\nevents_logger="none"\\n' \
     >/etc/containers/containers.conf
 tar -c . | podman import -q - localhost/site
 """
+UNSEAL = "/usr/cluster/lib/sc/old_copies --open; rm -f /run/cluster-unsealed"
 
 
 def each(cluster, script, **more):

@@ -24,13 +24,15 @@ def test_a_logout_ends_only_the_tickets_of_its_session(manager):
     assert {arrive(manager, node, kept) for node in manager.urls} == {200}
 
 
-def test_a_logout_ends_the_ticket_that_the_session_came_by(manager):
-    first, moved = manager.login("read"), Session(manager, "node2")
+@pytest.mark.parametrize("leaving", [0, 1], ids=["first", "moved"])
+def test_a_logout_ends_the_login_on_all_nodes(manager, leaving):
+    sessions = first, moved = manager.login("read"), Session(manager, "node2")
     ticket = first.post("ticket")["ticket"]
     moved.post("session", ticket=ticket)
-    log_out(moved)
+    assert [session.call("GET", "state")[0] for session in sessions] == [200, 200]
+    log_out(sessions[leaving])
+    assert [session.call("GET", "state")[0] for session in sessions] == [401, 401]
     assert {arrive(manager, node, ticket) for node in manager.urls} == {401}
-    assert arrive(manager, "node3", first.post("ticket")["ticket"]) == 200
 
 
 def test_the_ticket_stays_ended_after_a_restart_of_webd(manager):

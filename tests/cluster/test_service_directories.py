@@ -1,6 +1,6 @@
 """Several directories of a service on one disk.  tests/vm/test_free_space.py has --size."""
 import pytest
-from service_tools import attempt, each, refused, sh, until
+from service_tools import UNSEAL, attempt, each, refused, sh, until
 
 pytestmark = pytest.mark.long
 
@@ -23,7 +23,7 @@ def files(cluster):
     yield
     attempt(cluster, "cluster service remove app")
     attempt(cluster, "cldevicegroup delete app-data")
-    each(cluster, "! grep /srv/ /proc/mounts /etc/fstab || exit 1; rm -rf /srv/?")
+    each(cluster, f"! grep /srv/ /proc/mounts /etc/fstab || exit 1; {UNSEAL}; rm -rf /srv/?")
     sh(cluster, EMPTY)
 
 

@@ -224,7 +224,7 @@ def test_the_image_and_the_files_of_a_container(cluster):
     sh(cluster, "cd /root/image; tar -c . | podman import -q - localhost/site; "
                 "podman save -q localhost/site >/shared/image")
     each(cluster, "podman load -q </shared/image")
-    sh(cluster, """cluster service add box -n node1,node2 --container "podman run --ulimit=host \
+    sh(cluster, """cluster service add box -n node1,node2 -L /var/lib/containers --container "podman run --ulimit=host \
         -v /usr:/usr:ro -v /etc/hostname:/name:ro --env-file /srv/box.env -v '/srv/a b.conf:/conf' \
         --mount=type=bind,src=/srv/bound,dst=/bound --volume=/srv/box:/box:ro -v /srv/box/data:/data \
         -v /srv/uploads:/uploads -v /var/box.db:/db -v orders:/orders localhost/site sleep 9999" """)
@@ -306,7 +306,8 @@ def test_services_of_one_group_share_their_files(cluster):
 def test_limits(cluster):
     assert "each node needs its own" in refused(cluster, "cluster service set app --files /etc")
     assert "full path" in refused(cluster, "cluster service set app --files etc/app")
-    assert "4 MiB" in refused(cluster, "head -c 5M /dev/zero >/etc/app/big; cluster service sync app")
+    assert "too large" in refused(cluster, "head -c 5M /dev/zero >/etc/app/big; cluster service sync app")
+    assert "4 MiB" in refused(cluster, "cd /etc/app; touch $(seq 2001); cluster service sync app")
     assert "has no /etc/app" in refused(cluster, "rm -r /etc/app; cluster service sync app")
     sh(cluster, "test -e /etc/app/cert", "node2")
 

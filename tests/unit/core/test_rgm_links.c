@@ -238,7 +238,9 @@ static void test_hold(void **state)
 	if (a.code)
 		fail_msg("%d %s", a.code, a.text);
 	world_expect("by hand", "states", world_group_states("s"), "ONLINE OFFLINE");
-	assert_int_equal(world_ask_text(1, EVACUATE("node1")).code, 0);
+	assert_int_equal(world_ask_text(1, EVACUATE("node1")).code, SCHA_ERR_STATE);
+	world_expect("only copy", "states", world_group_states("s"), "ONLINE OFFLINE");
+	assert_int_equal(world_ask_text(1, EVACUATE_STRICTLY("node1")).code, 0);
 	world_expect("alone", "states", world_group_states("s"), "OFFLINE OFFLINE");
 	world_time(60 * 1000 + 1);
 	world_settle();

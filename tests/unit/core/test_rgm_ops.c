@@ -809,12 +809,12 @@ static void test_evacuate(void **state)
 	(void)state;
 	world_new(3, "g: a svc\nh: b svc\ni Nodelist=node1: c svc\nj Nodelist=node2: d svc");
 	world_settle();
-	assert_int_equal(world_ask_text(2, "{'op':'evacuate','node':'node1'}").code, 0);
+	assert_int_equal(world_ask_text(2, "{'op':'evacuate','node':'node1'}").code, SCHA_ERR_STATE);
 	assert_string_equal(world_group_states("g"), "OFFLINE ONLINE OFFLINE");
 	assert_string_equal(world_group_states("h"), "OFFLINE ONLINE OFFLINE");
-	assert_string_equal(world_group_state("i", 1), "OFFLINE");      /* no other node can run it */
+	assert_string_equal(world_group_state("i", 1), "ONLINE");       /* no other node can run it */
 	assert_string_equal(world_group_state("j", 2), "ONLINE");
-	assert_int_equal(world_ask_text(1, "{'op':'evacuate','node':'node2','seconds':0}").code, 0);
+	assert_int_equal(world_ask_text(1, "{'op':'evacuate','node':'node2','seconds':0,'strict':true}").code, 0);
 	assert_string_equal(world_group_states("g"), "OFFLINE OFFLINE ONLINE");
 }
 
