@@ -30,6 +30,14 @@ When the package is removed, the node also locks its copy of each replicated dat
 *--close*
 	Seals these directories again. What has appeared in them moves to the hidden folder.
 
+# EXAMPLES
+
+```
+/usr/cluster/lib/sc/old_copies --open
+dnf upgrade
+/usr/cluster/lib/sc/old_copies --close
+```
+
 # FILES
 
 _/var/cluster/sealed_, _/var/cluster/databases_

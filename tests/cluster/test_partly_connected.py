@@ -85,9 +85,10 @@ def check_fault_and_repair(cluster, rivals, make_fault):
     cluster.wait_for(lambda s: is_muted(cluster, loser), loser, why="the routing rule")
     cluster.wait_for(lambda s: s["president"] and incarnations(s) == staying, witness, why="the old members")
     for node in (loser, winner, witness):
-        overview = " ".join(do(cluster, "cluster status --short", node=node).split())
+        code = 5 if node == loser else 0
+        overview = " ".join(do(cluster, "cluster status --short", code, node).split())
         assert f"{loser} cannot reach {winner}" in overview and "Check the cables" in overview
-        assert f"{loser} cannot reach {winner}" in do(cluster, "cluster status", node=node)
+        assert f"{loser} cannot reach {winner}" in do(cluster, "cluster status", code, node)
         assert f"{loser} cannot reach {winner} {STAYS_OUT}" in cluster.log(node)
     do(cluster, f"clrg create -n {winner} proof-rg", node=winner)
     do(cluster, "clrg delete proof-rg", node=winner)

@@ -8,19 +8,13 @@ READERS = ["clrs show -v", "scrgadm -pvv", "cluster export --text", "cluster exp
            "cluster service list -v", "cluster job list", "cluster status --json", "ps -eww -o args",
            "scha_resource_get -O EXTENSION -R worker Start_command", "pmfadm -l ''",
            f"grep -rsh {SECRET} /etc/cluster /var/cluster /run/cluster /var/log"]
-SETUP = """#!/bin/sh
-groupadd -f cluster-read; useradd -G cluster-read reader
-exec /usr/cluster/lib/sc/lab-setup
-"""
 OWN = "scha_resource_get -O EXTENSION -R $1 Start_command >/tmp/$1.seen 2>&1"
 
 
 @pytest.fixture(scope="module")
-def cluster(make_cluster, tmp_path_factory):
-    setup = tmp_path_factory.mktemp("private") / "setup"
-    setup.write_text(SETUP)
-    setup.chmod(0o755)
-    cluster = make_cluster(nodes=2, setup=str(setup))
+def cluster(make_cluster):
+    cluster = make_cluster(nodes=2)
+    each(cluster, "useradd -G cluster-read reader")
     sh(cluster, f"cluster job add dump --schedule '30 2 * * *' --run 'PGPASSWORD={SECRET} pg_dump shop'; "
                 f"cluster service add worker --run 'export API_TOKEN={SECRET}; exec sleep 9999'")
     return cluster

@@ -241,7 +241,7 @@ def test_data_moves_to_a_disk_and_survives_a_crash(cluster):
     sh(cluster, "cldevicegroup delete app-data")
     each(cluster, "! grep /srv/app /etc/fstab")
     assert "holds data (ext4)" in refused(cluster, add)
-    assert sh(cluster, "cat /srv/app/count", node="node2") == "41\n"
+    assert sh(cluster, "cat /srv/.app.before-cluster/*/count", node="node2") == "41\n"
 
 
 def test_data_that_must_not_be_copied(cluster):

@@ -449,7 +449,7 @@ def test_not_a_member(root, run):
     with ClusterdDouble(root, {"Status": NOT_MEMBER, "Request": refused("this node is not a member of the cluster: " +
                                                                         NOT_MEMBER["waiting_for"])}):
         got = run("scstat")
-        assert got.returncode == OK
+        assert got.returncode == REFUSED
         assert "Cluster node:     alpha               Offline" in got.stdout
         assert got.stderr.startswith("scstat:  This node (alpha) is not a member of the cluster and may show old data - ")
         assert NOT_MEMBER["waiting_for"] in got.stderr

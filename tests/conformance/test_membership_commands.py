@@ -569,7 +569,7 @@ def test_wrong(line, code, text, root, run):
     assert clusterd.requests == []
 
 
-NEED_A_MEMBER = ["cluster roll --reboot -- apt-get -y upgrade", "cluster rotate-key -F"]
+NEED_A_MEMBER = ["cluster roll --reboot --stop-bound -- apt-get -y upgrade", "cluster rotate-key -F"]
 
 
 @pytest.mark.parametrize("line", NEED_A_MEMBER)
@@ -634,7 +634,7 @@ def test_not_a_member(root, run):
     refusal = Error("Refused", code=5, message="this node is not a member of the cluster: " + NOT_MEMBER["waiting_for"])
     with ClusterdDouble(root, {**answers(NOT_MEMBER), "Request": refusal}):
         got = run("clnode", "status")
-        assert got.returncode == OK
+        assert got.returncode == CL_ERECONF
         assert got.stderr.startswith("clnode:  (C100000) This node (alpha) is not a member of the cluster and may show old data")
         got = run("clnode", "evacuate", "alpha", "beta")
         assert got.returncode == CL_ERECONF and got.stderr.count("waiting for quorum") == 1

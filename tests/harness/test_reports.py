@@ -91,4 +91,4 @@ def test_a_stall_is_measured(request):
 
 
 def test_a_lab_is_patient():
-    assert Lab("any").variables == {"LAB_TAKEOVER_TIME": "2000"}
+    assert Lab("any").variables["LAB_TAKEOVER_TIME"] == "2000"

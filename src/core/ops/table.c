@@ -170,10 +170,10 @@ static const struct op_kind kinds[] = {
 	{ { "files_synced", "rg name other", "all nodes of the group install this bundle of files; other: the last one, or \"\"",
 	    CONFIG }, start_files_synced, outcome_none, .ignores_group = true },
 	{ { "service_bind", "rs names kind?", "this node has data of the resource at these paths, so its group is bound to it; kind named: they "
-	    "have the name of the host", CONFIG }, start_service_bind, outcome_none, .ignores_group = true, .feature = FEATURE_BINDINGS },
-	{ { "node_guard", "kind", "this node notes what ends it when it hangs: watchdog, virtual (a watchdog in a virtual machine), or \"\"",
-	    CONFIG },
-	  start_node_guard, outcome_none, .ignores_group = true, .feature = FEATURE_GUARDS },
+	    "have the name of the host; needs level 6", CONFIG },
+	  start_service_bind, outcome_none, .ignores_group = true, .feature = FEATURE_BINDINGS },
+	{ { "node_guard", "kind", "this node notes what ends it when it hangs: watchdog, virtual (a watchdog in a virtual machine), or \"\"; "
+	    "needs level 6", CONFIG }, start_node_guard, outcome_none, .ignores_group = true, .feature = FEATURE_GUARDS },
 	{ { "service_forget", "", "drops the runs and syncs of jobs and groups that were removed, and bindings that have ended", CONFIG },
 	  start_service_forget, outcome_none, .ignores_group = true },
 	{ { "table_change", "table base data check? types? groups?", "replaces a table of the repository, with the checks of the other requests",
