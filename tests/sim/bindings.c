@@ -13,9 +13,10 @@ void binding_method_begins(uint32_t id, const char *rs, const char *method)
 
 void binding_method_ends(uint32_t id, const char *rs, const char *method)
 {
-	if (w.seed % 8 == 7 && w.seed % 15 != 2 /* a roll */ && !w.mixed_levels && !w.load_limit && streq(rs, BOUND) &&
-	    streq(method, "Monitor_start"))
-		admin_request(id, ju_pack("{ss,ss,s[s]}", "op", "service_bind", "rs", rs, "names", "/srv/app"),
+	if (w.seed % 8 == 7 && w.seed % 15 != 2 /* a roll */ && !w.mixed_levels && !w.load_limit &&
+	    streq(rs, BOUND) && streq(method, "Monitor_start"))
+		admin_request(id,
+			      ju_pack("{ss,ss,s[s]}", "op", "service_bind", "rs", rs, "names", "/srv/app"),
 			      ju_pack("{sb}", "binds", true));
 }
 

@@ -103,12 +103,12 @@ static int check_point(const char *point, struct err *err)
 
 int filesystem_check_not_sealed(const char *directory, struct err *err)
 {
-	return !path_is_immutable(directory)
-		       ? 0
-		       : err_set(err, -EPERM,
-				 "the data of %s are on the disk of an earlier service; name that disk, or begin "
-				 "without them after: chattr -i %s && chmod 755 %s",
-				 directory, directory, directory);
+	return !path_is_immutable(directory) ? 0
+					     : err_set(err, -EPERM,
+						       "the data of %s are on the disk of an earlier "
+						       "service; name that disk, or begin "
+						       "without them after: chattr -i %s && chmod 755 %s",
+						       directory, directory, directory);
 }
 
 static int check_files(const struct devices *d, const char *device, struct err *err)

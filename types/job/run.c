@@ -53,8 +53,8 @@ bool is_stopped(int64_t wait_ms)
 	(void)setpgid(0, 0);
 	(void)setenv(LINE_VARIABLE, method_str(m, "Job_command", ""), true);
 	execl(SERVICE_EXEC, SERVICE_EXEC, "run", method_str(m, "User", ""),
-	      method_str(m, "Working_directory", ""), method_str(m, "Environment_file", ""),
-	      "-", (char *)NULL);
+	      method_str(m, "Working_directory", ""), method_str(m, "Environment_file", ""), "-",
+	      (char *)NULL);
 	perror(SERVICE_EXEC);
 	_exit(127);
 }

@@ -86,7 +86,9 @@ static int check_program(const char *user, const char *command, struct err *err)
 
 int service_exec(int argc, char **argv)
 {
-	_cleanup_free_ char *command = xstrdup(argc != 6 ? "" : streq(argv[5], "-") ? getenv(LINE_VARIABLE) ?: "" : argv[5]);
+	_cleanup_free_ char *command = xstrdup(argc != 6	     ? ""
+					       : streq(argv[5], "-") ? getenv(LINE_VARIABLE) ?: ""
+								     : argv[5]);
 	struct err err = { 0 };
 	int r;
 

@@ -264,11 +264,10 @@ static bool tell_places(const struct method *m, const char *places, const char *
 	_cleanup_(strlist_done) struct strlist list = { 0 };
 
 	strlist_split(&list, places, ",");
-	return !list.n ||
-	       ask_cluster(ASK_CLUSTER("Request"),
-			   ju_pack("{s{ss,ss,so,ss*}}", "request", "op", "service_bind", "rs", m->rs, "names",
-				   strings_json(&list), "kind", kind),
-			   BIND_TIMEOUT_MS, NULL, NULL) == SCHA_ERR_NOERR;
+	return !list.n || ask_cluster(ASK_CLUSTER("Request"),
+				      ju_pack("{s{ss,ss,so,ss*}}", "request", "op", "service_bind", "rs",
+					      m->rs, "names", strings_json(&list), "kind", kind),
+				      BIND_TIMEOUT_MS, NULL, NULL) == SCHA_ERR_NOERR;
 }
 
 void inspection_bind(struct inspection *found, const struct method *m)

@@ -65,17 +65,46 @@ bool path_is_local(const char *path)
 static bool is_of_system(const char *path)
 {
 	static const char *const places[] = {
-		"/dev", "/proc", "/run", "/sys", "/tmp", "/var/cache", "/var/log", "/var/tmp", "/var/crash",
-		"/etc/cluster", "/var/cluster",
+		"/dev",
+		"/proc",
+		"/run",
+		"/sys",
+		"/tmp",
+		"/var/cache",
+		"/var/log",
+		"/var/tmp",
+		"/var/crash",
+		"/etc/cluster",
+		"/var/cluster",
 		/* package managers */
-		"/etc/alternatives", "/etc/ld.so.cache", "/usr/bin", "/usr/lib", "/usr/lib64", "/usr/sbin",
-		"/var/lib/alternatives", "/var/lib/apt", "/var/lib/dnf", "/var/lib/dpkg", "/var/lib/rpm", "/var/lib/ucf",
+		"/etc/alternatives",
+		"/etc/ld.so.cache",
+		"/usr/bin",
+		"/usr/lib",
+		"/usr/lib64",
+		"/usr/sbin",
+		"/var/lib/alternatives",
+		"/var/lib/apt",
+		"/var/lib/dnf",
+		"/var/lib/dpkg",
+		"/var/lib/rpm",
+		"/var/lib/ucf",
 		/* programs that a service may call */
-		"/var/lib/logrotate", "/var/lib/sss", "/var/lib/sudo", "/var/lib/systemd", "/var/lib/cni",
-		"/var/spool/postfix/maildrop", "/var/spool/mqueue-client",
+		"/var/lib/logrotate",
+		"/var/lib/sss",
+		"/var/lib/sudo",
+		"/var/lib/systemd",
+		"/var/lib/cni",
+		"/var/spool/postfix/maildrop",
+		"/var/spool/mqueue-client",
 		/* what servers make anew: buffers, sessions, and the copies in a chroot */
-		"/var/lib/nginx", "/var/lib/php/sessions", "/var/lib/postfix", "/var/spool/postfix/etc",
-		"/var/spool/postfix/lib", "/var/spool/postfix/usr", "/var/spool/squid",
+		"/var/lib/nginx",
+		"/var/lib/php/sessions",
+		"/var/lib/postfix",
+		"/var/spool/postfix/etc",
+		"/var/spool/postfix/lib",
+		"/var/spool/postfix/usr",
+		"/var/spool/squid",
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(places); i++)
@@ -95,8 +124,9 @@ static bool is_numbered(const char *name)
 static bool has_scratch_name(const char *name)
 {
 	static const char *const patterns[] = {
-		"*.log", "*.log[.-]*", "*_log", "*.pid", "pid", "*.lock", "*.lck", "lock", "*.pyc", "*.tmp", "*.temp",
-		"*.cache", "nohup.out", "core", "core.[0-9]*", "erl_crash.dump", ".*_history", ".rnd", "*.seed",
+		"*.log",       "*.log[.-]*",	 "*_log",      "*.pid",	 "pid",	    "*.lock",	 "*.lck",
+		"lock",	       "*.pyc",		 "*.tmp",      "*.temp", "*.cache", "nohup.out", "core",
+		"core.[0-9]*", "erl_crash.dump", ".*_history", ".rnd",	 "*.seed",
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(patterns); i++)
@@ -107,7 +137,8 @@ static bool has_scratch_name(const char *name)
 
 static bool is_in_scratch_directory(const char *path)
 {
-	static const char *const names[] = { "/cache/", "/.cache/", "/__pycache__/", "/log/", "/logs/", "/tmp/", "/temp/" };
+	static const char *const names[] = { "/cache/", "/.cache/", "/__pycache__/", "/log/",
+					     "/logs/",	"/tmp/",    "/temp/" };
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		if (strstr(path, names[i]))
@@ -147,7 +178,8 @@ static char *place_of(const char *path, size_t length)
 {
 	size_t plain = 0;
 
-	while (plain < MIN(length, PLACE_MAX) && path[plain] >= ' ' && path[plain] <= '~' && path[plain] != ',')
+	while (plain < MIN(length, PLACE_MAX) && path[plain] >= ' ' && path[plain] <= '~' &&
+	       path[plain] != ',')
 		plain++;
 	return xstrndup(path, plain == length ? length : MAX(parent_of(path, plain + 1), (size_t)1));
 }

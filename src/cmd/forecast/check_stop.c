@@ -169,7 +169,8 @@ static void print_verdict(const struct status_reply *status, const struct stop_v
 				     reason_rows[REASON_LAST_REPLICA].sentence,
 				     reason_rows[REASON_LAST_REPLICA].cure);
 		else if ((FIND(status->groups, name, group) ?: &no_group_status)->has.bound)
-			(void)printf("  %s would be down, because it is bound to its data in %s. See cluster status.\n",
+			(void)printf("  %s would be down, because it is bound to its data in %s. See cluster "
+				     "status.\n",
 				     group, FIND(status->groups, name, group)->bound.places);
 		else
 			(void)printf("  No other node can take %s. For the reasons, run clrg explain %s.\n",

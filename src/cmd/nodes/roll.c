@@ -58,10 +58,10 @@ static int check_bound(const struct cmdline *line, const struct status_reply *st
 {
 	FOR_ALL(group, status->groups) {
 		const struct group_binding *bound = &group->bound;
-		_cleanup_free_ char *why =
-			xasprintf("%s is bound to %s by its data in %s, so it would be down during the turn of that node; "
-				  "add --stop-bound, or see cluster status",
-				  bound->resource, bound->node, bound->places);
+		_cleanup_free_ char *why = xasprintf("%s is bound to %s by its data in %s, so it would be "
+						     "down during the turn of that node; "
+						     "add --stop-bound, or see cluster status",
+						     bound->resource, bound->node, bound->places);
 
 		if (!bound->json || !group_is_wanted(group))
 			continue;

@@ -29,17 +29,19 @@ static int check_local(const struct cmdline *line)
 /* A new service that may move.  What else it writes shows when it runs. */
 static int check_volumes(const struct cmdline *line, const struct strlist *volumes)
 {
-	if (line->form->run == cluster_service_set || cmdline_has(line, 'S') || cmdline_has(line, OPT_STANDBY) ||
+	if (line->form->run == cluster_service_set || cmdline_has(line, 'S') ||
+	    cmdline_has(line, OPT_STANDBY) ||
 	    (cmdline_has(line, 'n') && !strpbrk(cmdline_get(line, 'n'), ", ")))
 		return EXIT_OK;
 	FOR_ALL(volume, *volumes) {
 		_cleanup_free_ char *path = xasprintf(VOLUMES "/%s", volume);
 
 		if (!is_given(line, OPT_LOCAL, path) && !is_given(line, OPT_DATA, path))
-			return command_usage(line,
-					     "the volume %s would not move with the service; mount a directory of --data "
-					     "in its place, or add --local %s if each node may have its own",
-					     volume, path);
+			return command_usage(
+				line,
+				"the volume %s would not move with the service; mount a directory of --data "
+				"in its place, or add --local %s if each node may have its own",
+				volume, path);
 	}
 	return EXIT_OK;
 }

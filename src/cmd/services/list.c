@@ -53,7 +53,8 @@ static json_t *describe(const struct objects *objects, const struct resource_con
 	_cleanup_free_ char *binding = xasprintf("The service is bound to its data in %s", bound->places);
 
 	if (bound->json)
-		ju_push(notes, service_note_json(&(struct service_note){ .node = bound->node, .text = binding }));
+		ju_push(notes,
+			service_note_json(&(struct service_note){ .node = bound->node, .text = binding }));
 	FOR_ALL(finding, group_status(objects, rs->group)->findings)
 		ju_push(notes, service_note_json(&(struct service_note){ .node = finding->node,
 									 .text = finding->text }));

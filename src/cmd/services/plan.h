@@ -18,9 +18,9 @@ struct service_choice {
 	const char *name, *type, *with, *nodes;
 	const char *address, *ports, *route_command, *health_port;
 	const char *run, *container, *user, *dir, *env_file, *reload, *probe;
-	const char *data;		      /* with commas */
+	const char *data;			     /* with commas */
 	struct strlist files, exclude, needs, local; /* as given: each may be a list */
-	struct strlist properties;	      /* NAME=VALUE */
+	struct strlist properties;		     /* NAME=VALUE */
 	bool is_scalable, is_routed, has_standbys;
 };
 

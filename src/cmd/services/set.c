@@ -243,7 +243,8 @@ int cluster_service_set(const struct cmdline *line)
 	c.address = service_address(&objects, c.service);
 	c.storage = service_part(&objects, c.service->name, PART_STORAGE);
 	if (cmdline_has(line, OPT_STANDBY) && group_status(&objects, c.service->group)->has.bound)
-		return command_failed(line, EXIT_STATE, what, STANDBY_DATA_TEXT "; see cluster service status");
+		return command_failed(line, EXIT_STATE, what,
+				      STANDBY_DATA_TEXT "; see cluster service status");
 	if (cmdline_has(line, OPT_STANDBY) || cmdline_has(line, OPT_NO_STANDBY))
 		return service_set_standby(line, what, &c);
 	c.adds_address = cmdline_has(line, OPT_ADDRESS) && !c.address->json;

@@ -381,8 +381,9 @@ int cluster_service_sync(const struct cmdline *line)
 	if (r == EXIT_OK && (is_suspect || group_status(&objects, s.service->group)->findings.n))
 		r = check_group(&s);
 	if (r == EXIT_OK && s.large)
-		r = command_failed(line, EXIT_STATE, what,
-				   "the other files are in place, but large ones still differ; copy them with "
-				   "rsync, or leave them out with cluster service set --exclude");
+		r = command_failed(
+			line, EXIT_STATE, what,
+			"the other files are in place, but large ones still differ; copy them with "
+			"rsync, or leave them out with cluster service set --exclude");
 	return r;
 }

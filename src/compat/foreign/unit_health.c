@@ -127,10 +127,11 @@ int unit_check_state_directory(struct unit *unit, struct scds *s, struct err *er
 	if (!*found.places || !s->m.create || !has_other_nodes(s) ||
 	    scds_hasp_check((scds_handle_t)s, &storage) != SCHA_ERR_NOERR || storage != SCDS_HASP_NO_RESOURCE)
 		return 0;
-	return err_set(err, -EINVAL,
-		       "unit %s keeps its data in %s, which would not move with it; add --data %s to move them, or "
-		       "--local %s (Local_files) if each node may have its own",
-		       unit->name, found.places, found.places, found.places);
+	return err_set(
+		err, -EINVAL,
+		"unit %s keeps its data in %s, which would not move with it; add --data %s to move them, or "
+		"--local %s (Local_files) if each node may have its own",
+		unit->name, found.places, found.places, found.places);
 }
 
 void unit_inspect(struct unit *unit, const struct method *m, struct inspection *found)

@@ -123,7 +123,10 @@ void parking_on_ended(struct cmm *cmm, const struct cmm_event *event, struct cmm
 		return; /* the president of the next epoch says it again */
 	cmm_note(u, "CMM: Node %u holds no data any more (heartbeat_timeout).", ended->node);
 	parking_release(cmm, ended->node);
-	clean_add(cmm, node_bit(ended->node) & ~cmm->membership.members & ~cmm->config.votes.fence & ~cmm->unguarded, u);
+	clean_add(cmm,
+		  node_bit(ended->node) & ~cmm->membership.members & ~cmm->config.votes.fence &
+			  ~cmm->unguarded,
+		  u);
 }
 
 uint64_t parking_due_ms(const struct cmm *cmm)

@@ -91,7 +91,8 @@ static void warn_of_files(struct op *op, const struct rgm_rg *rg, nodeset nodes)
 }
 
 /* No force overrides this.  A group that only moves along may be offline. */
-static int need_data_there(struct op *op, const struct rgm_rg *group, const struct rgm_rg *switched, nodeset nodes)
+static int need_data_there(struct op *op, const struct rgm_rg *group, const struct rgm_rg *switched,
+			   nodeset nodes)
 {
 	_cleanup_free_ char *text = NULL;
 
@@ -106,8 +107,8 @@ static int need_data_there(struct op *op, const struct rgm_rg *group, const stru
 static void share_files(struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u)
 {
 	struct rgm *rgm = rg->rgm;
-	uint32_t from = nodeset_next(
-		rg_nodes_in(rg, IN(RG_ONLINE)) & ~rgm->containers & ~rgm_impaired_nodes(rgm), 0);
+	uint32_t from =
+		nodeset_next(rg_nodes_in(rg, IN(RG_ONLINE)) & ~rgm->containers & ~rgm_impaired_nodes(rgm), 0);
 	_cleanup_(buf_done) struct buf order = { 0 };
 
 	if (!from || !(nodes & ~rgm->containers) || rgm->is_forecast || !rg_shares_files(rg))

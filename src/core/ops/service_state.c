@@ -192,7 +192,9 @@ int start_service_bind(struct rgm *rgm, struct op *op, struct core_update *u)
 		const char *place = json_string_value(json_array_get(op->args.names, i));
 
 		if (*place != '/' || strlen(place) >= TEXT_MAX || strpbrk(place, ",\n"))
-			return op_fail(op, SCHA_ERR_INVAL, "a place is a full path of less than %d bytes, without a comma", TEXT_MAX);
+			return op_fail(op, SCHA_ERR_INVAL,
+				       "a place is a full path of less than %d bytes, without a comma",
+				       TEXT_MAX);
 		strlist_add(&places, place);
 	}
 	record = binding_with(rs, op->from, &places, streq(op->args.kind ?: "", "named"));

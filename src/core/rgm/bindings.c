@@ -58,7 +58,8 @@ static bool add_places(const struct rgm_rs *rs, const struct strlist *places, bo
 static struct binding_record record_of_resource(const struct rgm_rs *rs)
 {
 	const struct ccr *ccr = rs->rg->rgm->ccr;
-	const char *text = ju_strf(ccr ? ccr_table(ccr, SERVICE_TABLE) : NULL, NULL, BOUND_KEY "%s", rs->name);
+	const char *text =
+		ju_strf(ccr ? ccr_table(ccr, SERVICE_TABLE) : NULL, NULL, BOUND_KEY "%s", rs->name);
 	_cleanup_json_ json_t *json = text ? json_loads(text, 0, NULL) : NULL;
 	_cleanup_shape_ const struct binding_record *stored = json ? binding_record_read(json) : NULL;
 	struct binding_record record = { 0 };
@@ -125,11 +126,12 @@ bool binding_load(struct rgm_rg *rg)
 
 		if (!record.node)
 			continue;
-		rg->bound = (struct rg_binding){ (uint32_t)record.node, rg->rs[i], .is_named = !record.places.n };
+		rg->bound =
+			(struct rg_binding){ (uint32_t)record.node, rg->rs[i], .is_named = !record.places.n };
 		FOR_ALL(place, *(record.places.n ? &record.places : &record.named))
 			if (!*text || strlen(text) + strlen(place) + 1 < sizeof rg->bound.places)
-				text_printf(text + strlen(text), sizeof rg->bound.places - strlen(text), "%s%s",
-					    *text ? "," : "", place);
+				text_printf(text + strlen(text), sizeof rg->bound.places - strlen(text),
+					    "%s%s", *text ? "," : "", place);
 	}
 	return rg->bound.node != before;
 }
@@ -170,17 +172,24 @@ static bool has_storage(const struct rgm_rg *rg)
 static char *cure_of(const struct rgm_rg *rg)
 {
 	const struct rgm_rs *rs = rg->bound.rs;
-	const char *given = rg->bound.places, *places = given[strspn(given, PLAIN_IN_SHELL)] ? "DIRECTORY" : given;
+	const char *given = rg->bound.places,
+		   *places = given[strspn(given, PLAIN_IN_SHELL)] ? "DIRECTORY" : given;
 	bool is_service = rs->member.part == PART_PROGRAM || rs->member.part == PART_JOINED;
-	_cleanup_free_ char *local = is_service ? xasprintf("cluster service set %s --local %s", rs->name, places)
-						: xasprintf("clresource set -p Local_files+=%s %s", places, rs->name);
+	_cleanup_free_ char *local =
+		is_service ? xasprintf("cluster service set %s --local %s", rs->name, places)
+			   : xasprintf("clresource set -p Local_files+=%s %s", places, rs->name);
 
 	if (rg->bound.is_named)
-		return xasprintf("give the program a name that is the same on all nodes, and then run: %s", local);
+		return xasprintf("give the program a name that is the same on all nodes, and then run: %s",
+				 local);
 	if (rs->member.part != PART_PROGRAM)
-		return xasprintf("put them on the storage of the group, or if each node may have its own, run: %s", local);
-	return xasprintf("to let them move, run on %s: cluster service set %s --data %s%s; if each node may have its own: %s",
-			 rgm_node_name(rg->rgm, rg->bound.node), rs->name, places, has_storage(rg) ? "" : " --size SIZE", local);
+		return xasprintf(
+			"put them on the storage of the group, or if each node may have its own, run: %s",
+			local);
+	return xasprintf("to let them move, run on %s: cluster service set %s --data %s%s; if each node may "
+			 "have its own: %s",
+			 rgm_node_name(rg->rgm, rg->bound.node), rs->name, places,
+			 has_storage(rg) ? "" : " --size SIZE", local);
 }
 
 char *binding_text(const struct rgm_rg *rg)
@@ -196,10 +205,11 @@ json_t *binding_json(const struct rgm_rg *rg)
 {
 	_cleanup_free_ char *cure = rg->bound.node ? cure_of(rg) : NULL;
 
-	return cure ? group_binding_json(&(struct group_binding){ .node = rgm_node_name(rg->rgm, rg->bound.node),
-								  .resource = rg->bound.rs->name,
-								  .places = rg->bound.places,
-								  .is_named = rg->bound.is_named,
-								  .cure = cure })
+	return cure ? group_binding_json(
+			      &(struct group_binding){ .node = rgm_node_name(rg->rgm, rg->bound.node),
+						       .resource = rg->bound.rs->name,
+						       .places = rg->bound.places,
+						       .is_named = rg->bound.is_named,
+						       .cure = cure })
 		    : NULL;
 }

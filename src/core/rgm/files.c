@@ -88,11 +88,11 @@ static void add_web_server(const struct rgm_rs *rs, json_t *list)
 	if (!is_apache && !rt_name_matches(rs->rt->name, "PARHELION.nginx") &&
 	    !streq(unit ?: "", "nginx.service"))
 		return;
-	ju_push(list, group_web_server_json(&(struct group_web_server){
-			      .is_apache = is_apache,
-			      .directory = *directory ? directory
-					   : is_apache ? "/etc/apache2"
-						       : "/etc/nginx" }));
+	ju_push(list,
+		group_web_server_json(&(struct group_web_server){ .is_apache = is_apache,
+								  .directory = *directory  ? directory
+									       : is_apache ? "/etc/apache2"
+											   : "/etc/nginx" }));
 }
 
 static void add_sharing(const struct rgm_rg *rg, json_t *files)
@@ -103,9 +103,11 @@ static void add_sharing(const struct rgm_rg *rg, json_t *files)
 		const struct rgm_rs *rs = rg->rs[i];
 
 		add_web_server(rs, web);
-		if (rs->rt->methods[METHOD_VALIDATE] && (*prop(rs, "Confdir_list") || *prop(rs, "Validate_command")))
-			ju_push(validators, ju_pack("{so}", "argv",
-						    method_argv(rg->rgm, rs->rt, METHOD_VALIDATE, rs->name, rg->name)));
+		if (rs->rt->methods[METHOD_VALIDATE] &&
+		    (*prop(rs, "Confdir_list") || *prop(rs, "Validate_command")))
+			ju_push(validators,
+				ju_pack("{so}", "argv",
+					method_argv(rg->rgm, rs->rt, METHOD_VALIDATE, rs->name, rg->name)));
 	}
 	ju_set_bool(files, "shared", true);
 	ju_set_new(files, "web", web);

@@ -22,7 +22,8 @@ const char *guard_of(const struct rgm *rgm, uint32_t id)
 const char *guard_lack(const struct rgm *rgm, uint32_t id)
 {
 	const json_t *infrastructure = table(rgm, "infrastructure");
-	const char *guard = guard_of(rgm, id), *pauses = infra_cluster(infrastructure, CLUSTER_MACHINES_PAUSE);
+	const char *guard = guard_of(rgm, id),
+		   *pauses = infra_cluster(infrastructure, CLUSTER_MACHINES_PAUSE);
 
 	if (!level_has(infra_cluster_number(infrastructure, CLUSTER_LEVEL), FEATURE_GUARDS) ||
 	    streq(infra_cluster(infrastructure, CLUSTER_ACCEPTS_UNFENCED), "yes"))
@@ -46,7 +47,8 @@ nodeset rgm_unguarded(const struct rgm *rgm)
 	return rgm->data.unguarded;
 }
 
-/* DRBD is not among them: a primary that has lost its peer holds all writes back until the cluster answers. */
+/* DRBD is not among them: a primary that has lost its peer holds all writes back until the cluster answers.
+ */
 bool data_need_fencing(enum data_kind kind)
 {
 	return kind == DATA_NETWORK_FS || kind == DATA_UNKNOWN_DISK || kind == DATA_UNFENCED_DISK;
@@ -86,13 +88,17 @@ int guards_check(const struct rgm_rg *old, const struct rgm_rg *rg, struct err *
 	for (size_t i = 0; i < rg->node_count; i++) {
 		uint32_t id = rgm_machine_of(rgm, rg->nodelist[i]);
 
-		if (nodeset_has(rgm->data.unguarded, id) && !fence_has_agent(table(rgm, "infrastructure"), id))
-			return err_set(err, -EINVAL,
-				       "%s would have %s, and %s %s, so it could overwrite them after a failover; "
-				       "give each node a fence agent, or run: cluster set -p accept_unfenced_data=yes",
-				       rg->name,
-				       kind == DATA_NETWORK_FS ? "data on a file server" : "data on a disk without reservations",
-				       rgm_node_name(rgm, id), guard_lack(rgm, id));
+		if (nodeset_has(rgm->data.unguarded, id) &&
+		    !fence_has_agent(table(rgm, "infrastructure"), id))
+			return err_set(
+				err, -EINVAL,
+				"%s would have %s, and %s %s, so it could overwrite them after a failover; "
+				"give each node a fence agent, or run: cluster set -p "
+				"accept_unfenced_data=yes",
+				rg->name,
+				kind == DATA_NETWORK_FS ? "data on a file server"
+							: "data on a disk without reservations",
+				rgm_node_name(rgm, id), guard_lack(rgm, id));
 	}
 	return 0;
 }

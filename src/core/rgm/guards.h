@@ -2,7 +2,8 @@
  * machine, whose watchdog stands still in a pause.  Only a fence agent, its return or an administrator can
  * tell that such a node has ended.  Until then it is unconfirmed, and its unfenced data stay with it.
  *
- * Each node keeps one of these words under GUARD_KEY and its id in SERVICE_TABLE; without a watchdog, none. */
+ * Each node keeps one of these words under GUARD_KEY and its id in SERVICE_TABLE; without a watchdog, none.
+ */
 #pragma once
 #include "core/rgm/model.h"
 

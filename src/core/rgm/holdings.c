@@ -406,7 +406,8 @@ static void wake_waiting(struct rgm *rgm, struct claims *c, struct core_update *
 
 void holdings_work(struct rgm *rgm, bool settled, struct core_update *u)
 {
-	const nodeset absent[] = { rgm_lost_machines(rgm), rgm->data.parked, rgm->data.exposed, rgm->data.unconfirmed };
+	const nodeset absent[] = { rgm_lost_machines(rgm), rgm->data.parked, rgm->data.exposed,
+				   rgm->data.unconfirmed };
 	struct claims *c = claims_of(rgm);
 	bool wakes = memcmp(absent, c->absent, sizeof absent) != 0;
 

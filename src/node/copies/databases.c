@@ -15,8 +15,8 @@ static int lock_files(int fd, bool is_postgresql, const char *text)
 {
 	if (!is_postgresql && fchmodat(fd, "ibdata1", 0, 0) < 0)
 		return -errno;
-	return file_put(&(struct file_put){ fd, is_postgresql ? "recovery.conf" : DATABASE_LOCK_NOTE, true }, "",
-			0644, text);
+	return file_put(&(struct file_put){ fd, is_postgresql ? "recovery.conf" : DATABASE_LOCK_NOTE, true },
+			"", 0644, text);
 }
 
 int database_lock(const char *directory, const char *primary, struct err *err)
@@ -31,10 +31,12 @@ int database_lock(const char *directory, const char *primary, struct err *err)
 		return 0;
 	cure = is_postgresql ? xasprintf("rm -f %s/recovery.conf %s/standby.signal", directory, directory)
 			     : xasprintf("chmod 660 %s/ibdata1", directory);
-	text = xasprintf(DATABASE_LOCK_HEAD "  %s may be an old copy of a database, so no server starts on it.\n"
-			 "# The last primary that this node has known is %s.  On the node with the newest data, "
-			 "and only there, run:\n#   %s\n",
-			 directory, primary, cure);
+	text = xasprintf(
+		DATABASE_LOCK_HEAD
+		"  %s may be an old copy of a database, so no server starts on it.\n"
+		"# The last primary that this node has known is %s.  On the node with the newest data, "
+		"and only there, run:\n#   %s\n",
+		directory, primary, cure);
 	(void)setfsgid(st.st_gid);
 	(void)setfsuid(st.st_uid); /* that user can put links into the directory */
 	r = lock_files(fd, is_postgresql, text);

@@ -9,7 +9,7 @@
 #include "node/copies/databases.h"
 #include "node/copies/seal.h"
 
-#define SEALED	  "/var/cluster/sealed"	  /* the points that were ever sealed, one a line */
+#define SEALED	  "/var/cluster/sealed"	   /* the points that were ever sealed, one a line */
 #define DATABASES "/var/cluster/databases" /* lines "PRIMARY DIRECTORY" */
 #define OPENED	  "/run/cluster-unsealed"  /* the points that --open has unsealed */
 
@@ -88,9 +88,10 @@ static void leave(void)
 	close_all();
 	FOR_LINES(point, SEALED)
 		if (is_sealed_point(point))
-			(void)printf("%s stays sealed, because its data are on another file system.  Mount that "
-				     "one there, on one node.\n",
-				     point);
+			(void)printf(
+				"%s stays sealed, because its data are on another file system.  Mount that "
+				"one there, on one node.\n",
+				point);
 	FOR_LINES(line, DATABASES) {
 		char *blank = strchr(line, ' ');
 
@@ -107,7 +108,8 @@ int main(int argc, char **argv)
 	const char *order = argc > 1 ? argv[1] : "";
 
 	if (lock < 0 || flock(lock, LOCK_EX) < 0) {
-		(void)fprintf(stderr, "old_copies: cannot get its lock: %s; run it as root\n", strerror(errno));
+		(void)fprintf(stderr, "old_copies: cannot get its lock: %s; run it as root\n",
+			      strerror(errno));
 		return 1;
 	}
 	if (streq(order, "--follow")) {

@@ -98,8 +98,8 @@ static int need_no_user(const char *point, struct err *err)
 			uses = uses || leads_into(pid, name, point);
 		}
 		if (uses && strtol(pid, NULL, 10) != getpid())
-			return err_set(err, -EBUSY, "process %s uses an old copy of the data in %s; stop it", pid,
-				       point);
+			return err_set(err, -EBUSY, "process %s uses an old copy of the data in %s; stop it",
+				       pid, point);
 	}
 	return 0;
 }
@@ -112,7 +112,8 @@ static int move_files(const struct place *p, struct err *err)
 	char stamp[32];
 	struct tm tm;
 
-	if (program_do((const char *[]){ "find", from, "-mindepth", "1", "-print", "-quit", NULL }, &first, err) < 0)
+	if (program_do((const char *[]){ "find", from, "-mindepth", "1", "-print", "-quit", NULL }, &first,
+		       err) < 0)
 		return -EIO;
 	if (!*first)
 		return 0;
@@ -141,7 +142,8 @@ static int write_notes(const struct place *p, mode_t mode, struct err *err)
 /* A spare node needs its own files there, such as the keys of its administrators. */
 static bool serves_the_node(const char *point)
 {
-	return *point != '/' || text_has_word("/ /etc /home /opt /root /usr /usr/local /var /var/lib /var/log", " ", point);
+	return *point != '/' ||
+	       text_has_word("/ /etc /home /opt /root /usr /usr/local /var /var/lib /var/log", " ", point);
 }
 
 int seal(const char *point, struct err *err)
@@ -154,7 +156,9 @@ int seal(const char *point, struct err *err)
 		return r;
 	if (fstat(p.directory, &st) < 0)
 		return failed(&p, err);
-	r = need_no_user(point, err) ?: st.st_mode & ACCESSPERMS ? write_notes(&p, st.st_mode & ALLPERMS, err) : 0;
+	r = need_no_user(point, err)
+		    ?: st.st_mode & ACCESSPERMS ? write_notes(&p, st.st_mode & ALLPERMS, err)
+						: 0;
 	r = r ?: mount_point_guard(point, false, err) ?: move_files(&p, err);
 	if (r == 0 && fchmod(p.directory, 0) < 0)
 		return failed(&p, err);

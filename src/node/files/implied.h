@@ -17,5 +17,6 @@ void container_files(const struct group_container *container, struct strlist *re
 		     struct strlist *ret_written);
 /* Packages own these, and "cluster check" compares their versions. */
 bool path_is_installed(const char *path);
-/* Containers often mount these, and packages list some.  A sync must not copy them unless the user says so. */
+/* Containers often mount these, and packages list some.  A sync must not copy them unless the user says so.
+ */
 bool belongs_to_node(const char *path);

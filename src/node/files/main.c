@@ -148,7 +148,9 @@ static int plan(const char *group, const char *id, struct err *err)
 	FOR_ALL(path, large)
 		if ((bytes += strlen(path) + 100) < LISTED_BYTES)
 			ju_push(list, file_change_json(&(struct file_change){
-					      .path = path, .change = "differs, but is too large to be copied", .is_large = true }));
+					      .path = path,
+					      .change = "differs, but is too large to be copied",
+					      .is_large = true }));
 	for (int edits = 1; edits >= 0; edits--)
 		FOR_ALL(path, paths)
 			if (needs_force(&c, path) == edits && (bytes += strlen(path) + 80) < LISTED_BYTES)
@@ -178,9 +180,9 @@ static int obey(const char *group, const char *text, struct err *err)
 		const char *word;
 		int (*run)(const char *group, const char *argument, struct err *err);
 		bool takes_id;
-	} orders[] = { { "digest", digest },   { "notes", notes },     { "pack", pack },
-		       { "drop", drop, true }, { "plan", plan, true }, { "install", install, true },
-{ "follow", follow, true }, { "share", share } };
+	} orders[] = { { "digest", digest },	   { "notes", notes },	   { "pack", pack },
+		       { "drop", drop, true },	   { "plan", plan, true }, { "install", install, true },
+		       { "follow", follow, true }, { "share", share } };
 
 	for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
 		const char *rest = text_after(text, orders[i].word);

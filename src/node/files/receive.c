@@ -20,7 +20,7 @@ void comparison_done(struct comparison *c)
 }
 
 int compare(const char *group, const char *id, struct comparison *c, struct strlist *ret_paths,
-		   struct strlist *ret_staying, struct err *err)
+	    struct strlist *ret_staying, struct err *err)
 {
 	_cleanup_free_ char *installed = store_installed(group);
 	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
@@ -116,13 +116,15 @@ int follow(const char *group, const char *id, struct err *err)
 			return err_set(err, -ECANCELED, "it has an older %s: %s", path, failure.text);
 		else if (is_older(&c, path))
 			return err_set(err, -ECANCELED,
-				       "it has an older %s, but also edits of its own; run cluster service sync --force "
+				       "it has an older %s, but also edits of its own; run cluster service "
+				       "sync --force "
 				       "on the node with the right files",
 				       path);
 	large_paths(&c, &large);
 	FOR_ALL(path, large)
 		if (is_older(&c, path))
 			return err_set(err, -ECANCELED,
-				       "it has an older %s, which is too large for a sync; copy it there", path);
+				       "it has an older %s, which is too large for a sync; copy it there",
+				       path);
 	return 0;
 }

@@ -138,7 +138,9 @@ static void exclude_test_pages(struct group_tree *t, const char *directory)
 {
 	FOR_NAMES(name, "%s", directory) {
 		char text[200];
-		ssize_t n = text_after(name, "index.") ? scan_text(text, sizeof text, "%s/%s", directory, name) : 0;
+		ssize_t n = text_after(name, "index.")
+				    ? scan_text(text, sizeof text, "%s/%s", directory, name)
+				    : 0;
 
 		if (n > 0 && (size_t)n < sizeof text - 1 && strcspn(text, "\n") + 1 >= (size_t)n &&
 		    text_has_word(text, " \n<>.,!", t->group->self)) {
@@ -152,8 +154,8 @@ static void exclude_test_pages(struct group_tree *t, const char *directory)
 /* A path on shared storage is not touched: it may hang. */
 static bool is_new_root(const struct group_tree *t, const struct strlist *known, const char *path)
 {
-	return !path_is_in_any(path, known) && !belongs_to_node(path) && !strstr(path, "//") && !tree_excludes(&t->excluded, path) &&
-	       path_is_local(path);
+	return !path_is_in_any(path, known) && !belongs_to_node(path) && !strstr(path, "//") &&
+	       !tree_excludes(&t->excluded, path) && path_is_local(path);
 }
 
 /* The pages come last, so that their size does not keep a certificate from being copied. */
@@ -245,8 +247,8 @@ static void note_entry(struct group_tree *t, const char *path)
 
 	if (streq(entry->kind, KIND_LARGE))
 		omissions_add(&t->omissions, path, "is too large to be copied, so it is only compared");
-	if (real && !json_object_get(t->tree, real) && !tree_is_large(t->tree, real) && !path_is_installed(real) &&
-	    !path_is_in(real, "/dev") && !tree_excludes(&t->excluded, real))
+	if (real && !json_object_get(t->tree, real) && !tree_is_large(t->tree, real) &&
+	    !path_is_installed(real) && !path_is_in(real, "/dev") && !tree_excludes(&t->excluded, real))
 		omissions_add(&t->omissions, path, "is a link whose target is neither compared nor copied");
 }
 

@@ -112,8 +112,10 @@ static int announce(struct offer *o, struct err *err)
 	int r = need_chosen_roots(&o->t, err)
 			?: keep_edits(group, &o->own, err) ?: bundle_pack(group, &o->own, &id, err);
 
-	r = r ?: request(ju_pack("{ss,ss,ss,ss}", "op", "files_synced", "rg", group, "name", id, "other", o->common),
-			 err);
+	r = r
+		    ?: request(ju_pack("{ss,ss,ss,ss}", "op", "files_synced", "rg", group, "name", id,
+				       "other", o->common),
+			       err);
 	if (r < 0)
 		return r;
 	free(o->common);
@@ -152,8 +154,8 @@ static int check_nodes(const struct offer *o, bool is_common, const char *names,
 		return r;
 	FOR_ALL(result, reply->tool_output)
 		if (!result->ok)
-			return err_set(err, -ECANCELED, "%s would serve other files than %s: %s", result->node,
-				       o->t.group->self, result->output);
+			return err_set(err, -ECANCELED, "%s would serve other files than %s: %s",
+				       result->node, o->t.group->self, result->output);
 	if (o->t.group->files.differ) /* the switch would warn of a difference that has ended */
 		(void)request(ju_pack("{ss,s[s]}", "op", "cluster_check", "names", o->t.group->name), NULL);
 	return 0;

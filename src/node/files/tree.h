@@ -21,8 +21,8 @@ struct omissions {
 void omissions_add(struct omissions *omissions /* may be NULL */, const char *path, const char *reason);
 
 /* Adds the root, and all below it that is on its file system.  Sockets, devices and pipes are left out.  A
- * root that does not exist adds nothing.  A file above TREE_BYTES_MAX is KIND_LARGE.  So is the whole root, if
- * the tree would exceed a limit.  omissions may be NULL. */
+ * root that does not exist adds nothing.  A file above TREE_BYTES_MAX is KIND_LARGE.  So is the whole root,
+ * if the tree would exceed a limit.  omissions may be NULL. */
 int tree_add(json_t *tree, const char *root, const struct strlist *excluded, struct omissions *omissions,
 	     struct err *err);
 int tree_add_large(json_t *tree, const char *root, const struct strlist *excluded, struct err *err);

@@ -72,7 +72,8 @@ static void take_directive(struct reader *r, const struct strlist *words)
 		const char *given = words->v[words->n - 1];
 		_cleanup_free_ char *path = NULL;
 
-		if (!strieq(words->v[0], directives[i].name) || strchr(given, '$') || text_after(given, "data:"))
+		if (!strieq(words->v[0], directives[i].name) || strchr(given, '$') ||
+		    text_after(given, "data:"))
 			continue;
 		path = *given == '/' ? xstrdup(given) : xasprintf("%s/%s", r->server->directory, given);
 		if (directives[i].what == NAMES_INCLUDE)
@@ -103,7 +104,8 @@ static void read_file(struct reader *r, const char *path)
 	_cleanup_free_ char *text = NULL;
 	struct stat st;
 
-	if (stat(path, &st) < 0 || !S_ISREG(st.st_mode) || file_read_text(path, TREE_BYTES_MAX, &text, NULL) < 0)
+	if (stat(path, &st) < 0 || !S_ISREG(st.st_mode) ||
+	    file_read_text(path, TREE_BYTES_MAX, &text, NULL) < 0)
 		return;
 	for (const char *at = text; *at;) {
 		if (strchr(ends, *at)) {

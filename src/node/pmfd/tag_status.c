@@ -24,18 +24,18 @@ json_t *tag_pids(const struct tag *tag)
 
 json_t *tag_json(const struct tag *tag, uid_t caller)
 {
-	bool may_see =
-		caller == 0 || caller == tag->owner; /* the others might find a password */
+	bool may_see = caller == 0 || caller == tag->owner; /* the others might find a password */
 	_cleanup_free_ char *said = xstrdup(may_see ? tag->said : "");
 
-	return ju_pack("{s:s, s:o, s:i, s:i, s:s?, s:i, s:o, s:I, s:i, s:o, s:s, s:o}", "tag", tag->name,
-		       "argv", may_see || !tag->of ? strings_json(&tag->argv) : ju_pack("[ss]", tag->argv.v[0], SECRET_HIDDEN),
-		       "retries", tag->retry.retries, "period", tag->retry.period_min, "action", tag->action, "level", tag->level, "env",
-		       may_see ? strings_json(&tag->shown_env) : json_array(), "owner",
-		       (json_int_t)tag->owner, "failures",
-		       (int)retry_count(&tag->retry, clock_ms(CLOCK_MONOTONIC)), "pids", tag_pids(tag),
-		       "state", tag->stopping ? "stopping" : tag_state_names[tag->state], "said",
-		       ju_text(said, strlen(said)));
+	return ju_pack(
+		"{s:s, s:o, s:i, s:i, s:s?, s:i, s:o, s:I, s:i, s:o, s:s, s:o}", "tag", tag->name, "argv",
+		may_see || !tag->of ? strings_json(&tag->argv)
+				    : ju_pack("[ss]", tag->argv.v[0], SECRET_HIDDEN),
+		"retries", tag->retry.retries, "period", tag->retry.period_min, "action", tag->action,
+		"level", tag->level, "env", may_see ? strings_json(&tag->shown_env) : json_array(), "owner",
+		(json_int_t)tag->owner, "failures", (int)retry_count(&tag->retry, clock_ms(CLOCK_MONOTONIC)),
+		"pids", tag_pids(tag), "state", tag->stopping ? "stopping" : tag_state_names[tag->state],
+		"said", ju_text(said, strlen(said)));
 }
 
 /* Tags may end while the client reads the list, so the list holds names, not pointers. */

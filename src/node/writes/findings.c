@@ -155,7 +155,7 @@ void findings_add(struct findings *f, const char *resource, int fd, pid_t pid, i
 		return;
 	if (f->count == PENDING_MAX)
 		settle_first(f);
-	f->pending[(f->first + f->count++) % PENDING_MAX] = (struct pending){
-		own, now_ms + SETTLE_MS, xstrdup(resource), pid ? st.stx_mnt_id : 0, device, st.stx_ino
-	};
+	f->pending[(f->first + f->count++) % PENDING_MAX] =
+		(struct pending){ own,	  now_ms + SETTLE_MS, xstrdup(resource), pid ? st.stx_mnt_id : 0,
+				  device, st.stx_ino };
 }

@@ -56,7 +56,8 @@ static void subscribe(struct watcher *w)
 	FOR_ALL(directory, w->file_systems)
 		for (int group = 0; group < GROUP_COUNT; group++)
 			(void)fanotify_mark(w->fd[group], FAN_MARK_ADD | FAN_MARK_FILESYSTEM,
-					    group == OF_WRITES ? WRITE_EVENTS : NAME_EVENTS, AT_FDCWD, directory);
+					    group == OF_WRITES ? WRITE_EVENTS : NAME_EVENTS, AT_FDCWD,
+					    directory);
 }
 
 static void forget(struct watcher *w)
@@ -76,7 +77,8 @@ static void ignore_directory(struct watcher *w, int fd)
 		return;
 	/* An ignore mask covers the files of a directory only if the mark watches them. */
 	(void)fanotify_mark(w->fd[OF_WRITES], IGNORE, WRITE_EVENTS, AT_FDCWD, directory);
-	(void)fanotify_mark(w->fd[OF_WRITES], FAN_MARK_ADD, WRITE_EVENTS | FAN_EVENT_ON_CHILD, AT_FDCWD, directory);
+	(void)fanotify_mark(w->fd[OF_WRITES], FAN_MARK_ADD, WRITE_EVENTS | FAN_EVENT_ON_CHILD, AT_FDCWD,
+			    directory);
 	(void)fanotify_mark(w->fd[OF_NAMES], IGNORE, FAN_CREATE | FAN_MOVED_TO, AT_FDCWD, directory);
 }
 
@@ -102,7 +104,8 @@ static void take_event(struct watcher *w, enum group group, const struct fanotif
 	w->forget_ms = w->forget_ms ?: now_ms + FORGET_MS;
 	if (is_watched && fd >= 0)
 		findings_add(&w->findings, resource, fd, group == OF_NAMES ? 0 : event->pid, now_ms);
-	if ((event->mask & WRITE_EVENTS) == FAN_MODIFY) /* the file is still open, so more writes will follow */
+	if ((event->mask & WRITE_EVENTS) ==
+	    FAN_MODIFY) /* the file is still open, so more writes will follow */
 		(void)fanotify_mark(w->fd[OF_WRITES], IGNORE, FAN_MODIFY, fd, NULL);
 	if (has_budget(w, now_ms))
 		return;
@@ -135,10 +138,12 @@ static bool read_events(struct watcher *w, enum group group)
 static void answer(struct watcher *w, int64_t id)
 {
 	_cleanup_json_ json_t *found = TAKE_PTR(w->findings.found) ?: json_object();
-	_cleanup_json_ json_t *json = watcher_answer_json(&(struct watcher_answer){ .id = id, .found = found });
+	_cleanup_json_ json_t *json =
+		watcher_answer_json(&(struct watcher_answer){ .id = id, .found = found });
 	_cleanup_free_ char *text = ju_dump(json), *line = xasprintf("%s\n", text);
 
-	(void)file_write_fd(STDIN_FILENO, line, strlen(line)); /* if clusterd is gone, the next read says so */
+	(void)file_write_fd(STDIN_FILENO, line,
+			    strlen(line)); /* if clusterd is gone, the next read says so */
 }
 
 /* A resource has stopped, so its temporary files are gone. */
@@ -208,7 +213,8 @@ int main(void)
 
 	log_open("write_watcher");
 	for (int group = 0; group < GROUP_COUNT; group++)
-		w.fd[group] = fanotify_init(FAN_CLASS_NOTIF | FAN_CLOEXEC | FAN_NONBLOCK | (group == OF_NAMES ? NAME_FLAGS : 0u),
+		w.fd[group] = fanotify_init(FAN_CLASS_NOTIF | FAN_CLOEXEC | FAN_NONBLOCK |
+						    (group == OF_NAMES ? NAME_FLAGS : 0u),
 					    O_RDONLY | O_NONBLOCK | O_LARGEFILE | O_CLOEXEC);
 	if (w.fd[OF_WRITES] < 0)
 		log_warn("the kernel does not report written files (%s), so only open ones are noticed",
@@ -216,7 +222,9 @@ int main(void)
 	/* It must ask for the cgroup of a writer before that has ended. */
 	(void)sched_setscheduler(0, SCHED_RR, &(struct sched_param){ 1 });
 	for (;;) {
-		struct pollfd fds[] = { { w.fd[OF_WRITES], POLLIN }, { w.fd[OF_NAMES], POLLIN }, { STDIN_FILENO, POLLIN } };
+		struct pollfd fds[] = { { w.fd[OF_WRITES], POLLIN },
+					{ w.fd[OF_NAMES], POLLIN },
+					{ STDIN_FILENO, POLLIN } };
 
 		if (poll(fds, ARRAY_SIZE(fds), do_what_is_due(&w, monotonic_ms())) < 0 && errno != EINTR)
 			return 1;

@@ -341,9 +341,12 @@ static void add_bound_and_down(struct search *s, const struct group_status *grou
 
 	add(s, DOWN,
 	    (struct draft){ text(s, "%s waits for %s", group->name, bound->node), tell_binding(s, bound),
-			    text(s, "Start %s, or end its standby. To go on without these data: clresource set -p Local_files+=%s %s",
+			    text(s,
+				 "Start %s, or end its standby. To go on without these data: clresource set "
+				 "-p Local_files+=%s %s",
 				 bound->node, bound->places, bound->resource),
-			    .node = bound->node, .group = group->name, .of_many = "wait for the nodes of their data" });
+			    .node = bound->node, .group = group->name,
+			    .of_many = "wait for the nodes of their data" });
 }
 
 /* The group should run, and is offline everywhere. */
@@ -641,11 +644,14 @@ static void check_guards(struct search *s, const struct group_status *group)
 	if (node)
 		add(s, RISK,
 		    (struct draft){ text(s, "%s would not fail over by itself", group->name),
-				    text(s, "Its data are not fenced, and %s %s. After a crash it waits for clnode confirm-off.",
+				    text(s,
+					 "Its data are not fenced, and %s %s. After a crash it waits for "
+					 "clnode confirm-off.",
 					 node->name, node->unguarded),
-				    "Give each node a fence agent. Or accept that a node which hangs can overwrite the data.",
-				    .command = "cluster set -p accept_unfenced_data=yes", .group = group->name,
-				    .of_many = "would not fail over by themselves" });
+				    "Give each node a fence agent. Or accept that a node which hangs can "
+				    "overwrite the data.",
+				    .command = "cluster set -p accept_unfenced_data=yes",
+				    .group = group->name, .of_many = "would not fail over by themselves" });
 }
 
 void group_problems_find(struct search *s, const struct group_status *group)

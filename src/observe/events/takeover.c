@@ -76,10 +76,13 @@ static bool needs_fencing(const struct group_data *data)
 	return text_has_word("unfenced_disk unknown_disk network_filesystem", " ", data->kind);
 }
 
-const struct node_status *takeover_awaits_person(const struct status_reply *status, const struct group_status *group)
+const struct node_status *takeover_awaits_person(const struct status_reply *status,
+						 const struct group_status *group)
 {
-	_cleanup_shape_ const struct group_data *data = group_data_read(json_object_get(status->group_data, group->name));
-	const char *name = needs_fencing(data) && streq(data->group, group->name) && group->nodes.n > 1 && !status->fencing_required
+	_cleanup_shape_ const struct group_data *data =
+		group_data_read(json_object_get(status->group_data, group->name));
+	const char *name = needs_fencing(data) && streq(data->group, group->name) && group->nodes.n > 1 &&
+					   !status->fencing_required
 				   ? first_machine(status, group, nothing_stops)
 				   : NULL;
 
@@ -115,7 +118,8 @@ static const struct takeover *of_waiting(const struct status_reply *status, cons
 	if (unguarded) {
 		buf_printf(&protection, "and %s %s", unguarded, status_machine(status, unguarded)->unguarded);
 		cure = xasprintf("clnode set -p fence.1.agent=AGENT ... %s", unfenced ?: "");
-		return answer(0, unfenced ? "after clnode confirm-off" : "when the node is fenced", protection.s, unfenced ? cure : "");
+		return answer(0, unfenced ? "after clnode confirm-off" : "when the node is fenced",
+			      protection.s, unfenced ? cure : "");
 	}
 	if (!status_nodes_park(status)) {
 		buf_puts(&protection, "and a node that stands still and goes on can lose writes");

@@ -14,4 +14,5 @@ char *takeover_parking_advice(const struct status_reply *status);
 /* A sentence if the node that gave the status should park, but cannot; else NULL.  Caller frees. */
 char *takeover_why_unparkable(const struct status_reply *status);
 /* A node of the group after whose loss its own data would wait for clnode confirm-off; NULL: none. */
-const struct node_status *takeover_awaits_person(const struct status_reply *status, const struct group_status *group);
+const struct node_status *takeover_awaits_person(const struct status_reply *status,
+						 const struct group_status *group);

@@ -137,10 +137,11 @@ static enum step_result judge_stop(struct runner *r, const char *node)
 			node, verdict->waits_for_disks.v[0]);
 	FOR_ALL(group, verdict->stranded)
 		if (!roll_stops(r, FIND(r->scene->status->groups, name, group) ?: &no_group_status, node))
-			return runner_fail(r, SCHA_ERR_STATE,
-					   "without %s, group %s would not serve; give it another node or take it "
-					   "offline, and see clnode check-stop %s",
-					   node, group, node);
+			return runner_fail(
+				r, SCHA_ERR_STATE,
+				"without %s, group %s would not serve; give it another node or take it "
+				"offline, and see clnode check-stop %s",
+				node, group, node);
 	return STEP_DONE;
 }
 
@@ -271,8 +272,8 @@ static enum step_result set_standby(struct runner *r, bool enabled)
 	const char *node = facts(r)->node;
 
 	return runner_request(r,
-			      ju_pack("{ss,ss,sb,so*}", "op", "roll_standby", "node", node, "enabled", enabled, "strict",
-				      enabled && is_strict(r) ? json_true() : NULL),
+			      ju_pack("{ss,ss,sb,so*}", "op", "roll_standby", "node", node, "enabled",
+				      enabled, "strict", enabled && is_strict(r) ? json_true() : NULL),
 			      runner_text(r, "cluster roll: %s %s", enabled ? "standby" : "unstandby", node));
 }
 

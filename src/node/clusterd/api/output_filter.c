@@ -119,8 +119,8 @@ static void filter_sentences(json_t *object)
 /* Is its "why" the output of a method, a status message, or a command? */
 static bool is_event_with_output(const json_t *object)
 {
-	return member_is(object, "kind", "method") ||
-	       member_is(object, "kind", "config") || (member_is(object, "kind", "status") && is_fault(object, "to")) ||
+	return member_is(object, "kind", "method") || member_is(object, "kind", "config") ||
+	       (member_is(object, "kind", "status") && is_fault(object, "to")) ||
 	       (member_is(object, "kind", "resource") && !json_object_get(object, "reason"));
 }
 

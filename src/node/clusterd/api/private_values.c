@@ -8,10 +8,12 @@
 /* Agents read these of other resources, and the listings need them. */
 static bool is_public(const char *name)
 {
-	static const char *const names[] = { "AuxNodeList", "Devices", "Directories_on", "FilesystemMountPoints",
-					     "FilesystemType", "GlobalDevicePaths", "HostnameList", "Kind",
-					     "MountPoint", "NetIfList", "Pooler", "Resource", "Role",
-					     "Schedule", "ServicePaths" };
+	static const char *const names[] = {
+		"AuxNodeList",	  "Devices",	       "Directories_on", "FilesystemMountPoints",
+		"FilesystemType", "GlobalDevicePaths", "HostnameList",	 "Kind",
+		"MountPoint",	  "NetIfList",	       "Pooler",	 "Resource",
+		"Role",		  "Schedule",	       "ServicePaths"
+	};
 
 	return IS_ONE_OF(name, names);
 }
@@ -19,7 +21,8 @@ static bool is_public(const char *name)
 /* Numbers, switches and words of a list are no secrets. */
 static bool is_private(const char *name, const char *type)
 {
-	return (streq(type, prop_type_names[PROP_STRING]) || streq(type, prop_type_names[PROP_STRINGARRAY])) &&
+	return (streq(type, prop_type_names[PROP_STRING]) ||
+		streq(type, prop_type_names[PROP_STRINGARRAY])) &&
 	       !is_public(name);
 }
 
@@ -67,7 +70,8 @@ static bool is_private_key(const struct rgm *rgm, const char *key)
 
 json_t *table_without_private(const struct rgm *rgm, json_t *entry)
 {
-	json_t *data = json_copy(json_object_get(entry, "data")), *value; /* the original is the table itself */
+	json_t *data = json_copy(json_object_get(entry, "data")),
+	       *value; /* the original is the table itself */
 	const char *key;
 
 	json_object_foreach(data, key, value)

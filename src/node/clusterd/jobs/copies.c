@@ -36,7 +36,8 @@ static bool is_online(const struct rgm_rs *rs)
 static void add_points(struct copies *c, const struct rgm_rs *rs, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist points = { 0 };
-	bool has_started = is_online(rs) && is_online(rg_service(rs->rg)) && !ccr_table(rs->rg->rgm->ccr, PLAN_TABLE);
+	bool has_started =
+		is_online(rs) && is_online(rg_service(rs->rg)) && !ccr_table(rs->rg->rgm->ccr, PLAN_TABLE);
 
 	if (!rs_holds(rs)->mounts || rg_is_scalable(rs->rg))
 		return;

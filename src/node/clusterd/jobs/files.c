@@ -74,8 +74,8 @@ static void take_share(struct errand *c)
 {
 	c->text[strcspn(c->text, "\n")] = '\0';
 	if (*c->text)
-		log_tagged("Cluster.clusterd", c->status ? LOG_WARNING : LOG_NOTICE, "files of %s: %s", c->group,
-			   c->text);
+		log_tagged("Cluster.clusterd", c->status ? LOG_WARNING : LOG_NOTICE, "files of %s: %s",
+			   c->group, c->text);
 	c->files->commit = 0;
 }
 
@@ -215,8 +215,7 @@ static bool moves_as_planned(const struct rgm_rg *rg)
 {
 	const struct rgm *rgm = rg->rgm;
 
-	return rg->all.on[rgm->self].state == RG_PENDING_OFFLINE &&
-	       rg_reason_kind(rg) != REASON_BY_HAND &&
+	return rg->all.on[rgm->self].state == RG_PENDING_OFFLINE && rg_reason_kind(rg) != REASON_BY_HAND &&
 	       !nodeset_has(rgm_impaired_nodes(rgm), rgm->self) && stop_is_planned(rg) && rg_goal(rgm, rg) &&
 	       !nodeset_has(rg_goal(rgm, rg), rgm->self);
 }
@@ -306,7 +305,13 @@ struct files *files_new(struct node *node)
 {
 	struct files *f = xcalloc(1, sizeof *f);
 
-	*f = (struct files){ .node = node, .timer.data = f, .well_timer.data = f, .tried = json_object(), .failed = json_object(), .read_at = json_object(), .left = json_object() };
+	*f = (struct files){ .node = node,
+			     .timer.data = f,
+			     .well_timer.data = f,
+			     .tried = json_object(),
+			     .failed = json_object(),
+			     .read_at = json_object(),
+			     .left = json_object() };
 	(void)uv_timer_init(node->loop, &f->timer); /* these cannot fail */
 	(void)uv_timer_init(node->loop, &f->well_timer);
 	(void)uv_timer_start(&f->timer, on_timer, LOOK_MS, 0);

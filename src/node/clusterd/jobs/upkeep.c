@@ -32,8 +32,8 @@ static bool tell_guard(struct node *node)
 {
 	const struct cmm *cmm = engine_cmm(node->engine);
 	const char *guard = !cmm_shown_lease(cmm)->watchdog_lead_ms ? ""
-			    : node->upkeep->is_virtual		     ? GUARD_VIRTUAL
-								     : GUARD_WATCHDOG;
+			    : node->upkeep->is_virtual		    ? GUARD_VIRTUAL
+								    : GUARD_WATCHDOG;
 
 	if (!level_has(cmm_level(cmm), FEATURE_GUARDS) ||
 	    streq(guard, guard_of(engine_rgm(node->engine), node->self)))

@@ -78,8 +78,8 @@ static void on_timer(uv_timer_t *timer)
 		_cleanup_(strlist_done) struct strlist list = { 0 };
 
 		if (is_news(w->node, resource, places, &list))
-			node_request(w->node, ju_pack("{ss,ss,so}", "op", "service_bind", "rs", resource, "names",
-						      strings_json(&list)));
+			node_request(w->node, ju_pack("{ss,ss,so}", "op", "service_bind", "rs", resource,
+						      "names", strings_json(&list)));
 	}
 	if (json_object_size(w->found))
 		(void)uv_timer_start(timer, on_timer, AGAIN_MS, 0);
@@ -129,7 +129,8 @@ static uint64_t digest_of_tables(const struct engine *engine)
 	return digest;
 }
 
-/* With a new configuration the child reports known places again.  So it has all on which their effect depends.
+/* With a new configuration the child reports known places again.  So it has all on which their effect
+ * depends.
  */
 static void configure(struct writers *w)
 {
@@ -148,8 +149,8 @@ static void configure(struct writers *w)
 		w->child = child_new(w->node->loop, PREFIX_SC "/write_watcher", on_answer, w);
 		(void)uv_timer_start(&w->timer, on_timer, 0, 0);
 	}
-	child_configure(w->child, watched_writers_json(&(struct watched_writers){ .resources = names,
-										  .generation = generation }));
+	child_configure(w->child, watched_writers_json(&(struct watched_writers){
+					  .resources = names, .generation = generation }));
 }
 
 void writers_look(struct node *node)

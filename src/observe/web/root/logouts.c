@@ -6,11 +6,11 @@
 #include "observe/web/root/sessions.h"
 #include "observe/web/web.h"
 
-#define KEEP_S	    (SESSION_S + 2L * TICKET_S) /* a login lasts so long on a node whose clock is late */
-#define RETRY_MS    1000
+#define KEEP_S	     (SESSION_S + 2L * TICKET_S) /* a login lasts so long on a node whose clock is late */
+#define RETRY_MS     1000
 #define RETRY_MAX_MS 15000
-#define JOB_LIMIT_S 20
-#define UNTOLD_MAX  1024 /* ids; above that, those that the answering nodes have got are not repeated */
+#define JOB_LIMIT_S  20
+#define UNTOLD_MAX   1024 /* ids; above that, those that the answering nodes have got are not repeated */
 
 struct logouts {
 	uv_timer_t retry;
