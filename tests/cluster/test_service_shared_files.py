@@ -59,10 +59,22 @@ def test_a_planned_move_takes_the_files_along(cluster, move):
     assert sh(cluster, "curl -4s http://app1/; cat /etc/logins", "node2") == "new\n"
 
 
-def test_files_that_the_server_refuses_stay_behind(cluster):
+def test_files_that_the_server_refuses_stay_behind_but_not_pages_and_logins(cluster):
     add(cluster)
-    sh(cluster, "echo 'typo;' >>/etc/site/site.conf; cluster service move web")
-    assert sh(cluster, "curl -4s http://app1/; ! grep typo /etc/site/site.conf", "node2") == "old\n"
+    sh(cluster, "echo 'typo;' >>/etc/site/site.conf; echo new >/srv/www/index.html; : >/etc/logins; "
+                "cluster service move web")
+    said = sh(cluster, "curl -4s http://app1/; cat /etc/logins; ! grep typo /etc/site/site.conf", "node2")
+    assert said == "new\n" and "typo" in sh(cluster, "cat /etc/site/site.conf")
+
+
+def test_a_spare_that_has_kept_its_files_is_the_last_choice(cluster):
+    sh(cluster, f"{ADD},node3")
+    until(cluster, "cat /var/cluster/files/web-rg/installed", "attributes", "node2")
+    sh(cluster, "echo stray >/srv/www/index.html", "node2")
+    sh(cluster, "echo new >/srv/www/index.html; : >/etc/logins; cluster service reload web")
+    until(cluster, "cluster simulate --crash node1", "web-rg: online on node3", timeout=30)
+    assert "missed the last sync" in refused(cluster, "cluster service move web -n node2")
+    assert "--force" in attempt(cluster, "cluster status --short")[1]
 
 
 def test_an_edit_of_the_spare_is_kept_and_an_older_one_refuses_the_move(cluster):

@@ -161,24 +161,31 @@ static bool is_new_root(const struct group_tree *t, const struct strlist *known,
 /* The pages come last, so that their size does not keep a certificate from being copied. */
 static void add_web_servers(struct group_tree *t, struct strlist *known)
 {
-	_cleanup_(strlist_done) struct strlist pages = { 0 }, files = { 0 };
+	struct web_files web = { 0 };
 
 	FOR_ALL(server, t->group->files.web)
-		web_server_files(server, &pages, &files);
-	FOR_ALL(path, files)
+		web_server_files(server, &web);
+	FOR_ALL(path, web.logins) {
+		strlist_add(&web.files, path);
+		strlist_add(&t->live, path);
+	}
+	FOR_ALL(path, web.files)
 		if (is_new_root(t, known, path))
 			strlist_add(known, path);
-	strlist_sort(&pages);
-	FOR_ALL(given, pages) {
+	strlist_sort(&web.pages);
+	FOR_ALL(given, web.pages) {
 		_cleanup_free_ char *path = xstrndup(given, strlen(given) - text_ends_with(given, "/"));
 
 		if (!*path || !is_new_root(t, known, path))
 			continue;
 		strlist_add(known, path);
-		strlist_add(&t->pages, path);
-		strlist_take(&t->pages, realpath(path, NULL) ?: xstrdup(path));
-		exclude_test_pages(t, t->pages.v[t->pages.n - 1]);
+		strlist_add(&t->live, path);
+		strlist_take(&t->live, realpath(path, NULL) ?: xstrdup(path));
+		exclude_test_pages(t, t->live.v[t->live.n - 1]);
 	}
+	strlist_done(&web.pages);
+	strlist_done(&web.logins);
+	strlist_done(&web.files);
 }
 
 static int find_known(struct group_tree *t, bool with_images, json_t *answers, struct strlist *ret,
@@ -237,7 +244,7 @@ void group_tree_done(struct group_tree *t)
 	strlist_done(&t->omissions.patterns);
 	strlist_done(&t->excluded);
 	strlist_done(&t->roots);
-	strlist_done(&t->pages);
+	strlist_done(&t->live);
 }
 
 static void note_entry(struct group_tree *t, const char *path)

@@ -18,6 +18,7 @@ constexpr int INSTALL_TIMEOUT_S = 20;
 struct offer {
 	struct group_tree t;
 	struct file_bundle own;
+	const struct file_bundle *last; /* the common version; may be NULL */
 	struct strlist edits; /* the paths that are not as in the common version */
 	char *common;	      /* the id of that version; "": there is none */
 };
@@ -27,24 +28,24 @@ static void offer_done(struct offer *o)
 	group_tree_done(&o->t);
 	strlist_done(&o->own.unasked);
 	strlist_done(&o->edits);
+	shape_free(o->last);
 	free(o->common);
 }
 
 static int offer_read(const char *group, struct offer *o, struct err *err)
 {
 	_cleanup_close_ int lock = store_lock(group, err);
-	_cleanup_shape_ const struct file_bundle *last = NULL;
 	struct pmf_key key;
 	int r = lock < 0 ? lock : pmf_key_read(&key, err) ?: group_tree_read(group, &key, NULL, &o->t, err);
 
 	if (r != 0)
 		return r;
 	o->common = store_installed(group);
-	last = bundle_read(group, o->common);
+	o->last = bundle_read(group, o->common);
 	o->own = bundle_of_tree(&o->t, false);
 	FOR_ALL(on, o->t.group->nodes)
 		strlist_add(&o->own.unasked, on->node);
-	edited_paths(&o->own, last ?: &no_file_bundle, &o->edits);
+	edited_paths(&o->own, o->last ?: &no_file_bundle, &o->edits);
 	return 0;
 }
 
@@ -61,12 +62,12 @@ static int64_t changed_ms(const char *given)
 	return st.st_ctim.tv_sec * 1000 + st.st_ctim.tv_nsec / NS_PER_MS;
 }
 
-static bool is_in_use_since(const struct offer *o, int64_t read_ms)
+static bool is_unchanged_since(const struct offer *o, int64_t read_ms)
 {
 	FOR_ALL(path, o->edits)
-		if (!path_is_in_any(path, &o->t.pages) && changed_ms(path) > read_ms)
+		if (!path_is_in_any(path, &o->t.live) && changed_ms(path) > read_ms)
 			return false;
-	return streq((FIND(o->t.group->nodes, node, o->t.group->self) ?: &no_group_on_node)->state, "ONLINE");
+	return true;
 }
 
 /* Files that the server refuses would leave no node on which it can start. */
@@ -86,13 +87,41 @@ static bool passes_validate(const struct offer *o)
 	return true;
 }
 
-static bool has_evidence(const struct offer *o, const char *when)
+/* Puts the common version of all but the live paths into the offer.  False: no edit is left. */
+static bool keep_live_edits(struct offer *o)
 {
-	if (text_after(when, "started "))
-		return is_in_use_since(o, strtoll(text_after(when, "started "), NULL, 10));
+	bool has_any = false;
+
+	FOR_ALL(path, o->edits)
+		if (!path_is_in_any(path, &o->t.live) && !(o->last && path_is_in_any(path, &o->last->roots)))
+			return false;
+	FOR_ALL(path, o->edits) {
+		_cleanup_shape_ const struct file_entry *is = tree_entry(o->t.tree, path), *was = NULL;
+
+		if (path_is_in_any(path, &o->t.live)) {
+			has_any = true;
+			continue;
+		}
+		was = tree_entry(o->last->entries, path);
+		if (was->json)
+			(void)json_object_set(o->t.tree, path, was->json);
+		else if (!streq(is->kind, KIND_DIRECTORY)) /* it may have a live file */
+			(void)json_object_del(o->t.tree, path);
+	}
+	return has_any;
+}
+
+static bool has_evidence(struct offer *o, const char *when)
+{
+	const char *started = text_after(when, "started ");
+	const struct group_on_node *here = FIND(o->t.group->nodes, node, o->t.group->self);
+	bool serves = here && streq(here->state, "ONLINE");
+
+	if (started)
+		return serves && (is_unchanged_since(o, strtoll(started, NULL, 10)) || keep_live_edits(o));
 	if (streq(when, "changed"))
-		return is_in_use_since(o, 0) || peers_are_equal(&o->t);
-	return passes_validate(o);
+		return peers_are_equal(&o->t) || (serves && keep_live_edits(o));
+	return passes_validate(o) || keep_live_edits(o);
 }
 
 /* ---- the sync ---- */

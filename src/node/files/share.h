@@ -3,7 +3,8 @@
 #include "base/err.h"
 
 /* when:  "started MS"  the service has read its files at that time, and is well
- *        "changed"     all members have them, or they are pages that this node serves
+ *        "changed"     all members have them
  *        "leaves"      the group is about to move; the files must pass Validate
- *        "to NODE..."  the same; it fails if one of these nodes then has older files */
+ *        "to NODE..."  the same; it fails if one of these nodes then has older files
+ * Without that evidence, a node that serves still shares what is in use without a reload: pages and logins. */
 int share(const char *group, const char *when, struct err *err);

@@ -12,7 +12,7 @@ constexpr size_t INCLUDES_MAX = 2000;
 
 static const struct directive {
 	const char *name;
-	enum { NAMES_PAGES, NAMES_FILE, NAMES_INCLUDE } what;
+	enum { NAMES_PAGES, NAMES_LOGINS, NAMES_FILE, NAMES_INCLUDE } what;
 } directives[] = {
 	{ "root", NAMES_PAGES },
 	{ "alias", NAMES_PAGES },
@@ -20,15 +20,15 @@ static const struct directive {
 	{ "ScriptAlias", NAMES_PAGES },
 	{ "include", NAMES_INCLUDE },
 	{ "IncludeOptional", NAMES_INCLUDE },
-	{ "auth_basic_user_file", NAMES_FILE },
+	{ "auth_basic_user_file", NAMES_LOGINS },
 	{ "ssl_certificate", NAMES_FILE },
 	{ "ssl_certificate_key", NAMES_FILE },
 	{ "ssl_client_certificate", NAMES_FILE },
 	{ "ssl_crl", NAMES_FILE },
 	{ "ssl_dhparam", NAMES_FILE },
 	{ "ssl_trusted_certificate", NAMES_FILE },
-	{ "AuthGroupFile", NAMES_FILE },
-	{ "AuthUserFile", NAMES_FILE },
+	{ "AuthGroupFile", NAMES_LOGINS },
+	{ "AuthUserFile", NAMES_LOGINS },
 	{ "SSLCACertificateFile", NAMES_FILE },
 	{ "SSLCARevocationFile", NAMES_FILE },
 	{ "SSLCertificateChainFile", NAMES_FILE },
@@ -38,7 +38,7 @@ static const struct directive {
 
 struct reader {
 	const struct group_web_server *server;
-	struct strlist *pages, *files;
+	struct web_files *ret;
 	struct strlist included; /* each is read once */
 };
 
@@ -79,9 +79,11 @@ static void take_directive(struct reader *r, const struct strlist *words)
 		if (directives[i].what == NAMES_INCLUDE)
 			include(r, path);
 		else if (directives[i].what == NAMES_FILE)
-			add_once(r->files, path);
+			add_once(&r->ret->files, path);
+		else if (directives[i].what == NAMES_LOGINS)
+			add_once(&r->ret->logins, path);
 		else if (*given == '/')
-			add_once(r->pages, path);
+			add_once(&r->ret->pages, path);
 	}
 }
 
@@ -123,11 +125,10 @@ static void read_file(struct reader *r, const char *path)
 	take_directive(r, &words);
 }
 
-void web_server_files(const struct group_web_server *server, struct strlist *ret_pages,
-		      struct strlist *ret_files)
+void web_server_files(const struct group_web_server *server, struct web_files *ret)
 {
 	static const char *const tops[] = { "nginx.conf", "apache2.conf", "httpd.conf" };
-	struct reader r = { server, ret_pages, ret_files };
+	struct reader r = { server, ret };
 
 	for (size_t i = server->is_apache; i < (server->is_apache ? ARRAY_SIZE(tops) : 1); i++)
 		strlist_take(&r.included, xasprintf("%s/%s", server->directory, tops[i]));
@@ -136,7 +137,7 @@ void web_server_files(const struct group_web_server *server, struct strlist *ret
 
 		read_file(&r, path);
 		if (!path_is_in(path, server->directory))
-			add_once(ret_files, path);
+			add_once(&ret->files, path);
 	}
 	strlist_done(&r.included);
 }

@@ -2,7 +2,11 @@
 #pragma once
 #include "base/shapes/cluster.h"
 
-/* Adds the directories that it serves to ret_pages; its certificates, keys, logins and included files to
- * ret_files.  A path with a variable is left out. */
-void web_server_files(const struct group_web_server *server, struct strlist *ret_pages,
-		      struct strlist *ret_files);
+struct web_files {
+	struct strlist pages;  /* the directories that it serves */
+	struct strlist logins; /* it reads them for each request */
+	struct strlist files;  /* certificates, keys, and included files */
+};
+
+/* Adds to the lists.  A path with a variable is left out. */
+void web_server_files(const struct group_web_server *server, struct web_files *ret);
