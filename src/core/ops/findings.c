@@ -152,9 +152,10 @@ static void compare_digests(json_t *found, const struct rgm_rs *rs, uint32_t nod
 	const char *own = (FIND(*seen[node], subject, path) ?: &no_observation)->value,
 		   *right = (FIND(*seen[model], subject, path) ?: &no_observation)->value;
 	const char *here = rgm_node_name(rs->rg->rgm, node), *there = rgm_node_name(rs->rg->rgm, model);
+	bool is_behind = *own && streq(path, FILES_MISSED) && rg_shares_files(rs->rg);
 
 	if (!*own != !*right)
-		add(found, rs, node, FILES_CHECK, false, "%s has %s, and %s has not", *own ? here : there,
+		add(found, rs, node, FILES_CHECK, is_behind, "%s has %s, and %s has not", *own ? here : there,
 		    path, *own ? there : here);
 	else if (!streq(own, right) && strncmp(own, right, strcspn(own, ":")) == 0)
 		add(found, rs, node, FILES_CHECK, false, "%s differs between %s and %s", path, here, there);

@@ -567,8 +567,10 @@ static const char *files_cure(struct search *s, const struct group_status *group
 	find_nodes_with(group, FILES_EDITED, &editors, NULL);
 	names = strlist_join(current.n ? &stale : &editors, " and ");
 	if (current.n)
-		return text(s, "The last sync has not reached %s. Run cluster service sync %s on %s.", names,
-			    finding->resource, current.v[0]);
+		return text(s,
+			    "The last sync has not reached %s. Run cluster service sync %s on %s. If it names "
+			    "an edit on both sides, add --force on the node with the right files.",
+			    names, finding->resource, current.v[0]);
 	if (editors.n)
 		return text(s,
 			    "Run cluster service sync %s on %s, where the files were changed. To undo the "

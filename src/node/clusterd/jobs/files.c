@@ -64,6 +64,8 @@ static void take_install(struct errand *c)
 			   c->text);
 	ju_set_str(c->status == 0 || c->status == FILES_EXIT_FOR_GOOD ? f->tried : f->failed, c->group,
 		   c->bundle);
+	if (c->status == FILES_EXIT_FOR_GOOD && engine_is_ready(f->node->engine) && !f->node->off)
+		node_request(f->node, ju_pack("{ss,s[s]}", "op", "cluster_check", "names", c->group));
 	f->commit = streq(synced_bundle(ccr_table(engine_ccr(f->node->engine), SERVICE_TABLE), c->group),
 			  c->bundle)
 			    ? f->commit
