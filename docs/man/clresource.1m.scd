@@ -16,6 +16,8 @@ enabled, disabled and deleted in the order of their dependencies.
 For the primary role of a replicated service, when the nodes that may have the last commits are gone for good. The command prints the record and the
 positions of the nodes, and asks before it goes on. It is refused while a node has all commits or is still answering. The missing nodes must be off.
 See *scha_election_get*(3ha).
+
+Also for a service that is bound to a node which is gone. It starts on another node with the files that it finds, and its next write binds it there.
 @more delete@
 *-F* removes them from the dependencies of other resources, and disables them first.
 @more export@

@@ -89,9 +89,22 @@ def test_it_waits_for_its_node_also_after_a_cold_start(cluster):
     assert sh(cluster, "ls /var/lib/app", "node2") == ""
 
 
+def test_an_accepted_loss_binds_it_to_its_next_node(cluster):
+    add(cluster, "echo 1 >>count; exec sleep 999")
+    places(cluster)
+    assert "node1 is a member" in refused(cluster, "clrs accept-loss -y app")
+    cluster.lab.crash("node1")
+    until(cluster, "cluster status --short | xargs", "clresource accept-loss app", "node2")
+    sh(cluster, "clrs accept-loss -y app", "node2")
+    cluster.wait_for(lambda status: binding(status).get("node") == "node2", "node2")
+    cluster.mend()
+    assert "bound to node2" in refused(cluster, "cluster service move app -n node1")
+    assert "stay in /var/lib/app on node2" in sh(cluster, "cluster service remove app")
+
+
 def test_a_move_does_not_overtake_the_finding(cluster):
     add(cluster, "trap \"echo saved >count; exit\" TERM; sleep 999 & wait")
-    assert attempt(cluster, "cluster service move app")[0] != 0
+    assert "its stop has shown that app is bound" in refused(cluster, "cluster service move app")
     cluster.wait_online("app-rg", on="node1")
     assert places(cluster) == {"/var/lib/app"}
 

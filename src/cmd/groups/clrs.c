@@ -120,10 +120,10 @@ static const struct form disable_forms[] = {
 };
 static const struct option_info loss_options[] = { { 'y', "yes", NULL, "do not ask" } };
 static const struct form loss_forms[] = {
-	{ "", "y", NULL, PRIVILEGE_CHANGE, "let an election end without the nodes that it waits for; commits may be lost", clrs_accept_loss, ONE },
+	{ "", "y", NULL, PRIVILEGE_CHANGE, "let an election or a bound group go on without absent nodes; data may be lost", clrs_accept_loss, ONE },
 };
 static const struct command_info clrs_commands[] = {
-	{ "clresource accept-loss", "elect a node that may lack commits", ROWS(loss_options, loss_forms) },
+	{ "clresource accept-loss", "go on with a node that may lack data", ROWS(loss_options, loss_forms) },
 	{ "clresource clear",   "clear STOP_FAILED",    ROWS(clear_options, clear_forms), .manager = MANAGER_ANY },
 	{ "clresource create",  "make a resource",      ROWS(create_options, create_forms) },
 	{ "clresource disable", "disable resources",    ROWS(disable_options, disable_forms), .manager = MANAGER_ANY },

@@ -1,4 +1,4 @@
-/* clresource accept-loss: says what is known about the loss, asks, and lets a waiting election end. */
+/* clresource accept-loss: says what is known about the loss, asks, and lets an election or a bound group go on. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -41,6 +41,26 @@ static void print_answers(const struct election *election)
 		   "acknowledge commits.");
 }
 
+static int leave_data(const struct cmdline *line, const char *what, const struct get_resource_reply *rs)
+{
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	const struct group_binding *bound;
+	int r = objects_read(line, &objects);
+
+	if (r != EXIT_OK)
+		return r;
+	bound = &group_status(&objects, rs->group)->bound;
+	if (!bound->json)
+		return command_failed(line, EXIT_REFUSED, what,
+				      "it is bound to no node, and it has no elections, because its type has no method "
+				      "Position; name the resource of the primary, such as NAME-primary");
+	(void)printf("%s will start without the data that %s has in %s.  They stay there, and are not merged.\n",
+		     rs->group, bound->node, bound->places);
+	if (!cmdline_has(line, 'y') && !cluster_ask_to_continue())
+		return command_failed(line, EXIT_REFUSED, what, "it was not confirmed; nothing was changed");
+	return request_run(line, ju_pack("{ss,ss}", "op", "service_unbind", "rs", rs->name), "%s", what);
+}
+
 int clrs_accept_loss(const struct cmdline *line)
 {
 	const char *name = line->operands.v[0];
@@ -52,9 +72,7 @@ int clrs_accept_loss(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	if (!rs->has.election)
-		return command_failed(line, EXIT_REFUSED, what,
-				      "it has no elections, because its type has no method Position; name "
-				      "the resource of the primary, such as NAME-primary");
+		return leave_data(line, what, rs);
 	if (!rs->election.open)
 		return command_failed(line, EXIT_REFUSED, what,
 				      "no election waits; clresourcegroup explain says what its group does");

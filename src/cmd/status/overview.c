@@ -215,7 +215,7 @@ static void add_takeovers(struct buf *out, const struct view *view)
 	const struct group_status *plain = NULL;
 
 	FOR_ALL(group, view->status->groups)
-		if (ju_obj(view->status->group_data, group->name))
+		if (group->has.bound || ju_obj(view->status->group_data, group->name))
 			LIST_ADD(shown, group);
 		else
 			plain = group;

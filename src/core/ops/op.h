@@ -303,7 +303,7 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_resource_clear, start_resource_restart, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
 	start_record_skip, start_accept_loss, start_resource_tool, start_operation_begin, start_operation_write,
 	start_operation_cancel, start_identity_set, start_roll_task, start_job_schedule, start_job_run, start_job_begin, start_job_end,
-	start_files_synced, start_node_guard, start_service_bind,
+	start_files_synced, start_node_guard, start_service_bind, start_service_unbind,
 	start_service_forget;
 /* Adds SERVICE_TABLE to the tables of a commit, if it has entries of jobs or groups that are gone. */
 void service_state_prune(const struct rgm *rgm, json_t *tables);

@@ -205,6 +205,25 @@ int start_service_bind(struct rgm *rgm, struct op *op, struct core_update *u)
 	return 0;
 }
 
+int start_service_unbind(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	const struct rgm_rs *rs = need_rs(rgm, op);
+	uint32_t home = rs ? rs->rg->bound.node : 0;
+
+	if (!home)
+		return rs ? 0 : -EINVAL;
+	if (nodeset_has(rgm_up_nodes(rgm), home))
+		return op_fail(op, SCHA_ERR_STATE, "%s is a member, so its data are not lost; see cluster status",
+			       rgm_node_name(rgm, home));
+	copy_table(rgm, op);
+	for (size_t i = 0; i < rs->rg->rs_count; i++) {
+		_cleanup_free_ char *key = xasprintf(BOUND_KEY "%s", rs->rg->rs[i]->name);
+
+		(void)json_object_del(op->data, key);
+	}
+	return 0;
+}
+
 int start_node_guard(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	_cleanup_free_ char *key = xasprintf(GUARD_KEY "%u", op->machine);

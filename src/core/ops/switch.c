@@ -669,6 +669,12 @@ static void check_online(struct rgm *rgm, struct op *op, bool only_there)
 	online = rg_nodes_in(rg, IN(RG_ONLINE) | IN(RG_PENDING_ONLINE_BLOCKED));        /* PENDING_ONLINE_BLOCKED: it waits for other groups, */
 	if (stop_failed(rgm, op, rg) || (!online && lacks_group(op, rg)))
 		return;
+	if (rg->bound.node && only_there && (wanted & ~node_bit(rg->bound.node))) {
+		_cleanup_free_ char *text = binding_text(rg);
+
+		op_fail(op, SCHA_ERR_FAIL, "its stop has shown that %s", text);
+		return;
+	}
 	if (rg_nodes_in(rg, IN(RG_ONLINE_FAULTED)))
 		op_fail(op, SCHA_ERR_FAIL, "resource group %s is online on %s, but faulted: %s", rg->name,
 			rgm_node_name(rgm, nodeset_next(rg_nodes_in(rg, IN(RG_ONLINE_FAULTED)), 0)), "a resource failed to start");

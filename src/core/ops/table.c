@@ -172,6 +172,8 @@ static const struct op_kind kinds[] = {
 	{ { "service_bind", "rs names kind?", "this node has data of the resource at these paths, so its group is bound to it; kind named: they "
 	    "have the name of the host; needs level 6", CONFIG },
 	  start_service_bind, outcome_none, .ignores_group = true, .feature = FEATURE_BINDINGS },
+	{ { "service_unbind", "rs", "its group goes on without the data of the absent node that it is bound to; needs level 6", CONFIG },
+	  start_service_unbind, outcome_none, .ignores_group = true, .feature = FEATURE_BINDINGS },
 	{ { "node_guard", "kind", "this node notes what ends it when it hangs: watchdog, virtual (a watchdog in a virtual machine), or \"\"; "
 	    "needs level 6", CONFIG }, start_node_guard, outcome_none, .ignores_group = true, .feature = FEATURE_GUARDS },
 	{ { "service_forget", "", "drops the runs and syncs of jobs and groups that were removed, and bindings that have ended", CONFIG },

@@ -342,9 +342,8 @@ static void add_bound_and_down(struct search *s, const struct group_status *grou
 	add(s, DOWN,
 	    (struct draft){ text(s, "%s waits for %s", group->name, bound->node), tell_binding(s, bound),
 			    text(s,
-				 "Start %s, or end its standby. To go on without these data: clresource set "
-				 "-p Local_files+=%s %s",
-				 bound->node, bound->places, bound->resource),
+				 "Start %s, or end its standby. If it is gone for good: clresource accept-loss %s",
+				 bound->node, bound->resource),
 			    .node = bound->node, .group = group->name,
 			    .of_many = "wait for the nodes of their data" });
 }
