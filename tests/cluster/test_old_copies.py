@@ -48,6 +48,7 @@ def test_a_package_can_change_it_meanwhile(cluster):
 def test_a_new_disk_does_not_begin_empty_in_silence(cluster):
     sh(cluster, "cluster service remove app; cldevicegroup delete app-data")
     add = "cluster service add app --run 'sleep 9999' --data /srv/app --disk d2"
+    assert "add --data /srv/app" in refused(cluster, "cluster service add app --run true --dir /srv/app")
     assert "disk of an earlier service" in refused(cluster, add)
     sh(cluster, f"chattr -i /srv/app; chmod 755 /srv/app; touch /srv/app/mine; {PROGRAM} --open; "
                 f"{PROGRAM} --close; test -e /srv/app/mine")

@@ -32,7 +32,8 @@ def test_existing_data_wait_for_a_confirmation(cluster):
     cluster.lab.crash("node1")
     cluster.wait_online("plain-rg", on="node2", node="node2")
     cluster.wait_for(awaits_confirmation, "node2")
-    assert "confirm-off" in attempt(cluster, "cluster status --short", "node2")[1]
+    said = " ".join(attempt(cluster, "cluster status --short", "node2")[1].split())
+    assert "clnode confirm-off node1" in said and "No action is needed" not in said
     assert "/srv/app" not in sh(cluster, "cat /proc/mounts", "node2")
     sh(cluster, "clnode confirm-off -F node1", "node2")
     cluster.wait_online("app-rg", on="node2", node="node2")

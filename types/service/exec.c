@@ -56,11 +56,15 @@ static int enter(const char *user, const char *directory, const char *file, stru
 {
 	_cleanup_(strlist_done) struct strlist variables = { 0 };
 	int r = read_variables(file, &variables, err) ?: *user ? become(user, err) : 0;
+	struct stat st;
 
 	if (r < 0)
 		return r;
 	if (*directory && *directory != '/')
 		return err_set(err, -EINVAL, "Working_directory: give a full path instead of %s", directory);
+	if (*directory && stat(directory, &st) == 0 && !(st.st_mode & ACCESSPERMS))
+		return err_set(err, -EACCES, "%s is sealed, because its data are on a disk that moves; add --data %s",
+			       directory, directory);
 	if (chdir(*directory ? directory : "/") < 0)
 		return err_set(err, -errno,
 			       "%s cannot enter the directory %s: %s; create it on each node, for that user",

@@ -363,11 +363,18 @@ static void check_offline(struct search *s, const struct group_status *group)
 	size_t absent_count;
 	const struct group_on_node *absent = absent_node(s, group, &absent_count);
 	const struct node_status *home = status_machine(s->status, group->bound.node);
+	const char *unconfirmed = takeover_unconfirmed_node(s->status, group);
 
 	if (absent && absent_count == group->nodes.n) {
 		blame_machine(s, s->stranded, absent, group);
 	} else if (group->has.bound && (!home->member || *home->standby)) {
 		add_bound_and_down(s, group);
+	} else if (unconfirmed && (!reason->has.offline || group_why_offline(group) == REASON_UNCONFIRMED)) {
+		add(s, DOWN,
+		    (struct draft){ text(s, "%s waits for %s", group->name, unconfirmed),
+				    text(s, "Its data are not fenced, so %s may still write them.", unconfirmed),
+				    text(s, "Start %s again. Or switch it off, and then run: clnode confirm-off %s", unconfirmed, unconfirmed),
+				    .node = unconfirmed, .group = group->name, .of_many = "wait for a node that may still write their data" });
 	} else if (!reason->has.offline) {
 		add(s, MOTION,
 		    (struct draft){ text(s, "%s waits to start", group->name),

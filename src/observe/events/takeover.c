@@ -71,6 +71,11 @@ static bool nothing_stops(const struct node_status *node)
 	return is_unguarded(node) && lacks_agent(node);
 }
 
+static const struct group_data *data_of(const struct status_reply *status, const struct group_status *group)
+{
+	return group_data_read(ju_obj(status->group_data, group->name));
+}
+
 static bool needs_fencing(const struct group_data *data)
 {
 	return text_has_word("unfenced_disk unknown_disk network_filesystem", " ", data->kind);
@@ -79,14 +84,25 @@ static bool needs_fencing(const struct group_data *data)
 const struct node_status *takeover_awaits_person(const struct status_reply *status,
 						 const struct group_status *group)
 {
-	_cleanup_shape_ const struct group_data *data =
-		group_data_read(json_object_get(status->group_data, group->name));
+	_cleanup_shape_ const struct group_data *data = data_of(status, group);
 	const char *name = needs_fencing(data) && streq(data->group, group->name) && group->nodes.n > 1 &&
 					   !status->fencing_required
 				   ? first_machine(status, group, nothing_stops)
 				   : NULL;
 
 	return name ? status_machine(status, name) : NULL;
+}
+
+static bool may_be_unconfirmed(const struct node_status *node)
+{
+	return !node->member && nothing_stops(node);
+}
+
+const char *takeover_unconfirmed_node(const struct status_reply *status, const struct group_status *group)
+{
+	_cleanup_shape_ const struct group_data *data = data_of(status, group);
+
+	return needs_fencing(data) ? first_machine(status, group, may_be_unconfirmed) : NULL;
 }
 
 static const struct takeover *answer(int64_t after_ms, const char *when, const char *protection,
@@ -146,8 +162,7 @@ char *takeover_why_unparkable(const struct status_reply *status)
 const struct takeover *takeover_at_earliest(const struct status_reply *status,
 					    const struct group_status *group)
 {
-	_cleanup_shape_ const struct group_data *data =
-		group_data_read(ju_obj(status->group_data, group->name));
+	_cleanup_shape_ const struct group_data *data = data_of(status, group);
 	_cleanup_free_ char *cure = NULL;
 
 	if (group->has.bound)
