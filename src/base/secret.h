@@ -4,6 +4,7 @@
 #include "base/json.h"
 
 #define SECRET_HIDDEN "(hidden)"        /* shown instead of a secret that an old configuration contains */
+#define OUTPUT_HIDDEN "(hidden: this needs the group cluster-read)"     /* for a user without a role */
 #define SECRET_LINE_MAX 4096            /* bytes of the first line of a file; a longer one is refused */
 #define SECRET_FILE_MAX (256 * 1024)    /* bytes of a file; a larger one is refused */
 /* A format for the name of the refused property, and that of the right one without "_file". */

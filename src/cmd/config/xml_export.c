@@ -1,4 +1,5 @@
 /* export: objects as XML. */
+#include "base/secret.h"
 #include "cmd/config/xml.h"
 
 #include <libxml/tree.h>
@@ -387,6 +388,11 @@ static int write_out(const struct cmdline *line, xmlDoc *doc)
 	int len = 0, r;
 
 	xmlDocDumpFormatMemoryEnc(doc, &text, &len, "UTF-8", 1);
+	if (strstr((const char *)text, OUTPUT_HIDDEN)) {
+		xmlFree(text);
+		return command_failed(line, EXIT_ACCESS, "export the configuration",
+				      "it may contain passwords, so this needs root or a member of the group cluster-read");
+	}
 	if (!path || streq(path, "-")) {
 		r = export_print(line, text, (size_t)len);
 		xmlFree(text);
@@ -394,7 +400,7 @@ static int write_out(const struct cmdline *line, xmlDoc *doc)
 	}
 	_cleanup_free_ char *what = xasprintf("write %s", path);
 
-	r = file_write_given(path, text, (size_t)len, 0644, &err);
+	r = file_write_given(path, text, (size_t)len, 0600, &err); /* commands may have passwords */
 	xmlFree(text);
 	return r < 0 ? command_failed(line, EXIT_IO, what, err.text) : EXIT_OK;
 }

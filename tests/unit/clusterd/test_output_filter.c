@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "base/secret.h"
 #include "node/clusterd/api/output_filter.h"
 
 /* JSON with ' for ".  The filter must replace each @ and nothing else. */

@@ -5,6 +5,7 @@
 #include "node/clusterd/api/output_filter.h"
 
 #include "base/reason.h"
+#include "base/secret.h"
 #include "core/rgm/rgm.h"
 #include "core/rgm/rt.h"
 

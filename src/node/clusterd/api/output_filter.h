@@ -3,8 +3,6 @@
 #include "base/buf.h"
 #include "base/json.h"
 
-#define OUTPUT_HIDDEN "(hidden: this needs the group cluster-read)"
-
 /* Takes over reply, which may be NULL, and returns a copy without output.  It is any part of Status,
  * GetResource, Explain, Snapshot, Journal or Watch. */
 json_t *output_filter(json_t *reply);

@@ -1,5 +1,6 @@
 #include "node/clusterd/api/private_values.h"
 
+#include "base/secret.h"
 #include "base/shapes/cluster.h"
 #include "core/ccr/ccr.h"
 #include "core/rgm/model.h"
