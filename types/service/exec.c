@@ -63,7 +63,8 @@ static int enter(const char *user, const char *directory, const char *file, stru
 	if (*directory && *directory != '/')
 		return err_set(err, -EINVAL, "Working_directory: give a full path instead of %s", directory);
 	if (*directory && stat(directory, &st) == 0 && !(st.st_mode & ACCESSPERMS))
-		return err_set(err, -EACCES, "%s is sealed, because its data are on a disk that moves; add --data %s",
+		return err_set(err, -EACCES,
+			       "%s is sealed, because its data are on a disk that moves; add --data %s",
 			       directory, directory);
 	if (chdir(*directory ? directory : "/") < 0)
 		return err_set(err, -errno,

@@ -1,4 +1,5 @@
-/* clresource accept-loss: says what is known about the loss, asks, and lets an election or a bound group go on. */
+/* clresource accept-loss: says what is known about the loss, asks, and lets an election or a bound group go
+ * on. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -51,11 +52,13 @@ static int leave_data(const struct cmdline *line, const char *what, const struct
 		return r;
 	bound = &group_status(&objects, rs->group)->bound;
 	if (!bound->json)
-		return command_failed(line, EXIT_REFUSED, what,
-				      "it is bound to no node, and it has no elections, because its type has no method "
-				      "Position; name the resource of the primary, such as NAME-primary");
-	(void)printf("%s will start without the data that %s has in %s.  They stay there, and are not merged.\n",
-		     rs->group, bound->node, bound->places);
+		return command_failed(
+			line, EXIT_REFUSED, what,
+			"it is bound to no node, and it has no elections, because its type has no method "
+			"Position; name the resource of the primary, such as NAME-primary");
+	(void)printf(
+		"%s will start without the data that %s has in %s.  They stay there, and are not merged.\n",
+		rs->group, bound->node, bound->places);
 	if (!cmdline_has(line, 'y') && !cluster_ask_to_continue())
 		return command_failed(line, EXIT_REFUSED, what, "it was not confirmed; nothing was changed");
 	return request_run(line, ju_pack("{ss,ss}", "op", "service_unbind", "rs", rs->name), "%s", what);

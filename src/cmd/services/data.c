@@ -381,8 +381,9 @@ void service_data_tell_kept(const struct cmdline *line, const struct objects *ob
 	const struct group_binding *bound = &group_status(objects, group)->bound;
 
 	if (bound->json)
-		command_note(line, "Its data stay in %s on %s.  To use them again, add the service with -n %s", bound->places,
-			     bound->node, bound->node);
+		command_note(line,
+			     "Its data stay in %s on %s.  To use them again, add the service with -n %s",
+			     bound->places, bound->node, bound->node);
 	FOR_ALL(resource, group_config(objects, group)->resources) {
 		const struct property *points = resource_prop(resource, "FilesystemMountPoints");
 		const char *top = *resource_prop(resource, "Directories_on")->value

@@ -213,7 +213,8 @@ int start_service_unbind(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (!home)
 		return rs ? 0 : -EINVAL;
 	if (nodeset_has(rgm_up_nodes(rgm), home))
-		return op_fail(op, SCHA_ERR_STATE, "%s is a member, so its data are not lost; see cluster status",
+		return op_fail(op, SCHA_ERR_STATE,
+			       "%s is a member, so its data are not lost; see cluster status",
 			       rgm_node_name(rgm, home));
 	copy_table(rgm, op);
 	for (size_t i = 0; i < rs->rg->rs_count; i++) {

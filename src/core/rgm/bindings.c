@@ -189,8 +189,10 @@ static char *cure_of(const struct rgm_rg *rg)
 	return xasprintf("to let them move, run on %s: cluster service set %s --data %s%s; if each node may "
 			 "have its own: %s",
 			 rgm_node_name(rg->rgm, rg->bound.node), rs->name, places,
-			 has_storage(rg)	   ? ""
- : rg->node_count > 2 ? " --size SIZE -n NODE,NODE (or --disk DISK)" : " --size SIZE (or --disk DISK)", local);
+			 has_storage(rg)      ? ""
+			 : rg->node_count > 2 ? " --size SIZE -n NODE,NODE (or --disk DISK)"
+					      : " --size SIZE (or --disk DISK)",
+			 local);
 }
 
 char *binding_text(const struct rgm_rg *rg)

@@ -28,10 +28,10 @@ static void observe(const char *subject, const char *value)
 }
 
 /* The president words these as "NODE has SUBJECT, and NODE has not", which tells where to run the sync. */
-static int observe_history(const struct group_tree *t, struct err *err)
+static int observe_history(const struct group_tree *t, const char *installed, struct err *err)
 {
 	const struct file_bundle own = bundle_of_tree(t, false);
-	_cleanup_free_ char *installed = store_installed(t->group->name), *newest = NULL;
+	_cleanup_free_ char *newest = NULL;
 	_cleanup_shape_ const struct file_bundle *last = bundle_read(t->group->name, installed);
 	_cleanup_(strlist_done) struct strlist roots = { 0 };
 	int r = newest_bundle(t->group->name, &newest, err);
@@ -54,6 +54,7 @@ static int observe_history(const struct group_tree *t, struct err *err)
 static int digest(const char *group, const char *unused, struct err *err)
 {
 	_cleanup_(group_tree_done) struct group_tree t = { 0 };
+	_cleanup_free_ char *installed = store_installed(group); /* first, or it could be newer than the files */
 	struct pmf_key key;
 	const char *subject;
 	json_t *value;
@@ -63,7 +64,7 @@ static int digest(const char *group, const char *unused, struct err *err)
 		return r;
 	json_object_foreach(t.digests, subject, value)
 		observe(subject, json_string_value(value));
-	return observe_history(&t, err);
+	return observe_history(&t, installed, err);
 }
 
 /* Prints FileNotes. */

@@ -7,7 +7,7 @@ struct group_tree {
 	const struct get_group_reply *group;
 	json_t *tree;
 	struct strlist roots; /* those that exist */
-	struct strlist live; /* paths whose changes take effect without a reload */
+	struct strlist live;  /* paths whose changes take effect without a reload */
 	struct strlist excluded;
 	struct omissions omissions;
 	json_t *digests; /* by root or image, if a key was given */

@@ -19,8 +19,8 @@ struct offer {
 	struct group_tree t;
 	struct file_bundle own;
 	const struct file_bundle *last; /* the common version; may be NULL */
-	struct strlist edits; /* the paths that are not as in the common version */
-	char *common;	      /* the id of that version; "": there is none */
+	struct strlist edits;		/* the paths that are not as in the common version */
+	char *common;			/* the id of that version; "": there is none */
 };
 
 static void offer_done(struct offer *o)
@@ -134,17 +134,20 @@ static int request(json_t *request /* taken */, struct err *err)
 		       : 0;
 }
 
+/* An installation here would undo what has been removed since the files were read. */
 static int announce(struct offer *o, struct err *err)
 {
 	const char *group = o->t.group->name;
+	_cleanup_close_ int lock = store_lock(group, err);
 	_cleanup_free_ char *id = NULL;
-	int r = need_chosen_roots(&o->t, err)
+	int r = MIN(lock, 0) ?: need_chosen_roots(&o->t, err)
 			?: keep_edits(group, &o->own, err) ?: bundle_pack(group, &o->own, &id, err);
 
 	r = r
 		    ?: request(ju_pack("{ss,ss,ss,ss}", "op", "files_synced", "rg", group, "name", id,
 				       "other", o->common),
 			       err);
+	r = r ?: store_set_installed(group, id, err);
 	if (r < 0)
 		return r;
 	free(o->common);

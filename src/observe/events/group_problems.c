@@ -340,12 +340,12 @@ static void add_bound_and_down(struct search *s, const struct group_status *grou
 	const struct group_binding *bound = &group->bound;
 
 	add(s, DOWN,
-	    (struct draft){ text(s, "%s waits for %s", group->name, bound->node), tell_binding(s, bound),
-			    text(s,
-				 "Start %s, or end its standby. If it is gone for good: clresource accept-loss %s",
-				 bound->node, bound->resource),
-			    .node = bound->node, .group = group->name,
-			    .of_many = "wait for the nodes of their data" });
+	    (struct draft){
+		    text(s, "%s waits for %s", group->name, bound->node), tell_binding(s, bound),
+		    text(s, "Start %s, or end its standby. If it is gone for good: clresource accept-loss %s",
+			 bound->node, bound->resource),
+		    .node = bound->node, .group = group->name,
+		    .of_many = "wait for the nodes of their data" });
 }
 
 /* The group should run, and is offline everywhere. */
@@ -371,10 +371,13 @@ static void check_offline(struct search *s, const struct group_status *group)
 		add_bound_and_down(s, group);
 	} else if (unconfirmed && (!reason->has.offline || group_why_offline(group) == REASON_UNCONFIRMED)) {
 		add(s, DOWN,
-		    (struct draft){ text(s, "%s waits for %s", group->name, unconfirmed),
-				    text(s, "Its data are not fenced, so %s may still write them.", unconfirmed),
-				    text(s, "Start %s again. Or switch it off, and then run: clnode confirm-off %s", unconfirmed, unconfirmed),
-				    .node = unconfirmed, .group = group->name, .of_many = "wait for a node that may still write their data" });
+		    (struct draft){
+			    text(s, "%s waits for %s", group->name, unconfirmed),
+			    text(s, "Its data are not fenced, so %s may still write them.", unconfirmed),
+			    text(s, "Start %s again. Or switch it off, and then run: clnode confirm-off %s",
+				 unconfirmed, unconfirmed),
+			    .node = unconfirmed, .group = group->name,
+			    .of_many = "wait for a node that may still write their data" });
 	} else if (!reason->has.offline) {
 		add(s, MOTION,
 		    (struct draft){ text(s, "%s waits to start", group->name),
@@ -573,10 +576,11 @@ static const char *files_cure(struct search *s, const struct group_status *group
 	find_nodes_with(group, FILES_EDITED, &editors, NULL);
 	names = strlist_join(current.n ? &stale : &editors, " and ");
 	if (current.n)
-		return text(s,
-			    "The last sync has not reached %s. Run cluster service sync %s on %s. If it names "
-			    "an edit on both sides, add --force on the node with the right files.",
-			    names, finding->resource, current.v[0]);
+		return text(
+			s,
+			"The last sync has not reached %s. Run cluster service sync %s on %s. If it names "
+			"an edit on both sides, add --force on the node with the right files.",
+			names, finding->resource, current.v[0]);
 	if (editors.n)
 		return text(s,
 			    "Run cluster service sync %s on %s, where the files were changed. To undo the "
