@@ -2,6 +2,7 @@
 
 The methods of the device group are the real ones.  The mirror is a shared disk that only the primary can
 name, and always has its full size.  So nothing here shows how DRBD copies or grows; tests/vm does."""
+from service_tools import UNSEAL
 
 NODES = ("node1", "node2")
 SPACE = "/var/lib/cluster-data"
@@ -92,5 +93,5 @@ def clean_up(lab):
         for group in $(clrg list); do clrg delete -F $group; done
         for group in $(cldg list | grep -v dsk/); do cldg delete $group; done""", timeout=120)
     for node in NODES:
-        lab.sh(node, f"""rm -rf /srv/? {SPACE}/*.* /etc/drbd.d/app-data.*; sync -f {SPACE}
+        lab.sh(node, f"""{UNSEAL}; rm -rf /srv/? {SPACE}/*.* /etc/drbd.d/app-data.*; sync -f {SPACE}
             sed -i '/outer/d; /app-data/d' /etc/fstab""")

@@ -9,6 +9,7 @@ from conftest import SOURCE
 from database_lab import HOST_VERSION, NO_DEBIAN_SERVER, SMALL
 from mariadb_lab import ADD_USER, SMALL as SMALL_MARIADB
 from pages import PART
+from service_tools import UNSEAL
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(600)]
 
@@ -310,7 +311,7 @@ def test_two_proxies(cluster):
 
 def add_service(cluster, n, options, bind="10.88.0.21# 80"):
     for node in cluster.nodes():
-        sh(cluster, "mkdir -p /srv/web#; echo data# >/srv/web#/index.html", n, node)
+        sh(cluster, f"{UNSEAL}; mkdir -p /srv/web#; echo data# >/srv/web#/index.html", n, node)
     return sh(cluster, f"cluster service add web# -n node1,node2 {options} "
                        f"--run 'python3 -m http.server -d /srv/web# -b {bind}'", n)
 

@@ -79,11 +79,11 @@ def test_an_owner_with_another_id_is_refused_before_the_disk_is_formatted(cluste
     assert sh(cluster, "stat -c %U /srv/a/file") == "mail2\n"
 
 
-def test_the_cure_of_the_status_ends_the_warning(cluster):
+def test_the_cure_of_the_status_ends_the_binding(cluster):
     run = "echo | tee -a /srv/a/file /srv/b/file; exec sleep 9999"
     sh(cluster, f"cluster service add app --run '{run}' --data /srv/a --disk d1 -p Thorough_probe_interval=1",
        "node2")
     cure = "cluster service set app --data /srv/b"
-    until(cluster, "cluster status --short | tr -s ' \\n' ' '", f"{cure}.")
+    until(cluster, "cluster status --short | tr -s ' \\n' ' '", f"{cure};")
     sh(cluster, cure, "node2")
-    until(cluster, "cluster status --short | grep -c 'not move'", "0")
+    until(cluster, "cluster status --short | grep -c 'is bound'", "0")

@@ -3,7 +3,7 @@ import json
 import re
 
 import pytest
-from service_tools import attempt, each, refused, sh, until
+from service_tools import UNSEAL, attempt, each, refused, sh, until
 
 pytestmark = pytest.mark.long
 
@@ -220,7 +220,7 @@ def test_data_moves_to_a_disk_and_survives_a_crash(cluster):
         cluster, "cd /srv/app; stat -c '%U %a' .; cat count; ls; echo 42 >count; sync count", there
     ).split() == ["app", "750", "41", "count", "open", "run"]
     until(cluster, "clrs status app", "Service is online.")
-    assert "do not move" not in attempt(cluster, "cluster status --short")[1]
+    assert "is bound" not in attempt(cluster, "cluster status --short")[1]
     assert "--user app --dir /srv/app --data /srv/app -n " in sh(cluster, "cluster export --short")
     other = next(n for n in cluster.nodes() if n != there)
     cluster.lab.crash(there)
@@ -266,9 +266,10 @@ def test_a_copy_misses_nothing(cluster):
     assert "still uses /srv/c" in refused(cluster, f"{running}; {add} /srv/c/run")
     sh(cluster, f"{add} /srv/c/run")
     assert sh(cluster, "stat -c %G /srv/c; date -r /srv/c/late +%F") == "staff\n2040-01-02\n"
+    until(cluster, "cat /var/cluster/sealed", "/srv/c")
     sh(cluster, "cluster service remove app")
     until(cluster, "mountpoint /srv/c", "is not a mountpoint")
-    sh(cluster, "echo 99 >/srv/c/count")
+    sh(cluster, f"{UNSEAL}; echo 99 >/srv/c/count")
     assert "/srv/c/count has changed since it was copied" in refused(cluster, f"{add} /srv/c/run")
 
 

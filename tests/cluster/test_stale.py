@@ -92,14 +92,15 @@ class TestParked:
         "scstat --json", "hastat", "clrg explain app-rg", "clrg status --json", "scversions"])
     def test_a_listing_has_one_hint_on_stderr(self, parked, line):
         there, member = parked.cmd("node2", *line.split()), parked.cmd("node1", *line.split())
-        assert there.returncode == member.returncode == 0
+        assert there.returncode != 0 and member.returncode == 0
         assert there.stderr.count(HINT) == 1 and "old data" not in there.stdout + member.stderr
 
     def test_what_is_for_people_shows_no_old_primary(self, parked):
-        overview = do(parked, "cluster status --short", node="node2")
+        overview = do(parked, "cluster status --short", NOT_MEMBER, "node2")
         assert "This node is parked" in overview and "state unknown" in overview
         assert "online" not in overview
-        assert "app-rg: not known; it was online on node2" in do(parked, "clrg explain app-rg", node="node2")
+        explanation = do(parked, "clrg explain app-rg", NOT_MEMBER, "node2")
+        assert "app-rg: not known; it was online on node2" in explanation
 
     @pytest.mark.parametrize("line", [
         "cluster simulate --crash node1", "clrg switch -n node3 --dry-run app-rg", "clnode check-stop",
@@ -151,4 +152,4 @@ def test_a_node_outside_knows_only_itself(cluster):
     assert do(cluster, "scha_cluster_get -O NODESTATE_NODE node3", node="node3") == "DOWN\n"
     assert do(cluster, "scha_resourcegroup_get -O RG_STATE -G app-rg", node="node3") == "OFFLINE\n"
     do(cluster, "scha_cluster_get -O NODESTATE_NODE node1", SCHA_ERR_RECONF, "node3")
-    assert "is not a member of the cluster" in do(cluster, "clrg explain app-rg", node="node3")
+    assert "is not a member of the cluster" in do(cluster, "clrg explain app-rg", NOT_MEMBER, "node3")

@@ -92,8 +92,7 @@ def test_standby_and_evacuate_leave_the_server_alone(cluster, typo):
     cluster.wait_online("web-rg", "node2")
 
 
-@pytest.mark.parametrize("line", ["clnode evacuate -T 0 node3", "clrg evacuate -T 0 -n node3",
-                                  "scswitch -S -K 0 -h node3", "clnode standby --strict node3"])
+@pytest.mark.parametrize("line", ["clnode evacuate --strict -T 0 node3", "clnode standby --strict node3"])
 def test_what_stays_down_is_said_before_it_stops(cluster, line):
     for step in ("clrg create -n node3 only-rg", "clrs create -g only-rg -t TEST.picky only",
                  "clrg online -M only-rg"):

@@ -42,6 +42,7 @@ def carry_everything(site):
         for other in nodes:
             wait(lambda: node.works(f"curl -sm2 http://clusternode{other.number}-priv:8080/"), "an answer")
             node.sh(f"timeout 20 pmfadm -L -h {other.name}")
+    one.sh("cluster set -p accept_unfenced_data=yes")
     one.sh("cldevice populate; mkfs.ext4 -qF -b 4096 /dev/did/dsk/d1; cluster mount d1 /global/web")
     for primary in (*nodes[1:], one):
         one.sh(f"clrg switch -n {primary.name} global-web-rg")

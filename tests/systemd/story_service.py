@@ -36,7 +36,8 @@ def until(node, script, text):
 def program(site):
     """a program with a user, variables, a probe and a data directory, in one command; reload and output"""
     each(site.nodes(), lambda node: node.sh(f"apt install {PACKAGES}"))
-    site["node1"].sh("cluster create --nodes node1,node2,node3 demo; cluster set -p takeover_time=2000")
+    site["node1"].sh("cluster create --nodes node1,node2,node3 demo; "
+                     "cluster set -p takeover_time=2000 -p accept_unfenced_data=yes")
     type_sections(site, "A program with a data directory", "The same files on each node", "Change it",
                   "Output, reload, updates")
     until(site["node1"], "cluster service log counter", "node2 reloaded")
@@ -53,8 +54,8 @@ def unit(site):
     other = next(node for node in site.nodes() if node is not holder)
     other.sh("cluster service reload counter")
     until(other, "cluster service log counter | grep 'python3\\['", "reloaded")
-    if "move" in other.says("clrs status counter; cluster status --short"):
-        raise Failure("the status warns of files that are on the shared disk")
+    if "bound" in other.says("cluster status --short"):
+        raise Failure("files on the shared disk have bound the unit")
 
 
 def await_move(site, holder):
@@ -106,15 +107,14 @@ def crash(site):
 
 
 def ports(site):
-    """a unit needs no port; with one the command waits for it; its StateDirectory is said to stay behind"""
+    """a unit needs no port; with one the command waits for it; its StateDirectory needs a choice"""
     one = site["node1"]
     for node in site.nodes():
         node.write("/etc/systemd/system/slow.service", SLOW_UNIT)
     add = "cluster service add slow -t systemd:slow --address app2"
-    expect("in /var/lib/slow will not move with it", one.sh(add))
-    until(one, "cluster status --short", "slow has files that do not move with it")
-    expect("its files do not move", one.sh("clrg explain slow-rg"))
-    one.sh(f"cluster service remove slow; {add} --port 8001; curl -sf http://app2:8001/")
+    expect("in /var/lib/slow, which would not move", one.says(add))
+    add += " --local /var/lib/slow"
+    one.sh(f"{add}; cluster service remove slow; {add} --port 8001; curl -sf http://app2:8001/")
 
 
 def pair(site):

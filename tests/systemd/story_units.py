@@ -89,7 +89,7 @@ def install(site):
     each(site.nodes(), lambda node: node.sh(f"apt install {PACKAGES}"))
     each(site.nodes(), start_init_script)
     site["node1"].sh("cluster create --nodes node1,node2 --disable old demo; "
-                     "cluster set -p takeover_time=3000 -p heartbeat_timeout=30000")
+                     "cluster set -p takeover_time=3000 -p heartbeat_timeout=30000 -p accept_unfenced_data=yes")
     for node in site.nodes():
         expect_off(node, "old")
 
@@ -171,7 +171,7 @@ def forced(site):
 
 
 def writers(site):
-    """the status names the directory in which a unit has written, also from a sandbox"""
+    """a unit is bound by the directory in which it has written, also from a sandbox"""
     one = site["node1"]
     for name, more in WRITERS.items():
         for node in site.nodes():
@@ -179,8 +179,7 @@ def writers(site):
             node.sh(f"mkdir -p /srv/{name}")
         one.sh(f"cluster service add {name} -t systemd:{name} -p Thorough_probe_interval=2")
     for name in WRITERS:
-        until(one, f"clrs status {name}", f"online. /srv/{name} does not move with it", 40)
-    expect("sandboxed has files that do not move with it", one.says("cluster status --short"))
+        until(one, f"cluster service status {name}", f"bound to its data in /srv/{name}", 40)
     one.sh("".join(f"cluster service remove {name}; " for name in WRITERS))
 
 

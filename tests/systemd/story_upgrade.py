@@ -138,6 +138,7 @@ def no_long_gap(site):
 def failover(site):
     """a power cut: nginx fails over"""
     lost = wait_online(site, "web-rg")
+    lost.sh("cluster set -p accept_unfenced_data=yes")      # the step of the changelog for its disk
     lost.cut_power()
     ask_web(site, wait_online(site, "web-rg"))
     share_a_file(site, "failover")

@@ -59,7 +59,8 @@ class Cluster:
     def create(self):
         storage = self.machines.start("storage3")
         nodes = [self.machines.start(name, self._drives(name)) for name in NODES]
-        description = {"name": "vm", "cluster_id": f"0x{os.getpid():08X}", "authkey": os.urandom(128).hex(), "takeover_time_ms": TAKEOVER_MS,
+        description = {"name": "vm", "accept_unfenced_data": True,
+                       "cluster_id": f"0x{os.getpid():08X}", "authkey": os.urandom(128).hex(), "takeover_time_ms": TAKEOVER_MS,
                        "quarantine_deaths": 0,      # by default, a node that tests crash six times in ten minutes would stay out
                        "nodes": [{"name": n.name, "id": n.number, "links": [f"10.88.1.{n.number}", f"10.88.2.{n.number}"]} for n in nodes]}
         storage.wait_boot()

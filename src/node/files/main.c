@@ -54,7 +54,8 @@ static int observe_history(const struct group_tree *t, const char *installed, st
 static int digest(const char *group, const char *unused, struct err *err)
 {
 	_cleanup_(group_tree_done) struct group_tree t = { 0 };
-	_cleanup_free_ char *installed = store_installed(group); /* first, or it could be newer than the files */
+	_cleanup_free_ char *installed =
+		store_installed(group); /* first, or it could be newer than the files */
 	struct pmf_key key;
 	const char *subject;
 	json_t *value;
