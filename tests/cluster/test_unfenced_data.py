@@ -16,7 +16,7 @@ def cluster(make_cluster):
 
 
 def awaits_confirmation(status):
-    return any(group["reason"].get("offline") == "unconfirmed" for group in status["groups"])
+    return any(group["reason"].get("offline") == "unconfirmed" for group in status["device_groups"])
 
 
 @pytest.mark.quick
@@ -35,7 +35,7 @@ def test_existing_data_wait_for_a_confirmation(cluster):
     said = " ".join(attempt(cluster, "cluster status --short", "node2")[1].split())
     assert "clnode confirm-off node1" in said and "No action is needed" not in said
     assert "/srv/app" not in sh(cluster, "cat /proc/mounts", "node2")
-    sh(cluster, "clnode confirm-off -F node1", "node2")
+    sh(cluster, "clnode confirm-off node1", "node2")
     cluster.wait_online("app-rg", on="node2", node="node2")
 
 

@@ -219,10 +219,10 @@ json_t *rgm_status_head(const struct rgm *rgm)
 		bool strictly;
 		int64_t until = held_until(rgm, id, &strictly);
 
-		ju_push(nodes, ju_pack("{ss,sI,ss,sI,sb,ss,sb,ss*,ss*}", "name", rgm_node_name(rgm, id), "id", (json_int_t)id, "state",
+		ju_push(nodes, ju_pack("{ss,sI,ss,sI,sb,ss,sb,ss*,ss*,so*}", "name", rgm_node_name(rgm, id), "id", (json_int_t)id, "state",
 				       node_state_names[rgm->node[id].state], "held_until", (json_int_t)until, "held_strictly", strictly, "standby",
 				       standby_names[rgm->node[id].standby], "leaving", rgm->node[id].draining, "site", site_or_null(rgm, id),
-				       "unguarded", guard_lack(rgm, id)));
+				       "unguarded", guard_lack(rgm, id), "unconfirmed", nodeset_has(rgm->data.unconfirmed, id) ? json_true() : NULL));
 	}
 	return ju_pack("{ss,sI,so,so,so,so,so,so*}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves,
 		       "nodes", nodes, "device_groups", device_groups(rgm), "containers", containers_json(rgm), "group_data", data_json(rgm),

@@ -93,16 +93,16 @@ const struct node_status *takeover_awaits_person(const struct status_reply *stat
 	return name ? status_machine(status, name) : NULL;
 }
 
-static bool may_be_unconfirmed(const struct node_status *node)
+static bool needs_confirmation(const struct node_status *node)
 {
-	return !node->member && nothing_stops(node);
+	return node->unconfirmed && lacks_agent(node);
 }
 
 const char *takeover_unconfirmed_node(const struct status_reply *status, const struct group_status *group)
 {
 	_cleanup_shape_ const struct group_data *data = data_of(status, group);
 
-	return needs_fencing(data) ? first_machine(status, group, may_be_unconfirmed) : NULL;
+	return needs_fencing(data) ? first_machine(status, group, needs_confirmation) : NULL;
 }
 
 static const struct takeover *answer(int64_t after_ms, const char *when, const char *protection,

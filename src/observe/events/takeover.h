@@ -16,5 +16,5 @@ char *takeover_why_unparkable(const struct status_reply *status);
 /* A node of the group after whose loss its own data would wait for clnode confirm-off; NULL: none. */
 const struct node_status *takeover_awaits_person(const struct status_reply *status,
 						 const struct group_status *group);
-/* An absent node for whose confirmation the group may wait; NULL: none. */
+/* A lost node for whose confirmation the group waits; NULL: none. */
 const char *takeover_unconfirmed_node(const struct status_reply *status, const struct group_status *group);
