@@ -94,7 +94,9 @@ def main() -> int:
         cluster.up(nodes=1, clients=0, takeover_ms=8000)
         cluster.lab.sh("node1", SET_UP, timeout=1200)
         for name, (command, _) in SERVERS.items():
-            cluster.cmd("node1", "cluster", "service", "add", name, "--run", command, check=True, timeout=120)
+            added = cluster.cmd("node1", "cluster", "service", "add", name, "--run", command, timeout=120)
+            if added.returncode:
+                print(added.stderr, cluster.cmd("node1", "cluster", "service", "log", name).stdout)
         answered = ask(cluster.lab, int(sys.argv[2]) if len(sys.argv) > 2 else 300)
         bound = {group["name"].removesuffix("-rg"): group.get("bound", {}).get("places", "")
                  for group in cluster.status()["groups"]}

@@ -29,8 +29,7 @@ def test_a_user_without_a_role_sees_no_secret(cluster):
     assert [command for command in READERS if seen_by(cluster, "www-data", command)] == []
     assert [command for command in READERS[:3] if not seen_by(cluster, "reader", command)] == []
     assert attempt(cluster, "runuser -u www-data -- clrs export worker")[0] == 6
-    assert sh(cluster, "cluster export -o /root/x; cluster export --text -o /root/y; stat -c %a /root/[xy]") \
-        == "600\n600\n"
+    assert sh(cluster, "cluster export -o /root/x; stat -c %a /root/x") == "600\n"
     assert "Online" in sh(cluster, "runuser -u www-data -- clrs status worker")
 
 

@@ -86,10 +86,12 @@ def test_a_difference_is_found_and_synced(cluster, change, path):
     assert len(everywhere(cluster, "cat /etc/app/own.conf")) == 3
 
 
-def test_a_difference_that_lasts_is_a_problem_and_a_switch_warns(cluster):
+def test_a_difference_that_lasts_is_a_problem_until_a_switch_takes_it_along(cluster):
+    until(cluster, "cat /var/cluster/files/app-rg/installed", "attributes", "node2")
     sh(cluster, "echo A=hunter2 >/etc/app.env")
     until(cluster, "cluster status --short", "/etc/app.env", timeout=120)
-    assert "may serve other files" in sh(cluster, "cluster service move app -n node2")
+    assert "Warning" not in sh(cluster, "cluster service move app -n node2")
+    assert sh(cluster, "cat /etc/app.env", "node2") == "A=hunter2\n"
     plain = sh(cluster, "sha256sum </etc/app.env")[:16]
     state = sh(cluster, "cluster status --json; cat /var/cluster/journal/* /var/log/cluster/* || :")
     assert "hunter2" not in state and plain not in state

@@ -73,7 +73,7 @@ def test_a_spare_that_has_kept_its_files_is_the_last_choice(cluster):
     sh(cluster, "echo stray >/srv/www/index.html", "node2")
     sh(cluster, "echo new >/srv/www/index.html; : >/etc/logins; cluster service reload web")
     until(cluster, "cluster simulate --crash node1", "web-rg: online on node3", timeout=30)
-    assert "missed the last sync" in refused(cluster, "cluster service move web -n node2")
+    assert "edits of its own" in refused(cluster, "cluster service move web -n node2")
     assert "--force" in attempt(cluster, "cluster status --short")[1]
 
 
