@@ -66,6 +66,7 @@ postfix postfix/main_mailer_type select Local only
 END
 DEBIAN_FRONTEND=noninteractive {APT} --no-download {PACKAGES}
 useradd -m ann; useradd -m bob; echo ann:secret | chpasswd; printf 'Subject: a\\r\\n\\r\\nb\\r\\n' >/srv/mail
+echo 'ssl = no' >/etc/dovecot/conf.d/10-ssl.conf
 pg_createcluster -p 5440 15 lab
 install -d -o mysql /run/mysqld; install -d -o postgres /run/postgresql; install -d -o redis /run/redis
 install -d -o openldap /run/slapd; install -d -o bind /run/named; mkdir -p /run/haproxy /run/lighttpd

@@ -97,7 +97,7 @@ static bool is_of_system(const char *path)
 		"/var/lib/cni",
 		"/var/spool/postfix/maildrop",
 		"/var/spool/mqueue-client",
-		/* what servers make anew: buffers, sessions, and the copies in a chroot */
+		/* what servers make anew: buffers, sessions, trust anchors, and the copies in a chroot */
 		"/var/lib/nginx",
 		"/var/lib/php/sessions",
 		"/var/lib/postfix",
@@ -105,6 +105,8 @@ static bool is_of_system(const char *path)
 		"/var/spool/postfix/lib",
 		"/var/spool/postfix/usr",
 		"/var/spool/squid",
+		"/var/lib/unbound",
+		"/var/lib/varnish",
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(places); i++)
