@@ -103,6 +103,7 @@ static bool is_of_system(const char *path)
 		"/var/lib/postfix",
 		"/var/spool/postfix/etc",
 		"/var/spool/postfix/lib",
+		"/var/spool/postfix/pid",
 		"/var/spool/postfix/usr",
 		"/var/spool/squid",
 		"/var/lib/unbound",
