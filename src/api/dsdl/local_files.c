@@ -62,6 +62,23 @@ bool path_is_local(const char *path)
 
 /* ---- what is no data ---- */
 
+/* Below /var/lib: package managers, programs that a service may call, and what servers make anew. */
+static bool is_state_of_system(const char *path)
+{
+	static const char *const names[] = { "alternatives", "apt",	"dnf",	   "dpkg",    "rpm", "ucf",
+					     "logrotate",    "sss",	"sudo",	   "systemd", "cni", "nginx",
+					     "php/sessions", "postfix", "unbound", "varnish" };
+	const char *below = text_after(path, "/var/lib/");
+
+	for (size_t i = 0; below && i < ARRAY_SIZE(names); i++) {
+		const char *rest = text_after(below, names[i]);
+
+		if (rest && (!*rest || *rest == '/'))
+			return true;
+	}
+	return false;
+}
+
 static bool is_of_system(const char *path)
 {
 	static const char *const places[] = {
@@ -83,37 +100,22 @@ static bool is_of_system(const char *path)
 		"/usr/lib",
 		"/usr/lib64",
 		"/usr/sbin",
-		"/var/lib/alternatives",
-		"/var/lib/apt",
-		"/var/lib/dnf",
-		"/var/lib/dpkg",
-		"/var/lib/rpm",
-		"/var/lib/ucf",
 		/* programs that a service may call */
-		"/var/lib/logrotate",
-		"/var/lib/sss",
-		"/var/lib/sudo",
-		"/var/lib/systemd",
-		"/var/lib/cni",
 		"/var/spool/postfix/maildrop",
 		"/var/spool/mqueue-client",
-		/* what servers make anew: buffers, sessions, trust anchors, and the copies in a chroot */
-		"/var/lib/nginx",
-		"/var/lib/php/sessions",
-		"/var/lib/postfix",
+		/* what servers make anew: caches, locks, and the copies in a chroot */
 		"/var/spool/postfix/etc",
 		"/var/spool/postfix/lib",
 		"/var/spool/postfix/pid",
 		"/var/spool/postfix/usr",
 		"/var/spool/squid",
-		"/var/lib/unbound",
-		"/var/lib/varnish",
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(places); i++)
 		if (path_is_in(path, places[i]))
 			return true;
-	return path_is_in(path, CONTAINER_STORE) && !strstr(path, VOLUME) && !text_ends_with(path, "/_data");
+	return is_state_of_system(path) || (path_is_in(path, CONTAINER_STORE) && !strstr(path, VOLUME) &&
+					    !text_ends_with(path, "/_data"));
 }
 
 /* LevelDB, Kafka and their kin keep data in files such as 000003.log. */
