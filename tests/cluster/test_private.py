@@ -4,9 +4,9 @@ from service_tools import attempt, each, sh, until
 
 pytestmark = pytest.mark.long
 SECRET = "Swordfish7"
-READERS = ["clrs show -v", "scrgadm -pvv", "cluster export --text", "cluster export", "cluster history -n 100",
-           "cluster service list -v", "cluster job list", "cluster status --json", "ps -eww -o args",
-           "scha_resource_get -O EXTENSION -R worker Start_command", "pmfadm -l ''",
+READERS = ["clrs show -v", "scrgadm -pvv", "cluster export --text", "cluster export",
+           "cluster history -n 100", "cluster service list -v", "cluster job list", "cluster status --json",
+           "ps -eww -o args", "scha_resource_get -O EXTENSION -R worker Start_command", "pmfadm -l ''",
            f"grep -rsh {SECRET} /etc/cluster /var/cluster /run/cluster /var/log"]
 OWN = "scha_resource_get -O EXTENSION -R $1 Start_command >/tmp/$1.seen 2>&1"
 

@@ -226,7 +226,8 @@ def test_the_image_and_the_files_of_a_container(cluster):
     sh(cluster, "cd /root/image; tar -c . | podman import -q - localhost/site; "
                 "podman save -q localhost/site >/shared/image")
     each(cluster, "podman load -q </shared/image")
-    sh(cluster, """cluster service add box -n node1,node2 -L /var/lib/containers --container "podman run --ulimit=host \
+    sh(cluster, """cluster service add box -n node1,node2 -L /var/lib/containers \
+        --container "podman run --ulimit=host \
         -v /usr:/usr:ro -v /etc/hostname:/name:ro --env-file /srv/box.env -v '/srv/a b.conf:/conf' \
         --mount=type=bind,src=/srv/bound,dst=/bound --volume=/srv/box:/box:ro -v /srv/box/data:/data \
         -v /srv/uploads:/uploads -v /var/box.db:/db -v orders:/orders localhost/site sleep 9999" """)

@@ -111,7 +111,8 @@ def test_size_ends_no_comparison(cluster, large, named):
     assert "/srv/www" in attempt(cluster, "cluster check -C files")[1]
     assert f"older {named}, which is too large" in refused(cluster, "cluster service move web")
     assert f"{named} differs, but is too large" in refused(cluster, "cluster service sync web")
-    sh(cluster, "grep -q new /etc/site/site.conf; echo more >>/srv/www/film; cluster service move web", "node2")
+    sh(cluster, "grep -q new /etc/site/site.conf; echo more >>/srv/www/film; cluster service move web",
+       "node2")
 
 
 def test_a_new_node_keeps_what_a_tool_has_deployed(cluster):

@@ -89,7 +89,8 @@ def install(site):
     each(site.nodes(), lambda node: node.sh(f"apt install {PACKAGES}"))
     each(site.nodes(), start_init_script)
     site["node1"].sh("cluster create --nodes node1,node2 --disable old demo; "
-                     "cluster set -p takeover_time=3000 -p heartbeat_timeout=30000 -p accept_unfenced_data=yes")
+                     "cluster set -p takeover_time=3000 -p heartbeat_timeout=30000 "
+                     "-p accept_unfenced_data=yes")
     for node in site.nodes():
         expect_off(node, "old")
 

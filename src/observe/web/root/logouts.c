@@ -30,6 +30,13 @@ static void on_retry(uv_timer_t *timer)
 	tell_nodes(timer->data);
 }
 
+static uint64_t next_pause_ms(struct logouts *logouts)
+{
+	uint64_t ms = RETRY_MS * (1 + (uint64_t)logouts->misses++ / TICKET_S);
+
+	return MIN(ms, (uint64_t)RETRY_MAX_MS);
+}
+
 static void on_job_done(void *ctx, unsigned status, const char *body)
 {
 	struct logouts *logouts = ctx;
@@ -48,8 +55,7 @@ static void on_job_done(void *ctx, unsigned status, const char *body)
 	if (json_array_size(logouts->waiting))
 		uv_timer_start(&logouts->retry, on_retry, 0, 0);
 	else if (json_object_size(logouts->untold))
-		uv_timer_start(&logouts->retry, on_retry,
-			       MIN(RETRY_MS * (1 + logouts->misses++ / TICKET_S), (uint64_t)RETRY_MAX_MS), 0);
+		uv_timer_start(&logouts->retry, on_retry, next_pause_ms(logouts), 0);
 }
 
 static void tell_nodes(struct logouts *logouts)

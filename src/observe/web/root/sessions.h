@@ -6,7 +6,7 @@
 #include "observe/web/root/token.h"
 #include "observe/web/routes.h"
 
-#define SESSION_S         (12 * 3600)   /* counted from the login with a password; a ticket does not extend it */
+#define SESSION_S         (12L * 3600)   /* counted from the login with a password; a ticket does not extend it */
 #define SESSIONS_MAX      1024          /* one more ends the oldest session */
 #define SESSIONS_USER_MAX 64            /* one more ends the oldest session of that user */
 #define TICKET_S          120
