@@ -232,6 +232,7 @@ def test_data_moves_to_a_disk_and_survives_a_crash(cluster):
     assert sh(cluster, "cat /srv/app/count", cluster.wait_online("app-rg", node=other)) == "42\n"
     cluster.lab.boot(there)
     cluster.wait_members(node=other)
+    until(cluster, "cat /var/cluster/sealed", "/srv/app", "node2")
     assert "stay in the device group app-data" in sh(cluster, "cluster service remove app")
     sh(cluster, add)
     assert sh(cluster, "cat /srv/app/count", cluster.wait_online("app-rg")) == "42\n"
