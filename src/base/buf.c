@@ -121,6 +121,12 @@ void strlist_sort(struct strlist *l)
 
 bool strlist_has(const struct strlist *l, const char *s) { return text_is_one_of(s, (const char *const *)l->v, l->n); }
 
+void strlist_add_once(struct strlist *l, const char *s)
+{
+	if (!strlist_has(l, s))
+		strlist_add(l, s);
+}
+
 bool strlist_has_nocase(const struct strlist *l, const char *s)
 {
 	for (size_t i = 0; i < l->n; i++)

@@ -146,10 +146,7 @@ static void add_place(char list[static PLACES_BYTES], const struct method *m, co
 
 	method_list(m, "Local_files", &known);
 	strlist_split(&known, list, ",");
-	FOR_ALL(place, known)
-		if (*place && path_is_in(path, place))
-			return;
-	if (length + strlen(",") + strlen(path) < PLACES_BYTES)
+	if (!path_is_in_any(path, &known) && length + strlen(",") + strlen(path) < PLACES_BYTES)
 		text_printf(list + length, PLACES_BYTES - length, "%s%s", length ? "," : "", path);
 }
 
@@ -167,9 +164,8 @@ static void inspect_file(struct inspection *found, const struct method *m, const
 	struct stat st;
 
 	method_list(m, "Local_files", &own);
-	FOR_ALL(allowed, own)
-		if (*allowed && path_is_in(path, allowed))
-			return;
+	if (path_is_in_any(path, &own))
+		return;
 	if (!path_is_local(path)) {
 		place = host_directory_of(path, path_hostname());
 		if (place)

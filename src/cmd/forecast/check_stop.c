@@ -23,12 +23,6 @@ static void verdict_done(struct stop_verdict *v)
 	strlist_done(&v->interrupted);
 }
 
-static void add_once(struct strlist *names, const char *name)
-{
-	if (!strlist_has(names, name))
-		strlist_add(names, name);
-}
-
 static int read_nodes(const struct cmdline *line, const struct view *view, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
@@ -39,7 +33,7 @@ static int read_nodes(const struct cmdline *line, const struct view *view, struc
 	else
 		strlist_add(&names, view->status->self);
 	FOR_ALL(name, names)
-		add_once(ret, name);
+		strlist_add_once(ret, name);
 	return r;
 }
 
@@ -66,7 +60,7 @@ static void add_unstoppable(const struct status_reply *status, const struct grou
 		FOR_ALL(on, group->nodes)
 			if (streq(on->state, "ERROR_STOP_FAILED") &&
 			    strlist_has(&v->nodes, status_machine(status, on->node)->name))
-				add_once(&v->stranded, group->name);
+				strlist_add_once(&v->stranded, group->name);
 }
 
 static void check_groups(struct simulate *f, nodeset stopped, struct stop_verdict *v)
@@ -83,9 +77,9 @@ static void check_groups(struct simulate *f, nodeset stopped, struct stop_verdic
 	FOR_ALL(group, result->groups) {
 		if (!forecast_strands(group))
 			continue;
-		add_once(&v->stranded, group->group);
+		strlist_add_once(&v->stranded, group->group);
 		if (group->after.n && simulation_stalls_commits(simulate_simulation(f), group->group))
-			add_once(&v->commits_wait, group->group);
+			strlist_add_once(&v->commits_wait, group->group);
 	}
 	add_unstoppable(status, &status->device_groups, v);
 	add_unstoppable(status, &status->groups, v);

@@ -257,8 +257,7 @@ static char *more_local_files(const struct service_choice *choice, const struct 
 	if (given.n)
 		strlist_split(&all, resource_prop(now, "Local_files")->value, ",");
 	FOR_ALL(path, given)
-		if (!strlist_has(&all, path))
-			strlist_add(&all, path);
+		strlist_add_once(&all, path);
 	return strlist_join(&all, ",");
 }
 

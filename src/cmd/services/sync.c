@@ -88,12 +88,6 @@ static void take_id(struct sync *s, const char *node, const char *output)
 	s->id = xstrndup(output, strcspn(output, "\n"));
 }
 
-static void add_once(struct strlist *nodes, const char *node)
-{
-	if (!strlist_has(nodes, node))
-		strlist_add(nodes, node);
-}
-
 /* This node has changes, too, if it has missed a sync. */
 static void take_plan(struct sync *s, const char *node, const char *output)
 {
@@ -110,9 +104,9 @@ static void take_plan(struct sync *s, const char *node, const char *output)
 			continue;
 		s->changes += !change->stays;
 		if (change->stays || change->is_edit)
-			add_once(change->stays ? &s->ahead : &s->editors, node);
+			strlist_add_once(change->stays ? &s->ahead : &s->editors, node);
 		if (!change->stays && !strlist_has(&s->self, node))
-			add_once(&s->differing, node);
+			strlist_add_once(&s->differing, node);
 	}
 	if (plan->unlisted)
 		(void)printf("%s: and %lld more\n", node, (long long)plan->unlisted);

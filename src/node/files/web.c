@@ -42,12 +42,6 @@ struct reader {
 	struct strlist included; /* each is read once */
 };
 
-static void add_once(struct strlist *list, const char *path)
-{
-	if (!strlist_has(list, path))
-		strlist_add(list, path);
-}
-
 /* Apache includes all files of a directory. */
 static void include(struct reader *r, const char *pattern)
 {
@@ -58,7 +52,7 @@ static void include(struct reader *r, const char *pattern)
 		_cleanup_free_ char *below = xasprintf("%s*", found.gl_pathv[i]);
 
 		if (!text_ends_with(found.gl_pathv[i], "/"))
-			add_once(&r->included, found.gl_pathv[i]);
+			strlist_add_once(&r->included, found.gl_pathv[i]);
 		else if (r->server->is_apache && strlen(below) < NAME_MAX)
 			include(r, below);
 	}
@@ -79,11 +73,11 @@ static void take_directive(struct reader *r, const struct strlist *words)
 		if (directives[i].what == NAMES_INCLUDE)
 			include(r, path);
 		else if (directives[i].what == NAMES_FILE)
-			add_once(&r->ret->files, path);
+			strlist_add_once(&r->ret->files, path);
 		else if (directives[i].what == NAMES_LOGINS)
-			add_once(&r->ret->logins, path);
+			strlist_add_once(&r->ret->logins, path);
 		else if (*given == '/')
-			add_once(&r->ret->pages, path);
+			strlist_add_once(&r->ret->pages, path);
 	}
 }
 
@@ -137,7 +131,7 @@ void web_server_files(const struct group_web_server *server, struct web_files *r
 
 		read_file(&r, path);
 		if (!path_is_in(path, server->directory))
-			add_once(&ret->files, path);
+			strlist_add_once(&ret->files, path);
 	}
 	strlist_done(&r.included);
 }

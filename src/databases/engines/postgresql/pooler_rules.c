@@ -29,12 +29,6 @@ static void rule_done(struct rule *rule)
 	strlist_done(&rule->networks);
 }
 
-static void add_once(struct strlist *list, const char *item)
-{
-	if (!strlist_has(list, item))
-		strlist_add(list, item);
-}
-
 /* ---- addresses ---- */
 
 struct address {
@@ -139,8 +133,8 @@ static void take_method(char *const **words, struct rule *rule, struct strlist *
 	rule->takes_md5 = !has_options && text_has_word("trust password md5", " ", method);
 	rule->takes_scram = rule->takes_md5 || (!has_options && streq(method, "scram-sha-256"));
 	if (!rule->takes_scram && !streq(method, "reject"))
-		add_once(unsupported,
-			 has_options && text_after(**words, "clientcert") ? "clientcert" : method);
+		strlist_add_once(unsupported,
+				 has_options && text_after(**words, "clientcert") ? "clientcert" : method);
 }
 
 /* NULL: no client of the pooler matches.  The pooler offers TLS exactly if the server does. */
@@ -173,9 +167,9 @@ static bool rule_read(char *const *words, const struct pooler_access *access, st
 	take_address(&words, access, rule);
 	take_method(&words, rule, unsupported);
 	if (rule->address == MATCH_MAYBE)
-		add_once(unsupported, "host names");
+		strlist_add_once(unsupported, "host names");
 	if (has_pattern(&rule->databases) || has_pattern(&rule->users))
-		add_once(unsupported, "regular expressions");
+		strlist_add_once(unsupported, "regular expressions");
 	return true;
 }
 
