@@ -1,6 +1,4 @@
 /* Tells old_copies (src/node/copies) the mount points and databases that this node has. */
-#include <sched.h>
-
 #include "base/line_stream.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -36,11 +34,12 @@ static bool is_online(const struct rgm_rs *rs)
 static void add_points(struct copies *c, const struct rgm_rs *rs, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist points = { 0 };
-	bool has_started =
-		is_online(rs) && is_online(rg_service(rs->rg)) && !ccr_table(rs->rg->rgm->ccr, PLAN_TABLE);
+	bool has_started;
 
 	if (!rs_holds(rs)->mounts || rg_is_scalable(rs->rg))
 		return;
+	has_started =
+		is_online(rs) && is_online(rg_service(rs->rg)) && !ccr_table(rs->rg->rgm->ccr, PLAN_TABLE);
 	rs_mount_points(rs, &points);
 	FOR_ALL(point, points)
 		if (*point == '/' && (has_started || strlist_has(&c->points, point)))
@@ -109,22 +108,8 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 
 static void start(struct copies *c, char **argv)
 {
-	uv_stdio_container_t stdio[] = {
-		{ .flags = UV_IGNORE },
-		{ .flags = UV_CREATE_PIPE | UV_WRITABLE_PIPE, .data.stream = (uv_stream_t *)&c->output },
-	};
-	const uv_process_options_t options = { .file = argv[0],
-					       .args = argv,
-					       .exit_cb = on_end,
-					       .stdio = stdio,
-					       .stdio_count = ARRAY_SIZE(stdio) };
-
 	c->handles = 2;
-	(void)uv_pipe_init(c->node->loop, &c->output, 0); /* cannot fail */
-	if (launch(c->node->loop, &c->process, &options) < 0)
-		on_end(&c->process, LAUNCH_FAILED, 0);
-	else
-		(void)sched_setscheduler(c->process.pid, SCHED_OTHER, &(struct sched_param){ 0 });
+	launch_with_output(c->node->loop, &c->process, &c->output, argv, on_end);
 	if (uv_read_start((uv_stream_t *)&c->output, line_stream_alloc, on_read) < 0)
 		uv_close((uv_handle_t *)&c->output, on_closed);
 }

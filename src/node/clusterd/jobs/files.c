@@ -1,7 +1,5 @@
 #include "node/clusterd/jobs/files.h"
 
-#include <sched.h>
-
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -127,15 +125,6 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 static struct errand *start(struct files *f, char **argv)
 {
 	struct errand *c = xcalloc(1, sizeof *c);
-	uv_stdio_container_t stdio[] = {
-		{ .flags = UV_IGNORE },
-		{ .flags = UV_CREATE_PIPE | UV_WRITABLE_PIPE, .data.stream = (uv_stream_t *)&c->output },
-	};
-	const uv_process_options_t options = { .file = argv[0],
-					       .args = argv,
-					       .exit_cb = on_end,
-					       .stdio = stdio,
-					       .stdio_count = ARRAY_SIZE(stdio) };
 
 	*c = (struct errand){ .next = f->errands,
 			      .files = f,
@@ -144,11 +133,7 @@ static struct errand *start(struct files *f, char **argv)
 			      .handles = 2,
 			      .began_ms = uv_now(f->node->loop) };
 	f->errands = c;
-	(void)uv_pipe_init(f->node->loop, &c->output, 0); /* cannot fail */
-	if (launch(f->node->loop, &c->process, &options) < 0)
-		on_end(&c->process, LAUNCH_FAILED, 0);
-	else
-		(void)sched_setscheduler(c->process.pid, SCHED_OTHER, &(struct sched_param){ 0 });
+	launch_with_output(f->node->loop, &c->process, &c->output, argv, on_end);
 	if (uv_read_start((uv_stream_t *)&c->output, give_room, on_read) < 0)
 		uv_close((uv_handle_t *)&c->output, on_closed);
 	return c;

@@ -10,3 +10,7 @@
 /* As uv_spawn().  options.file: an absolute path.  stderr of the program goes to its stdout, because its text must never get into the log of
  * clusterd unfiltered. */
 int launch(uv_loop_t *loop, uv_process_t *process, const uv_process_options_t *options);
+
+/* Launches argv[0] without real-time priority, and connects its output to the pipe; the caller reads that.  on_end is called once, and must close
+ * the process; if the launch fails, it is called before this returns, with LAUNCH_FAILED. */
+void launch_with_output(uv_loop_t *loop, uv_process_t *process, uv_pipe_t *output, char **argv, uv_exit_cb on_end);
