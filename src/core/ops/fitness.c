@@ -11,8 +11,6 @@
 #include "core/rgm/obstacles.h"
 #include "core/rgm/placement.h"
 
-constexpr int SHARE_TIMEOUT_S = 60;
-
 /* The nodes where `group` would start, after it has stopped on a node where it works. */
 static nodeset new_nodes(const struct rgm_rg *group, const struct rgm_rg *switched, nodeset nodes)
 {
@@ -110,23 +108,23 @@ static void share_files(struct op *op, const struct rgm_rg *rg, nodeset nodes, s
 	uint32_t from =
 		nodeset_next(rg_nodes_in(rg, IN(RG_ONLINE)) & ~rgm->containers & ~rgm_impaired_nodes(rgm), 0);
 	_cleanup_(buf_done) struct buf order = { 0 };
+	struct run run;
 
 	if (!from || !(nodes & ~rgm->containers) || rgm->is_forecast || !rg_shares_files(rg))
 		return;
 	buf_puts(&order, "share to");
 	FOR_EACH_NODE(id, nodes & ~rgm->containers)
 		buf_printf(&order, " %s", rgm_node_name(rgm, id));
-	op_run(rgm, op,
-	       &(struct run){ .method = METHOD_COUNT,
-			      .program = TOOL,
-			      .mode = FILES_CHECK,
-			      .input = order.s,
-			      .rs = rg_service(rg)->name,
-			      .type = rg_service(rg)->rt->name,
-			      .rg = rg->name,
-			      .timeout = SHARE_TIMEOUT_S,
-			      .nodes = node_bit(from) },
-	       u);
+	run = survey_files_run(rg);
+	run.input = order.s;
+	run.nodes = node_bit(from);
+	op_run(rgm, op, &run, u);
+}
+
+void fitness_share_failed(struct op *op, const char *reason)
+{
+	op_fail(op, SCHA_ERR_STATE, "nothing was stopped, because %.900s, or switch with --force",
+		*reason ? reason : "the files of the nodes could not be compared in time; try again");
 }
 
 int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u)

@@ -313,9 +313,8 @@ static void on_ran(struct ops *ops, const struct message *message)
 	if (op->phase == OP_VALIDATING) {
 		op_fail(op, SCHA_ERR_METHOD, "Validate %s on %s%s%.900s", ran->timed_out ? "timed out" : "refused the change",
 			rgm_node_name(rgm, from), *output ? ": " : "", output);
-	} else if (op->phase == OP_NEW) {       /* fitness.c */
-		op_fail(op, SCHA_ERR_STATE, "nothing was stopped, because %.900s, or switch with --force",
-			*output && !ran->timed_out ? output : "the files of the nodes could not be compared in time; try again");
+	} else if (op->phase == OP_NEW) {
+		fitness_share_failed(op, ran->timed_out ? "" : output);
 	} else if (op->phase == OP_CHECKING) {
 		op->refused |= node_bit(from);
 		op->target = 0;

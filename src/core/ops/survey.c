@@ -172,21 +172,26 @@ static void run_step(struct op *op, struct lane *lane, const struct rgm_rg *rg, 
 	op->waiting = 0;
 }
 
-static void compare_files(struct op *op, struct lane *lane, const struct rgm_rg *rg, struct core_update *u)
+struct run survey_files_run(const struct rgm_rg *rg)
 {
 	const struct rgm_rs *rs = rg_service(rg);
 
-	op_run(rg->rgm, op,
-	       &(struct run){ .method = METHOD_COUNT,
-			      .program = TOOL,
-			      .mode = FILES_CHECK,
-			      .rs = rs->name,
-			      .type = rs->rt->name,
-			      .rg = rg->name,
-			      .timeout = NODECHECK_TIMEOUT_S,
-			      .nodes = present_nodes(rg) & ~rg->rgm->containers,
-			      .number = lane->run = ++op->survey->runs },
-	       u);
+	return (struct run){ .method = METHOD_COUNT,
+			     .program = TOOL,
+			     .mode = FILES_CHECK,
+			     .rs = rs->name,
+			     .type = rs->rt->name,
+			     .rg = rg->name,
+			     .timeout = NODECHECK_TIMEOUT_S };
+}
+
+static void compare_files(struct op *op, struct lane *lane, const struct rgm_rg *rg, struct core_update *u)
+{
+	struct run run = survey_files_run(rg);
+
+	run.nodes = present_nodes(rg) & ~rg->rgm->containers;
+	run.number = lane->run = ++op->survey->runs;
+	op_run(rg->rgm, op, &run, u);
 	lane->waiting = op->waiting;
 	op->waiting = 0;
 }
