@@ -42,6 +42,13 @@ static void print_answers(const struct election *election)
 		   "acknowledge commits.");
 }
 
+static int confirm(const struct cmdline *line, const char *what)
+{
+	if (!cmdline_has(line, 'y') && !cluster_ask_to_continue())
+		return command_failed(line, EXIT_REFUSED, what, "it was not confirmed; nothing was changed");
+	return EXIT_OK;
+}
+
 static int leave_data(const struct cmdline *line, const char *what, const struct get_resource_reply *rs)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
@@ -59,9 +66,9 @@ static int leave_data(const struct cmdline *line, const char *what, const struct
 	(void)printf(
 		"%s will start without the data that %s has in %s.  They stay there, and are not merged.\n",
 		rs->group, bound->node, bound->places);
-	if (!cmdline_has(line, 'y') && !cluster_ask_to_continue())
-		return command_failed(line, EXIT_REFUSED, what, "it was not confirmed; nothing was changed");
-	return request_run(line, ju_pack("{ss,ss}", "op", "service_unbind", "rs", rs->name), "%s", what);
+	return confirm(line, what)
+		       ?: request_run(line, ju_pack("{ss,ss}", "op", "service_unbind", "rs", rs->name), "%s",
+				      what);
 }
 
 int clrs_accept_loss(const struct cmdline *line)
@@ -84,10 +91,9 @@ int clrs_accept_loss(const struct cmdline *line)
 				      "no node has reported a position; clresourcegroup explain says why");
 	print_record(&rs->election.record);
 	print_answers(&rs->election);
-	if (!cmdline_has(line, 'y') && !cluster_ask_to_continue())
-		return command_failed(line, EXIT_REFUSED, what, "it was not confirmed; nothing was changed");
-	return request_run(line,
-			   ju_pack("{ss,ss,sI}", "op", "accept_loss", "rs", rs->name, "term",
-				   (json_int_t)rs->election.term),
-			   "%s", what);
+	return confirm(line, what)
+		       ?: request_run(line,
+				      ju_pack("{ss,ss,sI}", "op", "accept_loss", "rs", rs->name, "term",
+					      (json_int_t)rs->election.term),
+				      "%s", what);
 }

@@ -111,15 +111,16 @@ int follow(const char *group, const char *id, struct err *err)
 	r = compare(group, id, &c, &paths, &staying, err);
 	if (r < 0)
 		return r;
-	FOR_ALL(path, paths)
-		if (is_older(&c, path) && failure.code && failure.code != -ECANCELED)
+	FOR_ALL(path, paths) {
+		if (!is_older(&c, path))
+			continue;
+		if (failure.code && failure.code != -ECANCELED)
 			return err_set(err, -ECANCELED, "it has an older %s: %s", path, failure.text);
-		else if (is_older(&c, path))
-			return err_set(err, -ECANCELED,
-				       "it has an older %s, but also edits of its own; run cluster service "
-				       "sync --force "
-				       "on the node with the right files",
-				       path);
+		return err_set(err, -ECANCELED,
+			       "it has an older %s, but also edits of its own; run cluster service sync "
+			       "--force on the node with the right files",
+			       path);
+	}
 	large_paths(&c, &large);
 	FOR_ALL(path, large)
 		if (is_older(&c, path))
