@@ -142,7 +142,7 @@ static const struct option_info service_options[] = {
 	{ 'D', "data", "DIRECTORY[,..]", "its files, which must move with it", true },
 	{ 'k', "disk", "DISK", "with --data: an empty shared disk such as d1, or NODE:DISK,NODE:DISK for DRBD; it gets a copy of the files" },
 	{ OPT_SIZE, "size", "SIZE", "with --data: mirror the files with DRBD in free space of two nodes, such as 20G; later: grow to it" },
-	{ OPT_LOCAL, "local", "PATH[,..]", "it writes there, but each node may have its own files; so they do not bind it to a node", true },
+	{ OPT_LOCAL, "local", "PATH[,..]", "paths where each node may have its own files; writes there do not bind the service to a node", true },
 	{ OPT_FILES, "files", "PATH[,..]", "further files and directories that must be the same on all its nodes", true },
 	{ OPT_EXCLUDE, "exclude", "PATH[,..]", "those that are meant to differ; * is allowed", true },
 	{ OPT_WITH, "with", "SERVICE", "join the group and the address of this service" },

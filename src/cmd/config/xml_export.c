@@ -391,7 +391,7 @@ static int write_out(const struct cmdline *line, xmlDoc *doc)
 	if (strstr((const char *)text, OUTPUT_HIDDEN)) {
 		xmlFree(text);
 		return command_failed(line, EXIT_ACCESS, "export the configuration",
-				      "it may contain passwords, so this needs root or a member of the group cluster-read");
+				      "properties may contain passwords; run the command as root or in the group cluster-read");
 	}
 	if (!path || streq(path, "-")) {
 		r = export_print(line, text, (size_t)len);

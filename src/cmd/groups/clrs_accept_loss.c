@@ -61,8 +61,8 @@ static int leave_data(const struct cmdline *line, const char *what, const struct
 	if (!bound->json)
 		return command_failed(
 			line, EXIT_REFUSED, what,
-			"it is bound to no node, and it has no elections, because its type has no method "
-			"Position; name the resource of the primary, such as NAME-primary");
+			"the resource is not bound to a node, and it has no elections; name a bound service, "
+			"or the resource of a primary, such as NAME-primary");
 	(void)printf(
 		"%s will start without the data that %s has in %s.  They stay there, and are not merged.\n",
 		rs->group, bound->node, bound->places);

@@ -14,7 +14,7 @@ bool unit_probe_is_blind(const struct scds *s);
 /* As outage_start_stalls(). */
 bool unit_start_stalls(struct unit *unit, struct scds *s);
 int unit_check_probe(const struct scds *s, struct err *err);
-/* For Validate: refuses a StateDirectory= that would not move. */
+/* For Validate: refuses a new failover resource whose StateDirectory= is on a disk of one node. */
 int unit_check_state_directory(struct unit *unit, struct scds *s, struct err *err);
 /* Adds what its StateDirectory= and its processes show. */
 void unit_inspect(struct unit *unit, const struct method *m, struct inspection *found);

@@ -293,7 +293,7 @@ void cmm_set_awaited(struct cmm *cmm, nodeset awaited);
 nodeset cmm_awaited(const struct cmm *cmm);
 /* Nodes that may write beyond their second deadline.  Like those with fence agents, they do not become clean by the time alone. */
 void cmm_set_unguarded(struct cmm *cmm, nodeset unguarded);
-nodeset cmm_unconfirmed(const struct cmm *cmm, nodeset unguarded);      /* those of them that are declared dead, and not clean */
+nodeset cmm_unconfirmed(const struct cmm *cmm, nodeset unguarded);      /* the unguarded nodes that are declared dead, and not clean */
 uint32_t cmm_heartbeat_ms(const struct cmm *cmm);       /* the second deadline; takeover_time if nodes do not park */
 /* failfastd parks or panics this node when its lease is over.  After a pause of the machine clusterd may run before failfastd does; it must
  * not act on anything then. */

@@ -5,7 +5,7 @@
 
 /* holders.c: the machines that are declared dead, but may still write the data of the group. */
 nodeset rg_data_holders(const struct rgm_rg *rg);
-/* Those of them for which no timer runs any more (guards.h). */
+/* The data holders whose heartbeat_timeout is over, so that only a confirmation ends the wait (guards.h). */
 nodeset rg_unconfirmed_holders(const struct rgm_rg *rg);
 /* The same if these machines were parked.  exposed: those that may still write to fenced disks. */
 nodeset rg_holders_among(const struct rgm_rg *rg, nodeset machines, nodeset exposed);

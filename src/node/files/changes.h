@@ -7,7 +7,7 @@ struct comparison {
 	const struct file_bundle *wanted;
 	const struct file_bundle *last; /* that this node has installed; NULL: none */
 	json_t *present;		/* the tree of this node */
-	bool is_unasked;		/* `wanted` names this node so */
+	bool is_unasked;		/* this node is in wanted->unasked */
 };
 
 /* Reads `present`; the caller decrefs it. */
@@ -15,7 +15,7 @@ int comparison_read(struct comparison *c, struct err *err);
 /* Lists the paths that differ, parents first.  Unless the bundle is forced, paths that only this node has
  * changed go to ret_staying.  All other paths go to ret.  Caller frees the lists. */
 void changed_paths(const struct comparison *c, struct strlist *ret, struct strlist *ret_staying);
-/* The paths that differ, but that no sync copies. */
+/* Lists the paths that differ from the bundle, and are too large to be copied. */
 void large_paths(const struct comparison *c, struct strlist *ret);
 /* "is added", "gets another content" ... */
 const char *change_text(const struct comparison *c, const char *path);

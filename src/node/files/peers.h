@@ -2,7 +2,7 @@
 #pragma once
 #include "node/files/roots.h"
 
-/* nodes NULL: all others.  Those that are no members have no result.  The caller calls shape_free(). */
+/* nodes NULL: all others.  Only members of the cluster have a result.  The caller calls shape_free(). */
 [[nodiscard]] int peers_order(const struct group_tree *t, const struct strlist *nodes, const char *order,
 			      int seconds, const struct request_reply **ret, struct err *err);
 

@@ -163,7 +163,7 @@ static void await_peers(const struct offer *o)
 	_cleanup_free_ char *order = xasprintf("install %s", o->common);
 
 	if (peers_order(&o->t, NULL, order, INSTALL_TIMEOUT_S, &reply, NULL) == 0)
-		(void)printf("those of this node are the common version now");
+		(void)printf("the files of this node are the common version now");
 }
 
 /* The common version stands for the files of this node if they are the same, or are not fit for use. */

@@ -189,7 +189,7 @@ static bool read_orders(struct watcher *w, struct buf *input)
 	return true;
 }
 
-/* Returns the timeout for poll(). */
+/* Judges the files that are due, and runs the timers.  Returns the ms until the next one; -1: none. */
 static int do_what_is_due(struct watcher *w, int64_t now_ms)
 {
 	int64_t due_ms = findings_settle(&w->findings, now_ms);

@@ -8,6 +8,6 @@
 #define NAME_FLAGS  FAN_REPORT_DFID_NAME
 #define NAME_EVENTS (FAN_CREATE | FAN_MOVED_TO | FAN_ONDIR)
 
-/* Returns a descriptor of O_PATH; -1: the file is gone, or is a directory that was made empty.
- * file_systems: a directory of each one that is watched. */
+/* Opens the file that the event names, with O_PATH.  -1: the file is gone, or the event is a mkdir().
+ * file_systems: a directory on each watched file system. */
 int name_open(const struct fanotify_event_metadata *event, const struct strlist *file_systems);

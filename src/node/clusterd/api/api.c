@@ -39,7 +39,7 @@ static json_t *for_caller(const struct node *node, const struct vl_call *call, c
 	return api_hides_output(node, call, params) ? output_filter(reply) : reply;
 }
 
-/* Unlike the file stat, this one does not wait for a process that is in execve().  0: it is gone. */
+/* Reads /proc/PID/status, because /proc/PID/stat waits for a process that is in execve().  0: the process is gone. */
 static pid_t parent_of(pid_t pid)
 {
 	FOR_LINES(line, "/proc/%d/status", pid)

@@ -129,9 +129,8 @@ static uint64_t digest_of_tables(const struct engine *engine)
 	return digest;
 }
 
-/* With a new configuration the child reports known places again.  So it has all on which their effect
- * depends.
- */
+/* A new configuration makes write_watcher report its places again.  So `generation` changes with the level,
+ * and with the table of each watched group. */
 static void configure(struct writers *w)
 {
 	const struct rgm *rgm = engine_rgm(w->node->engine);
