@@ -58,7 +58,7 @@ def run(watched: Lab, plain: Lab, seconds: float) -> list[list[tuple[float, floa
     with concurrent.futures.ThreadPoolExecutor() as pool:
         results = [list(pool.map(measure, (watched, plain), [load] * 2, [seconds] * 2))
                    for load in LOADS.values()]
-    prove("/srv/site" in watched.sh("node1", "cluster service list -v site"), "the writes were not seen")
+    prove("/srv/site" in watched.sh("node1", "cluster service status site"), "the writes were not seen")
     watched.sh("node1", "cluster service remove site")
     plain.sh("node1", f"{START} -s stop; while test -e /run/site.pid; do sleep 0.1; done")
     return results
