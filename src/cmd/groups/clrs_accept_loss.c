@@ -53,7 +53,7 @@ static int leave_data(const struct cmdline *line, const char *what, const struct
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	const struct group_binding *bound;
-	int r = objects_read(line, &objects);
+	int r = objects_read(line, &objects) ?: client_need_current(line, what, objects.status);
 
 	if (r != EXIT_OK)
 		return r;
