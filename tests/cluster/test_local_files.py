@@ -115,7 +115,8 @@ def test_a_move_does_not_overtake_the_finding(cluster):
     "echo 1 >/tmp/new$$; sleep 0.5; mv /tmp/new$$ count; exec sleep 999",
     "mkdir tmp new; echo 1 >tmp/mail; ln tmp/mail new/mail; rm tmp/mail; exec sleep 999",
     "echo 1 >000003.log; exec sleep 999",
-], ids=["open", "by-a-short-process", "renamed", "linked", "numbered-log"])
+    "while :; do echo 1 >count.tmp; mv count.tmp count; sleep 0.3; done",
+], ids=["open", "by-a-short-process", "renamed", "linked", "numbered-log", "replaced-all-the-time"])
 def test_data_are_found_however_the_file_is_made(cluster, run):
     add(cluster, run)
     assert places(cluster) == {"/var/lib/app"}

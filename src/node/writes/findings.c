@@ -78,6 +78,19 @@ static void add_place(struct findings *f, const char *resource, const char *file
 	ju_set_bool(json_object_get(f->found, resource), place, true);
 }
 
+/* A written file is gone, but another one has its name: the resource replaces it again and again. */
+static void add_successor(struct findings *f, const char *resource, const struct alias *alias,
+			  const char *deleted)
+{
+	_cleanup_free_ char *inside = xstrndup(deleted, strlen(deleted) - strlen(DELETED));
+	_cleanup_free_ char *outside = alias ? alias_outside(alias, inside) : xstrdup(inside);
+	struct stat st;
+
+	if (outside && !path_is_scratch(inside) && !path_is_scratch(outside) && lstat(outside, &st) == 0 &&
+	    S_ISREG(st.st_mode))
+		add_place(f, resource, outside);
+}
+
 static void settle(struct findings *f, struct pending *p)
 {
 	struct alias *alias = p->mount ? alias_of(f, p->mount) : NULL;
@@ -89,9 +102,14 @@ static void settle(struct findings *f, struct pending *p)
 
 	p->inode = 0;
 	path_of(fd, inside);
-	if ((p->mount && !alias) || *inside != '/' || fstat(fd, &written) < 0 || !written.st_nlink)
+	if ((p->mount && !alias) || *inside != '/' || fstat(fd, &written) < 0)
 		return;
 	is_unnamed = text_ends_with(inside, DELETED);
+	if (!written.st_nlink) {
+		if (is_unnamed)
+			add_successor(f, resource, alias, inside);
+		return;
+	}
 	if (is_unnamed)
 		guess_other_name(inside);
 	outside = alias ? alias_outside(alias, inside) : xstrdup(inside);
