@@ -70,12 +70,9 @@ static bool is_state_of_system(const char *path)
 					     "php/sessions", "postfix", "unbound", "varnish" };
 	const char *below = text_after(path, "/var/lib/");
 
-	for (size_t i = 0; below && i < ARRAY_SIZE(names); i++) {
-		const char *rest = text_after(below, names[i]);
-
-		if (rest && (!*rest || *rest == '/'))
+	for (size_t i = 0; below && i < ARRAY_SIZE(names); i++)
+		if (path_is_in(below, names[i]))
 			return true;
-	}
 	return false;
 }
 

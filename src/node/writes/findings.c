@@ -64,10 +64,15 @@ static void guess_other_name(char *path)
 	text_printf(path + strlen(path), sizeof "/-", "/-");
 }
 
-static void add_place(struct findings *f, const char *resource, const char *file)
+/* inside, outside: the path of the file for the writer, and for the node. */
+static void add_place(struct findings *f, const char *resource, const char *inside, const char *outside)
 {
-	_cleanup_free_ char *place = data_directory_of(file), *key = xasprintf("%s %s", resource, place);
+	_cleanup_free_ char *place = NULL, *key = NULL;
 
+	if (path_is_scratch(inside) || path_is_scratch(outside))
+		return;
+	place = data_directory_of(outside);
+	key = xasprintf("%s %s", resource, place);
 	if (json_object_get(f->told, key))
 		return;
 	f->told = f->told ?: json_object();
@@ -78,7 +83,7 @@ static void add_place(struct findings *f, const char *resource, const char *file
 	ju_set_bool(json_object_get(f->found, resource), place, true);
 }
 
-/* A written file is gone, but another one has its name: the resource replaces it again and again. */
+/* A deleted file counts if a new file has the same name, because some services replace their data file. */
 static void add_successor(struct findings *f, const char *resource, const struct alias *alias,
 			  const char *deleted)
 {
@@ -86,9 +91,8 @@ static void add_successor(struct findings *f, const char *resource, const struct
 	_cleanup_free_ char *outside = alias ? alias_outside(alias, inside) : xstrdup(inside);
 	struct stat st;
 
-	if (outside && !path_is_scratch(inside) && !path_is_scratch(outside) && lstat(outside, &st) == 0 &&
-	    S_ISREG(st.st_mode))
-		add_place(f, resource, outside);
+	if (outside && lstat(outside, &st) == 0 && S_ISREG(st.st_mode))
+		add_place(f, resource, inside, outside);
 }
 
 static void settle(struct findings *f, struct pending *p)
@@ -113,12 +117,10 @@ static void settle(struct findings *f, struct pending *p)
 	if (is_unnamed)
 		guess_other_name(inside);
 	outside = alias ? alias_outside(alias, inside) : xstrdup(inside);
-	if (outside && (is_unnamed || (lstat(outside, &named) == 0 && named.st_ino == written.st_ino))) {
-		if (!path_is_scratch(inside) && !path_is_scratch(outside))
-			add_place(f, resource, outside);
-	} else if (alias) {
+	if (outside && (is_unnamed || (lstat(outside, &named) == 0 && named.st_ino == written.st_ino)))
+		add_place(f, resource, inside, outside);
+	else if (alias)
 		alias_done(alias); /* the kernel uses the id of a mount again */
-	}
 }
 
 static void settle_first(struct findings *f)
