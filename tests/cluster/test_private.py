@@ -5,8 +5,9 @@ from service_tools import attempt, each, sh, until
 pytestmark = pytest.mark.long
 SECRET = "Swordfish7"
 READERS = ["clrs show -v", "scrgadm -pvv", "cluster export --text", "cluster export",
-           "cluster history -n 100", "cluster service list -v", "cluster job list", "cluster status --json",
-           "ps -eww -o args", "scha_resource_get -O EXTENSION -R worker Start_command", "pmfadm -l ''",
+           "cluster history -n 100", "cluster service list", "cluster service status worker",
+           "cluster job list", "cluster status --json", "ps -eww -o args",
+           "scha_resource_get -O EXTENSION -R worker Start_command", "pmfadm -l worker-rg,worker,0.svc",
            f"grep -rsh {SECRET} /etc/cluster /var/cluster /run/cluster /var/log"]
 OWN = "scha_resource_get -O EXTENSION -R $1 Start_command >/tmp/$1.seen 2>&1"
 
@@ -26,6 +27,7 @@ def seen_by(cluster, user, command):
 
 @pytest.mark.quick
 def test_a_user_without_a_role_sees_no_secret(cluster):
+    assert [command for command in READERS if attempt(cluster, command)[0] != 0] == []
     assert [command for command in READERS if seen_by(cluster, "www-data", command)] == []
     assert [command for command in READERS[:3] if not seen_by(cluster, "reader", command)] == []
     assert attempt(cluster, "runuser -u www-data -- clrs export worker")[0] == 6
