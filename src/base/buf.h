@@ -33,7 +33,7 @@ void strlist_add(struct strlist *l, const char *s);
 void strlist_take(struct strlist *l, char *s);  /* takes ownership of s */
 void strlist_done(struct strlist *l);
 void strlist_sort(struct strlist *l);
-void strlist_add_once(struct strlist *l, const char *s);        /* unless l has s */
+void strlist_add_once(struct strlist *l, const char *s);        /* skips a duplicate */
 bool strlist_has(const struct strlist *l, const char *s);
 bool strlist_has_nocase(const struct strlist *l, const char *s);
 /* Splits at every occurrence of one of seps; empty text gives an empty list; blanks are kept. */

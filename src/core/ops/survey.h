@@ -8,7 +8,7 @@
 
 /* Checks this group for another request, whose start function is then called again. */
 void survey_add(struct op *op, const struct rgm_rg *rg);
-/* A run of service_files for the group; the caller adds its nodes. */
+/* Describes a call of service_files for the group.  The caller must set run.nodes. */
 struct run survey_files_run(const struct rgm_rg *rg);
 void survey_step(struct rgm *rgm, struct op *op, struct core_update *u);
 /* run: the number of struct run. */

@@ -3,9 +3,9 @@
 #pragma once
 #include "base/err.h"
 
-/* 1: the point is sealed.  0: it is left alone, because the node needs it, or it is no directory on a local
- * disk.  -EBUSY: a process uses the directory. */
+/* Returns 1 if the mount point is sealed now, and -EBUSY if a process uses the directory.  Returns 0 without
+ * a change for a directory of the system, and for a path that is not a directory on a local disk. */
 [[nodiscard]] int seal(const char *point, struct err *err);
-/* 1: the point was sealed, and has its former mode again.  0: it was not sealed. */
+/* Restores the former mode of a sealed mount point, and returns 1.  Returns 0 if there was no seal. */
 [[nodiscard]] int unseal(const char *point, struct err *err);
 bool is_sealed_point(const char *point);

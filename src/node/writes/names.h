@@ -8,6 +8,6 @@
 #define NAME_FLAGS  FAN_REPORT_DFID_NAME
 #define NAME_EVENTS (FAN_CREATE | FAN_MOVED_TO | FAN_ONDIR)
 
-/* Opens the file that the event names, with O_PATH.  -1: the file is gone, or the event is a mkdir().
+/* Opens the file of the event with O_PATH.  Returns -1 if the file is gone, or if the event is a mkdir().
  * file_systems: a directory on each watched file system. */
 int name_open(const struct fanotify_event_metadata *event, const struct strlist *file_systems);

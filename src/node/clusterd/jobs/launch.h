@@ -11,6 +11,6 @@
  * clusterd unfiltered. */
 int launch(uv_loop_t *loop, uv_process_t *process, const uv_process_options_t *options);
 
-/* Launches argv[0] without real-time priority, and connects its output to the pipe; the caller reads that.  on_end is called once, and must close
- * the process; if the launch fails, it is called before this returns, with LAUNCH_FAILED. */
+/* Launches argv[0] without real-time priority.  The program writes to the pipe `output`, which the caller must read.
+ * on_end runs once, and must close `process`.  If the launch fails, on_end runs at once, with LAUNCH_FAILED. */
 void launch_with_output(uv_loop_t *loop, uv_process_t *process, uv_pipe_t *output, char **argv, uv_exit_cb on_end);

@@ -20,7 +20,7 @@ struct logouts {
 	json_t *waiting;  /* requests for the next job */
 	json_t *sent;	  /* the part of untold that the running job has; NULL: no job runs */
 	json_t *answered; /* requests of the running job */
-	uint64_t misses;  /* retries since the last logout; they lengthen the pause */
+	uint64_t misses;  /* retries since the last logout; the pause grows with this count */
 };
 
 static void tell_nodes(struct logouts *logouts);
