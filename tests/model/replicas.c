@@ -6,7 +6,10 @@
  * again.
  *
  * A database may begin as the follower of a peer.  Its holder then receives the log instead of writing it,
- * and the peer chooses the major positions. */
+ * and the peer chooses the major positions.
+ *
+ * A machine may revert to a snapshot once.  It then has less log, and does not know.  No rule can save every
+ * commit from that; check_election() and check_cut() say what still holds. */
 #include <stdio.h>
 
 #include "base/macros.h"
@@ -37,8 +40,13 @@ enum rule {
 	ABOVE_PEER,
 	STILL_ELECTED,
 	COMPARE_CONTENT,
-	MEMBERS_HAVE_ALL
+	MEMBERS_HAVE_ALL,
+	ABOVE_FLOOR,
+	HOLDER_IS_LAST,
+	KEEP_PROOF
 };
+
+enum reverted { NO_REVERT, HOLDER_REVERTED, HOLDER_WON_REVERTED, OTHER_REVERTED };
 
 struct log {
 	uint8_t len, term[LOG_MAX];
@@ -77,6 +85,12 @@ struct state {
 	uint8_t peer_term; /* 0: the database follows no peer */
 	uint8_t first_own_term;
 	int8_t offset; /* afterwards: the major position of a term, less that term */
+	/* Only with reverts.  Positions are in the form of an answer. */
+	uint8_t reverted;
+	uint8_t position;      /* of the holder at its election */
+	uint8_t end_term, end; /* the last term whose holder has answered afterwards, and that answer */
+	struct log floor;
+	struct log lost; /* what was acknowledged before a reverted holder's answer counted */
 };
 
 struct bounds {
@@ -88,6 +102,7 @@ struct bounds {
 	 * `fewest` members, and no more acks. */
 	short acks, fewest;
 	enum peer peer;
+	bool reverts;
 };
 
 static struct search {
@@ -168,6 +183,16 @@ static uint8_t major_of(const struct state *s, const struct log *log)
 	uint8_t term = log->len ? log->term[log->len - 1] : 0;
 
 	return holds(UNIQUE_MAJOR) && !search.bounds.peer ? term : s->timeline[term];
+}
+
+static uint8_t position_of(const struct state *s, const struct log *log)
+{
+	return (uint8_t)(1 + major_of(s, log) * (LOG_MAX + 1) + log->len);
+}
+
+static int major_in(uint8_t position)
+{
+	return (position - 1) / (LOG_MAX + 1);
 }
 
 /* Whether a replica takes its log for a part of the other one. */
@@ -255,7 +280,7 @@ static void visit(const struct state *unsorted)
 	const struct state s = sorted(unsorted);
 	const struct node *holder = &s.node[node_of(s.holder)];
 
-	if (!holder->blank && !is_prefix(&s.acked, &holder->log))
+	if (!holder->blank && !s.reverted && !is_prefix(&s.acked, &holder->log))
 		search.loss = "the holder lacks an acknowledged commit";
 	if (!is_new(&s))
 		return;
@@ -297,11 +322,12 @@ static void change_record(struct state *s, struct set set)
 	forget_answers(s);
 }
 
+/* A replaced primary may still count a node that has reverted since.  Nothing protects such a commit. */
 static void acknowledge(const struct state *s, unsigned i)
 {
 	const struct node *p = &s->node[i];
 
-	for (unsigned len = 1; len <= p->log.len; len++) {
+	for (unsigned len = 1; len <= p->log.len && (!s->reverted || p->elected == s->term); len++) {
 		struct log commit = first_of(p->log, len);
 
 		if (commit.term[len - 1] != p->elected || !have(p, p->config, len) ||
@@ -395,6 +421,19 @@ static void resign(struct node *n)
 	n->recorded = (struct set){ 0 };
 }
 
+/* The holder of that term wrote this log, and has answered with less. */
+static bool proves_loss(const struct state *s, const struct log *log)
+{
+	return s->end && major_of(s, log) == s->end_term && position_of(s, log) > s->end && holds(KEEP_PROOF);
+}
+
+/* What a reverted holder has lost stays on each replica that has it. */
+static void check_cut(const struct state *s, const struct log *log, unsigned len)
+{
+	if (s->reverted == HOLDER_WON_REVERTED && common_length(log, &s->lost) > len)
+		search.loss = "a replica discards a commit that the holder has lost";
+}
+
 static void follow(const struct state *s, unsigned i)
 {
 	const struct node *r = &s->node[i], *named = &s->node[node_of(r->order_names)];
@@ -404,8 +443,9 @@ static void follow(const struct state *s, unsigned i)
 	/* Only a promoted node is a reason to give up a part of the log. */
 	if (seems_prefix(s, &r->log, &named->log))
 		STEP(me->upstream = me->order_names; me->order = me->order_names = 0; resign(me));
-	else if (named->promoted && named->elected == r->order)
-		STEP(me->log = first_of(me->log, common_length(&me->log, &named->log));
+	else if (named->promoted && named->elected == r->order && !proves_loss(s, &r->log))
+		STEP(check_cut(s, &r->log, common_length(&r->log, &named->log));
+		     me->log = first_of(me->log, common_length(&me->log, &named->log));
 		     me->upstream = me->order_names; me->order = me->order_names = 0; resign(me));
 }
 
@@ -429,7 +469,7 @@ static void answer(struct state *s, struct node *n)
 		n->upstream = 0;
 	resign(n);
 	n->promised = s->term + 1;
-	n->answer = (uint8_t)(1 + major_of(s, &n->log) * (LOG_MAX + 1) + n->log.len);
+	n->answer = position_of(s, &n->log);
 	if (n->order < n->promised && holds(OLD_ORDERS))
 		n->order = n->order_names = 0;
 }
@@ -483,7 +523,32 @@ static void replica_steps(const struct state *s, unsigned i)
 		STEP(me->log = (struct log){ 0 }; me->blank = 1; me->upstream = 0; resign(me));
 }
 
+static void revert(struct state *s, unsigned i, unsigned len)
+{
+	struct node *n = &s->node[i];
+
+	s->reverted = s->holder == bit(i) ? HOLDER_REVERTED : OTHER_REVERTED;
+	*n = (struct node){ .log = first_of(n->log, len), .promised = n->promised };
+}
+
 /* ---- the cluster ---- */
+
+static bool is_below_floor(const struct state *s, uint8_t answer)
+{
+	return s->floor.len && answer < position_of(s, &s->floor) && holds(ABOVE_FLOOR);
+}
+
+static bool holder_has_lost_log(const struct state *s)
+{
+	uint8_t answer = s->node[node_of(s->holder)].answer;
+
+	if (!search.bounds.reverts || !answer)
+		return false;
+	for (unsigned k = 0; k < search.bounds.nodes && holds(HOLDER_IS_LAST); k++)
+		if (s->node[k].answer > answer && major_in(s->node[k].answer) > major_in(s->position))
+			return true;
+	return is_below_floor(s, answer) || answer < s->position;
+}
 
 static bool may_win(const struct state *s, unsigned i)
 {
@@ -491,15 +556,46 @@ static bool may_win(const struct state *s, unsigned i)
 
 	for (unsigned k = 0; k < search.bounds.nodes; k++)
 		not_ahead |= s->node[k].answer && s->node[k].answer <= s->node[i].answer ? bit(k) : 0;
-	return s->node[i].answer &&
+	if (holder_has_lost_log(s))
+		not_ahead &= ~s->holder;
+	return s->node[i].answer && !is_below_floor(s, s->node[i].answer) &&
 	       ((not_ahead & s->holder) ||
 		count(s->set.members & ~not_ahead) < s->set.acks + !holds(ASK_ENOUGH) * !!s->set.acks);
+}
+
+/* The winner has the floor.  After a revert of the holder, it has each commit of a node that has answered
+ * without yielding. */
+static void check_election(struct state *s, const struct log *winner)
+{
+	unsigned kept = common_length(&s->acked, winner);
+	bool is_holders_loss = s->reverted == HOLDER_REVERTED && kept < s->acked.len;
+
+	if (!is_prefix(&s->floor, winner))
+		search.loss = "the winner lacks the floor";
+	for (unsigned k = 0; k < search.bounds.nodes && is_holders_loss; k++)
+		if (s->node[k].answer == position_of(s, &s->node[k].log) && common_length(&s->acked, &s->node[k].log) > kept)
+			search.loss = "the winner lacks a commit of a node that has answered";
+	s->lost = is_holders_loss ? s->acked : (struct log){ 0 };
+	s->reverted = is_holders_loss ? HOLDER_WON_REVERTED : OTHER_REVERTED;
+	s->acked = first_of(s->acked, kept);
 }
 
 static void elect(struct state *s, unsigned i)
 {
 	struct set set = { s->set.acks ? (s->set.members | s->holder) & ~bit(i) : 0, s->set.acks };
+	uint8_t of_holder = s->node[node_of(s->holder)].answer;
 
+	if (holder_has_lost_log(s))
+		set = s->set.acks > 1 ? (struct set){ s->set.members & ~bit(i), s->set.acks - 1 }
+				      : (struct set){ 0 };
+	if (s->reverted)
+		check_election(s, &s->node[i].log);
+	if (search.bounds.reverts && of_holder && !holder_has_lost_log(s)) {
+		s->end_term = s->term;
+		s->end = of_holder;
+	}
+	if (search.bounds.reverts)
+		s->position = s->node[i].answer;
 	s->holder = bit(i);
 	s->node[i].elected = ++s->term;
 	change_record(s, s->term < search.bounds.terms ? set : (struct set){ 0 });
@@ -529,6 +625,10 @@ static void steps(const struct state *s)
 			STEP(me->answer = 0);
 		if (s->late.acks && s->holder == bit(i))
 			STEP(change_record(&t, s->late));
+		for (unsigned len = 0; search.bounds.reverts && !s->reverted && len < s->node[i].log.len; len++)
+			STEP(revert(&t, i, len));
+		if (search.bounds.reverts && s->node[i].promoted && s->node[i].elected == s->term)
+			STEP(t.floor = t.acked);
 	}
 }
 
@@ -553,6 +653,8 @@ static bool ends_as_expected(const struct bounds *bounds, unsigned table_bits)
 	}
 	printf("%10zu states  %u nodes, %u terms, %u writes, %s, ", search.count, bounds->nodes,
 	       bounds->terms, bounds->writes, bounds->wipes ? "wipes" : "no wipes");
+	if (bounds->reverts)
+		printf("a revert, ");
 	if (bounds->acks)
 		printf("acks %d, sets of %d or more, ", bounds->acks, bounds->fewest);
 	if (bounds->peer)
@@ -583,6 +685,10 @@ static const struct bounds short_searches[] = {
 	{ 2, 3, 2, false, STILL_ELECTED, "an old winner is promoted to write", .peer = PEER_CLUSTER },
 	{ 2, 3, 3, false, COMPARE_CONTENT, "without rule 10", .peer = PEER_FOREIGN },
 	{ 2, 2, 1, false, MEMBERS_HAVE_ALL, "without rule 11", .peer = PEER_CLUSTER },
+	{ 2, 2, 1, false, ABOVE_FLOOR, "without rule 12", .reverts = true },
+	{ 2, 2, 1, false, HOLDER_IS_LAST, "without rule 13", .reverts = true },
+	{ 2, 2, 1, false, KEEP_PROOF, "without rule 14", .reverts = true },
+	{ 2, 3, 2, false, .reverts = true },
 	{ 2, 3, 2, false, .peer = PEER_CLUSTER },
 	{ 5, 2, 1, false, .acks = 2, .fewest = 5 },
 	{ 2, 3, 2, true },
@@ -593,6 +699,8 @@ static const struct bounds long_searches[] = {
 	{ 2, 4, 3, true },
 	{ 3, 3, 2, true },
 	{ 4, 2, 1, true },
+	{ 2, 4, 3, false, .reverts = true },
+	{ 3, 3, 2, false, .reverts = true },
 	{ 2, 3, 3, true, .peer = PEER_CLUSTER },
 	{ 2, 4, 3, false, .peer = PEER_FOREIGN },
 	{ 3, 2, 2, false, .peer = PEER_CLUSTER },
