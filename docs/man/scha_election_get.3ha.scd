@@ -26,10 +26,11 @@ position: MAJOR MINOR [TEXT]
 ```
 
 with two decimal numbers below 2^63; TEXT is for people. If it fails, the node has no position, and is asked again later.
+A node that may have lost data can print _at least:_ in place of _position:_. It then wins only after *clresource accept-loss*.
 
 The _record_ of the resource promises that every acknowledged commit is on the _holder_, and on at least _acks_ of the _members_. A node may win if it is
 not behind the holder, or not behind _members - acks + 1_ members. The first election needs all nodes. The winner becomes the holder; if _acks_ is not 0,
-the former holder becomes a member.
+the former holder becomes a member. The answer of the holder does not count if it is behind its position at its election, or behind a node with log of its term.
 
 *scha_election_get* returns the election and the record of one moment; _scha_types.h_ explains the members. Free the result with *scha_election_free*.
 

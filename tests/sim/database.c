@@ -120,6 +120,23 @@ static void note_restore(const struct replica_record *record)
 	}
 }
 
+static void check_floor(uint32_t id, const struct replica_record *record)
+{
+	const struct db_log *log = &db.node[id].data.log;
+	size_t floor = record_floor(db_role(id), record).minor;
+
+	if (floor && record->holder == id &&
+	    (log->len < floor || log->entry[floor - 1].id != db.floor_entry[floor - 1]))
+		fail("node%u is promoted without the log up to the floor %zu", id, floor);
+}
+
+void db_promise_again(void)
+{
+	if (db.has_reverted)
+		db.acked.len = 0;
+	db.has_reverted = false;
+}
+
 /* A node that was replaced meanwhile may lack later commits. */
 void db_check_promotion(uint32_t id)
 {
@@ -129,7 +146,9 @@ void db_check_promotion(uint32_t id)
 
 	note_restore(&record);
 	kept = db_common_length(&db.acked, &db.node[id].data.log);
-	if (kept < db.acked.len && db.acked.entry[kept].term <= s->term && s->term >= db.loss_term)
+	if (db.has_reverted)
+		check_floor(id, &record);
+	else if (kept < db.acked.len && db.acked.entry[kept].term <= s->term && s->term >= db.loss_term)
 		fail("node%u is promoted in term %u with %zu of %zu acknowledged commits", id, s->term, kept,
 		     db.acked.len);
 	if (s->term >= db.last_term && s->major <= db.last_major)
@@ -162,7 +181,7 @@ static void check_record(void)
 				    *record = &newest;
 	int64_t lacking = 0;
 
-	if (!role || db.is_async || db.takes_back || record->serial < db.newest_serial ||
+	if (!role || db.is_async || db.takes_back || db.has_reverted || record->serial < db.newest_serial ||
 	    record->forced > db.loss_term ||
 	    strieq(rs_prop(rs_find(role->rg->rgm, INSTANCE), "Follows"), "TRUE"))
 		return;
@@ -210,7 +229,7 @@ void db_acknowledge(uint32_t id)
 	for (size_t i = common; i < len; i++)
 		db.was_chosen[log->entry[i].id] = true;
 	if (len == common || len < 2 || log->entry[len - 2].term != s->term || s->term < db.loss_term ||
-	    db.is_async)
+	    db.is_async || db.has_reverted)
 		return;
 	if (common < db.acked.len) {
 		fail("node%u acknowledges entry %zu in term %u, but another history was acknowledged", id,
@@ -290,6 +309,19 @@ static void lose_data(uint32_t id)
 	trace("node%u gets old files with %zu entries", id, data->log.len);
 }
 
+/* As by a snapshot of the machine: its memory shows no loss. */
+static void revert(uint32_t id)
+{
+	struct db_log *log = &db.node[id].data.log;
+
+	db_kill_keeper(id);
+	db_end_server(id);
+	db.has_reverted = true;
+	log->len = rnd_range(1, log->len);
+	db.was_chosen[log->entry[log->len - 1].id] = true;
+	trace("node%u reverts to %zu entries", id, log->len);
+}
+
 /* Without a record each copy counts for what it has.  So a seed that removes the role loses no data. */
 static void cause_faults(uint32_t id)
 {
@@ -309,6 +341,8 @@ static void cause_faults(uint32_t id)
 		db_kill_keeper(id);
 		lose_data(id);
 	}
+	if (n->server.promoted && db_may_revert() && rnd_upto(150) == 0)
+		revert(id);
 	if (rnd_upto(200) == 0)
 		db_write_wrongly(id);
 }

@@ -87,6 +87,8 @@ extern struct sim_database {
 	uint64_t loss_term;		/* earlier terms promise nothing any more */
 	uint64_t newest_serial;		/* of the records that a keeper has seen */
 	bool loss_asked;
+	bool has_reverted;		  /* a primary has; from then on only the floor is promised */
+	uint32_t floor_entry[DB_LOG_MAX]; /* by position: the id of the last entry of such a floor */
 	uint64_t next_repair;
 	/* Of the operation: */
 	struct db_copy backup;
@@ -105,6 +107,7 @@ void db_write(uint32_t id);
 void db_acknowledge(uint32_t id);
 void db_end_server(uint32_t id);
 void db_note_record(const struct replica_record *record);
+void db_promise_again(void); /* after a revert has been repaired */
 void db_check_promotion(uint32_t id);
 void db_check_access(uint32_t id);
 
@@ -124,6 +127,7 @@ void db_forget_keeper(uint32_t id);
 bool db_can_ask_cluster(uint32_t id);
 bool db_keeper_has_lock(uint32_t id);
 bool db_ask_for_copy(uint32_t id); /* false: it is refused */
+void db_order_copy(uint32_t id);   /* the same, without waiting */
 
 /* database_peer.c */
 void db_work_as_peer(void);
@@ -139,5 +143,6 @@ json_t *db_run_tool(uint32_t id, const char *tool, const char *input); /* its ou
 json_t *db_add_role(void); /* the request */
 bool db_removes_role(void);
 bool db_begins_restored(void);
+bool db_may_revert(void);
 void db_write_wrongly(uint32_t id);
 void db_repair(void);

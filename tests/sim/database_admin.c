@@ -17,6 +17,11 @@ bool db_begins_restored(void)
 	return w.seed / 8 % 7 < 4 && !db.has_peer;
 }
 
+bool db_may_revert(void)
+{
+	return accepts_losses() && w.seed / 8 % 2 && !db.has_peer && !db_removes_role();
+}
+
 static char *declare_properties(void)
 {
 	const char *const defaults[][2] = {
@@ -176,6 +181,17 @@ static json_t *end_standby(const struct rgm_rs *rs)
 	return NULL;
 }
 
+/* A replica keeps what a reverted primary has lost, until a person gives that up. */
+static void copy_diverged_replicas(uint32_t primary)
+{
+	for (uint32_t id = 1; id <= w.nodes && db.node[primary].server.promoted; id++) {
+		const struct db_node *n = &db.node[id];
+
+		if (n->server.pid && db_common_length(&n->data.log, &db.node[primary].data.log) < n->data.log.len)
+			db_order_copy(id);
+	}
+}
+
 /* Brings the primary role back online.  In seeds that allow lost commits, also frees a waiting election. */
 void db_repair(void)
 {
@@ -192,6 +208,8 @@ void db_repair(void)
 		admin_request(id, of_group("group_bring", ROLES, NULL), NULL);
 	else if (rs->rg->all.term && accepts_losses())
 		admin_request(id, end_standby(rs) ?: accept_loss(rs), NULL);
+	else if (db.has_reverted)
+		copy_diverged_replicas(rs->rg->all.elected);
 }
 
 static bool can_answer(uint32_t id)

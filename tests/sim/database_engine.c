@@ -161,7 +161,7 @@ static int look_at_replicas(uint32_t id, struct replicas *ret)
 
 	if (!is_ready(n) || goes_wrong())
 		return -EIO;
-	*ret = (struct replicas){ n->server.major, n->data.log.len, .waits_as_told = true };
+	*ret = (struct replicas){ n->server.major, n->data.log.len, n->data.log.len, .waits_as_told = true };
 	for (uint32_t k = 1; k <= w.nodes; k++) {
 		const struct db_server *replica = &db.node[k].server;
 

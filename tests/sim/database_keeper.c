@@ -74,6 +74,11 @@ bool db_ask_for_copy(uint32_t id)
 	return p->copy_answer == SAID_YES;
 }
 
+void db_order_copy(uint32_t id)
+{
+	processes[id].copy_is_due = true;
+}
+
 static void wake_at(uint32_t id, uint64_t at)
 {
 	processes[id].due = at;
@@ -338,6 +343,12 @@ static void act_on_cluster(uint32_t id, const struct keeper_action *a)
 		wake_at(id, w.now + (p->write_result == -ETIMEDOUT ? wait_ms : 0));
 	} else if (what == DO_PUBLISH) {
 		await_request(id, keeper_status_request(&p->setup, INSTANCES, a), PUBLISH_MS);
+	} else if (what == DO_RECORD_FLOOR) {
+		json_t *request = keeper_floor_request(&p->setup, a);
+
+		db.floor_entry[a->from.minor - 1] = db.node[id].data.log.entry[a->from.minor - 1].id;
+		step(id, &(struct keeper_event){ KEEPER_DONE });
+		admin_request(id, request, NULL);
 	} else if (what >= DO_MOVE_ROLE) {
 		json_t *request = what == DO_TAKE_HANDOVER
 					  ? keeper_handover_request(&p->setup, a)

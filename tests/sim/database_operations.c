@@ -256,6 +256,7 @@ void try_operations(bool sweeps)
 	if (!has_database() || db.peer.server.promoted || db.is_async || w.stepped || !plug_in_cables())
 		return;
 	end_repairs();
+	db_promise_again();
 	db_tools_begin();
 	db_make_peer_follow();
 	goes_on = db_await(is_whole, 1000);

@@ -36,10 +36,19 @@ static void print_answers(const struct election *election)
 		else
 			(void)printf(
 				"  %s: %s %s\n", answer->node,
-				streq(answer->answer, "given") ? "position" : "no position:", answer->text);
-	(void)puts("A node with a position becomes the primary. Commits that it lacks are lost, and replicas "
+				streq(answer->answer, "given") || answer->major ? "position" : "no position:",
+				answer->text);
+	(void)puts("The node with the highest position becomes the primary. Commits that it lacks are lost, and replicas "
 		   "will discard them.\nThe nodes without an answer must be off: an old primary may still "
 		   "acknowledge commits.");
+}
+
+static bool has_position(const struct election *election)
+{
+	FOR_ALL(answer, election->answers)
+		if (streq(answer->answer, "given") || answer->major)
+			return true;
+	return false;
 }
 
 static int confirm(const struct cmdline *line, const char *what)
@@ -86,7 +95,7 @@ int clrs_accept_loss(const struct cmdline *line)
 	if (!rs->election.open)
 		return command_failed(line, EXIT_REFUSED, what,
 				      "no election waits; clresourcegroup explain says what its group does");
-	if (!FIND(rs->election.answers, answer, "given"))
+	if (!has_position(&rs->election))
 		return command_failed(line, EXIT_REFUSED, what,
 				      "no node has reported a position; clresourcegroup explain says why");
 	print_record(&rs->election.record);

@@ -372,7 +372,7 @@ static void tell_request(struct story *s, int64_t from, const struct journal_mes
 	_cleanup_free_ char *text = *q->cmd ? xstrdup(q->cmd) :
 		xasprintf("%s%s%s%s%s", q->op, q->has.tag ? " " : "", q->tag, *object ? " " : "", object);
 	bool changes_nothing = q->check || streq(q->op, "cluster_check") || streq(q->op, "rehearse") || streq(q->op, "operation_write") ||
-			       (streq(q->op, "resource_tool") && !streq(q->tool, "recopy"));
+			       streq(q->op, "record_floor") || (streq(q->op, "resource_tool") && !streq(q->tool, "recopy"));
 
 	ju_set_str(s->request_texts, q->id, changes_nothing ? "" : text);
 	if (changes_nothing)

@@ -112,6 +112,10 @@ static const struct schema_row rows[] = {
 	{ "rgm_el_*", "major",                          SCHEMA_TEXT, 0, 0, NULL, "position of the holder at the election" },
 	{ "rgm_el_*", "minor",                          SCHEMA_TEXT, 0, 0, NULL, "its second part" },
 	{ "rgm_el_*", "position",                       SCHEMA_TEXT, 0, 0, NULL, "the same for people" },
+	{ "rgm_el_*", "first_term",                     SCHEMA_TEXT, 0, 0, NULL, "the first term of this resource" },
+	{ "rgm_el_*", "end_term",                       SCHEMA_TEXT, 0, 0, NULL, "the last term whose holder has answered in the next election" },
+	{ "rgm_el_*", "end_major",                      SCHEMA_TEXT, 0, 0, NULL, "the position that it has answered" },
+	{ "rgm_el_*", "end_minor",                      SCHEMA_TEXT, 0, 0, NULL, "its second part" },
 };
 
 size_t schema_count(void)                        { return ARRAY_SIZE(rows); }

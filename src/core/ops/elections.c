@@ -17,6 +17,14 @@ static const struct rgm_rs *need_elected(struct rgm *rgm, struct op *op)
 	return NULL;
 }
 
+int need_primary_of_term(struct rgm *rgm, struct op *op, const struct rgm_rs *rs)
+{
+	if (rs->rg->all.elected == op->from && (int64_t)record_of(rs).term == op->args.term)
+		return 0;
+	return op_fail(op, SCHA_ERR_STATE, "%s is not the primary of resource %s in term %" PRId64,
+		       rgm_node_name(rgm, op->from), rs->name, op->args.term);
+}
+
 int start_record_write(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	const struct rgm_rs *rs = need_elected(rgm, op);
@@ -24,12 +32,9 @@ int start_record_write(struct rgm *rgm, struct op *op, struct core_update *u)
 	nodeset members;
 
 	op->rg[0] = '\0'; /* a method may wait for the answer, so the answer cannot wait for the group */
-	if (!rs || parse_nodes(rgm, op, NULL, &members) < 0)
+	if (!rs || parse_nodes(rgm, op, NULL, &members) < 0 || need_primary_of_term(rgm, op, rs) < 0)
 		return -EINVAL;
 	record = record_of(rs);
-	if (rs->rg->all.elected != op->from || (int64_t)record.term != op->args.term)
-		return op_fail(op, SCHA_ERR_STATE, "%s is not the primary of resource %s in term %" PRId64,
-			       rgm_node_name(rgm, op->from), rs->name, op->args.term);
 	if ((int64_t)record.serial != op->args.base)
 		return op_fail(op, SCHA_ERR_SEQID, "the record of resource %s has changed; read it again",
 			       rs->name);
@@ -88,7 +93,7 @@ int start_accept_loss(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_RECONF,
 			       "%s is still reading its position; try again when it has answered",
 			       rgm_node_name(rgm, nodeset_next(election_nodes(rs->rg, ANSWER_NONE), 0)));
-	if (!election_nodes(rs->rg, ANSWER_GIVEN))
+	if (!election_candidates(rs->rg))
 		return op_fail(op, SCHA_ERR_STATE, "no node has usable data of resource %s", rs->name);
 	FOR_EACH_NODE(id, rg_nodelist(rs->rg))
 		if (election_is_safe(rs, &record, id))

@@ -22,7 +22,7 @@ struct op_args {
 		*status, *msg, *found, *address, *other, *tool, *tool_input, *kind, *work;
 	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values, *steps, *tables, *bases, *start;
 	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again, stop, running, fail_over;
-	int64_t  seconds, base, node_id, link, term, acks, due, at;
+	int64_t  seconds, base, node_id, link, term, acks, due, at, major, minor;
 };
 
 struct op_kind;
@@ -246,6 +246,8 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, struct
 void fitness_share_failed(struct op *op, const char *reason);
 #define FILE_USER_TEXT "resource group %s is online and uses the cluster file system %s: switch it off first"
 #define BOUND_TO_NODE_TEXT "%s; to stop it meanwhile: clnode %s --strict"        /* binding_text(), and the subcommand */
+/* elections.c: the request comes from the node that has won the election of its term. */
+int need_primary_of_term(struct rgm *rgm, struct op *op, const struct rgm_rs *rs);
 bool stop_failed(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg);        /* true: op_fail() was called */
 int need_no_file_user(struct op *op, const struct rgm_rs *filesystem /* may be NULL */);
 
@@ -303,7 +305,7 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_group_resume, start_group_quiesce, start_group_remaster, start_evacuate, start_node_leave, start_reconfigure, start_cluster_shutdown,
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
 	start_resource_clear, start_resource_restart, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
-	start_record_skip, start_accept_loss, start_resource_tool, start_operation_begin, start_operation_write,
+	start_record_floor, start_record_skip, start_accept_loss, start_resource_tool, start_operation_begin, start_operation_write,
 	start_operation_cancel, start_identity_set, start_roll_task, start_job_schedule, start_job_run, start_job_begin, start_job_end,
 	start_files_synced, start_node_guard, start_service_bind, start_service_unbind,
 	start_service_forget;

@@ -7,6 +7,7 @@
 #include "core/rgm/bindings.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/guards.h"
+#include "core/rgm/record.h"
 
 #define TEXT_MAX 256
 
@@ -20,6 +21,7 @@ static json_t *pruned_table(const struct rgm *rgm)
 	json_object_foreach_safe(data, next, key, value)
 		if ((text_after(key, JOB_KEY) && !rs_find(rgm, text_after(key, JOB_KEY))) ||
 		    (text_after(key, BOUND_KEY) && !rs_find(rgm, text_after(key, BOUND_KEY))) ||
+		    (text_after(key, FLOOR_KEY) && !rs_find(rgm, text_after(key, FLOOR_KEY))) ||
 		    (text_after(key, FILES_KEY) && !rg_find(rgm, text_after(key, FILES_KEY))))
 			json_object_del(data, key);
 	return data;
@@ -222,6 +224,21 @@ int start_service_unbind(struct rgm *rgm, struct op *op, struct core_update *u)
 
 		(void)json_object_del(op->data, key);
 	}
+	return 0;
+}
+
+int start_record_floor(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	const struct rgm_rs *rs = need_rs(rgm, op);
+	const struct position floor = { (uint64_t)op->args.major, (uint64_t)op->args.minor };
+	_cleanup_free_ char *text = record_floor_text((uint64_t)op->args.term, floor);
+
+	if (!rs || need_primary_of_term(rgm, op, rs) < 0)
+		return -EINVAL;
+	if (op->args.major < 0 || op->args.minor < 0)
+		return op_fail(op, SCHA_ERR_INVAL, "a position has no negative part");
+	copy_table(rgm, op);
+	ju_set_strf(op->data, text, FLOOR_KEY "%s", rs->name);
 	return 0;
 }
 

@@ -3,6 +3,7 @@
  *     job.RESOURCE    a JobRecord, as JSON
  *     files.GROUP     the id of the bundle of its last sync (src/node/files)
  *     bound.RESOURCE  where it keeps data on one node (core/rgm/bindings.h)
+ *     floor.RESOURCE  a position that its primary has acknowledged (core/rgm/record.h)
  *     guard.ID        what ends that node when it hangs (core/rgm/guards.h)
  *
  * A table that is only read may be NULL. */

@@ -44,6 +44,8 @@ static const struct argument {
 		 "named values for programs; they replace those of the resource; at most 64, names up to 32 bytes, values up to 256"),
 	ARGUMENT(term,     "int", "term of an election, as the status of the resource has it"),
 	ARGUMENT(acks,     "int", "every acknowledged commit is on at least so many of the nodes"),
+	ARGUMENT(major,    "int", "first part of a position in the log of an elected resource"),
+	ARGUMENT(minor,    "int", "its second part"),
 	ARGUMENT(rtr,      "string", "text of the RTR file"),
 	ARGUMENT(path,     "string", "path of the RTR file"),
 	ARGUMENT(installed_nodes, "string", "names of the nodes that have the type, as \"n1,n2\"; \"\": all"),
@@ -142,6 +144,8 @@ static const struct op_kind kinds[] = {
 	{ { "status", "rg rs status msg found? values?", "scha_resource_setstatus() of an agent on this node", OPERATES }, .is_report = true },
 	{ { "record_write", "rs term base nodes acks", "the elected node changes the members of its record; base: its serial",
 	    CONFIG }, start_record_write, outcome_none, .ignores_group = true },
+	{ { "record_floor", "rs term major minor", "the elected node notes a position that was acknowledged; no node behind it wins; "
+	    "needs level 6", CONFIG }, start_record_floor, outcome_none, .ignores_group = true, .feature = FEATURE_FLOOR },
 	{ { "accept_loss", "rs term", "an election that waits takes the best node that has answered, which may lack commits",
 	    CONFIG }, start_accept_loss, outcome_online },
 	{ { "record_skip", "rs term", "raises the term of the record while its group is switched off", CONFIG }, start_record_skip,

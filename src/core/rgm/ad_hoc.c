@@ -228,7 +228,7 @@ bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result *resul
 	note_stuck(ad_hoc_name(what), what->rs, result, u);
 	last_words(result, said);
 	if (what->asked)
-		election_ran(what->rg, what->asked, result, failure_cause(result) ?: said, u);
+		election_ran(rgm, what->rg, what->asked, result, failure_cause(result) ?: said, u);
 	else if (streq(ad_hoc_name(what), TOOL))
 		u_send(u, RGM_RAN,
 		       &(struct rgm_ran){ .id = what->id,

@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <inttypes.h>
 
+#include "base/feature.h"
 #include "base/plain.h"
 #include "core/ccr/ccr.h"
 #include "core/rgm/boot.h"
@@ -20,6 +21,7 @@
 
 #define TX_PREFIX	  "election-"
 #define PATIENCE_MS	  500	       /* for further answers, once there is a safe choice */
+#define WITNESS_MS	  10000	       /* the same if only the answer of the holder makes it safe */
 #define FIRST_PAUSE_MS	  INT64_C(250) /* before a node without a position is asked again; it doubles */
 #define PAUSE_DOUBLINGS	  7
 #define POSITION_TEXT_MAX 200
@@ -72,20 +74,61 @@ bool election_takes_any_answer(const struct rgm_rs *rs)
 	return rs->rg->all.forced || strieq(rs_prop(rs, "Election_needs") ?: "", "ANY_ANSWER");
 }
 
+nodeset election_candidates(const struct rgm_rg *rg)
+{
+	nodeset nodes = election_nodes(rg, ANSWER_GIVEN);
+
+	FOR_EACH_NODE(id, election_nodes(rg, ANSWER_REFUSED))
+		nodes |= rg->all.on[id].major ? node_bit(id) : 0;
+	return nodes;
+}
+
+static struct position position_of(const struct rgm_rg *rg, uint32_t id)
+{
+	return (struct position){ rg->all.on[id].major, rg->all.on[id].minor };
+}
+
+static bool holder_has_answered(const struct rgm_rg *rg, const struct replica_record *record)
+{
+	return record->holder && nodeset_has(election_nodes(rg, ANSWER_GIVEN), record->holder);
+}
+
+/* Only the holder has written a major position above the one that it was elected with. */
+bool election_holder_lost_log(const struct rgm_rs *rs, const struct replica_record *record)
+{
+	const struct rgm_rg *rg = rs->rg;
+
+	if (!holder_has_answered(rg, record))
+		return false;
+	FOR_EACH_NODE(id, election_candidates(rg))
+		if (rg->all.on[id].major > record->position.major &&
+		    compare_positions(&rg->all.on[id], &rg->all.on[record->holder]) > 0)
+			return true;
+	return position_falls_short(position_of(rg, record->holder), record->position) ||
+	       position_falls_short(position_of(rg, record->holder), record_floor(rs, record));
+}
+
+/* The nodes whose answers count, and are not ahead of this one. */
+static nodeset not_ahead_of(const struct rgm_rs *rs, const struct replica_record *record, uint32_t id)
+{
+	const struct rgm_rg *rg = rs->rg;
+	nodeset nodes = 0;
+
+	FOR_EACH_NODE(other, election_nodes(rg, ANSWER_GIVEN))
+		nodes |= compare_positions(&rg->all.on[other], &rg->all.on[id]) <= 0 ? node_bit(other) : 0;
+	return election_holder_lost_log(rs, record) ? nodes & ~node_bit(record->holder) : nodes;
+}
+
 /* A node that is further ahead may only have commits that nobody has acknowledged. */
 bool election_is_safe(const struct rgm_rs *rs, const struct replica_record *record, uint32_t id)
 {
 	const struct rgm_rg *rg = rs->rg;
-	nodeset answered = election_nodes(rg, ANSWER_GIVEN), not_ahead = 0;
 
-	if (!nodeset_has(answered, id))
+	if (!nodeset_has(rg->all.forced ? election_candidates(rg) : election_nodes(rg, ANSWER_GIVEN), id))
 		return false;
-	if (election_takes_any_answer(rs))
-		return true;
-	FOR_EACH_NODE(other, answered)
-		not_ahead |=
-			compare_positions(&rg->all.on[other], &rg->all.on[id]) <= 0 ? node_bit(other) : 0;
-	return record_is_covered(record, not_ahead, rg_nodelist(rg));
+	return election_takes_any_answer(rs) ||
+	       (!position_falls_short(position_of(rg, id), record_floor(rs, record)) &&
+		record_is_covered(record, not_ahead_of(rs, record, id), rg_nodelist(rg)));
 }
 
 /* The group would not stay there. */
@@ -116,6 +159,7 @@ static bool is_better(const struct rgm_rg *rg, const struct replica_record *reco
  ?: site_count(rg->rgm, a, rg_home(rg)) - site_count(rg->rgm, b, rg_home(rg))
 			    ?: node_awaits_roll(rg->rgm, b) - node_awaits_roll(rg->rgm, a);
 	r = r ?: compare_positions(&rg->all.on[a], &rg->all.on[b]);
+	r = r ?: (rg->all.on[a].answer == ANSWER_GIVEN) - (rg->all.on[b].answer == ANSWER_GIVEN);
 	return r ? r > 0 : rg_is_preferred(rg->rgm, rg, a, b);
 }
 
@@ -192,13 +236,29 @@ static uint32_t wait_because(struct rg_action *a, const char *why)
 	return 0;
 }
 
+/* Until when the election waits for silent nodes, although it has a choice.  If that rests on the answer of
+ * the holder, a member may still show that the holder has lost log. */
+static int64_t end_of_patience(const struct rgm_rs *rs, const struct replica_record *record, uint32_t best,
+			       nodeset silent)
+{
+	const struct rgm_rg *rg = rs->rg;
+	bool needs_witness =
+		best && (silent & record->members) && !election_takes_any_answer(rs) &&
+		holder_has_answered(rg, record) &&
+		!record_is_covered(record, not_ahead_of(rs, record, best) & ~node_bit(record->holder),
+				   rg_nodelist(rg));
+
+	return needs_witness ? rg->all.on[record->holder].asked_ms + WITNESS_MS
+			     : rg->all.election_ms + PATIENCE_MS;
+}
+
 static uint32_t count_answers(const struct rgm_rs *rs, const struct replica_record *record,
 			      struct rg_action *a, struct buf *stuck)
 {
 	const struct rgm_rg *rg = rs->rg;
-	int64_t patient_until = rg->all.election_ms + PATIENCE_MS, now_ms = rg->rgm->now_ms;
 	nodeset silent = election_nodes(rg, ANSWER_NONE) | starting_nodes(rg);
 	uint32_t best = best_choice(rs, record);
+	int64_t patient_until = end_of_patience(rs, record, best, silent), now_ms = rg->rgm->now_ms;
 
 	/* The node that an administrator has named gets all the time that its method has. */
 	if (silent & (rg->all.intent == INTENT_SWITCH ? rg->all.intent_nodes : 0))
@@ -242,7 +302,9 @@ uint32_t election_next(const struct rgm_rs *rs, struct rg_action *a, struct buf 
 	if (rg->president.election_tx[0] || (decided && !rg->rgm->presiding))
 		return wait_because(a, "the members store the result of the election");
 	if (decided && rg->president.stored_term == record.term && may_start(rg, record.holder) &&
-	    rg->all.on[record.holder].answer == ANSWER_GIVEN)
+	    nodeset_has(record.forced == record.term ? election_candidates(rg)
+						     : election_nodes(rg, ANSWER_GIVEN),
+			record.holder))
 		return record.holder;
 	if (rg->all.term && record.serial == rg->all.election_base)
 		return count_answers(rs, &record, a, stuck);
@@ -259,7 +321,8 @@ void election_commit(struct rgm_rg *rg, uint32_t winner, struct core_update *u)
 	const struct rgm_rs *rs = rg_elected_resource(rg);
 	const struct rg_node *on = &rg->all.on[winner];
 	const struct replica_record old = record_of(rs);
-	struct replica_record record = record_handed_over(&old, winner, rg->all.forced);
+	bool holder_counts = !election_holder_lost_log(rs, &old);
+	struct replica_record record = record_handed_over(&old, winner, rg->all.forced, holder_counts);
 	_cleanup_free_ char *what = xasprintf("elect %s for resource %s%s", rgm_node_name(rg->rgm, winner),
 					      rs->name, rg->all.forced ? ", with an accepted loss" : "");
 
@@ -268,6 +331,13 @@ void election_commit(struct rgm_rg *rg, uint32_t winner, struct core_update *u)
 	record.forced = rg->all.forced ? record.term : record.forced;
 	record.position = (struct position){ on->major, on->minor };
 	record.text = on->said;
+	if (!old.term && level_has(rg->rgm->level, FEATURE_FLOOR))
+		record.first_term = record.term;
+	if (holder_has_answered(rg, &old) && holder_counts && !election_takes_any_answer(rs) &&
+	    level_has(rg->rgm->level, FEATURE_FLOOR)) {
+		record.end_term = old.term;
+		record.end = position_of(rg, old.holder);
+	}
 	text_printf(rg->president.election_tx, sizeof rg->president.election_tx,
 		    TX_PREFIX "%u-%" PRId64 "-%" PRIu64, rg->rgm->self, record.at, ++rg->rgm->run_counter);
 	rg->president.stored_term = record.term; /* counts only when election_tx is empty again */
@@ -406,12 +476,14 @@ static bool read_number(const char **text, uint64_t *ret)
 	return true;
 }
 
-static bool read_position(const char *output, struct rgm_position *ret, char text[POSITION_TEXT_MAX])
+/* beginning: of the line, with the newline before it. */
+static bool read_position(const char *output, const char *beginning, struct rgm_position *ret,
+			  char text[POSITION_TEXT_MAX])
 {
-	const char *line = text_after(output, POSITION_LINE) ?: strstr(output, "\n" POSITION_LINE);
+	const char *line = text_after(output, beginning + 1) ?: strstr(output, beginning);
 	_cleanup_free_ char *rest = NULL;
 
-	line = line ? text_after(line, "\n" POSITION_LINE) ?: line : NULL;
+	line = line ? text_after(line, beginning) ?: line : NULL;
 	if (!line || !read_number(&line, &ret->major) || !read_number(&line, &ret->minor))
 		return false;
 	rest = strcspn(line, "\r\n") ? xstrndup(line, strcspn(line, "\r\n"))
@@ -420,15 +492,18 @@ static bool read_position(const char *output, struct rgm_position *ret, char tex
 	return true;
 }
 
-void election_ran(const char *rg, uint64_t asked, const struct method_result *result, const char *failure,
-		  struct core_update *u)
+void election_ran(const struct rgm *rgm, const char *rg, uint64_t asked, const struct method_result *result,
+		  const char *failure, struct core_update *u)
 {
 	char text[POSITION_TEXT_MAX];
 	struct rgm_position position = { .rg = rg, .asked = asked, .text = text };
 	bool ok = result_exit(result) == 0 && !result->timed_out;
 
-	position.given = ok && read_position(result->output, &position, text);
-	if (!position.given) {
+	position.given = ok && read_position(result->output, "\n" POSITION_LINE, &position, text);
+	if (ok && !position.given && read_position(result->output, "\n" PARTIAL_LINE, &position, text)) {
+		if (!level_has(rgm->level, FEATURE_FLOOR))
+			position.major = position.minor = 0;
+	} else if (!position.given) {
 		position.major = position.minor = 0;
 		plain_copy(text, sizeof text,
 			   ok ? "its method Position printed no line \"" POSITION_LINE "MAJOR MINOR\""

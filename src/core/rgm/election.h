@@ -5,6 +5,7 @@
 #include "core/rgm/record.h"
 
 #define POSITION_LINE "position: " /* in the output of Position: MAJOR MINOR [TEXT] */
+#define PARTIAL_LINE  "at least: " /* the same from a node that may have lost log: it refuses, but is a witness */
 
 static inline bool rs_is_elected(const struct rgm_rs *rs)
 {
@@ -36,8 +37,8 @@ void election_target_online(struct rgm_rg *target, uint32_t id);
 /* ---- this node ---- */
 
 /* The method has ended.  failure: its last words. */
-void election_ran(const char *rg, uint64_t asked, const struct method_result *result, const char *failure,
-		  struct core_update *u);
+void election_ran(const struct rgm *rgm, const char *rg, uint64_t asked, const struct method_result *result,
+		  const char *failure, struct core_update *u);
 
 /* ---- for people and agents: election_status.c ---- */
 
@@ -46,6 +47,10 @@ json_t *election_status(const struct rgm_rs *rs); /* NULL: the resource is not e
 void election_tell_missing(const struct rgm_rs *rs, struct buf *text);
 void election_tell_result(const struct rgm_rs *rs, struct buf *text);
 nodeset election_nodes(const struct rgm_rg *rg, enum answer_kind answer);
+/* Those that have answered, and those that have refused with a position.  An accepted loss takes any. */
+nodeset election_candidates(const struct rgm_rg *rg);
+/* Rules 12 and 13: the holder has answered with less than it must have. */
+bool election_holder_lost_log(const struct rgm_rs *rs, const struct replica_record *record);
 /* The election is forced, or Election_needs is ANY_ANSWER. */
 bool election_takes_any_answer(const struct rgm_rs *rs);
 /* Is it known that the node has every acknowledged commit? */

@@ -40,9 +40,12 @@ struct replica_record record_of(const struct rgm_rs *rs)
 		.holder = node_id(ju_str(table, "holder", "")),
 		.acks = (int64_t)get_number(table, "acks"),
 		.at = (int64_t)get_number(table, "at"),
+		.first_term = get_number(table, "first_term"),
 		.forced = get_number(table, "forced"),
 		.position = { get_number(table, "major"), get_number(table, "minor") },
 		.text = ju_str(table, "position", ""),
+		.end_term = get_number(table, "end_term"),
+		.end = { get_number(table, "end_major"), get_number(table, "end_minor") },
 	};
 
 	strlist_split(&ids, ju_str(table, "members", ""), ",");
@@ -70,6 +73,13 @@ json_t *record_to_table(const struct replica_record *record)
 	set_number(table, "major", record->position.major);
 	set_number(table, "minor", record->position.minor);
 	ju_set_str(table, "position", record->text ?: "");
+	if (record->first_term)
+		set_number(table, "first_term", record->first_term);
+	if (record->end_term) {
+		set_number(table, "end_term", record->end_term);
+		set_number(table, "end_major", record->end.major);
+		set_number(table, "end_minor", record->end.minor);
+	}
 	return table;
 }
 
@@ -88,15 +98,40 @@ bool record_is_covered(const struct replica_record *record, nodeset nodes, nodes
 	       nodeset_count(record->members & ~nodes) < record->acks;
 }
 
-struct replica_record record_handed_over(const struct replica_record *record, uint32_t winner, bool forced)
+struct replica_record record_handed_over(const struct replica_record *record, uint32_t winner, bool forced,
+					 bool holder_counts)
 {
-	struct replica_record next = { .holder = winner, .forced = record->forced };
+	struct replica_record next = { .holder = winner,
+				       .first_term = record->first_term,
+				       .forced = record->forced };
 
-	if (record->acks && record->holder && !forced) {
-		next.members = (record->members | node_bit(record->holder)) & ~node_bit(winner);
-		next.acks = record->acks;
+	if (forced)
+		return next;
+	next.end_term = record->end_term;
+	next.end = record->end;
+	if (record->acks > !holder_counts && record->holder) {
+		next.members = (record->members | (holder_counts ? node_bit(record->holder) : 0)) &
+			       ~node_bit(winner);
+		next.acks = record->acks - !holder_counts;
 	}
 	return next;
+}
+
+struct position record_floor(const struct rgm_rs *rs, const struct replica_record *record)
+{
+	const struct ccr *ccr = rs->rg->rgm->ccr;
+	const char *text = ju_strf(ccr ? ccr_table(ccr, SERVICE_TABLE) : NULL, "", FLOOR_KEY "%s", rs->name);
+	char *rest;
+	uint64_t term = strtoull(text, &rest, 10), major = strtoull(rest, &rest, 10);
+
+	return record->term && term >= MAX(record->forced, record->first_term)
+		       ? (struct position){ major, strtoull(rest, NULL, 10) }
+		       : (struct position){ 0 };
+}
+
+char *record_floor_text(uint64_t term, struct position floor)
+{
+	return xasprintf("%" PRIu64 " %" PRIu64 " %" PRIu64, term, floor.major, floor.minor);
 }
 
 /* Keeps a copy: while a cluster forms, the repository gathers newer tables without an event. */

@@ -75,6 +75,25 @@ static void take_position(struct keeper *k)
 		say_position(k, false);
 }
 
+static void say_partial_position(struct keeper *k)
+{
+	const struct log_position *has = &k->event->position;
+
+	if (k->err.code)
+		k->err = k->data.flaw;
+	else
+		text_printf(k->agenda.answer, sizeof k->agenda.answer,
+			    "at least: %" PRIu64 " %" PRIu64 " %s, but it has not caught up with a primary",
+			    has->major, has->minor, has->text);
+}
+
+/* Rule 13.  A server that has finished its start has consistent data, so a person may choose them. */
+static bool is_witness(const struct keeper *k)
+{
+	return k->data.standing == STANDING_BEHIND && k->setup.traits.asks_for_position && k->facts.server &&
+	       k->role.record.term;
+}
+
 /* The first election needs an answer of each node.  But an empty node must not win it. */
 static bool may_answer_empty(const struct keeper *k)
 {
@@ -87,6 +106,8 @@ void answer_with_position(struct keeper *k)
 		text_printf(k->agenda.answer, sizeof k->agenda.answer, "position: 0 0 none (no data yet)");
 	else if (is_complete(k))
 		ORDER(k, take_position, DO_READ_POSITION);
+	else if (is_witness(k))
+		ORDER(k, say_partial_position, DO_READ_POSITION);
 	else
 		k->err = k->data.flaw; /* rule 6 */
 }

@@ -67,6 +67,7 @@ struct offer {
 /* As the primary sees them. */
 struct replicas {
 	uint64_t major, flushed; /* its own log */
+	uint64_t boundary;	 /* the end of its last whole entry, which may not be flushed yet */
 	nodeset streaming;	 /* complete, and able to acknowledge */
 	uint64_t has[NODE_ID_MAX + 1];
 	uint64_t risks;	    /* changes with the subscriptions that could lose commits */

@@ -41,6 +41,7 @@ struct node_facts {
 	struct streams streams;
 	bool needs_restart;
 	bool is_asking; /* a request about the role has not ended */
+	bool is_telling; /* the same for another request in the background */
 	bool can_sound_peer;
 	int64_t rested_until_ms; /* the end of the last time in which the server showed no sign of work */
 };
@@ -97,11 +98,12 @@ enum keeper_action_kind {
 	DO_WRITE_RECORD,    /* set, term, base, end_ms.  -ETIMEDOUT: the call stays open */
 	DO_AWAIT_RECORD,    /* end_ms: waits for the answer to that call again */
 	DO_PUBLISH,	    /* level, text, report */
-	/* These four go on in the background: the cluster answers only after the methods have ended. */
+	/* These go on in the background: the cluster may answer only after methods have ended. */
 	DO_MOVE_ROLE, /* text, in_place */
 	DO_RESTART_ROLE,
 	DO_TAKE_HANDOVER, /* promotion: ends the following, and restarts the role */
 	DO_REQUIRE_TLS,
+	DO_RECORD_FLOOR, /* term, from */
 
 	DO_INSPECT,	   /* -> data */
 	DO_SAVE_MEMORY,	   /* memory */
@@ -201,3 +203,4 @@ json_t *keeper_status_request(const struct keeper_setup *setup, const char *grou
 			      const struct keeper_action *action);
 json_t *keeper_handover_request(const struct keeper_setup *setup, const struct keeper_action *action);
 json_t *keeper_tls_request(const struct keeper_setup *setup);
+json_t *keeper_floor_request(const struct keeper_setup *setup, const struct keeper_action *action);

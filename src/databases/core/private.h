@@ -124,6 +124,8 @@ struct holder {
 	int64_t good_ms[NODE_ID_MAX + 1], dropped_ms[NODE_ID_MAX + 1];
 	int64_t ask_after_ms;		    /* for an election */
 	int64_t tls_after_ms, tls_pause_ms; /* until it may ask for Replication_tls=REQUIRED again */
+	uint64_t floor, next_floor;	    /* the one that it has sent; one that is not acknowledged yet, or 0 */
+	int64_t floor_after_ms;
 	uint64_t major, peer_major;
 	bool refuses_writes;
 	/* Of a standby leader: */
@@ -211,6 +213,8 @@ extern const struct routine_row *const keeper_routines[];
 
 /* standing.c */
 duty data_judge; /* sets the standing; fails unless the data are complete */
+duty data_judge_winner; /* the same, but after an accepted loss data that are behind will do */
+duty data_count_as_complete;
 void data_remember(struct keeper *k, struct memory memory, duty *next);
 void data_set_state(struct keeper *k, int state, duty *next);
 const char *data_copy_name(const struct keeper *k); /* for the report */
@@ -255,6 +259,9 @@ bool holder_is_protected(const struct keeper *k);    /* and get the log */
 bool holder_is_idle(const struct keeper *k); /* all replicas have the whole log, and the record fits */
 /* Whether each winner of an election will have the log up to there, as far as Durability promises that. */
 bool holder_record_covers(const struct keeper *k, uint64_t minor);
+
+/* floor.c */
+duty floor_raise;
 
 /* role.c */
 duty role_check_elected, role_take, role_give_up, role_watch;

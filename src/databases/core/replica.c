@@ -132,10 +132,29 @@ static bool needs_new_data(const struct keeper *k)
 	       (k->data.standing == STANDING_BEHIND && k->server.failed_starts >= FAILURES_TO_COPY);
 }
 
+/* Rule 14.  The primary of that term wrote this log, and has answered with less in the next election. */
+static bool has_lost_commits(const struct keeper *k)
+{
+	const struct record_view *record = &k->role.record;
+	const struct log_position *own = &k->replica.compared.own;
+
+	return record->end_term && !needs_new_data(k) && !k->stance.follows_peer &&
+	       k->facts.memory.promotion == k->stance.promotion.id &&
+	       (int64_t)own->major == k->facts.memory.major_offset + record->end_term &&
+	       own->minor > MAX(k->replica.compared.fork, own->major == record->end.major ? record->end.minor : 0) &&
+	       own->major >= record->end.major;
+}
+
 static void act_on_fit(struct keeper *k, enum fit fit)
 {
 	if (k->data.standing == STANDING_UNKNOWN) {
 		ORDER(k, claim_unknown, DO_INSPECT);
+	} else if (fit != FIT_FOLLOWS && has_lost_commits(k)) {
+		k->replica.try_ms = k->now_ms + JOB_PAUSE_MS;
+		(void)err_set(&k->trouble, -ESTALE,
+			      "it has commits that the primary has lost, as by a return to a snapshot; save them "
+			      "from this server, then run: cluster database recopy -n %s %s",
+			      name_of(k, k->setup.self), k->setup.name);
 	} else if (needs_new_data(k) || fit == FIT_TOO_OLD) {
 		job_begin(k, KEEPER_COPYING);
 	} else if (fit != FIT_FOLLOWS) {
@@ -231,6 +250,8 @@ void replica_recopy(struct keeper *k)
 		k->err = k->trouble;
 	} else {
 		k->replica.recopy_ms = k->replica.recopy_ms ?: k->now_ms;
+		if (k->trouble.code == -ESTALE)
+			k->trouble.code = 0;
 		replica_disconnect(k);
 	}
 }

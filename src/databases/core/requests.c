@@ -32,3 +32,10 @@ json_t *keeper_tls_request(const struct keeper_setup *setup)
 	return ju_pack("{ss,ss,ss,s{ss}}", "op", "resource_change", "rs", setup->name, "message",
 		       "all servers offer TLS", "ext", "Replication_tls", "REQUIRED");
 }
+
+json_t *keeper_floor_request(const struct keeper_setup *setup, const struct keeper_action *action)
+{
+	return ju_pack("{ss,ss,sI,sI,sI}", "op", "record_floor", "rs", setup->role, "term",
+		       (json_int_t)action->term, "major", (json_int_t)action->from.major, "minor",
+		       (json_int_t)action->from.minor);
+}

@@ -31,12 +31,6 @@ void restored_claim(struct keeper *k)
 		ORDER(k, claim, DO_INSPECT);
 }
 
-static void judge_again(struct keeper *k)
-{
-	if (!k->err.code)
-		data_judge(k);
-}
-
 /* Positions of different databases cannot be compared.  A node publishes the identity of its copy before it
  * answers, so of two such nodes at least one sees the other. */
 static void count_copy(struct keeper *k)
@@ -52,7 +46,7 @@ static void count_copy(struct keeper *k)
 	if (!streq(k->view.reports[k->setup.self].copy, own))
 		(void)err_set(&k->err, -EAGAIN, "its instance does not run yet");
 	if (!k->err.code && !is_complete(k))
-		data_set_state(k, DATA_COMPLETE, judge_again);
+		data_count_as_complete(k);
 }
 
 /* A node without a copy answers after one that has a copy, so that it cannot win. */

@@ -82,6 +82,29 @@ void data_judge(struct keeper *k)
 	ORDER(k, compare_with_memory, DO_INSPECT);
 }
 
+static void judge_again(struct keeper *k)
+{
+	if (!k->err.code)
+		data_judge(k);
+}
+
+static void accept_loss(struct keeper *k)
+{
+	if (k->data.standing == STANDING_BEHIND && k->role.record.began_with_loss &&
+	    k->setup.traits.asks_for_position)
+		data_count_as_complete(k);
+}
+
+void data_count_as_complete(struct keeper *k)
+{
+	data_set_state(k, DATA_COMPLETE, judge_again);
+}
+
+void data_judge_winner(struct keeper *k)
+{
+	keeper_chain(k, data_judge, accept_loss);
+}
+
 const char *data_copy_name(const struct keeper *k)
 {
 	if (k->data.standing >= STANDING_BEHIND)

@@ -18,7 +18,8 @@ void tls_require_if_offered(struct keeper *k)
 {
 	struct holder *h = &k->holder;
 
-	if (!k->view.tls_is_auto || !holds_role(k) || k->now_ms < h->tls_after_ms || !all_offer_tls(&k->view))
+	if (!k->view.tls_is_auto || !holds_role(k) || k->now_ms < h->tls_after_ms || k->facts.is_telling ||
+	    !all_offer_tls(&k->view))
 		return;
 	h->tls_pause_ms = MIN(2 * h->tls_pause_ms ?: FIRST_PAUSE_MS, (int64_t)LONGEST_PAUSE_MS);
 	h->tls_after_ms = k->now_ms + h->tls_pause_ms;

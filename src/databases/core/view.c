@@ -81,6 +81,9 @@ static struct record_view read_record(const struct election_record *record, char
 				    .term = record->term,
 				    .holder = id_of(names, record->holder),
 				    .forced = record->forced != 0,
+				    .began_with_loss = record->term && record->forced == record->term,
+				    .end_term = record->end_term,
+				    .end = { (uint64_t)record->end_major, (uint64_t)record->end_minor },
 				    .major = (uint64_t)record->major,
 				    .minor = (uint64_t)record->minor };
 
@@ -108,6 +111,8 @@ void role_view_read(struct role_view *view, const struct get_resource_reply *rol
 	FOR_ALL(answer, role->election.answers) {
 		uint32_t id = id_of(names, answer->node);
 
+		if (!streq(answer->answer, "given"))
+			continue;
 		view->answers[id] = (struct answered){ (uint64_t)answer->major, (uint64_t)answer->minor };
 		view->with_data |= answer->major ? bit_of(id) : 0;
 	}

@@ -38,8 +38,10 @@ struct role_view {
 		uint32_t holder;
 		struct ack_set set;
 		bool has_strangers; /* members that are no nodes any more */
-		bool forced;
+		bool forced, began_with_loss; /* some term; this one */
 		uint64_t major, minor; /* the answer of the winner */
+		int64_t end_term;      /* its holder has answered with `end` afterwards; 0: none has */
+		struct answered end;
 	} record;
 };
 

@@ -88,21 +88,21 @@ static int write_record(struct shell *s, const struct keeper_action *a, struct e
 	return await_record(s, a->end_ms, err);
 }
 
-/* A child asks, because the answer comes after Validate has run on all nodes.  Returns that child, or 0. */
-static pid_t ask_to_require_tls(const struct shell *s)
+/* A child asks, because the answer may come only after Validate has run on all nodes.  Takes the request.
+ * cmd: for the history.  failure: for the log; NULL: a refusal is no news. */
+static void tell_cluster(struct shell *s, json_t *request, const char *cmd, const char *failure)
 {
+	_cleanup_json_ json_t *params = ju_pack("{so,ss}", "request", request, "cmd", cmd);
 	struct err err = { 0 };
 	pid_t child = fork();
 
+	s->teller = MAX(child, 0);
 	if (child)
-		return MAX(child, 0);
+		return;
 	closefrom(STDERR_FILENO + 1);
-	if (ask_cluster(ASK_CLUSTER("Request"),
-			ju_pack("{so,ss}", "request", keeper_tls_request(&s->setup), "cmd",
-				"require TLS for replication"),
-			ASK_CONTROL_MS, NULL, &err) != SCHA_ERR_NOERR)
-		log_warn("all servers offer TLS, but Replication_tls cannot be set to REQUIRED: %s",
-			 err.text);
+	if (ask_cluster(ASK_CLUSTER("Request"), TAKE_PTR(params), ASK_CONTROL_MS, NULL, &err) != SCHA_ERR_NOERR &&
+	    failure)
+		log_warn("%s: %s", failure, err.text);
 	_exit(0);
 }
 
@@ -131,7 +131,11 @@ static int act_on_cluster(struct shell *s, const struct keeper_action *a, struct
 		s->asker = role_ask_to_restart(s->role, keeper_handover_request(&s->setup, a));
 		return 0;
 	case DO_REQUIRE_TLS:
-		s->tls_asker = s->tls_asker ?: ask_to_require_tls(s);
+		tell_cluster(s, keeper_tls_request(&s->setup), "require TLS for replication",
+			     "all servers offer TLS, but Replication_tls cannot be set to REQUIRED");
+		return 0;
+	case DO_RECORD_FLOOR:
+		tell_cluster(s, keeper_floor_request(&s->setup, a), "note the position of the primary", NULL);
 		return 0;
 	default:
 		abort();

@@ -45,8 +45,8 @@ static struct node_facts find_facts(struct shell *s)
 
 	if (s->asker && waitpid(s->asker, NULL, WNOHANG) != 0)
 		s->asker = 0;
-	if (s->tls_asker && waitpid(s->tls_asker, NULL, WNOHANG) != 0)
-		s->tls_asker = 0;
+	if (s->teller && waitpid(s->teller, NULL, WNOHANG) != 0)
+		s->teller = 0;
 	return (struct node_facts){
 		.server = in->server,
 		.memory = in->memory,
@@ -54,6 +54,7 @@ static struct node_facts find_facts(struct shell *s)
 		.streams = in->streams,
 		.needs_restart = in->needs_restart,
 		.is_asking = s->asker != 0,
+		.is_telling = s->teller != 0,
 		.can_sound_peer = in->db->sound_peer && peer_is_cluster(in),
 		.rested_until_ms = s->rest.ended_ms,
 	};

@@ -149,7 +149,7 @@ int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err
 		return r;
 	end = maria_parse_position(maria_text(row, "gtids"));
 	look.major = end.major;
-	look.flushed = end.minor;
+	look.flushed = look.boundary = end.minor;
 	look.waits_as_told = maria.waited ? maria_number(row, "waits") && maria_number(row, "strictly")
 					  : !maria_number(row, "waits");
 	if (!look.waits_as_told && !maria.waited && !always)

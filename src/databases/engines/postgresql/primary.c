@@ -278,6 +278,19 @@ static int look_as_leader(struct instance *in, struct replicas *ret, struct err 
 	return 0;
 }
 
+/* The place of the next record lies behind the header of a page that is still empty. */
+static uint64_t end_of_last_record(const struct instance *in, uint64_t insert_lsn)
+{
+	constexpr uint64_t page = 8192;
+	constexpr uint64_t page_header = 24;
+	constexpr uint64_t segment_header = 40;
+	uint64_t offset = insert_lsn % page;
+	bool is_empty = offset == page_header ||
+			(offset == segment_header && insert_lsn % (pg_segment_size(in) ?: page) == offset);
+
+	return insert_lsn - (is_empty ? offset : 0);
+}
+
 static int look_as_primary(struct instance *in, struct replicas *ret, struct err *err)
 {
 	static const char sql[] =
@@ -285,7 +298,7 @@ static int look_as_primary(struct instance *in, struct replicas *ret, struct err
 		"pg_current_wal_flush_lsn(),"
 		" current_setting('synchronous_standby_names'),"
 		" (select sum(oid::int8) from pg_subscription where " PG_SUBSCRIPTION_AT_RISK "),"
-		" application_name, flush_lsn"
+		" pg_current_wal_insert_lsn(), application_name, flush_lsn"
 		" from (select) as server left join pg_stat_replication"
 		" on state = 'streaming' and usename = '" REPLICATION_USER "'";
 	_cleanup_free_ char *names = pg_standby_names(in, pg.waited);
@@ -302,6 +315,7 @@ static int look_as_primary(struct instance *in, struct replicas *ret, struct err
 		return r;
 	*ret = (struct replicas){ .major = strtoull(PQgetvalue(rows, 0, 0), NULL, 16),
 				  .flushed = lsn_parse(PQgetvalue(rows, 0, 1)),
+				  .boundary = end_of_last_record(in, lsn_parse(PQgetvalue(rows, 0, 4))),
 				  .risks = strtoull(PQgetvalue(rows, 0, 3), NULL, 10),
 				  .waits_as_told = streq(PQgetvalue(rows, 0, 2), names) };
 	if (!ret->waits_as_told)
