@@ -24,7 +24,8 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 	One port; the server listens on all addresses, so each database of a node needs its own. Default: 3306/tcp. With another port, the socket is /run/mysqld/mysqld-PORT.sock. A new copy comes to this port of the replica, too.
 
 *Durability*
-	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC is refused, and so is a change of *Max_loss*.
+	AUTO, the default: as ALWAYS with three or more nodes, else as WHILE_POSSIBLE.
+	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE: it waits while there is one. ASYNC is refused, and so is a change of *Max_loss*.
 
 *Backup*
 	Where the backups and the archived log go: a directory that all nodes share, or s3://BUCKET/PATH. Default: empty; there are none.

@@ -36,7 +36,8 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	The adoption may empty unlogged tables that it cannot keep. Default: FALSE.
 
 *Durability*
-	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC: it does not wait.
+	AUTO, the default: as ALWAYS with three or more nodes, else as WHILE_POSSIBLE.
+	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE: it waits while there is one. ASYNC: it does not wait.
 
 *Backup*
 	Where the backups and the archived WAL go: a directory that all nodes share, or s3://BUCKET/PATH. Default: empty; there are none.

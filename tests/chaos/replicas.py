@@ -324,7 +324,7 @@ def main() -> int:
     parser.add_argument("--faults", type=int, default=500)
     parser.add_argument("--minutes", type=float, default=600, help="stop after this time, too")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6))
-    parser.add_argument("--durability", choices=("WHILE_POSSIBLE", "ALWAYS"), default="WHILE_POSSIBLE")
+    parser.add_argument("--durability", choices=("AUTO", "WHILE_POSSIBLE", "ALWAYS"), default="AUTO")
     parser.add_argument("--takeover-ms", type=int, help="takeover_time, for a busy host")
     parser.add_argument("--only", help="kinds of faults")
     parser.add_argument("--sites", type=lambda text: tuple(map(int, text.split(","))), default=(),

@@ -29,6 +29,7 @@ static char *declare_properties(void)
 		{ "First_node", db_begins_restored() ? "" : "node1" },
 		{ "Durability", db.is_async	      ? "ASYNC"
 				: w.seed / 8 % 11 < 3 ? "ALWAYS"
+				: w.seed / 8 % 11 < 6 ? "AUTO"
 						      : "WHILE_POSSIBLE" },
 		{ "Wait_for", "ENOUGH_REPLICAS" },
 		{ "Replica_timeout", "1" },

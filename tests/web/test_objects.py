@@ -152,7 +152,7 @@ def test_make_and_switch_a_database(cluster, page, inspect):
     page.confirm()
     page.see("If node3 failed now, a replica would take over")
     page.wait(lambda: len(page.texts(".arcs .up")) == 2, "two replicas")
-    for fact in ("app1", "5432", "WHILE_POSSIBLE", "shared_buffers=32MB", "cluster_name=<i>a;b</i>"):
+    for fact in ("app1", "5432", "AUTO", "shared_buffers=32MB", "cluster_name=<i>a;b</i>"):
         page.see(fact, "table")
     cluster.lab.sh("node2", "echo '<b>only on node2</b>' >>/var/cluster/logs/shop.log")
     page.click("Log of node2")

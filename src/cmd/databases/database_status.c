@@ -58,7 +58,7 @@ static void print_exposure(const struct database_view *db, const char *exposure)
 	const char *waits = resource_prop(db->config, "Wait_for")->value;
 
 	(void)printf("%s\n", exposure);
-	if (strieq(resource_prop(db->config, "Durability")->value, "ASYNC"))
+	if (strieq(database_durability(db), "ASYNC"))
 		(void)printf("That is the price of Durability=ASYNC.\n");
 	else if (strieq(waits, "OWN_SITE"))
 		(void)printf("That is the price of Wait_for=OWN_SITE; ENOUGH_REPLICAS makes commits slower "
@@ -79,7 +79,7 @@ static void print_database(const struct objects *objects, const struct database_
 		{ "Node", 10 }, { "Role", 13 }, { "Timeline", 10 }, { "Lag", 11 }, { "Status", 6 }
 	};
 	_cleanup_free_ char *title = xasprintf("Database %s, durability %s", db->config->name,
-					       resource_prop(db->config, "Durability")->value);
+					       database_durability(db));
 	enum peer_link follower = database_report(db, db->primary).follower;
 	struct cl_table table = { columns, ARRAY_SIZE(columns) };
 	_cleanup_json_ json_t *upgrade = database_upgrade_json(db);
@@ -122,7 +122,7 @@ static json_t *database_json(const struct objects *objects, const struct databas
 
 	pooler_add_connection_strings(db, strings);
 	return ju_pack("{ss,ss,ss,ss?,sb,sO?,so,sO,so,sO*,so*}", "name", db->config->name, "type",
-		       db->config->type, "durability", resource_prop(db->config, "Durability")->value,
+		       db->config->type, "durability", database_durability(db),
 		       "primary", db->primary, "follows", database_follows(db), "election",
 		       db->role->election.json, "instances", LIST_JSON(db->instances->nodes), "forecast",
 		       forecast, "connect", strings, "operation", database_operation(db)->json, "pooler",

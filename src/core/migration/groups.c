@@ -100,6 +100,8 @@ static void database_defaults(const struct resource *r)
 		drain_clients(r);
 	if (is_instance && declares(r, "Wait_for"))
 		replace_default(r, "ext.Wait_for", (struct old_default){ "ONE_REPLICA", "ENOUGH_REPLICAS" });
+	if (is_instance)
+		replace_default(r, "ext.Durability", (struct old_default){ "WHILE_POSSIBLE", NULL });
 	/* No table tells whether the servers can do TLS.  With today's default their keeper finds out. */
 	if (is_instance)
 		replace_default(r, "ext.Replication_tls", (struct old_default){ "OFF", NULL });

@@ -53,9 +53,9 @@ bool rg_lacks_replica(const struct rgm_rg *rg, uint32_t id)
 }
 
 /* A database that follows another cluster has no commits of its own. */
-static bool always_waits(const struct rgm_rs *instances)
+static bool always_waits(const struct rgm_rg *role, const struct rgm_rs *instances)
 {
-	return instances && strieq(rs_prop(instances, "Durability") ?: "", "ALWAYS") &&
+	return instances && strieq(durability_in_force(rs_prop(instances, "Durability") ?: "", role->node_count), "ALWAYS") &&
 	       !strieq(rs_prop(instances, "Follows") ?: "", "TRUE");
 }
 
@@ -72,7 +72,7 @@ nodeset rg_awaited_copies(const struct rgm_rg *rg)
 	const struct rgm_rs *instances = instances_of(rg);
 	nodeset ready = 0;
 
-	if (!always_waits(instances))
+	if (!always_waits(rg, instances))
 		return 0;
 	FOR_EACH_NODE(id, running_copies(rg, instances))
 		ready |= instance_is_ready(instances->all.on[id].values) ? node_bit(id) : 0;
@@ -85,7 +85,7 @@ bool rg_loses_last_replica(const struct rgm_rg *rg, nodeset copies, nodeset gone
 
 	deps_index(rg->rgm);
 	instances = instances_of(rg);
-	return always_waits(instances) && nodeset_count(copies) >= COPIES_NEEDED &&
+	return always_waits(rg, instances) && nodeset_count(copies) >= COPIES_NEEDED &&
 	       nodeset_count(copies & running_copies(rg, instances) & ~gone) < COPIES_NEEDED;
 }
 
@@ -97,7 +97,7 @@ bool rg_runs_needed_copy(const struct rgm_rg *rg, uint32_t id)
 		const struct rgm_rs *instances =
 			role->managed && !role->all.admin_offline ? instances_of(role) : NULL;
 
-		if (always_waits(instances) && instances->rg == rg &&
+		if (always_waits(role, instances) && instances->rg == rg &&
 		    nodeset_has(running_copies(role, instances), id) &&
 		    nodeset_count(rg_awaited_copies(role) & ~node_bit(id)) < COPIES_NEEDED)
 			return true;

@@ -82,6 +82,8 @@ void keeper_take_view(struct keeper *k)
 		instances_view_read(&k->view, k->event->cluster.instances, k->setup.names);
 	if (!k->err.code && k->event->cluster.role)
 		role_view_read(&k->role, k->event->cluster.role, k->setup.names);
+	view_settle_durability(&k->view, &k->role);
+	k->stance.always_waits = k->view.durability == DURABILITY_ALWAYS;
 }
 
 void keeper_look(struct keeper *k)

@@ -164,6 +164,7 @@ struct stance {
 	bool leads; /* this node is the standby leader */
 	struct offer offer;
 	nodeset consumers_wait_for;
+	bool always_waits; /* commits, for a replica */
 };
 
 enum note_level { NOTE_NOTICE, NOTE_WARNING, NOTE_ERROR };

@@ -203,6 +203,12 @@ enum tls_state tls_state_of_property(const char *value)
 	return strieq(value, "REQUIRED") ? TLS_REQUIRED : strieq(value, "OFFERED") ? TLS_OFFERED : TLS_OFF;
 }
 
+/* With two copies, the loss of either would stop the commits. */
+const char *durability_in_force(const char *value, size_t nodes)
+{
+	return !strieq(value, "AUTO") ? value : nodes > 2 ? "ALWAYS" : "WHILE_POSSIBLE";
+}
+
 bool tls_is_auto(const char *value)
 {
 	return strieq(value, "AUTO");

@@ -121,5 +121,7 @@ const char *archive_state_name(enum archive_state state);
 enum archive_state archive_state_of(const char *name);
 const char *backup_task_name(enum backup_task task);
 enum tls_state tls_state_of_property(const char *value); /* AUTO promises nothing, so it is TLS_OFF */
+/* What the property Durability means for so many nodes of the role: ALWAYS, WHILE_POSSIBLE or ASYNC. */
+const char *durability_in_force(const char *value, size_t nodes);
 bool tls_is_auto(const char *value);
 bool report_has_copy(const struct instance_report *report);

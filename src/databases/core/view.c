@@ -29,12 +29,10 @@ static uint64_t number(const struct get_resource_reply *resource, const char *na
 static void read_properties(struct instances_view *view, const struct get_resource_reply *rs,
 			    char *const names[])
 {
-	const char *durability = text(rs, "Durability"), *wait_for = text(rs, "Wait_for");
+	const char *wait_for = text(rs, "Wait_for");
 
 	view->generation = rs->seq;
-	view->durability = strieq(durability, "ALWAYS")	 ? DURABILITY_ALWAYS
-			   : strieq(durability, "ASYNC") ? DURABILITY_ASYNC
-							 : DURABILITY_WHILE_POSSIBLE;
+	text_printf(view->durability_property, sizeof view->durability_property, "%s", text(rs, "Durability"));
 	view->wait_for = strieq(wait_for, "OWN_SITE")	       ? WAIT_FOR_OWN_SITE
 			 : strieq(wait_for, "ENOUGH_REPLICAS") ? WAIT_FOR_ENOUGH_REPLICAS
 							       : WAIT_FOR_ONE_REPLICA;
@@ -116,4 +114,11 @@ void role_view_read(struct role_view *view, const struct get_resource_reply *rol
 		view->answers[id] = (struct answered){ (uint64_t)answer->major, (uint64_t)answer->minor };
 		view->with_data |= answer->major ? bit_of(id) : 0;
 	}
+}
+
+void view_settle_durability(struct instances_view *view, const struct role_view *role)
+{
+	const char *value = durability_in_force(view->durability_property, (size_t)__builtin_popcountll(role->nodes));
+
+	view->durability = strieq(value, "ALWAYS") ? DURABILITY_ALWAYS : strieq(value, "ASYNC") ? DURABILITY_ASYNC : DURABILITY_WHILE_POSSIBLE;
 }

@@ -8,7 +8,8 @@ enum wait_for { WAIT_FOR_ONE_REPLICA, WAIT_FOR_ENOUGH_REPLICAS, WAIT_FOR_OWN_SIT
 
 struct instances_view {
 	int64_t generation; /* of the properties */
-	enum durability durability;
+	char durability_property[16];
+	enum durability durability; /* see view_settle_durability() */
 	enum wait_for wait_for;
 	int64_t replica_timeout_ms;
 	uint64_t max_loss, max_reader_lag; /* bytes */
@@ -49,3 +50,4 @@ struct role_view {
 void instances_view_read(struct instances_view *view, const struct get_resource_reply *instances,
 			 char *const names[]);
 void role_view_read(struct role_view *view, const struct get_resource_reply *role, char *const names[]);
+void view_settle_durability(struct instances_view *view, const struct role_view *role); /* after either */

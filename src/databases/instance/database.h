@@ -46,6 +46,7 @@ struct instance {
 		report;	    /* what only the engine and the archiver know; the keeper adds the rest */
 	uint32_t rest;	    /* while it is the same and not 0, the server has shown no sign of work */
 	enum access access; /* only a start changes it to or from ACCESS_OWNER */
+	bool always_waits;  /* as in struct stance */
 	bool is_superseded; /* a primary that must not write */
 	char copy_problem[FINDING_BYTES]; /* for the status, also while no server runs */
 	bool needs_restart;

@@ -91,6 +91,7 @@ static const struct keeper_action *step(struct shell *s, struct keeper_event *ev
 	effects = keeper_step(s->keeper, event);
 	s->in->access = keeper_states[effects->state].access;
 	s->in->is_superseded = effects->state == KEEPER_SUPERSEDED;
+	s->in->always_waits = effects->stance.always_waits;
 	s->in->peer.follows = effects->stance.follows_peer;
 	s->in->peer.promotion = effects->stance.promotion;
 	s->in->peer.leads = effects->stance.leads;

@@ -71,9 +71,14 @@ bool database_follows(const struct database_view *db)
 	return strieq(database_value(db, "Follows"), "TRUE");
 }
 
+const char *database_durability(const struct database_view *db)
+{
+	return durability_in_force(database_value(db, "Durability"), db->role->nodes.n);
+}
+
 bool database_always_waits(const struct database_view *db)
 {
-	return strieq(database_value(db, "Durability"), "ALWAYS");
+	return strieq(database_durability(db), "ALWAYS");
 }
 
 struct major_upgrade database_upgrade(const struct database_view *db)

@@ -139,7 +139,6 @@ int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err
 		"select @@gtid_binlog_pos as gtids, @@rpl_semi_sync_master_enabled as waits,"
 		" @@rpl_semi_sync_master_timeout = " FOR_EVER " and @@rpl_semi_sync_master_wait_no_slave and"
 		" @@rpl_semi_sync_master_wait_point = 'AFTER_SYNC' as strictly";
-	bool always = strieq(method_str(in->m, "Durability", ""), "ALWAYS");
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	struct replicas look = { 0 };
 	int r = read_reports(in, &look, err) ?: maria_ask(in, sql, &row, err);
@@ -152,7 +151,7 @@ int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err
 	look.flushed = look.boundary = end.minor;
 	look.waits_as_told = maria.waited ? maria_number(row, "waits") && maria_number(row, "strictly")
 					  : !maria_number(row, "waits");
-	if (!look.waits_as_told && !maria.waited && !always)
+	if (!look.waits_as_told && !maria.waited && !in->always_waits)
 		r = set_waiting(in, false, err);
 	if (!look.waits_as_told)
 		maria.waited = 0;

@@ -91,13 +91,15 @@ const wizard = (isOpen) => commandForm({
     { name: 'address', label: 'Address for writers', help: 'A host name. It moves with the primary. None: clients name all nodes.' },
     { name: 'readers', label: 'Address for readers', help: 'A host name. Its clients go to the replicas.' },
     { name: 'health', label: 'Port for health checks', help: 'For a load balancer, such as 8008.' },
-    { name: 'durability', label: 'Commits wait for a replica', choices: ['WHILE_POSSIBLE', 'ALWAYS', 'ASYNC'], help: 'ASYNC: they do not wait.' },
+    { name: 'durability', label: 'Commits wait for a replica', choices: ['AUTO', 'WHILE_POSSIBLE', 'ALWAYS', 'ASYNC'],
+      help: 'AUTO: always with three or more nodes. ASYNC: they do not wait.' },
     { name: 'nodes', label: 'Nodes', help: 'In order of preference, with commas. None: all nodes.' },
     { name: 'settings', label: 'Settings', lines: 2, help: 'One NAME=VALUE on each line.' },
   ],
   argv: ({ name, kind, address, readers, health, durability, nodes, settings }) => [
     'cluster', 'database', 'create', '-t', kind, ...option('--address', address), ...option('--readers', readers), ...option('-n', nodes),
-    ...option('--health-port', health), '-p', `Durability=${durability}`, ...eachLine('-s', settings), name || 'NAME',
+    ...option('--health-port', health), ...(durability === 'AUTO' ? [] : ['-p', `Durability=${durability}`]),
+    ...eachLine('-s', settings), name || 'NAME',
   ],
 });
 
