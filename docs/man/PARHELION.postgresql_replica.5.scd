@@ -75,6 +75,7 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 
 *Network*
 	INTERCONNECT, the default, or PUBLIC: the network of the replication. A change counts from the next connection.
+	With TLS, INTERCONNECT includes its public link, while no private one works.
 
 *Peer*
 	Hosts outside the cluster, one of which is the primary to follow: HOST, HOST:PORT or [IPV6]:PORT. At most 16.

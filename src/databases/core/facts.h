@@ -78,6 +78,7 @@ struct replicas {
 struct upstream {
 	bool ready, streaming; /* it answers clients; it gets the log */
 	bool connecting;       /* its login to the primary, or its disk, is slow but has not failed */
+	bool is_rerouted;      /* the way to the primary has changed since it began to follow */
 	pid_t receiver;	       /* another one is another connection; 0: unknown */
 	uint64_t major, flushed;
 	uint64_t received, applied; /* in the unit of `minor`; also while it is not streaming */

@@ -71,6 +71,8 @@ static bool must_compare_again(const struct keeper *k)
 {
 	const struct instance_report *upstream = &k->view.reports[k->replica.node];
 
+	if (k->replica.look.is_rerouted)
+		return true;
 	if (upstream->role == (k->stance.follows_peer ? INSTANCE_PRIMARY : INSTANCE_STANDBY_LEADER) &&
 	    upstream->term.n == (uint64_t)k->replica.term)
 		return true;

@@ -175,6 +175,10 @@ uint32_t instance_node(const struct instance *in, const char *name);   /* 0: unk
 char *instance_host(const struct instance *in, uint32_t node);	       /* for replication; caller frees */
 char *instance_common_host(const struct instance *in, uint32_t node);  /* the same from all nodes */
 char *instance_private_host(const struct instance *in, uint32_t node); /* its per-node address; NULL: none */
+/* While no private link reaches a node, replication with TLS goes to its address on the public link.  This
+ * node always has that address, if there is such a link.  NULL: none.  Caller frees. */
+char *instance_detour(const struct instance *in, uint32_t node);
+bool instance_takes_detour(const struct instance *in, uint32_t node);
 /* Writes a file of run_dir that only the user of the database can read.  1: its text is new. */
 int instance_write(const struct instance *in, const char *name, const char *text, struct err *err);
 

@@ -120,11 +120,11 @@ uint32_t instance_node(const struct instance *in, const char *name)
 }
 
 /* The private name is not in the name service of every node, so it is looked up here. */
-static char *find_private(const struct instance *in, uint32_t node, bool pairwise)
+static char *find_private(const struct instance *in, const char *file, uint32_t node, bool pairwise)
 {
 	char *host = NULL;
 
-	FOR_LINES(line, PRIVATE_HOSTS) {
+	FOR_LINES(line, "%s", file) {
 		const char *name = strchr(line, ' ');
 
 		if (!name || !streq(name + 1, in->private_names[node]))
@@ -137,16 +137,40 @@ static char *find_private(const struct instance *in, uint32_t node, bool pairwis
 	return host;
 }
 
+static bool uses_interconnect(const struct instance *in, uint32_t node)
+{
+	return node != PEER && strieq(method_str(in->m, "Network", ""), "INTERCONNECT");
+}
+
+char *instance_detour(const struct instance *in, uint32_t node)
+{
+	return uses_interconnect(in, node) ? find_private(in, PRIVATE_DETOURS, node, false) : NULL;
+}
+
+static char *detour_to(const struct instance *in, uint32_t node)
+{
+	return node != in->self && instance_tls(in) == TLS_REQUIRED ? instance_detour(in, node) : NULL;
+}
+
+bool instance_takes_detour(const struct instance *in, uint32_t node)
+{
+	_cleanup_free_ char *host = detour_to(in, node);
+
+	return host;
+}
+
 static char *find_host(const struct instance *in, uint32_t node, bool pairwise)
 {
-	bool is_private = node != PEER && strieq(method_str(in->m, "Network", ""), "INTERCONNECT");
+	char *host = detour_to(in, node);
 
-	return (is_private ? find_private(in, node, pairwise) : NULL) ?: xstrdup(in->names[node]);
+	if (!host && uses_interconnect(in, node))
+		host = find_private(in, PRIVATE_HOSTS, node, pairwise);
+	return host ?: xstrdup(in->names[node]);
 }
 
 char *instance_private_host(const struct instance *in, uint32_t node)
 {
-	return in->private_names[node] ? find_private(in, node, false) : NULL;
+	return in->private_names[node] ? find_private(in, PRIVATE_HOSTS, node, false) : NULL;
 }
 
 char *instance_host(const struct instance *in, uint32_t node)

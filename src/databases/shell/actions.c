@@ -256,8 +256,18 @@ static int act_on_server(struct shell *s, const struct keeper_action *a, struct 
 	}
 }
 
-static int act_on_replication(struct instance *in, const struct keeper_action *a, struct keeper_event *e)
+/* A connection over a pulled cable would look sound for ten seconds. */
+static int look_upstream(struct shell *s, struct keeper_event *e)
 {
+	int r = s->in->db->look_upstream(s->in, &e->upstream, &e->err);
+
+	e->upstream.is_rerouted = s->upstream && instance_takes_detour(s->in, s->upstream) != s->took_detour;
+	return r;
+}
+
+static int act_on_replication(struct shell *s, const struct keeper_action *a, struct keeper_event *e)
+{
+	struct instance *in = s->in;
 	const struct database *db = in->db;
 
 	switch (a->what) {
@@ -268,9 +278,11 @@ static int act_on_replication(struct instance *in, const struct keeper_action *a
 	case DO_COMPARE:
 		return db->compare(in, a->node, a->own, &e->compared, &e->err);
 	case DO_FOLLOW:
+		s->upstream = a->node;
+		s->took_detour = instance_takes_detour(in, a->node);
 		return db->follow(in, a->node, &e->err);
 	case DO_LOOK_UPSTREAM:
-		return db->look_upstream(in, &e->upstream, &e->err);
+		return look_upstream(s, e);
 	case DO_PROMOTE:
 		return db->promote(in, &a->from, a->major, a->set, a->end_ms, &e->err);
 	case DO_WAIT_FOR:
@@ -313,6 +325,6 @@ void shell_act(struct shell *s, const struct keeper_action *action, struct keepe
 	else if (action->what < DO_DISCONNECT)
 		r = act_on_server(s, action, event);
 	else
-		r = act_on_replication(s->in, action, event);
+		r = act_on_replication(s, action, event);
 	event->err.code = MIN(r, 0);
 }

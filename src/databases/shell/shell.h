@@ -33,6 +33,9 @@ struct shell {
 	bool look_is_due;   /* the cluster may have changed since the last look */
 	bool nodes_are_due; /* the same for the list of nodes */
 
+	uint32_t upstream; /* the last node that it was told to follow */
+	bool took_detour;
+
 	bool has_archiver;
 	int64_t archiver_heard_ms;
 	struct rest rest;

@@ -267,6 +267,19 @@ static int write_hosts(const struct private_net *want, struct err *err)
 	return file_replace(path, text.len ? text.s : "", err);
 }
 
+static int write_detours(const struct private_net *want, struct err *err)
+{
+	_cleanup_free_ char *path = xstrdup(path_state(PRIVATE_DETOURS));
+	_cleanup_(buf_done) struct buf text = { 0 };
+
+	if (*want->public_address)
+		buf_printf(&text, "%s %s\n", want->public_address, want->name);
+	for (size_t i = 0; i < want->n; i++)
+		if (*want->peer[i].detour)
+			buf_printf(&text, "%s %s\n", want->peer[i].detour, want->peer[i].name);
+	return file_replace(path, text.len ? text.s : "", err);
+}
+
 int private_apply(const struct private_net *old, const struct private_net *want, struct err *err)
 {
 	_cleanup_(nl_socket_freep) struct nl_sock *socket = nl_socket_alloc();
@@ -285,7 +298,7 @@ int private_apply(const struct private_net *old, const struct private_net *want,
 	if (r < 0)
 		return err_set(err, -EIO, "cannot set the private addresses: %s", nl_geterror(r));
 	r = use_links(socket, net, want, err);
-	return r < 0 ? r : write_hosts(want, err) ?: r;
+	return r < 0 ? r : write_hosts(want, err) ?: write_detours(want, err) ?: r;
 }
 
 /* The source address that the kernel chooses shows both the route and our own address.  No packet is sent. */

@@ -18,22 +18,25 @@
 /* ---- the files ---- */
 
 static struct {
-	char secret[DERIVED_BYTES], *host; /* the certificates were made with these */
+	char secret[DERIVED_BYTES], *host, *detour; /* the certificates were made with these */
 	char *authority, *own;
 } made;
 
 static int make_certificates(const struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *host = instance_common_host(in, in->self);
+	_cleanup_free_ char *detour = instance_detour(in, in->self) ?: xstrdup("");
 
-	if (made.own && streq(made.secret, in->secret) && streq(made.host, host))
+	if (made.own && streq(made.secret, in->secret) && streq(made.host, host) && streq(made.detour, detour))
 		return 0;
 	free(TAKE_PTR(made.authority));
 	free(TAKE_PTR(made.own));
 	free(made.host);
+	free(made.detour);
 	made.host = TAKE_PTR(host);
+	made.detour = TAKE_PTR(detour);
 	memcpy(made.secret, in->secret, sizeof made.secret);
-	return certificates_derive(in, made.host, &made.authority, &made.own, err);
+	return certificates_derive(in, made.host, made.detour, &made.authority, &made.own, err);
 }
 
 static int read_user_authorities(const struct instance *in, char **ret, struct err *err)
@@ -78,7 +81,7 @@ enum transport maria_transport_to(const struct instance *in, uint32_t node)
 	return instance_report_of(in, node).tls_unchecked ? TRANSPORT_UNCHECKED : TRANSPORT_CHECKED;
 }
 
-/* A certificate names one address of its node. */
+/* A certificate does not name the pairwise addresses of its node. */
 char *maria_host(const struct instance *in, uint32_t node, enum transport transport)
 {
 	return transport == TRANSPORT_PLAIN ? instance_host(in, node) : instance_common_host(in, node);

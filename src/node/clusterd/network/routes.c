@@ -70,6 +70,9 @@ static void want_private(struct private_net *want, const json_t *table, const st
 	read_links(table, self, want->on_link);
 	want->cluster_id = (uint32_t)strtoul(infra_cluster(table, CLUSTER_ID), NULL, 16);
 	want->has_public_link = infra_link_is_public(table, PUBLIC_LINK);
+	if (want->has_public_link)
+		text_printf(want->public_address, sizeof want->public_address, "%s",
+			    net_link_address(table, self, PUBLIC_LINK) ?: "");
 	for (uint32_t id = nodeset_next(links->peers, 0); id; id = nodeset_next(links->peers, id)) {
 		struct private_peer *peer = &want->peer[want->n++];
 		int link = choose_link(links, table, used, id);
@@ -81,6 +84,9 @@ static void want_private(struct private_net *want, const json_t *table, const st
 		(void)snprintf(peer->name, sizeof peer->name, "%s", infra_node(table, id, NODE_PRIVATE_NAME));
 		read_links(table, id, peer->on_link);
 		peer->link = link >= 0 && peer->on_link[link] ? link : -1;
+		if (peer->link < 0 && want->has_public_link && links->up[id][PUBLIC_LINK])
+			text_printf(peer->detour, sizeof peer->detour, "%s",
+				    net_link_address(table, id, PUBLIC_LINK) ?: "");
 	}
 }
 
