@@ -14,6 +14,7 @@
 
 /* The sessions of the cluster must work whatever users set for the server. */
 #define MARIA_SESSION                                                                                   \
+	"set session transaction read write;"                                                           \
 	"set names utf8mb4, autocommit = 1, sql_mode = '', completion_type = 0, sql_safe_updates = 0,"  \
 	" sql_select_limit = 1000000000, sql_big_selects = 1, max_statement_time = 0,"                  \
 	" wait_timeout = 2000000, idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0," \

@@ -1,4 +1,4 @@
-/* Writes of a replica's own.  read_only does not stop an administrator, so the sessions of a replica write
+/* Writes of a replica's own.  An administrator can make a session writable, so the sessions of a replica write
  * into MARIA_OWN_DOMAIN, which no position counts.  That domain never reaches another node: it leaves the log
  * with the files that have it.  While the data may differ it stays, so that a restart does not forget it. */
 #include <errno.h>

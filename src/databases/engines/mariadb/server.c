@@ -118,7 +118,7 @@ static int write_init_file(const struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *account = maria_keeper_account_sql(in);
 	_cleanup_free_ char *text = xasprintf(
-		"set names utf8mb4, sql_log_bin = 0, sql_mode = '';\n%s"
+		"set session transaction read write;\nset names utf8mb4, sql_log_bin = 0, sql_mode = '';\n%s"
 		"begin not atomic for t in (select replace(table_schema, '`', '``') as db,"
 		" replace(table_name, '`', '``') as name from information_schema.tables where table_schema "
 		"not in"
