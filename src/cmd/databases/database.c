@@ -134,15 +134,16 @@ int database_check_removal(const struct cmdline *line, const struct objects *obj
 	struct database_view db;
 
 	FOR_ALL(rs, resources) {
-		const char *readers, *needed;
+		const char *readers, *needed, *role;
 
 		if (!*resource_prop(rs, "Role")->value || !database_find(objects, rs->name, &db))
 			continue;
 		readers = database_readers_group(&db);
-		needed = has_group(groups, rs->group)
-				 ? (has_group(groups, db.role_config->group) ? NULL : rs->group)
-			 : has_group(groups, readers) ? readers
-						      : NULL;
+		role = db.role_config->group;
+		if (has_group(groups, rs->group))
+			needed = has_group(groups, role) ? NULL : rs->group;
+		else
+			needed = has_group(groups, role) ? role : has_group(groups, readers) ? readers : NULL;
 		if (needed)
 			return refuse_removal(line, "delete resource group", needed, &db);
 	}
@@ -154,9 +155,15 @@ int database_check_resource_removal(const struct cmdline *line, const struct obj
 {
 	struct database_view db;
 
-	FOR_ALL(name, *names)
+	FOR_ALL(name, *names) {
+		const char *instances = stored_property(resource_config(objects, name), "Instances");
+
 		if (database_find(objects, name, &db) && !strlist_has(names, db.role_config->name))
 			return refuse_removal(line, "delete resource", name, &db);
+		if (database_find(objects, instances, &db) && streq(db.role_config->name, name) &&
+		    !strlist_has(names, instances))
+			return refuse_removal(line, "delete resource", name, &db);
+	}
 	return EXIT_OK;
 }
 

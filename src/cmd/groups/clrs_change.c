@@ -344,7 +344,7 @@ static int remove_each(const struct cmdline *line, const struct objects *objects
 	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
 
 	resources_sort(&all, true, names);
-	return requests_each(line, names, "resource_remove", "rs", NULL, "delete resource");
+	return database_check_resource_removal(line, objects, names) ?: requests_each(line, names, "resource_remove", "rs", NULL, "delete resource");
 }
 
 static int remove_forced(const struct cmdline *line, const struct objects *objects, struct strlist *names)
