@@ -65,9 +65,10 @@ bool path_is_local(const char *path)
 /* Below /var/lib: package managers, programs that a service may call, and what servers make anew. */
 static bool is_state_of_system(const char *path)
 {
-	static const char *const names[] = { "alternatives", "apt",	"dnf",	   "dpkg",    "rpm", "ucf",
-					     "logrotate",    "sss",	"sudo",	   "systemd", "cni", "nginx",
-					     "php/sessions", "postfix", "unbound", "varnish" };
+	static const char *const names[] = { "alternatives", "apt",	  "dnf", "dpkg",	 "rpm",
+					     "ucf",	     "logrotate", "sss", "sudo",	 "systemd",
+					     "cni",	     "nginx",	  "nfs", "php/sessions", "postfix",
+					     "unbound",	     "varnish" };
 	const char *below = text_after(path, "/var/lib/");
 
 	for (size_t i = 0; below && i < ARRAY_SIZE(names); i++)
