@@ -32,8 +32,9 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 *Upgrade*
 	The state of a major upgrade. Only *cluster database upgrade* sets it.
 
-*Empty_unlogged*
-	The adoption may empty unlogged tables that it cannot keep. Default: FALSE.
+*Empty_unlogged*, *Drop_slots*
+	A planned move of the primary, a restart or an upgrade may empty unlogged tables, or leave behind replication slots and the positions of subscriptions. Default: FALSE.
+	Empty_unlogged also lets an adoption empty them; the end of the adoption sets it back.
 
 *Durability*
 	AUTO, the default: as ALWAYS with three or more nodes, else as WHILE_POSSIBLE.

@@ -287,7 +287,7 @@ This is an operation; see *operation wait*. See /usr/share/doc/parhelion/databas
 Restarts the replicas one by one. Then one of them becomes the primary. The primary restarts on its own node instead if no replica is ready, or if that keeps
 what a switch would lose.
 @more database switch@
-First warns of what is not replicated, such as the rows of unlogged tables; *--dry-run* does so, too. Refuses a replica that is not ready, and says why.
+Refuses while it would lose unlogged rows or replication slots, unless the property Empty_unlogged or Drop_slots allows that. Refuses a replica that is not ready, and says why.
 A node that *check* has found unfit needs *--force*, unless the primary is unfit, too.
 @more operation wait@
 *database create*, *add-node*, *remove-node*, *recopy*, *restart*, *encrypt-replication*, *restore*, *upgrade*, *follow*, *promote* and *handover* begin an operation, which the cluster carries out, and watch it.

@@ -345,8 +345,8 @@ static int collect_steps(struct plan *p, const struct objects *objects)
 /* The steps of the operation see no database in a dry run. */
 static void print_start(const struct plan *p)
 {
-	bool empties =
-		cmdline_has(p->line, OPT_EMPTY_UNLOGGED) || database_line_sets(p->line, "Empty_unlogged=");
+	bool empties = cmdline_has(p->line, OPT_ADOPT) && (cmdline_has(p->line, OPT_EMPTY_UNLOGGED) ||
+							   database_line_sets(p->line, "Empty_unlogged="));
 	_cleanup_free_ char *reset = xasprintf("clresource set -p First_node= -p Adopt=FALSE%s",
 					       empties ? " -p Empty_unlogged=FALSE" : "");
 

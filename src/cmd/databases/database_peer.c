@@ -225,6 +225,21 @@ int cluster_database_follow(const struct cmdline *line)
 	return run_turn(line, &operation_follow, follow);
 }
 
+/* No slot follows to the peer. */
+static int need_no_loss(const struct turn *t)
+{
+	struct instance_report primary = holder(t);
+	_cleanup_free_ char *why = NULL;
+
+	primary.stays &= STAYS_UNLOGGED;
+	if (!primary.stays && primary.slots.n && strieq(property(t, "Drop_slots"), "FALSE")) {
+		primary.stays = STAYS_SLOTS;
+		text_printf(primary.left_behind, sizeof primary.left_behind, "its replication slots");
+	}
+	why = report_why_stays(&primary, t->name);
+	return why ? refuse(t, EXIT_STATE, "%s", why) : EXIT_OK;
+}
+
 static int begin_handover(const struct turn *t)
 {
 	const struct instance_report primary = holder(t);
@@ -258,7 +273,7 @@ static int hand_over(struct turn *t)
 		return refuse(t, EXIT_STATE,
 			      "its peer is no cluster of this kind; let that one follow anew, with "
 			      "Peer_user=parhelion_peer on both sides");
-	return need_link(t) ?: look_at_peer(t) ?: begin_handover(t);
+	return need_link(t) ?: need_no_loss(t) ?: look_at_peer(t) ?: begin_handover(t);
 }
 
 int cluster_database_handover(const struct cmdline *line)

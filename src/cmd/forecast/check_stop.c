@@ -8,6 +8,7 @@
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
 #include "cmd/forecast/simulate.h"
+#include "core/rgm/copies.h"
 #include "observe/events/status.h"
 #include "operations/cluster/busy.h"
 
@@ -21,6 +22,7 @@ static void verdict_done(struct stop_verdict *v)
 	strlist_done(&v->commits_wait);
 	strlist_done(&v->waits_for_disks);
 	strlist_done(&v->interrupted);
+	free((char *)v->loss);
 }
 
 static int read_nodes(const struct cmdline *line, const struct view *view, struct strlist *ret)
@@ -69,6 +71,7 @@ static void check_groups(struct simulate *f, nodeset stopped, struct stop_verdic
 	_cleanup_json_ json_t *json = NULL;
 	_cleanup_shape_ const struct forecast *result = NULL;
 
+	v->loss = rgm_why_primary_stays(simulation_rgm(simulate_simulation(f)), stopped);
 	FOR_EACH_NODE(id, stopped)
 		simulation_leave(simulate_simulation(f), id);
 	simulate_settle(f);
@@ -169,6 +172,8 @@ static void print_verdict(const struct status_reply *status, const struct stop_v
 		else
 			(void)printf("  No other node can take %s. For the reasons, run clrg explain %s.\n",
 				     group, group);
+	if (v->loss)
+		(void)printf("  The %s\n", v->loss);
 	FOR_ALL(work, v->interrupted)
 		(void)printf("  The stop would interrupt %s.\n", work);
 }
@@ -185,7 +190,7 @@ int check_stop_nodes(const struct cmdline *line)
 		r = judge(line, view.status, &v);
 	if (r != EXIT_OK)
 		return r;
-	v.may_stop = v.keeps_quorum && !v.waits_for_disks.n && !v.stranded.n;
+	v.may_stop = v.keeps_quorum && !v.waits_for_disks.n && !v.stranded.n && !v.loss;
 	if (cmdline_has(line, OPT_JSON)) {
 		_cleanup_json_ json_t *all = stop_verdict_json(&v);
 

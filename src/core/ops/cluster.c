@@ -17,6 +17,7 @@
 #include "core/ops/ops.h"
 #include "core/ops/votesteps.h"
 #include "core/rgm/bindings.h"
+#include "core/rgm/copies.h"
 #include "core/rgm/sites.h"
 
 /* ---- the table ---- */
@@ -369,6 +370,14 @@ static void need_no_bound_group(struct change *r, uint32_t id, bool only_running
 		change_refuse(r, SCHA_ERR_STATE, "%s", text);
 }
 
+static void need_no_loss(struct change *r, uint32_t id)
+{
+	_cleanup_free_ char *why = id && r->progress == CHANGE_NEW && r->op->ops ? rgm_why_primary_stays(r->op->ops->rgm, node_bit(id)) : NULL;
+
+	if (why)
+		change_refuse(r, SCHA_ERR_STATE, "%s", why);
+}
+
 void aim_node_remove(struct change *r, context *c, json_t *goal)
 {
 	uint32_t id = change_find_node(c, r->op->args.node);
@@ -657,6 +666,8 @@ void aim_node_set(struct change *r, context *c, json_t *goal)
 			check_private_name(r, c, id, value);
 		if (streq(name, "standby") && streq(value, "yes"))
 			need_no_bound_group(r, id, true);
+		if (streq(name, "standby") && *value)
+			need_no_loss(r, id);
 		if (streq(name, "site"))
 			check_site(r, c, value);
 		if ((streq(name, "globalzoneshares") || streq(name, "defaultpsetmin")) && *value)

@@ -101,6 +101,28 @@ static int need_data_there(struct op *op, const struct rgm_rg *group, const stru
 	return op_fail(op, SCHA_ERR_STATE, "%s", text);
 }
 
+/* No force overrides this, either. */
+static int need_no_loss(struct op *op, const struct rgm_rg *group, nodeset nodes)
+{
+	_cleanup_free_ char *why = nodes ? rg_why_primary_stays(group) : NULL;
+
+	return why ? op_fail(op, SCHA_ERR_STATE, "%s", why) : 0;
+}
+
+static int need_ready_replicas(struct op *op, const struct rgm_rg *group, nodeset nodes)
+{
+	FOR_EACH_NODE(id, nodes) {
+		_cleanup_free_ char *obstacle = rg_replica_obstacle(group, id);
+
+		if (obstacle)
+			return op_fail(op, SCHA_ERR_STATE,
+				       "the replica on %s is not ready (%s), so nothing was stopped; remove "
+				       "the cause, or switch with --force",
+				       rgm_node_name(group->rgm, id), obstacle);
+	}
+	return 0;
+}
+
 /* The node that serves gives its files to the others.  Its tool fails if a new node still has older ones. */
 static void share_files(struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u)
 {
@@ -132,10 +154,13 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, struct
 	_cleanup_list_ struct rg_list groups = rg_switched_along(rg);
 
 	FOR_ALL(group, groups)
-		if (!op->moves_disks && need_data_there(op, group, rg, nodes) < 0)
+		if (!op->moves_disks && (need_data_there(op, group, rg, nodes) < 0 ||
+					 need_no_loss(op, group, new_nodes(group, rg, nodes)) < 0))
 			return -EINVAL;
 	if (op->args.force || op->moves_disks)
 		return 0;
+	if (need_ready_replicas(op, rg, new_nodes(rg, rg, nodes)) < 0)
+		return -EINVAL;
 	FOR_ALL(group, groups)
 		FOR_EACH_NODE(id, new_nodes(group, rg, nodes) & rgm_hung_nodes(rg->rgm))
 			return refuse_hung_disk(op, group, id);

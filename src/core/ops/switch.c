@@ -2,6 +2,7 @@
 #include "core/ops/op.h"
 #include "core/cmm/cmm.h"
 #include "core/rgm/bindings.h"
+#include "core/rgm/copies.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
@@ -307,12 +308,14 @@ int start_evacuate(struct rgm *rgm, struct op *op, struct core_update *u)
 	_cleanup_free_ char *why = xasprintf("%s was %s by %s", name, yields ? "put on standby" : "evacuated", op->by);
 	int64_t seconds = MAX((int64_t)HOLD_LEAST_S, op->args.seconds);
 	const struct rgm_rg *staying = op->args.strict ? NULL : rg_bound_to(rgm, node, true);
-	_cleanup_free_ char *bound = staying ? binding_text(staying) : NULL;
+	_cleanup_free_ char *bound = staying ? binding_text(staying) : NULL, *loss = node ? rgm_why_primary_stays(rgm, node_bit(node)) : NULL;
 
 	if (!node)
 		return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration", name);
 	if (bound)
 		return op_fail(op, SCHA_ERR_STATE, BOUND_TO_NODE_TEXT, bound, yields ? "standby" : "evacuate");
+	if (loss)
+		return op_fail(op, SCHA_ERR_STATE, "%s", loss);
 	op_send(op, RGM_HOLD, &(struct rgm_hold) { .node = node, .until = rgm->now_ms + seconds * 1000, .yields = true, .why = why,
 						    .strict = op->args.strict, .op = op->id }, u);
 	return 0;

@@ -52,10 +52,43 @@ bool rg_lacks_replica(const struct rgm_rg *rg, uint32_t id)
 	return instances && !instance_is_ready(instances->all.on[id].values);
 }
 
+char *rg_replica_obstacle(const struct rgm_rg *rg, uint32_t id)
+{
+	const struct rgm_rs *instances = instances_of(rg);
+	const struct instance_report report = report_read(instances ? instances->all.on[id].values : NULL);
+
+	return report.ready == SAID_NO ? xstrdup(report.obstacle) : NULL;
+}
+
+char *rg_why_primary_stays(const struct rgm_rg *rg)
+{
+	const struct rgm_rs *instances = instances_of(rg);
+	uint32_t primary = nodeset_next(rg_nodes_in(rg, RG_MASK_ONLINE) & rgm_up_nodes(rg->rgm), 0);
+	struct instance_report report;
+
+	if (!instances || !primary)
+		return NULL;
+	report = report_read(instances->all.on[primary].values);
+	return report_why_stays(&report, instances->name);
+}
+
+char *rgm_why_primary_stays(const struct rgm *rgm, nodeset nodes)
+{
+	char *why = NULL;
+
+	deps_index(rgm);
+	for (size_t g = 0; g < rgm->rg_count && !why; g++)
+		if (rg_nodes_in(rgm->rgs[g], RG_MASK_ONLINE) & nodes)
+			why = rg_why_primary_stays(rgm->rgs[g]);
+	return why;
+}
+
 /* A database that follows another cluster has no commits of its own. */
 static bool always_waits(const struct rgm_rg *role, const struct rgm_rs *instances)
 {
-	return instances && strieq(durability_in_force(rs_prop(instances, "Durability") ?: "", role->node_count), "ALWAYS") &&
+	return instances &&
+	       strieq(durability_in_force(rs_prop(instances, "Durability") ?: "", role->node_count),
+		      "ALWAYS") &&
 	       !strieq(rs_prop(instances, "Follows") ?: "", "TRUE");
 }
 

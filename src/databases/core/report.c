@@ -14,6 +14,7 @@ static const char *const said[] = { "", "no", "yes", "unknown", NULL };
 static const char *const readers[] = { "", "no", "yes", "last", NULL };
 static const char *const links[] = { "", "streaming", "absent", NULL };
 static const char *const archives[] = { "", "ok", "off", "failing", "unknown", "foreign", NULL };
+static const char *const stay_causes[] = { "", "unlogged", "slots", "both", NULL };
 static const char *const tasks[] = { "", "backup", "restore", NULL };
 static const char *const tls_states[] = { "", "needs_restart", "offered", "required", NULL };
 static const char *const steps[] = { "",	"serving", "stopping", "stopped", "converting", "converted",
@@ -59,6 +60,7 @@ static const struct member {
 	{ MEMBER(certificate), URGENCY_NOW, expiry_state_names },
 	{ MEMBER(certificate_until), URGENCY_NOW },
 	{ MEMBER(restart_keeps), URGENCY_NOW, yes },
+	{ MEMBER(stays), URGENCY_NOW, stay_causes },
 	{ MEMBER(follower), URGENCY_NOW, links },
 	{ MEMBER(slots), URGENCY_NOW },
 	{ MEMBER(slots_unsafe), URGENCY_NOW },
@@ -212,6 +214,17 @@ const char *durability_in_force(const char *value, size_t nodes)
 bool tls_is_auto(const char *value)
 {
 	return strieq(value, "AUTO");
+}
+
+char *report_why_stays(const struct instance_report *report, const char *database)
+{
+	if (!report->stays)
+		return NULL;
+	return xasprintf(
+		"database %1$s would lose %2$s; to give that up, run: cluster database set%3$s%4$s %1$s",
+		database, report->left_behind,
+		report->stays & STAYS_UNLOGGED ? " -p Empty_unlogged=TRUE" : "",
+		report->stays & STAYS_SLOTS ? " -p Drop_slots=TRUE" : "");
 }
 
 bool report_has_copy(const struct instance_report *report)

@@ -33,6 +33,8 @@ enum archive_state {
 	ARCHIVE_UNKNOWN,
 	ARCHIVE_FOREIGN
 };
+/* Why no planned move of the primary may happen.  The first two are bits. */
+enum stays { STAYS_NOT, STAYS_UNLOGGED, STAYS_SLOTS, STAYS_BOTH };
 enum backup_task { TASK_NONE, TASK_BACKUP, TASK_RESTORE };
 
 /* How far a server has come with the property Replication_tls. */
@@ -86,6 +88,7 @@ struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): gr
 	enum said protected;
 	struct figure loss_bytes;
 	bool always_waits, restart_keeps;
+	enum stays stays;
 	char left_behind[REPORT_TEXT_BYTES], at_risk[REPORT_TEXT_BYTES];
 	enum peer_link peer, follower;
 	int64_t peer_lost_at;
@@ -124,4 +127,6 @@ enum tls_state tls_state_of_property(const char *value); /* AUTO promises nothin
 /* What the property Durability means for so many nodes of the role: ALWAYS, WHILE_POSSIBLE or ASYNC. */
 const char *durability_in_force(const char *value, size_t nodes);
 bool tls_is_auto(const char *value);
+/* Cause and cure, of a primary with `stays`; else NULL.  Caller frees. */
+char *report_why_stays(const struct instance_report *report, const char *database);
 bool report_has_copy(const struct instance_report *report);

@@ -250,6 +250,7 @@ static void report_any(const struct keeper *k, const struct findings *found, str
 	SET_TEXT(report->at_risk, found->at_risk);
 	SET_TEXT(report->access, found->access);
 	report->restart_keeps = *found->left_behind && found->restart_keeps;
+	report->stays = found->loses & k->view.keeps;
 	if (!k->role.record.term)
 		SET_TEXT(report->copy, data_copy_name(k));
 	if (k->stance.leads)

@@ -32,7 +32,8 @@ static void read_properties(struct instances_view *view, const struct get_resour
 	const char *wait_for = text(rs, "Wait_for");
 
 	view->generation = rs->seq;
-	text_printf(view->durability_property, sizeof view->durability_property, "%s", text(rs, "Durability"));
+	text_printf(view->durability_property, sizeof view->durability_property, "%s",
+		    text(rs, "Durability"));
 	view->wait_for = strieq(wait_for, "OWN_SITE")	       ? WAIT_FOR_OWN_SITE
 			 : strieq(wait_for, "ENOUGH_REPLICAS") ? WAIT_FOR_ENOUGH_REPLICAS
 							       : WAIT_FOR_ONE_REPLICA;
@@ -40,6 +41,8 @@ static void read_properties(struct instances_view *view, const struct get_resour
 	view->max_loss = number(rs, "Max_loss") << 20;
 	view->max_reader_lag = number(rs, "Max_reader_lag") << 20;
 	view->tls_is_auto = tls_is_auto(text(rs, "Replication_tls"));
+	view->keeps = (strieq(text(rs, "Empty_unlogged"), "FALSE") ? STAYS_UNLOGGED : 0) |
+		      (strieq(text(rs, "Drop_slots"), "FALSE") ? STAYS_SLOTS : 0);
 	view->has_first = *text(rs, "First_node");
 	view->first = id_of(names, text(rs, "First_node"));
 	view->adopts = strieq(text(rs, "Adopt"), "TRUE");
@@ -118,7 +121,10 @@ void role_view_read(struct role_view *view, const struct get_resource_reply *rol
 
 void view_settle_durability(struct instances_view *view, const struct role_view *role)
 {
-	const char *value = durability_in_force(view->durability_property, (size_t)__builtin_popcountll(role->nodes));
+	const char *value =
+		durability_in_force(view->durability_property, (size_t)__builtin_popcountll(role->nodes));
 
-	view->durability = strieq(value, "ALWAYS") ? DURABILITY_ALWAYS : strieq(value, "ASYNC") ? DURABILITY_ASYNC : DURABILITY_WHILE_POSSIBLE;
+	view->durability = strieq(value, "ALWAYS")  ? DURABILITY_ALWAYS
+			   : strieq(value, "ASYNC") ? DURABILITY_ASYNC
+						    : DURABILITY_WHILE_POSSIBLE;
 }

@@ -14,6 +14,7 @@ struct instances_view {
 	int64_t replica_timeout_ms;
 	uint64_t max_loss, max_reader_lag; /* bytes */
 	bool tls_is_auto;
+	enum stays keeps; /* what the user has not given up */
 	bool has_first, adopts;
 	uint32_t first; /* the node that brings the data */
 	bool follows, has_peer, encrypts;
@@ -38,10 +39,10 @@ struct role_view {
 		int64_t serial, term; /* 0: there has been no election */
 		uint32_t holder;
 		struct ack_set set;
-		bool has_strangers; /* members that are no nodes any more */
+		bool has_strangers;	      /* members that are no nodes any more */
 		bool forced, began_with_loss; /* some term; this one */
-		uint64_t major, minor; /* the answer of the winner */
-		int64_t end_term;      /* its holder has answered with `end` afterwards; 0: none has */
+		uint64_t major, minor;	      /* the answer of the winner */
+		int64_t end_term;	      /* its holder has answered with `end` afterwards; 0: none has */
 		struct answered end;
 	} record;
 };

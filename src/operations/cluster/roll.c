@@ -135,6 +135,8 @@ static enum step_result judge_stop(struct runner *r, const char *node)
 			r, SCHA_ERR_STATE,
 			"without %s the cluster would wait for the system disk of %s; see cluster status",
 			node, verdict->waits_for_disks.v[0]);
+	if (*verdict->loss)
+		return runner_fail(r, SCHA_ERR_STATE, "without %s, %s", node, verdict->loss);
 	FOR_ALL(group, verdict->stranded)
 		if (!roll_stops(r, FIND(r->scene->status->groups, name, group) ?: &no_group_status, node))
 			return runner_fail(

@@ -23,7 +23,8 @@ enum step_result create_end_adoption(struct runner *r)
 	if (!*database_value(&r->db, "First_node"))
 		return STEP_DONE;
 	properties = ju_pack("{ss,ss}", "First_node", "", "Adopt", "FALSE");
-	if (strieq(database_value(&r->db, "Empty_unlogged"), "TRUE"))
+	if (strieq(database_value(&r->db, "Adopt"), "TRUE") &&
+	    strieq(database_value(&r->db, "Empty_unlogged"), "TRUE"))
 		ju_set_str(properties, "Empty_unlogged", "FALSE");
 	return runner_set(r, r->db.config->name, properties, true);
 }

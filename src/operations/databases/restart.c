@@ -12,7 +12,7 @@ void warn_of_loss(struct runner *r, const char *by)
 {
 	const struct instance_report primary = database_report(&r->db, r->db.primary);
 
-	if (*primary.left_behind)
+	if (*primary.left_behind && !primary.stays)
 		runner_note(r, "Warning: by a %s, database %s would lose %s", by, r->db.config->name,
 			    primary.left_behind);
 }
@@ -42,20 +42,30 @@ static enum step_result restart_in_turn(struct runner *r, bool all)
 	return result;
 }
 
+static enum step_result need_no_loss(struct runner *r)
+{
+	const struct instance_report primary = database_report(&r->db, r->db.primary);
+	_cleanup_free_ char *why = report_why_stays(&primary, r->db.config->name);
+
+	return (primary.stays & STAYS_UNLOGGED) && !primary.restart_keeps
+		       ? runner_fail(r, SCHA_ERR_STATE, "%s", why)
+		       : STEP_DONE;
+}
+
 static enum step_result restart_replicas(struct runner *r)
 {
-	return restart_in_turn(r, true);
+	return need_no_loss(r) ?: restart_in_turn(r, true);
 }
 
 /* The primary restarts when it gives up its role. */
 enum step_result restart_choose_primary(struct runner *r)
 {
 	const struct instance_report primary = database_report(&r->db, r->db.primary);
-	bool stays = *primary.left_behind && primary.restart_keeps;
+	bool stays = primary.stays || (*primary.left_behind && primary.restart_keeps);
 	const char *next = NULL;
 	enum step_result result = runner_await(r, r->scene->now_ms - r->memory->began_ms >= PROBE_ROUND_MS);
 
-	result = result ?: await_primary(r) ?: runner_best_replica(r, &next);
+	result = result ?: await_primary(r) ?: need_no_loss(r) ?: runner_best_replica(r, &next);
 	if (result)
 		return result;
 	if (stays)

@@ -90,7 +90,8 @@ static void find_unlogged(struct instance *in, PGconn **conn, struct findings *r
 		_cleanup_(unlogged_done) struct unlogged unlogged = { 0 };
 
 		unlogged_find(in, &unlogged);
-		last = (struct findings){ .restart_keeps = !unlogged.has_gist };
+		last = (struct findings){ .restart_keeps = !unlogged.has_gist,
+					  .loses = unlogged.databases.n ? STAYS_UNLOGGED : STAYS_NOT };
 		for (size_t i = 0; i < MIN(unlogged.databases.n, (size_t)DATABASES_NAMED); i++)
 			name_unlogged(in, conn, unlogged.databases.v[i], &last);
 		if (unlogged.databases.n > DATABASES_NAMED)

@@ -122,8 +122,10 @@ static void name_trouble(const struct look *l, const struct slot *slot, bool saf
 			    slot->name);
 		return;
 	}
-	if (!safe)
+	if (!safe) {
 		finding_add(ret->left_behind, "the replication slot %s", slot->name);
+		ret->loses |= STAYS_SLOTS;
+	}
 	if (!slot_check_room(l->in, l->own, slot, ret) && !slot->active && slot->extended)
 		slot_name_unused(slot, ret);
 }

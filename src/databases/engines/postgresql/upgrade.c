@@ -84,8 +84,14 @@ static int run_script(const struct instance *in, const struct major_upgrade *u, 
 	r = r ?: instance_run(in, (const char *const *)argv.v, &said, err);
 	strlist_split(&lines, said ?: "", "\n");
 	FOR_ALL(line, lines) {
-		if (text_after(line, "note: "))
-			ju_push(ju_arr(output, "notes"), ju_string(text_after(line, "note: ")));
+		const char *loss = text_after(line, "loss: "), *note = loss ?: text_after(line, "note: ");
+
+		if (loss && !method_bool(in->m, "Drop_slots", true))
+			return err_set(err, -EINVAL,
+				       "%s; to give that up, run: cluster database set -p Drop_slots=TRUE %s",
+				       loss, in->m->rs);
+		if (note)
+			ju_push(ju_arr(output, "notes"), ju_string(note));
 		else if (streq(line, "room: yes"))
 			ju_set_bool(output, "room", true);
 		else if (!text_after(why, "error: "))
@@ -111,11 +117,11 @@ static int check_unlogged(const struct instance *in, struct err *err)
 	_cleanup_(unlogged_done) struct unlogged unlogged = { 0 };
 
 	unlogged_find(in, &unlogged);
-	if (unlogged.has_gist && unlogged.has_rows)
+	if (unlogged.has_gist && unlogged.has_rows && !method_bool(in->m, "Empty_unlogged", false))
 		return err_set(
 			err, -EINVAL,
 			"the upgrade would empty all unlogged tables, because one has a GiST index; make "
-			"that one logged, or drop the index");
+			"that one logged, or set Empty_unlogged=TRUE");
 	return 0;
 }
 
