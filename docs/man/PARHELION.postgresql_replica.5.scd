@@ -91,7 +91,8 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	Whether the database is a read-only copy of its peer, and the state of a handover. *cluster database follow*, *handover* and *promote* set them.
 
 *Clients*
-	Networks whose users may log in with a password, after the access rules: 10.0.0.0/8, samenet, all. Default: samenet.
+	Networks whose users may log in with a password, after the access rules: 10.0.0.0/8, samenet, all. Default: empty; a new pg_hba.conf then admits samenet.
+	An upgrade of the cluster sets unedited, which means samenet while the rules for TCP are those of initdb.
 
 *Pooler*
 	The resource of the type *PARHELION.pooler*(5). The servers then admit each user with a password from the private addresses of the nodes.

@@ -224,11 +224,17 @@ static int make_instances_group(struct plan *p)
 	return make_group(p, &words, p->instances_group);
 }
 
-/* An adopted or restored pg_hba.conf says who may log in. */
+static bool names_no_clients(const struct plan *p)
+{
+	return !p->engine->lacks.access_rules && !p->access && !database_line_sets(p->line, "Clients=");
+}
+
+/* An adopted, restored or copied pg_hba.conf says who may log in. */
 static bool leaves_clients_to_data(const struct plan *p)
 {
-	return (cmdline_has(p->line, OPT_ADOPT) || cmdline_has(p->line, OPT_FROM_BACKUPS)) &&
-	       !p->engine->lacks.access_rules && !p->access && !database_line_sets(p->line, "Clients=");
+	return (cmdline_has(p->line, OPT_ADOPT) || cmdline_has(p->line, OPT_FROM_BACKUPS) ||
+		cmdline_has(p->line, OPT_PEER)) &&
+	       names_no_clients(p);
 }
 
 /* Caller frees. */
@@ -420,11 +426,10 @@ static void print_ready(const struct plan *p, const struct objects *now, const s
 			"Only its own pg_hba.conf says who may log in.  To admit the networks of the nodes: "
 			"cluster database set -p Clients=samenet %s\n",
 			p->name);
-	else if ((!address || cmdline_has(p->line, OPT_ROUTED)) &&
-		 streq(resource_prop(db->config, "Clients")->value, "samenet"))
+	else if ((!address || cmdline_has(p->line, OPT_ROUTED)) && names_no_clients(p))
 		(void)printf("Each node admits only clients of its own subnets.  To admit other IPv4 or IPv6 "
 			     "networks: "
-			     "cluster database set -p Clients=samenet,NETWORK/PREFIX %s\n",
+			     "cluster database set -p Clients=NETWORK/PREFIX %s\n",
 			     p->name);
 	database_print_connection_strings(now, db);
 }

@@ -102,6 +102,9 @@ static void database_defaults(const struct resource *r)
 		replace_default(r, "ext.Wait_for", (struct old_default){ "ONE_REPLICA", "ENOUGH_REPLICAS" });
 	if (is_instance)
 		replace_default(r, "ext.Durability", (struct old_default){ "WHILE_POSSIBLE", NULL });
+	/* No table tells whether the user has written rules.  The keeper looks. */
+	if (has_type(r, "PARHELION.postgresql_replica"))
+		replace_default(r, "ext.Clients", (struct old_default){ "samenet", "unedited" });
 	/* No table tells whether the servers can do TLS.  With today's default their keeper finds out. */
 	if (is_instance)
 		replace_default(r, "ext.Replication_tls", (struct old_default){ "OFF", NULL });

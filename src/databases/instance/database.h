@@ -170,6 +170,7 @@ void instance_done(struct instance *in);
 int instance_derive(const struct instance *in, const char *what, char ret[static DERIVED_BYTES],
 		    struct err *err);
 int instance_derive_secret(struct instance *in, struct err *err);
+bool instance_is_unset(const struct instance *in, const char *property); /* it has the default of the type */
 int instance_load_nodes(struct instance *in, struct err *err);
 uint32_t instance_node(const struct instance *in, const char *name);   /* 0: unknown */
 char *instance_host(const struct instance *in, uint32_t node);	       /* for replication; caller frees */
@@ -226,7 +227,6 @@ void instance_hide_secrets(const struct instance *in, char **text);
 
 enum tls_state instance_tls(const struct instance *in); /* what the property asks for */
 void instance_choose_tls(struct instance *in);		/* sets offers_tls */
-bool instance_tls_is_unset(const struct instance *in);	/* the property has the default of the type */
 struct instance_report instance_report_of(const struct instance *in, uint32_t node); /* as published */
 /* obstacle: a setting with which the engine cannot have TLS, or NULL. */
 int instance_validate_tls(const struct instance *in, const char *obstacle, struct err *err);

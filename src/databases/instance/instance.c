@@ -111,6 +111,16 @@ void instance_done(struct instance *in)
 	free(in->log_path);
 }
 
+bool instance_is_unset(const struct instance *in, const char *property)
+{
+	_cleanup_free_ char *name = xasprintf("rgm_rg_%s", in->m->resource->group);
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
+
+	return ASK_READ("GetTable", ju_pack("{ss}", "table", name), get_table_reply, &table, NULL) ==
+		       SCHA_ERR_NOERR &&
+	       !ju_strf(table->data, NULL, "rs.%s.ext.%s", in->m->rs, property);
+}
+
 uint32_t instance_node(const struct instance *in, const char *name)
 {
 	for (uint32_t id = 1; id <= NODE_ID_MAX; id++)

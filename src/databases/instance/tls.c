@@ -1,7 +1,6 @@
 /* The property Replication_tls.  All servers must offer TLS before any replica insists on it. */
 #include <errno.h>
 
-#include "api/lib/ask.h"
 #include "databases/instance/database.h"
 
 enum tls_state instance_tls(const struct instance *in)
@@ -14,16 +13,6 @@ enum tls_state instance_tls(const struct instance *in)
 void instance_choose_tls(struct instance *in)
 {
 	in->offers_tls = tls_is_auto(method_str(in->m, "Replication_tls", "")) && in->db->can_offer_tls(in);
-}
-
-bool instance_tls_is_unset(const struct instance *in)
-{
-	_cleanup_free_ char *name = xasprintf("rgm_rg_%s", in->m->resource->group);
-	_cleanup_shape_ const struct get_table_reply *table = NULL;
-
-	return ASK_READ("GetTable", ju_pack("{ss}", "table", name), get_table_reply, &table, NULL) ==
-		       SCHA_ERR_NOERR &&
-	       !ju_strf(table->data, NULL, "rs.%s.ext.Replication_tls", in->m->rs);
 }
 
 struct instance_report instance_report_of(const struct instance *in, uint32_t node)

@@ -27,7 +27,8 @@ static int make_certificates(const struct instance *in, struct err *err)
 	_cleanup_free_ char *host = instance_common_host(in, in->self);
 	_cleanup_free_ char *detour = instance_detour(in, in->self) ?: xstrdup("");
 
-	if (made.own && streq(made.secret, in->secret) && streq(made.host, host) && streq(made.detour, detour))
+	if (made.own && streq(made.secret, in->secret) && streq(made.host, host) &&
+	    streq(made.detour, detour))
 		return 0;
 	free(TAKE_PTR(made.authority));
 	free(TAKE_PTR(made.own));
@@ -146,7 +147,8 @@ bool maria_can_offer_tls(const struct instance *in)
  * need a restart of the server. */
 static bool starts_with_tls(const struct instance *in)
 {
-	return instance_tls(in) != TLS_OFF || (instance_tls_is_unset(in) && maria_can_offer_tls(in));
+	return instance_tls(in) != TLS_OFF ||
+	       (instance_is_unset(in, "Replication_tls") && maria_can_offer_tls(in));
 }
 
 int maria_add_tls_settings(struct instance *in, struct strlist *argv, struct err *err)

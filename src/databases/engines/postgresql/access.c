@@ -75,7 +75,10 @@ static char *with_clients(const struct instance *in, const char *rules)
 		method_list(in->m, "Clients", &clients);
 	buf_puts(&text, rules ?: "");
 	FOR_ALL(network, clients)
-		buf_printf(&text, "host all all %s scram-sha-256\n", network);
+		if (!streq(network, "unedited"))
+			buf_printf(&text, "host all all %s scram-sha-256\n", network);
+		else if (hba_is_unedited(rules))
+			buf_puts(&text, "host all all samenet scram-sha-256\n");
 	return buf_take(&text);
 }
 

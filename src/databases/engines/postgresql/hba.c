@@ -84,6 +84,26 @@ bool hba_has_secret(const char *rule)
 	return strcasestr(rule, "ldapbindpass") || strcasestr(rule, "radiussecret");
 }
 
+bool hba_is_unedited(const char *text)
+{
+	constexpr size_t rules_of_initdb = 4;
+	_cleanup_(hba_line_done) struct hba_line line = { 0 };
+	size_t count = 0;
+
+	while (hba_line_next(&text, false, &line)) {
+		char *const *word = line.words.v;
+
+		if (!line.words.n || streq(word[0], "local"))
+			continue;
+		if (line.words.n != 5 || !streq(word[0], "host") ||
+		    !text_has_word("all replication", " ", word[1]) || !streq(word[2], "all") ||
+		    !text_has_word("127.0.0.1/32 ::1/128", " ", word[3]))
+			return false;
+		count++;
+	}
+	return count == rules_of_initdb;
+}
+
 static int add_rule(struct buf *value, const struct hba_line *line, struct err *err)
 {
 	_cleanup_free_ char *rule = hba_format(&line->words), *plain = plain_text(rule);

@@ -21,6 +21,7 @@ void hba_line_done(struct hba_line *line);
 char *hba_format(const struct strlist *words); /* with single blanks; caller frees */
 char *hba_unquote(const char *word);	       /* also without its comma; caller frees */
 bool hba_has_secret(const char *rule);
+bool hba_is_unedited(const char *text); /* its rules for TCP are those of initdb */
 
 /* The property Access_rules has the rules without comments, separated by ";".  A backslash protects the next
  * character.  -EINVAL: there is no rule, or one that a property must not have.  The caller frees. */

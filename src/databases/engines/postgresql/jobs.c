@@ -36,7 +36,10 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 	} else if (job == JOB_REWIND && pg_read_control(in).timeline != with->own.major) {
 		return err_set(err, -ENOTSUP,
 			       "pg_rewind would miss the last timeline, which has no checkpoint");
-	} else if (job != JOB_CREATE) {
+	} else if (job == JOB_CREATE) {
+		if (instance_is_unset(in, "Clients"))
+			strlist_add(&argv, "samenet");
+	} else {
 		strlist_take(&argv, pg_conninfo(in, primary, PG_JOB_PASSWORD, ":copy"));
 		strlist_take(&argv, xasprintf("%s/postgresql.conf", in->run_dir));
 		if (primary == PEER)

@@ -168,7 +168,7 @@ static int check_libraries(const struct instance *in, struct err *err)
 
 static bool is_network(const char *text)
 {
-	static const char *const words[] = { "samehost", "samenet", "all" };
+	static const char *const words[] = { "samehost", "samenet", "all", "unedited" };
 	_cleanup_free_ char *address = xstrndup(text, strcspn(text, "/"));
 	bool six = strchr(text, ':');
 	struct in6_addr unused;
@@ -221,7 +221,8 @@ static int check_rules(const struct instance *in, struct strlist *cautions, stru
 		return err_set(err, -EINVAL,
 			       "Access_rules has a password, and every user can read a property; put that "
 			       "option into a file on each node, and write @/PATH/OF/FILE in its place");
-	if (*clients && ((changes && *value) || (in->m->create && pg_adopts_here(in))))
+	if (*clients && !streq(clients, "unedited") &&
+	    ((changes && *value) || (in->m->create && pg_adopts_here(in))))
 		strlist_take(cautions, xasprintf("after the access rules, Clients=%s admits all users by "
 						 "password; -p Clients= ends that",
 						 clients));
