@@ -95,7 +95,7 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	An upgrade of the cluster sets unedited, which means samenet while the rules for TCP are those of initdb.
 
 *Pooler*
-	The resource of the type *PARHELION.pooler*(5). The servers then admit each user with a password from the private addresses of the nodes.
+	The resource of the type *PARHELION.pooler*(5). The servers then admit the users that the access rules name, by password, also from the private addresses of the nodes.
 	*cluster database set --pooler* and *--no-pooler* set it. Default: empty.
 
 *Access_rules*

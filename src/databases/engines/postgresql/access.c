@@ -15,8 +15,7 @@
 #include "databases/engines/postgresql/pooler.h"
 #include "databases/engines/postgresql/rules.h"
 
-#define OWN_LINES (6 + PEER_HBA_LINES)
-#define RETRY_MS  30000 /* a rule may be refused only because a host name does not resolve now */
+#define RETRY_MS 30000 /* a rule may be refused only because a host name does not resolve now */
 
 /* Each text has rules of the user; NULL: none.  They outlast a server. */
 static struct {
@@ -25,6 +24,7 @@ static struct {
 	char *tried;	/* the last ones that a server was started with before it had checked them */
 	char *refused, *refusal;
 	size_t refused_index;
+	size_t own_lines; /* before the rules of the user, in the last file */
 	int64_t retry_ms;
 } known;
 
@@ -86,15 +86,18 @@ static char *with_clients(const struct instance *in, const char *rules)
 static int write_file(const struct instance *in, const char *rules, struct err *err)
 {
 	_cleanup_free_ char *theirs = with_clients(in, rules), *of_peer = peer_access_rules(in);
-	_cleanup_free_ char *of_pooler = rules ? pooler_server_rule(in) : NULL;
+	_cleanup_free_ char *of_pooler = pooler_server_rules(in, theirs);
 	_cleanup_free_ char *text =
 		xasprintf("# Written by the cluster.  To change the rules: cluster database set --access\n"
 			  "local postgres \"%s\" peer\n"
 			  "%s replication,postgres " REPLICATION_USER " all scram-sha-256\n"
 			  "local all " REPLICATION_USER " reject\n"
-			  "host all,replication " REPLICATION_USER " all reject\n%s%s\n%s",
-			  in->user, pg_tls_rule_type(in), of_peer, of_pooler ?: "# No pooler.", theirs);
+			  "host all,replication " REPLICATION_USER " all reject\n%s%s%s",
+			  in->user, pg_tls_rule_type(in), of_peer, of_pooler, theirs);
 
+	known.own_lines = 0;
+	for (size_t i = 0, end = strlen(text) - strlen(theirs); i < end; i++)
+		known.own_lines += text[i] == '\n';
 	return instance_write(in, "pg_hba.conf", text, err);
 }
 
@@ -126,11 +129,14 @@ int pg_write_access(struct instance *in, struct err *err)
 /* The view shows the file, not the rules in force.  A rule that has an error and a type is only useless. */
 static int try_rules(struct instance *in, const char *rules, struct err *err)
 {
-	static const char sql[] =
-		"select line_number, error from pg_hba_file_rules where type is null order by 1 limit 1";
 	_cleanup_rows_ PGresult *row = NULL;
-	int r = MIN(write_file(in, rules, err), 0) ?: pg_ask(in, sql, &row, err);
+	int r = MIN(write_file(in, rules, err), 0);
+	_cleanup_free_ char *sql =
+		xasprintf("select line_number, error from pg_hba_file_rules where type is null"
+			  " order by line_number <= %zu, 1 limit 1",
+			  known.own_lines);
 
+	r = r ?: pg_ask(in, sql, &row, err);
 	if (r < 0)
 		return err_prefix(err, r, "the server cannot check the new ones");
 	remember(&known.refused, PQntuples(row) ? rules : NULL);
@@ -138,7 +144,7 @@ static int try_rules(struct instance *in, const char *rules, struct err *err)
 		save_good(in, rules);
 		return 0;
 	}
-	known.refused_index = strtoul(PQgetvalue(row, 0, 0), NULL, 10) - OWN_LINES - 1;
+	known.refused_index = strtoul(PQgetvalue(row, 0, 0), NULL, 10) - known.own_lines - 1;
 	remember(&known.refusal, PQgetvalue(row, 0, 1));
 	known.retry_ms = monotonic_ms() + RETRY_MS;
 	return 0;

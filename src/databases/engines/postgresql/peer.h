@@ -3,7 +3,6 @@
 #include "databases/engines/postgresql/pg.h"
 
 #define PEER_HOSTS_MAX 16
-#define PEER_HBA_LINES 3
 #define PEER_ANSWER_MS 5000
 
 /* ---- peer_link.c ---- */
@@ -20,7 +19,7 @@ char *peer_password_digest(const struct instance *in); /* "": none; caller frees
 /* Lines of postgresql.conf: those that the user's file may change, and the others. */
 int peer_add_defaults(const struct instance *in, struct buf *text, struct err *err);
 void peer_add_settings(const struct instance *in, struct buf *text);
-char *peer_access_rules(const struct instance *in); /* PEER_HBA_LINES lines; caller frees */
+char *peer_access_rules(const struct instance *in); /* caller frees */
 int peer_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err);
 
 /* ---- peer_fitness.c ---- */

@@ -114,19 +114,41 @@ void peer_add_settings(const struct instance *in, struct buf *text)
 		   offer.ticket, offer.major, offer.minor, offer.next_major);
 }
 
-/* The method md5 takes both kinds of stored passwords. */
+/* Where the connections of the other nodes come from.  On a public network that is not known. */
+static void list_node_networks(const struct instance *in, struct strlist *ret)
+{
+	_cleanup_free_ char *own = instance_private_host(in, in->self);
+
+	if (!own || !strieq(method_str(in->m, "Network", ""), "INTERCONNECT")) {
+		strlist_add(ret, "all");
+		return;
+	}
+	strlist_take(ret, xasprintf("%.*s.0.0/16", (int)(strchr(strchr(own, '.') + 1, '.') - own), own));
+	for (uint32_t id = 1; id <= NODE_ID_MAX; id++) {
+		_cleanup_free_ char *detour = in->names[id] ? instance_detour(in, id) : NULL;
+
+		if (detour)
+			strlist_take(ret, xasprintf("%s/%d", detour, strchr(detour, ':') ? 128 : 32));
+	}
+}
+
+/* The user of a foreign server is not ours, so only the nodes may use it.  The method md5 takes both kinds of
+ * stored passwords. */
 char *peer_access_rules(const struct instance *in)
 {
-	_cleanup_free_ char *admission =
-		peer_is_cluster(in) ? xstrdup("hostssl replication,postgres " PEER_USER " all scram-sha-256")
-		: method_bool(in->m, "Follows", false)
-			? xasprintf("%s replication,postgres \"%s\" all md5", pg_tls_rule_type(in),
-				    method_str(in->m, "Peer_user", ""))
-			: xstrdup("# There is no peer.");
+	_cleanup_(strlist_done) struct strlist networks = { 0 };
+	struct buf text = { 0 };
 
-	return xasprintf("%s\nlocal all,replication " PEER_USER " reject\nhost all,replication " PEER_USER
-			 " all reject\n",
-			 admission);
+	if (peer_is_cluster(in))
+		buf_puts(&text, "hostssl replication,postgres " PEER_USER " all scram-sha-256\n");
+	else if (method_bool(in->m, "Follows", false))
+		list_node_networks(in, &networks);
+	FOR_ALL(network, networks)
+		buf_printf(&text, "%s replication,postgres \"%s\" %s md5\n", pg_tls_rule_type(in),
+			   method_str(in->m, "Peer_user", ""), network);
+	buf_puts(&text, "local all,replication " PEER_USER " reject\nhost all,replication " PEER_USER
+			" all reject\n");
+	return buf_take(&text);
 }
 
 /* PEER_USER gets the rights of REPLICATION_USER, whose place it takes when the database follows. */

@@ -11,8 +11,8 @@
 
 /* Where its connections come from; NULL: there is no pooler.  Caller frees. */
 char *pooler_network(const struct instance *in);
-/* The rule of pg_hba.conf that admits the pooler; NULL: none.  Caller frees. */
-char *pooler_server_rule(const struct instance *in);
+/* The lines of pg_hba.conf that admit the pooler, for these rules of the user.  Caller frees. */
+char *pooler_server_rules(const struct instance *in, const char *rules);
 /* Stores the rules in force where the pooler can read them. */
 int pooler_offer_rules(const struct instance *in, const char *rules, struct err *err);
 int pooler_maintain(struct instance *in, struct findings *ret, struct err *err); /* of a primary */

@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "base/shapes/pooler.h"
 #include "databases/engines/postgresql/pooler.h"
+#include "databases/engines/postgresql/pooler_rules.h"
 
 #define RULES_SUFFIX ".pooler" /* after the name of pg_hba.conf */
 #define FUNCTION     POOLER_SCHEMA ".access(text)"
@@ -57,11 +58,14 @@ char *pooler_network(const struct instance *in)
 	return own ? xasprintf("%.*s.0/24", (int)(strrchr(own, '.') - own), own) : NULL;
 }
 
-char *pooler_server_rule(const struct instance *in)
+char *pooler_server_rules(const struct instance *in, const char *rules)
 {
+	const char *type = pg_tls_rule_type(in);
 	_cleanup_free_ char *network = pooler_network(in);
+	_cleanup_free_ char *of_users = network ? pooler_rules_of_server(rules, type, network) : NULL;
 
-	return network ? xasprintf("%s all all %s md5", pg_tls_rule_type(in), network) : NULL;
+	return network ? xasprintf("%s postgres " POOLER_PROBE_USER " %s md5\n%s", type, network, of_users)
+		       : xstrdup("");
 }
 
 /* ---- who may log in ---- */

@@ -307,6 +307,43 @@ char *pooler_hba_file(const struct pooler_access *access, struct strlist *ret_un
 	return buf_take(&text);
 }
 
+static bool is_for_loopback(const struct rule *rule)
+{
+	return rule->networks.n == 1 &&
+	       (text_after(rule->networks.v[0], "127.") || streq(rule->networks.v[0], "::1/128"));
+}
+
+static bool rejects_all_clients(const struct rule *rule)
+{
+	return !rule->takes_scram && streq(rule->type, "host") && rule->address == MATCH_YES &&
+	       rule->networks.n == 2;
+}
+
+char *pooler_rules_of_server(const char *rules, const char *type, const char *network)
+{
+	_cleanup_(hba_line_done) struct hba_line line = { 0 };
+	_cleanup_(strlist_done) struct strlist unsupported = { 0 };
+	struct buf text = { 0 };
+
+	while (hba_line_next(&rules, false, &line)) {
+		_cleanup_(rule_done) struct rule rule = { 0 };
+		_cleanup_(buf_done) struct buf databases = { 0 };
+		_cleanup_free_ char *users = NULL;
+
+		if (!line.words.n || !rule_read(line.words.v, &no_pooler_access, &rule, &unsupported))
+			continue;
+		FOR_ALL(word, rule.databases)
+			if (!streq(word, "replication"))
+				buf_printf(&databases, "%s%s", databases.len ? "," : "", word);
+		users = strlist_join(&rule.users, ",");
+		if (databases.len &&
+		    (rejects_all_clients(&rule) || (rule.takes_scram && !is_for_loopback(&rule))))
+			buf_printf(&text, "%s %s %s %s %s\n", type, databases.s, users, network,
+				   rule.takes_scram ? "md5" : "reject");
+	}
+	return buf_take(&text);
+}
+
 char *pooler_auth_file(const struct pooler_access *access)
 {
 	struct buf text = { 0 };
