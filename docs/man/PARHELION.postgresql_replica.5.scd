@@ -85,7 +85,7 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	The login for the replication from the peer. With the default, parhelion_peer, the peer is another cluster, and this one admits it with the same password.
 
 *Peer_ca_file*, *Peer_encryption*
-	A file on each node with the authority of the peer's certificate; by default that is not checked. FALSE allows a peer without TLS.
+	A file on each node with the authority of the peer's certificate; without it the login needs SCRAM with channel binding. FALSE allows a peer without TLS.
 
 *Follows*, *Ticket*, *Handover*, *Promotion*
 	Whether the database is a read-only copy of its peer, and the state of a handover. *cluster database follow*, *handover* and *promote* set them.

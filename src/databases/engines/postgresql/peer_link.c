@@ -42,6 +42,9 @@ char *peer_split(const struct instance *in, const char *item, int *ret_port)
 char *peer_conninfo(const struct instance *in, const char *item, const char *application)
 {
 	const char *authority = method_str(in->m, "Peer_ca_file", "");
+	/* With channel binding the server proves that it knows the password. */
+	bool needs_binding =
+		peer_is_cluster(in) || (!*authority && method_bool(in->m, "Peer_encryption", true));
 	int port;
 	_cleanup_free_ char *host = peer_split(in, item, &port);
 
@@ -53,7 +56,7 @@ char *peer_conninfo(const struct instance *in, const char *item, const char *app
 			 *authority				       ? "verify-full sslrootcert="
 			 : method_bool(in->m, "Peer_encryption", true) ? "require"
 								       : "disable",
-			 authority, peer_is_cluster(in) ? " channel_binding=require" : "");
+			 authority, needs_binding ? " channel_binding=require" : "");
 }
 
 PGconn *peer_start_login(const struct instance *in, const char *item, const char *application)

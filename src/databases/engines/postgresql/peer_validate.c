@@ -156,7 +156,7 @@ static int check_reach(struct instance *in, struct err *err)
 		peer_is_cluster(in)
 			? "that cluster database set --peer-password-file has given it the same password"
 			: "that they admit this node with encryption, to replication and to the database "
-			  "postgres");
+			  "postgres; without Peer_ca_file the password must use SCRAM");
 }
 
 /* Whoever sets Follows gives up the commits that the peer lacks.  A handover gives up none. */
