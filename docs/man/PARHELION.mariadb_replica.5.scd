@@ -30,6 +30,9 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 *Backup*
 	Where the backups and the archived log go: a directory that all nodes share, or s3://BUCKET/PATH. Default: empty; there are none.
 
+*Open_accounts*
+	The adoption may open accounts to the network that the old server kept from it. Default: FALSE.
+
 *Backup_interval*, *Backup_keep*
 	The time from one backup to the next, and how far back a restore can go: a number with s, m, h or d. Defaults: 1d and 14d.
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "databases/core/settings.h"
 #include "databases/engines/mariadb/maria.h"
 
 #define DEBIAN_DATA "/var/lib/mysql"
@@ -98,12 +99,58 @@ static void add_name(struct buf *list, const char *name)
 	buf_printf(list, "%s%s", list->len ? ", " : "", name);
 }
 
+/* name: bind_address or skip_networking. */
+static bool keeps_network_out(const char *name, const char *value)
+{
+	return streq(name, "skip_networking")
+		       ? !settings_is_off(value)
+		       : text_after(value, "127.") || text_has_word("localhost ::1", " ", value);
+}
+
+/* all: else only those without a password. */
+static int check_accounts(const struct instance *in, bool all, struct err *err)
+{
+	constexpr size_t named_most = 5;
+	_cleanup_free_ char *script = xasprintf("%s/mariadb_data", in->m->bin_dir),
+			    *server = maria_program(in, "mariadbd");
+	_cleanup_free_ char *table = xasprintf("%s/mysql/global_priv.frm", in->data_dir), *said = NULL;
+	_cleanup_(strlist_done) struct strlist lines = { 0 };
+	_cleanup_(buf_done) struct buf names = { 0 };
+	size_t count = 0;
+
+	if (method_bool(in->m, "Open_accounts", false) || access(table, F_OK) < 0)
+		return 0;
+	if (instance_run(in, (const char *const[]){ script, "accounts", "", in->data_dir, "", server, NULL },
+			 &said, NULL) != 0)
+		return err_set(err, -EIO,
+			       "the server would listen on all addresses, and its accounts cannot be read "
+			       "(%.200s); stop it cleanly, or add -p Open_accounts=TRUE",
+			       said ?: "");
+	strlist_split(&lines, said, "\n");
+	FOR_ALL(line, lines) {
+		const char *open = text_after(line, "open: "),
+			   *name = open
+					   ?: all ? text_after(line, "account: ")
+						  : NULL;
+
+		if (name && count++ < named_most)
+			buf_printf(&names, "%s%.40s%s", names.len ? ", " : "", name,
+				   open ? " (no password)" : "");
+	}
+	if (!count)
+		return 0;
+	return err_set(err, -EPERM,
+		       "the server would listen on all addresses, which opens these accounts to the network: "
+		       "%s%s; drop or lock them, or add -p Open_accounts=TRUE",
+		       names.s, count > named_most ? ", and more" : "");
+}
+
 /* Values are left out, because some are secrets.  Only the first caution reaches the user. */
 int maria_check_adoption(const struct instance *in, struct err *err)
 {
 	_cleanup_(buf_done) struct buf missing = { 0 }, dropped = { 0 };
 	_cleanup_json_ json_t *old = NULL, *given = NULL, *files = instance_setting_files(in);
-	bool is_its_server, was_closed = false;
+	bool is_its_server, was_closed = false, was_local = false;
 	const char *name;
 	json_t *value;
 	int r;
@@ -120,12 +167,13 @@ int maria_check_adoption(const struct instance *in, struct err *err)
 		if (json_object_get(given, name) || json_object_get(files, name) ||
 		    IS_ONE_OF(name, unimportant) || IS_ONE_OF(setting, same))
 			continue;
-		if (streq(name, "bind_address") || streq(name, "skip_networking"))
+		if (streq(name, "bind_address") || streq(name, "skip_networking")) {
 			was_closed = true;
-		else
-			add_name(is_its_server && is_vital(name) && !maria_is_reserved(name) ? &missing
-											     : &dropped,
-				 name);
+			was_local |= keeps_network_out(name, json_string_value(value));
+			continue;
+		}
+		add_name(is_its_server && is_vital(name) && !maria_is_reserved(name) ? &missing : &dropped,
+			 name);
 	}
 	if (missing.len)
 		return err_set(
@@ -134,6 +182,9 @@ int maria_check_adoption(const struct instance *in, struct err *err)
 			"these settings there: %s; give each one with -s NAME=VALUE, or a password with "
 			"--secret-setting NAME=FILE",
 			missing.s);
+	r = !is_its_server || was_closed ? check_accounts(in, is_its_server && was_local, err) : 0;
+	if (r < 0)
+		return r;
 	(void)printf(
 		"caution: the server will listen on all addresses%s; accounts match no host names, unless "
 		"you "
