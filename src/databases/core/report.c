@@ -14,7 +14,7 @@ static const char *const said[] = { "", "no", "yes", "unknown", NULL };
 static const char *const readers[] = { "", "no", "yes", "last", NULL };
 static const char *const links[] = { "", "streaming", "absent", NULL };
 static const char *const archives[] = { "", "ok", "off", "failing", "unknown", "foreign", NULL };
-static const char *const stay_causes[] = { "", "unlogged", "slots", "both", NULL };
+static const char *const stay_causes[] = { "", "unlogged", "slots", "both", "settings", NULL };
 static const char *const tasks[] = { "", "backup", "restore", NULL };
 static const char *const tls_states[] = { "", "needs_restart", "offered", "required", NULL };
 static const char *const steps[] = { "",	"serving", "stopping", "stopped", "converting", "converted",
@@ -55,6 +55,7 @@ static const struct member {
 	{ MEMBER(left_behind), URGENCY_NOW },
 	{ MEMBER(at_risk), URGENCY_NOW },
 	{ MEMBER(access), URGENCY_NOW },
+	{ MEMBER(altered), URGENCY_NOW },
 	{ MEMBER(tls), URGENCY_NOW, tls_states },
 	{ MEMBER(tls_unchecked), URGENCY_NOW, yes },
 	{ MEMBER(certificate), URGENCY_NOW, expiry_state_names },
@@ -220,6 +221,11 @@ char *report_why_stays(const struct instance_report *report, const char *databas
 {
 	if (!report->stays)
 		return NULL;
+	if (report->stays == STAYS_SETTINGS)
+		return xasprintf(
+			"database %1$s has other values of ALTER SYSTEM on a replica; give each one in "
+			"postgresql.auto.conf to all nodes: cluster database set -s NAME=VALUE %1$s",
+			database);
 	return xasprintf(
 		"database %1$s would lose %2$s; to give that up, run: cluster database set%3$s%4$s %1$s",
 		database, report->left_behind,

@@ -34,7 +34,7 @@ enum archive_state {
 	ARCHIVE_FOREIGN
 };
 /* Why no planned move of the primary may happen.  The first two are bits. */
-enum stays { STAYS_NOT, STAYS_UNLOGGED, STAYS_SLOTS, STAYS_BOTH };
+enum stays { STAYS_NOT, STAYS_UNLOGGED, STAYS_SLOTS, STAYS_BOTH, STAYS_SETTINGS };
 enum backup_task { TASK_NONE, TASK_BACKUP, TASK_RESTORE };
 
 /* How far a server has come with the property Replication_tls. */
@@ -71,6 +71,7 @@ struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): gr
 	enum said ready, complete;
 	struct figure term, timeline;
 	struct figure configured; /* generation of the properties that the server has */
+	struct figure altered;	  /* a digest of the settings that only this node has stored */
 	bool restart;
 	bool routine; /* it is degraded only by work that ends by itself, such as a copy */
 	char obstacle[REPORT_TEXT_BYTES], access[17];

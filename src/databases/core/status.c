@@ -70,6 +70,23 @@ static void report_primary(const struct keeper *k, struct instance_report *repor
 		report->loss_bytes = FIGURE((only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
 }
 
+static void compare_settings(const struct keeper *k, struct status *s)
+{
+	struct instance_report only_settings = { .stays = STAYS_SETTINGS };
+	_cleanup_free_ char *why = NULL;
+
+	FOR_EACH_NODE(id, holder_others(k)) {
+		const struct instance_report *other = &k->view.reports[id];
+
+		if (!why && other->role == INSTANCE_REPLICA && other->altered.is_known &&
+		    other->altered.n != s->report.altered.n)
+			why = report_why_stays(&only_settings, k->setup.name);
+	}
+	if (why)
+		s->report.stays = s->report.stays ?: STAYS_SETTINGS;
+	add_problem(s, why ?: "");
+}
+
 static void of_primary(const struct keeper *k, struct status *s)
 {
 	const struct ack_set record = k->holder.waited.record;
@@ -101,6 +118,7 @@ static void of_primary(const struct keeper *k, struct status *s)
 		buf_puts(&s->text, "Primary without a replica: new commits are only on this node, so it "
 				   "cannot fail over");
 	}
+	compare_settings(k, s);
 }
 
 static void report_stream(const struct keeper *k, struct instance_report *report)

@@ -70,7 +70,7 @@ enum step_result restart_choose_primary(struct runner *r)
 		return result;
 	if (stays)
 		runner_say(r, "The primary restarts on %s, because a switch would lose %s.", r->db.primary,
-			   primary.left_behind);
+			   *primary.left_behind ? primary.left_behind : "values of ALTER SYSTEM");
 	else
 		warn_of_loss(r, "restart");
 	facts(r)->node = !stays && instance_can_take_over(&r->db, next) ? next : r->db.primary;

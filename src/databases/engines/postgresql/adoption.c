@@ -111,6 +111,7 @@ void pg_leave_adoption(struct instance *in)
 
 	if (!is_in_state(record, "begun") && !is_in_state(record, "installed"))
 		return;
+	auto_conf_unlock(in);
 	(void)unlogged_reveal(in, &err);
 	if (last_timeline(in) == ju_int(record, "timeline", 0))
 		(void)undo(in, record, &err);

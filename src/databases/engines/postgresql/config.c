@@ -12,7 +12,7 @@
 /* The keeper sets these; so does pg_add_fixed_settings(). */
 static const char *const own_names[] = { "primary_conninfo", "primary_slot_name", "synchronous_standby_names",
 					 "include",	     "include_dir",	  "include_if_exists",
-					 "hot_standby" };
+					 "hot_standby",	     "allow_alter_system" };
 static const char *const fixed[][2] = {
 	{ "listen_addresses", "*" },
 	{ "fsync", "on" },

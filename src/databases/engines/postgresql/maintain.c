@@ -83,8 +83,9 @@ static int check_commits(struct instance *in, struct findings *ret, struct err *
 		finding_add(ret->at_risk, PG_COMMITS_AT_RISK, *who ? who : "all clients");
 		if (PQgetisnull(rows, i, 0))
 			finding_add(ret->problem,
-				    "ALTER SYSTEM has turned synchronous_commit down on this node; run "
-				    "ALTER SYSTEM RESET synchronous_commit there");
+				    "postgresql.auto.conf turns synchronous_commit down on this node; run: "
+				    "cluster database set -s synchronous_commit=on %s",
+				    in->m->rs);
 	}
 	return r;
 }

@@ -128,6 +128,14 @@ int pg_write_settings(struct instance *in, bool for_job, struct err *err);
 int pg_write_files(struct instance *in, struct err *err); /* 1: one has changed */
 int pg_reload(struct instance *in, struct err *err);	  /* pg_write_files(), then a reload */
 
+/* ---- auto_conf.c ---- */
+
+#define AUTO_CONF_LOCK "postgresql.auto.conf.tmp"
+
+int auto_conf_clean(struct instance *in, struct err *err); /* 1: the file has changed */
+int auto_conf_lock(const struct instance *in, struct strlist *argv, struct err *err); /* before a start */
+void auto_conf_unlock(const struct instance *in);
+
 /* ---- access.c ---- */
 
 int pg_write_access(struct instance *in, struct err *err); /* 1: the file has changed */

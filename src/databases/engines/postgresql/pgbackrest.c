@@ -272,7 +272,8 @@ static int take(struct repository *repo, const struct source *source, bool full,
 {
 	_cleanup_free_ char *socket = socket_option(repo->in);
 
-	return PGBACKREST(repo, NULL, err, "backup", full ? "--type=full" : "--type=diff", socket);
+	return PGBACKREST(repo, NULL, err, "backup", full ? "--type=full" : "--type=diff", socket,
+			  "--exclude=" AUTO_CONF_LOCK);
 }
 
 static int expire(struct repository *repo, const struct backups *backups, size_t count, struct err *err)

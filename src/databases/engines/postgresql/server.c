@@ -14,10 +14,6 @@
 #define SOCKET_DIR "/run/postgresql"
 #define LINGER_MS \
 	2000 /* after its last checkpoint, the server may wait so long for its archive and replicas */
-#define AUTO_CONF_MAX (1 << 20)
-
-static const char *const role_settings[] = { "primary_conninfo", "primary_slot_name",
-					     "synchronous_standby_names" };
 
 static bool has_file(const struct instance *in, const char *name)
 {
@@ -86,31 +82,6 @@ int pg_put_file(const struct instance *in, const char *name, const char *text, s
 	return file_replace(path, text, err);
 }
 
-/* ALTER SYSTEM and tools for backups write the settings of a role into a file that wins over ours. */
-static int clean_auto_conf(const struct instance *in, struct err *err)
-{
-	_cleanup_free_ char *path = xasprintf("%s/postgresql.auto.conf", in->data_dir), *text = NULL;
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
-	_cleanup_(buf_done) struct buf kept = { 0 };
-	bool changed = false;
-	size_t len;
-	AS_USER(in);
-
-	if (file_read(path, AUTO_CONF_MAX, &text, &len, NULL) == 0)
-		strlist_split(&lines, text, "\n");
-	FOR_ALL(line, lines) {
-		bool is_ours = pg_line_ends_tls(in, line);
-
-		for (size_t i = 0; i < ARRAY_SIZE(role_settings); i++)
-			is_ours |= strncasecmp(line + strspn(line, " \t"), role_settings[i],
-					       strlen(role_settings[i])) == 0;
-		changed |= is_ours;
-		if (!is_ours && *line)
-			buf_printf(&kept, "%s\n", line);
-	}
-	return changed ? file_write(path, kept.s ?: "", kept.len, 0600, true, err) ?: 1 : 0;
-}
-
 /* After a crash, the lock may name a process that is another one by now. */
 static int remove_old_lock(const struct instance *in, struct err *err)
 {
@@ -133,7 +104,7 @@ static int remove_old_lock(const struct instance *in, struct err *err)
 	return 0;
 }
 
-static int prepare_data(const struct instance *in, struct err *err)
+static int prepare_data(struct instance *in, struct err *err)
 {
 	int r = remove_old_lock(in, err) ?: pg_install_adoption(in, err);
 
@@ -146,7 +117,7 @@ static int prepare_data(const struct instance *in, struct err *err)
 	}
 	if (r == 0 && mkdir(SOCKET_DIR, 0775) == 0 && chown(SOCKET_DIR, in->uid, in->gid) < 0)
 		r = err_set(err, -errno, "cannot create %s: %s", SOCKET_DIR, strerror(errno));
-	r = r ?: MIN(clean_auto_conf(in, err), 0);
+	r = r ?: MIN(auto_conf_clean(in, err), 0);
 	return r < 0 || has_file(in, "standby.signal") ? r : pg_put_file(in, "standby.signal", "", err);
 }
 
@@ -173,7 +144,8 @@ pid_t pg_start(struct instance *in, bool failed, struct err *err)
 	if (failed && !pg.cold)
 		pg_raise_limits(in, &argv);
 	in->needs_restart = *pg.raised != '\0';
-	return instance_spawn(in, (const char *const *)argv.v, NULL, SIGQUIT, err);
+	return auto_conf_lock(in, &argv, err)
+		       ?: instance_spawn(in, (const char *const *)argv.v, NULL, SIGQUIT, err);
 }
 
 /* The server waits up to authentication_timeout for a client that has connected during the shutdown, and says
@@ -203,6 +175,7 @@ void pg_stop(struct instance *in, int64_t waited_ms)
 	    control.state == CONTROL_SHUT_DOWN && waited_ms)
 		pg.shut_down_ms = waited_ms;
 	(void)kill(in->server, pg.shut_down_ms && waited_ms > pg.shut_down_ms + LINGER_MS ? SIGQUIT : SIGINT);
+	auto_conf_unlock(in);
 }
 
 void pg_ended(struct instance *in)
@@ -236,7 +209,7 @@ int pg_configure(struct instance *in, struct err *err)
 		"  where error is not null and sourcefile is not null and (name is null or name not in"
 		"   (select name from pg_settings)) limit 1)";
 	_cleanup_rows_ PGresult *row = NULL;
-	int cleaned = clean_auto_conf(in, err), r = cleaned < 0 ? cleaned : pg_write_files(in, err);
+	int cleaned = auto_conf_clean(in, err), r = cleaned < 0 ? cleaned : pg_write_files(in, err);
 
 	if (r < 0)
 		return r;

@@ -147,10 +147,9 @@ static void note_covered(struct instance *in, const struct slots *own, struct fi
 	if (!streq(own->gate, gate)) {
 		pg.slots.mark = pg.slots.covered = 0;
 		if (pg.slots.differed++)
-			finding_add(
-				ret->problem,
-				"consumers do not wait for the replicas; run ALTER SYSTEM RESET " GATE_SETTING
-				" on this node");
+			finding_add(ret->problem,
+				    "consumers do not wait for the replicas; remove " GATE_SETTING
+				    " from postgresql.auto.conf on this node");
 		return;
 	}
 	pg.slots.differed = 0;
