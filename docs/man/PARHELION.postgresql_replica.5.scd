@@ -80,6 +80,10 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 
 *Peer*
 	Hosts outside the cluster, one of which is the primary to follow: HOST, HOST:PORT or [IPV6]:PORT. At most 16.
+	If it is empty while another cluster follows, the primary sets it to the address of that one.
+
+*Yield_to_peer*
+	The primary stops writing when it sees that its peer was promoted. Default: TRUE.
 
 *Peer_user*, *Peer_password_file*
 	The login for the replication from the peer. With the default, parhelion_peer, the peer is another cluster, and this one admits it with the same password.

@@ -53,6 +53,7 @@ struct findings {
 	char at_risk[FINDING_BYTES];	 /* what only a failure may lose */
 	bool restart_keeps;		 /* a restart on the same node keeps what would be left behind */
 	enum stays loses;		 /* which kinds of things are left behind */
+	char peer_hosts[FINDING_BYTES];	 /* as a follower names them, while the property Peer is empty */
 	char access[17]; /* a digest of the access rules, which should be equal on all nodes */
 };
 /* Appends to a text of the findings.  What does not fit is cut. */

@@ -40,7 +40,7 @@ struct node_facts {
 	nodeset beside;	      /* the other nodes of this site */
 	struct streams streams;
 	bool needs_restart;
-	bool is_asking; /* a request about the role has not ended */
+	bool is_asking;	 /* a request about the role has not ended */
 	bool is_telling; /* the same for another request in the background */
 	bool can_sound_peer;
 	int64_t rested_until_ms; /* the end of the last time in which the server showed no sign of work */
@@ -103,6 +103,7 @@ enum keeper_action_kind {
 	DO_RESTART_ROLE,
 	DO_TAKE_HANDOVER, /* promotion: ends the following, and restarts the role */
 	DO_REQUIRE_TLS,
+	DO_NAME_PEER,	 /* text: its hosts */
 	DO_RECORD_FLOOR, /* term, from */
 
 	DO_INSPECT,	   /* -> data */
@@ -204,4 +205,5 @@ json_t *keeper_status_request(const struct keeper_setup *setup, const char *grou
 			      const struct keeper_action *action);
 json_t *keeper_handover_request(const struct keeper_setup *setup, const struct keeper_action *action);
 json_t *keeper_tls_request(const struct keeper_setup *setup);
+json_t *keeper_peer_request(const struct keeper_setup *setup, const struct keeper_action *action);
 json_t *keeper_floor_request(const struct keeper_setup *setup, const struct keeper_action *action);

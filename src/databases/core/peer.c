@@ -6,7 +6,8 @@
 #define OFFER_MS       10000 /* an older offer is read again: the peer may have been promoted by force */
 #define STRANDED_MS    10000 /* without data and without the peer, until a standby leader makes way */
 #define FIRST_SOUND_MS 2000
-#define SOUND_MS       10 /* in each tick */
+#define NAMING_MS      5000 /* between two requests to set the property Peer */
+#define SOUND_MS       10   /* in each tick */
 
 void peer_adopt_direction(struct keeper *k)
 {
@@ -20,7 +21,7 @@ void peer_adopt_direction(struct keeper *k)
 
 static bool has_peer_cluster(const struct keeper *k)
 {
-	return k->view.has_peer && k->facts.can_sound_peer;
+	return k->view.has_peer && k->view.yields && k->facts.can_sound_peer;
 }
 
 static void sounded(struct keeper *k)
@@ -62,6 +63,10 @@ void peer_watch(struct keeper *k)
 	} else if (k->state == KEEPER_PRIMARY && has_peer_cluster(k) &&
 		   k->status.report.follower == PEER_ABSENT) {
 		ORDER(k, sounded, DO_SOUND_PEER, .end_ms = k->now_ms + SOUND_MS);
+	} else if (k->state == KEEPER_PRIMARY && !k->view.has_peer && *k->checks.found.peer_hosts &&
+		   !k->facts.is_telling && k->now_ms >= k->holder.naming_ms) {
+		k->holder.naming_ms = k->now_ms + NAMING_MS;
+		ORDER(k, NULL, DO_NAME_PEER, .text = k->checks.found.peer_hosts);
 	}
 }
 

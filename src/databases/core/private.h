@@ -124,8 +124,9 @@ struct holder {
 	int64_t good_ms[NODE_ID_MAX + 1], dropped_ms[NODE_ID_MAX + 1];
 	int64_t ask_after_ms;		    /* for an election */
 	int64_t tls_after_ms, tls_pause_ms; /* until it may ask for Replication_tls=REQUIRED again */
-	uint64_t floor, next_floor;	    /* the one that it has sent; one that is not acknowledged yet, or 0 */
+	uint64_t floor, next_floor; /* the one that it has sent; one that is not acknowledged yet, or 0 */
 	int64_t floor_after_ms;
+	int64_t naming_ms; /* until it may ask to set the property Peer again */
 	uint64_t major, peer_major;
 	bool refuses_writes;
 	/* Of a standby leader: */
@@ -212,7 +213,7 @@ duty keeper_note_trouble; /* the status shows a failure of the last action */
 extern const struct routine_row *const keeper_routines[];
 
 /* standing.c */
-duty data_judge; /* sets the standing; fails unless the data are complete */
+duty data_judge;	/* sets the standing; fails unless the data are complete */
 duty data_judge_winner; /* the same, but after an accepted loss data that are behind will do */
 duty data_count_as_complete;
 void data_remember(struct keeper *k, struct memory memory, duty *next);

@@ -39,3 +39,9 @@ json_t *keeper_floor_request(const struct keeper_setup *setup, const struct keep
 		       (json_int_t)action->term, "major", (json_int_t)action->from.major, "minor",
 		       (json_int_t)action->from.minor);
 }
+
+json_t *keeper_peer_request(const struct keeper_setup *setup, const struct keeper_action *action)
+{
+	return ju_pack("{ss,ss,ss,s{ss}}", "op", "resource_change", "rs", setup->name, "message",
+		       "another cluster follows the database", "ext", "Peer", action->text);
+}

@@ -48,6 +48,7 @@ static void read_properties(struct instances_view *view, const struct get_resour
 	view->adopts = strieq(text(rs, "Adopt"), "TRUE");
 	view->follows = strieq(text(rs, "Follows"), "TRUE");
 	view->has_peer = *text(rs, "Peer");
+	view->yields = !strieq(text(rs, "Yield_to_peer"), "FALSE");
 	view->encrypts = !strieq(text(rs, "Peer_encryption"), "FALSE");
 	view->handover = anchor_parse(text(rs, "Handover"));
 	view->promotion = anchor_parse(text(rs, "Promotion"));

@@ -17,7 +17,7 @@ struct instances_view {
 	enum stays keeps; /* what the user has not given up */
 	bool has_first, adopts;
 	uint32_t first; /* the node that brings the data */
-	bool follows, has_peer, encrypts;
+	bool follows, has_peer, yields, encrypts;
 	struct anchor handover, promotion;
 	struct major_upgrade upgrade;
 	uint32_t upgrade_node, upgrade_kept;

@@ -24,7 +24,7 @@ foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', [dependency('libpq'), gnutls, operations_dep],
     ['access', 'adoption', 'adoption_plan', 'config', 'drain', 'jobs', 'limits', 'main', 'maintain', 'old_server', 'primary', 'probe', 'programs', 'replica',
-     'rest', 'rules', 'scram', 'certificate', 'peer_compare', 'peer_fitness', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
+     'rest', 'rules', 'scram', 'certificate', 'peer_compare', 'peer_fitness', 'peer_hosts', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'pgbouncer', 'pgbouncer_files', 'pool_share', 'pooler_methods', 'pooler_primary', 'pooler_probe', 'pooler_rules', 'pooler_supervisor',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions', 'superseded',
      'auto_conf', 'conf_file', 'server', 'session', 'sql', 'tls', 'trial', 'unlogged', 'upgrade', 'validate', 'wal', 'wal_hold']],

@@ -100,7 +100,8 @@ static void tell_cluster(struct shell *s, json_t *request, const char *cmd, cons
 	if (child)
 		return;
 	closefrom(STDERR_FILENO + 1);
-	if (ask_cluster(ASK_CLUSTER("Request"), TAKE_PTR(params), ASK_CONTROL_MS, NULL, &err) != SCHA_ERR_NOERR &&
+	if (ask_cluster(ASK_CLUSTER("Request"), TAKE_PTR(params), ASK_CONTROL_MS, NULL, &err) !=
+		    SCHA_ERR_NOERR &&
 	    failure)
 		log_warn("%s: %s", failure, err.text);
 	_exit(0);
@@ -133,6 +134,10 @@ static int act_on_cluster(struct shell *s, const struct keeper_action *a, struct
 	case DO_REQUIRE_TLS:
 		tell_cluster(s, keeper_tls_request(&s->setup), "require TLS for replication",
 			     "all servers offer TLS, but Replication_tls cannot be set to REQUIRED");
+		return 0;
+	case DO_NAME_PEER:
+		tell_cluster(s, keeper_peer_request(&s->setup, a), "name the peer",
+			     "another cluster follows, but Peer cannot be set");
 		return 0;
 	case DO_RECORD_FLOOR:
 		tell_cluster(s, keeper_floor_request(&s->setup, a), "note the position of the primary", NULL);

@@ -28,6 +28,12 @@ int fitness_answer(struct instance *in, struct err *err); /* on a standby leader
 void fitness_add_setting(struct buf *text);
 char *fitness_ask(struct instance *in, PGconn **leader); /* the obstacle; "": none.  Caller frees */
 
+/* ---- peer_hosts.c ---- */
+
+void peer_tell_hosts(struct instance *in); /* on a standby leader; called often */
+void peer_end_telling(void);
+int peer_hear_hosts(struct instance *in, struct findings *ret, struct err *err); /* on a primary */
+
 /* ---- peer_search.c ---- */
 
 /* What a server says about itself. */

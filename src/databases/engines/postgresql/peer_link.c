@@ -111,6 +111,7 @@ void peer_add_settings(const struct instance *in, struct buf *text)
 		return;
 	pg_add_line(text, "parhelion.digest", digest);
 	fitness_add_setting(text);
+	pg_add_line(text, "parhelion.knows_peer", *method_str(in->m, "Peer", "") ? "yes" : "no");
 	pg_add_line(text, "parhelion.leads", leads ? "yes" : "no");
 	buf_printf(text, "parhelion.ticket = '%" PRId64 "'\n", method_int(in->m, "Ticket", 0));
 	buf_printf(text, "parhelion.offer = '%" PRId64 " %" PRIu64 " %" PRIu64 " %" PRIu64 "'\n",
@@ -216,6 +217,10 @@ int peer_maintain(struct instance *in, bool primary, struct findings *ret, struc
 		peer_sounding_end();
 		absent_ms = 0;
 	}
+	if (!primary && in->peer.leads && peer_is_cluster(in))
+		peer_tell_hosts(in);
+	else
+		peer_end_telling();
 	if (!primary)
 		return in->peer.leads && peer_is_cluster(in) ? fitness_answer(in, err) : 0;
 	r = pg_recall(in, look, &row, err);
@@ -225,5 +230,5 @@ int peer_maintain(struct instance *in, bool primary, struct findings *ret, struc
 	if (!peer_is_cluster(in))
 		return stored && *stored ? pg_ask(in, dismiss, NULL, err) : 0;
 	note_follower(in, stored && *PQgetvalue(row, 0, 1) == 't', ret);
-	return in->peer.password ? set_up_user(in, stored, err) : 0;
+	return peer_hear_hosts(in, ret, err) ?: in->peer.password ? set_up_user(in, stored, err) : 0;
 }

@@ -77,7 +77,8 @@ int pg_log_in(struct instance *in, const char *database, enum login as, int64_t 
 int pg_connect_own(struct instance *in, PGconn **conn, struct err *err);
 int pg_connect_remote(struct instance *in, uint32_t node, struct err *err);
 int pg_connect_sender(struct instance *in, uint32_t node,
-		      struct err *err);		      /* it takes replication commands */
+		      struct err *err); /* it takes replication commands */
+int pg_connect_peer(struct instance *in, const char *application, PGconn **conn, struct err *err);
 int pg_try_tls(struct instance *in, struct err *err); /* logs in to this server as a replica would */
 void pg_close(PGconn **conn);
 /* These two leave the connection open. */

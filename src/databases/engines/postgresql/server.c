@@ -185,6 +185,7 @@ void pg_ended(struct instance *in)
 	pg_close(&pg.remote);
 	peer_compare_end();
 	peer_sounding_end();
+	peer_end_telling();
 	pg_forget_slots(in);
 	pg = (struct pg){ 0 };
 }

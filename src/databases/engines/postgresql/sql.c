@@ -187,12 +187,19 @@ static PGconn *start_login(const struct instance *in, const char *host, bool res
 				    1);
 }
 
+int pg_connect_peer(struct instance *in, const char *application, PGconn **conn, struct err *err)
+{
+	*conn = peer_start_login(in, in->names[PEER], application);
+	return finish_connecting(in, conn, false, monotonic_ms() + PG_ANSWER_MS, err);
+}
+
 static int log_in_remote(struct instance *in, uint32_t node, bool reserved, struct err *err)
 {
 	_cleanup_free_ char *host = instance_host(in, node);
 
-	pg.remote = node == PEER ? peer_start_login(in, host, ":check")
-				 : start_login(in, host, reserved, instance_tls(in));
+	if (node == PEER)
+		return pg_connect_peer(in, ":check", &pg.remote, err);
+	pg.remote = start_login(in, host, reserved, instance_tls(in));
 	return finish_connecting(in, &pg.remote, false, monotonic_ms() + PG_ANSWER_MS, err);
 }
 
