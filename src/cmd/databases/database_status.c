@@ -35,9 +35,9 @@ static char *lag_text(const struct instance_report *report)
 			    *bytes = database_bytes_text(number);
 	long seconds = (long)report->lag_seconds.n;
 
-	return seconds ? xasprintf("%s%s%ld s", streq(bytes, "0") ? "" : bytes, streq(bytes, "0") ? "" : ", ",
-				   seconds)
-		       : TAKE_PTR(bytes);
+	if (!seconds)
+		return TAKE_PTR(bytes);
+	return report->lag_bytes.n ? xasprintf("%s, %ld s", bytes, seconds) : xasprintf("%ld s", seconds);
 }
 
 static const char *status_text(const struct objects *objects, const struct resource_on_node *on)
@@ -78,8 +78,8 @@ static void print_database(const struct objects *objects, const struct database_
 	static const struct cl_column columns[] = {
 		{ "Node", 10 }, { "Role", 13 }, { "Timeline", 10 }, { "Lag", 11 }, { "Status", 6 }
 	};
-	_cleanup_free_ char *title = xasprintf("Database %s, durability %s", db->config->name,
-					       database_durability(db));
+	_cleanup_free_ char *title =
+		xasprintf("Database %s, durability %s", db->config->name, database_durability(db));
 	enum peer_link follower = database_report(db, db->primary).follower;
 	struct cl_table table = { columns, ARRAY_SIZE(columns) };
 	_cleanup_json_ json_t *upgrade = database_upgrade_json(db);
@@ -122,11 +122,10 @@ static json_t *database_json(const struct objects *objects, const struct databas
 
 	pooler_add_connection_strings(db, strings);
 	return ju_pack("{ss,ss,ss,ss?,sb,sO?,so,sO,so,sO*,so*}", "name", db->config->name, "type",
-		       db->config->type, "durability", database_durability(db),
-		       "primary", db->primary, "follows", database_follows(db), "election",
-		       db->role->election.json, "instances", LIST_JSON(db->instances->nodes), "forecast",
-		       forecast, "connect", strings, "operation", database_operation(db)->json, "pooler",
-		       pooler_json(db));
+		       db->config->type, "durability", database_durability(db), "primary", db->primary,
+		       "follows", database_follows(db), "election", db->role->election.json, "instances",
+		       LIST_JSON(db->instances->nodes), "forecast", forecast, "connect", strings, "operation",
+		       database_operation(db)->json, "pooler", pooler_json(db));
 }
 
 int cluster_database_status(const struct cmdline *line)

@@ -155,6 +155,8 @@ enum said checks_readiness(const struct keeper *k, struct findings *ret)
 		finding_add(ret->obstacle, "%s", ailment->text);
 	if (k->upgrade.step && k->upgrade.step != UPGRADE_STEP_DONE && !is_promoted(k))
 		finding_add(ret->obstacle, "an upgrade of the database is under way");
+	if (upstream_is_deaf(k))
+		finding_add(ret->obstacle, "it receives nothing from %s", name_of(k, k->replica.node));
 	if (k->replica.recopy_ms)
 		finding_add(ret->obstacle, "it gets a new copy");
 	if (k->state == KEEPER_SUPERSEDED)

@@ -31,6 +31,16 @@ static void judge_replicas(struct holder *h, int64_t now_ms)
 	}
 }
 
+static void note_stuck_replicas(struct keeper *k)
+{
+	struct holder *h = &k->holder;
+	bool any = false;
+
+	FOR_EACH_NODE(id, holder_others(k) & k->view.online)
+		any |= k->view.reports[id].role == INSTANCE_REPLICA && h->good_ms[id] < k->now_ms;
+	h->stuck_ms = any ? h->stuck_ms ?: k->now_ms : 0;
+}
+
 static nodeset good_replicas(const struct keeper *k)
 {
 	const struct holder *h = &k->holder;
@@ -326,6 +336,7 @@ static void act_on_replicas(struct keeper *k)
 	h->look = k->event->replicas;
 	read_record(k);
 	judge_replicas(h, k->now_ms);
+	note_stuck_replicas(k);
 	if (!h->look.waits_as_told) {
 		h->waited.database = one_of(0);
 		h->waited.marked = false;

@@ -179,7 +179,7 @@ static bool replica_is_idle(const struct keeper *k)
 {
 	const struct upstream *look = &k->replica.look;
 
-	return k->state == KEEPER_FOLLOWING && look->streaming && !look->lag &&
+	return k->state == KEEPER_FOLLOWING && look->streaming && !look->lag && !k->replica.lacks_ms &&
 	       look->applied == look->received && !k->replica.recopy_ms;
 }
 

@@ -101,6 +101,7 @@ struct replica_state {
 	int64_t copied_in; /* the term whose primary the data have come from; 0: not known */
 	int64_t seen_ms;   /* when it last got the log, or began to follow */
 	int64_t close_ms;  /* when it was last close enough for readers */
+	int64_t lacks_ms;  /* since when it gets nothing, although its upstream has more; else 0 */
 	int64_t try_ms;
 	int64_t recopy_ms; /* when a new copy was asked for; 0: none is due */
 	unsigned silences; /* times in a row that it has connected, and got no log */
@@ -122,7 +123,8 @@ struct holder {
 	struct replicas look;
 	uint64_t had[NODE_ID_MAX + 1];
 	int64_t good_ms[NODE_ID_MAX + 1], dropped_ms[NODE_ID_MAX + 1];
-	int64_t ask_after_ms;		    /* for an election */
+	int64_t stuck_ms;     /* since when a replica that believes to follow gets nothing; 0: none does */
+	int64_t ask_after_ms; /* for an election */
 	int64_t tls_after_ms, tls_pause_ms; /* until it may ask for Replication_tls=REQUIRED again */
 	uint64_t floor, next_floor; /* the one that it has sent; one that is not acknowledged yet, or 0 */
 	int64_t floor_after_ms;
@@ -250,6 +252,7 @@ duty replica_tend, replica_follow_winner, replica_disconnect, replica_leave, rep
 
 /* upstream.c */
 duty upstream_watch;
+bool upstream_is_deaf(const struct keeper *k);	  /* it seems connected, but receives nothing */
 bool upstream_is_stalled(const struct keeper *k); /* the replica has log, and has applied none for seconds */
 
 /* holder.c */

@@ -43,6 +43,7 @@ static const struct member {
 	{ MEMBER(upstream), URGENCY_NUMBERS },
 	{ MEMBER(timeline), URGENCY_SETTLED },
 	{ MEMBER(loss_bytes), URGENCY_NUMBERS },
+	{ MEMBER(log_end), URGENCY_NUMBERS },
 	{ MEMBER(lag_bytes), URGENCY_NUMBERS },
 	{ MEMBER(lag_seconds), URGENCY_NUMBERS },
 	{ MEMBER(copied_percent), URGENCY_NUMBERS },

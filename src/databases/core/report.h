@@ -88,6 +88,8 @@ struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): gr
 	/* Of the holder of the role: */
 	enum said protected;
 	struct figure loss_bytes;
+	struct figure
+		log_end; /* its `minor`; only while a replica is stuck, which cannot know that by itself */
 	bool always_waits, restart_keeps;
 	enum stays stays;
 	char left_behind[REPORT_TEXT_BYTES], at_risk[REPORT_TEXT_BYTES];

@@ -126,7 +126,9 @@ static void report_stream(const struct keeper *k, struct instance_report *report
 	SET_TEXT(report->upstream, name_of(k, k->replica.node));
 	report->timeline = FIGURE(k->replica.look.major);
 	report->lag_bytes = FIGURE(k->replica.look.lag / BYTES_STEP * BYTES_STEP);
-	report->lag_seconds = FIGURE(lag_clock_ms(&k->replica.lag, k->now_ms) / 1000);
+	report->lag_seconds = FIGURE(MAX(lag_clock_ms(&k->replica.lag, k->now_ms),
+					 k->replica.lacks_ms ? k->now_ms - k->replica.lacks_ms : 0) /
+				     1000);
 }
 
 static void add_link(const struct keeper *k, struct status *s)
@@ -317,6 +319,8 @@ static void describe(struct keeper *k, struct status *s)
 		of_replica(k, s);
 	k->waiting_ms = s->report.role == INSTANCE_WAITING ? k->waiting_ms ?: k->now_ms : 0;
 	s->report.routine = s->level == LEVEL_DEGRADED && is_routine(k, s->report.role);
+	if (holds_role(k) && k->holder.stuck_ms && k->now_ms - k->holder.stuck_ms >= SETTLE_MS)
+		s->report.log_end = FIGURE(k->holder.look.flushed);
 	finding_add(found.problem, "%s", k->event->details.problem);
 	add_problem(s, found.problem);
 	if (s->report.restart)

@@ -4,10 +4,30 @@
 #define SILENCE_MS	  INT64_C(2000) /* without the log, until the replica looks for the cause */
 #define SILENCE_DOUBLINGS 4
 #define STALLED_MS	  5000
+#define DEAF_MS		  1000 /* after the primary has said that it has more */
 
 bool upstream_is_stalled(const struct keeper *k)
 {
 	return lag_clock_stalled_ms(&k->replica.lag, k->now_ms) >= STALLED_MS;
+}
+
+bool upstream_is_deaf(const struct keeper *k)
+{
+	return k->state == KEEPER_FOLLOWING && k->replica.lacks_ms &&
+	       k->now_ms - k->replica.lacks_ms >= DEAF_MS;
+}
+
+/* A receiver that hangs does not hear that there is more. */
+static void count_lag_from_upstream(struct keeper *k, struct upstream *look)
+{
+	struct replica_state *r = &k->replica;
+	const struct instance_report *upstream = &k->view.reports[r->node];
+	bool lacks = look->streaming && upstream->term.n == (uint64_t)r->term &&
+		     upstream->log_end.n > look->flushed;
+
+	r->lacks_ms = lacks && look->flushed == r->look.flushed ? r->lacks_ms ?: k->now_ms : 0;
+	if (lacks && !k->setup.traits.counts_transactions)
+		look->lag = MAX(look->lag, upstream->log_end.n - look->applied);
 }
 
 /* The majors of a peer have nothing to do with our terms. */
@@ -113,6 +133,7 @@ static void looked(struct keeper *k)
 	/* A replica that has diverged asks for the end of an old history again and again. */
 	look.streaming &= is_current || look.flushed > k->replica.look.flushed;
 	look.flushed = MAX(look.flushed, k->replica.look.flushed);
+	count_lag_from_upstream(k, &look);
 	k->replica.look = look;
 	if (look.ready) {
 		k->server.served = k->facts.server;

@@ -33,9 +33,12 @@ int pg_disconnect(struct instance *in, struct err *err)
 	if (fd < 0)
 		return r;
 	(void)pidfd_send_signal(fd, SIGTERM, NULL, 0);
-	if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, DISCONNECT_MS) <= 0)
-		return err_set(err, -ETIMEDOUT, "the process that receives the WAL does not end");
-	return r;
+	if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, DISCONNECT_MS) > 0)
+		return r;
+	if (!pg_waits_for_disk(in, receiver))
+		(void)pidfd_send_signal(fd, SIGKILL, NULL,
+					0); /* the server ends, too, and is started again */
+	return err_set(err, -ETIMEDOUT, "the process that receives the WAL does not end");
 }
 
 void pg_set_position(struct log_position *position, uint64_t timeline, uint64_t lsn)
@@ -248,10 +251,8 @@ static int look_upstream(struct instance *in, struct upstream *ret, struct err *
 		return r;
 	ret->ready = true;
 	ret->receiver = (pid_t)strtol(PQgetvalue(row, 0, 6), NULL, 10);
-	/* The receiver has no time limit while it asks a server that has died for its identity or its
-	 * history. */
-	ret->streaming =
-		*PQgetvalue(row, 0, 4) == 't' && !(in->peer.follows && *PQgetvalue(row, 0, 7) == 't');
+	/* The receiver has no time limit while it hangs, or asks a server that has died for its history. */
+	ret->streaming = *PQgetvalue(row, 0, 4) == 't' && *PQgetvalue(row, 0, 7) != 't';
 	ret->connecting = is_held_up_by_disk(in, ret);
 	ret->received = ret->applied = pg.replayed = lsn_parse(PQgetvalue(row, 0, 3));
 	if (pg.hurries != (pg.upstream && !ret->streaming)) {
