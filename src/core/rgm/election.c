@@ -14,6 +14,7 @@
 #include "base/plain.h"
 #include "core/ccr/ccr.h"
 #include "core/rgm/boot.h"
+#include "core/rgm/copies.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/method_exec.h"
 #include "core/rgm/placement.h"
@@ -147,6 +148,13 @@ static bool is_switched_to(const struct rgm_rg *rg, uint32_t id)
 	return rg->all.intent == INTENT_SWITCH && nodeset_has(rg->all.intent_nodes, id);
 }
 
+static bool has_obstacle(const struct rgm_rg *rg, uint32_t id)
+{
+	_cleanup_free_ char *obstacle = rg_replica_obstacle(rg, id);
+
+	return obstacle;
+}
+
 static bool is_better(const struct rgm_rg *rg, const struct replica_record *record, uint32_t a, uint32_t b)
 {
 	int r = is_switched_to(rg, a) - is_switched_to(rg, b);
@@ -155,7 +163,7 @@ static bool is_better(const struct rgm_rg *rg, const struct replica_record *reco
 	r = r ?: is_kept_free(rg, b) - is_kept_free(rg, a);
 	if (!r &&
 	    !election_takes_any_answer(rg_elected_resource(rg))) /* both have every acknowledged commit */
-		r = node_impairment_weight(rg->rgm, b) - node_impairment_weight(rg->rgm, a)
+		r = has_obstacle(rg, b) - has_obstacle(rg, a) ?: node_impairment_weight(rg->rgm, b) - node_impairment_weight(rg->rgm, a)
  ?: site_count(rg->rgm, a, rg_home(rg)) - site_count(rg->rgm, b, rg_home(rg))
 			    ?: node_awaits_roll(rg->rgm, b) - node_awaits_roll(rg->rgm, a);
 	r = r ?: compare_positions(&rg->all.on[a], &rg->all.on[b]);

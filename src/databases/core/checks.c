@@ -111,6 +111,7 @@ static void add_findings(struct findings *to, const struct findings *from)
 {
 	finding_add(to->obstacle, "%s", from->obstacle);
 	finding_add(to->problem, "%s", from->problem);
+	finding_add(to->lacks, "%s", from->lacks);
 	finding_add(to->left_behind, "%s", from->left_behind);
 	if (!strstr(to->at_risk, from->at_risk))
 		finding_add(to->at_risk, "%s", from->at_risk);
@@ -130,6 +131,17 @@ static void compare_access(const struct keeper *k, struct findings *found)
 			    "its access rules differ from those of %s; give all nodes the same with "
 			    "cluster database set --access FILE",
 			    name_of(k, k->replica.node));
+}
+
+/* A replica is no worse than a primary that lacks the same. */
+static void judge_libraries(const struct keeper *k, struct findings *found)
+{
+	bool is_worse = !holds_role(k) && !strstr(k->view.reports[k->role.record.holder].lacks, found->lacks);
+
+	if (*found->lacks)
+		finding_add(is_worse ? found->obstacle : found->problem,
+			    "this node lacks a library that the database uses (%s); install it",
+			    found->lacks);
 }
 
 static void explain_age(const struct checks *c, struct findings *found)
@@ -166,6 +178,7 @@ enum said checks_readiness(const struct keeper *k, struct findings *ret)
 	if (is_probed)
 		add_findings(ret, &c->probe.found);
 	compare_access(k, ret);
+	judge_libraries(k, ret);
 	if (*ret->obstacle)
 		return SAID_NO;
 	if (is_probed && c->probe.passed_ms >= oldest_ms && is_maintained && c->at_ms >= oldest_ms)

@@ -48,6 +48,7 @@ struct findings {
 	 * primary: why no replica could. */
 	char obstacle[FINDING_BYTES];
 	char problem[FINDING_BYTES]; /* anything else that a person should know, with its cure */
+	char lacks[FINDING_BYTES];   /* the libraries that the data name, and this node does not have */
 	/* Of a primary, and worded to follow "it would lose": */
 	char left_behind[FINDING_BYTES]; /* what the log does not carry, so that even a switch loses it */
 	char at_risk[FINDING_BYTES];	 /* what only a failure may lose */

@@ -52,6 +52,7 @@ static const struct member {
 	{ MEMBER(peer), URGENCY_NOW, links },
 	{ MEMBER(ready), URGENCY_NOW, said },
 	{ MEMBER(obstacle), URGENCY_NOW },
+	{ MEMBER(lacks), URGENCY_NOW },
 	{ MEMBER(silent_ms), URGENCY_NONE },
 	{ MEMBER(left_behind), URGENCY_NOW },
 	{ MEMBER(at_risk), URGENCY_NOW },

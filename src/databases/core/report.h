@@ -74,7 +74,7 @@ struct instance_report { /* NOLINT(clang-analyzer-optin.performance.Padding): gr
 	struct figure altered;	  /* a digest of the settings that only this node has stored */
 	bool restart;
 	bool routine; /* it is degraded only by work that ends by itself, such as a copy */
-	char obstacle[REPORT_TEXT_BYTES], access[17];
+	char obstacle[REPORT_TEXT_BYTES], lacks[REPORT_TEXT_BYTES], access[17];
 	int64_t silent_ms; /* while a check fails: the time since all checks last passed */
 	enum tls_state tls;
 	bool tls_unchecked;	   /* a replica cannot check the identity of this server */

@@ -266,6 +266,7 @@ static void report_any(const struct keeper *k, const struct findings *found, str
 	report->configured = FIGURE(k->server.configured);
 	report->restart = k->facts.needs_restart && k->facts.server;
 	SET_TEXT(report->obstacle, found->obstacle);
+	SET_TEXT(report->lacks, found->lacks);
 	SET_TEXT(report->left_behind, found->left_behind);
 	SET_TEXT(report->at_risk, found->at_risk);
 	SET_TEXT(report->access, found->access);

@@ -27,7 +27,7 @@ foreach name, row : {
      'rest', 'rules', 'scram', 'certificate', 'peer_compare', 'peer_fitness', 'peer_hosts', 'peer_link', 'peer_search', 'peer_tool', 'peer_validate',
      'pgbouncer', 'pgbouncer_files', 'pool_share', 'pooler_methods', 'pooler_primary', 'pooler_probe', 'pooler_rules', 'pooler_supervisor',
      'slot', 'slots', 'slots_gate', 'slots_primary', 'slots_replica', 'slots_sql', 'subscriptions', 'superseded',
-     'auto_conf', 'conf_file', 'server', 'session', 'sql', 'tls', 'trial', 'unlogged', 'upgrade', 'validate', 'wal', 'wal_hold']],
+     'auto_conf', 'conf_file', 'libraries', 'server', 'session', 'sql', 'tls', 'trial', 'unlogged', 'upgrade', 'validate', 'wal', 'wal_hold']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    [dependency('libmariadb', include_type: 'system'), dependency('zlib'), p256_key_dep],
     ['accounts', 'adopt', 'config', 'copy', 'damage', 'drain', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
      'certificates', 'server', 'sessions', 'sql', 'tls', 'validate']],

@@ -72,6 +72,23 @@ static void run_survey(MYSQL **conn, int64_t end_ms)
 		strlist_add(&survey.dirs, row[0]);
 }
 
+/* The server starts without a plugin whose library is missing. */
+static void find_missing_libraries(MYSQL **conn, int64_t end_ms, struct findings *ret)
+{
+	static const char sql[] = "select dl, @@plugin_dir from (select dl from mysql.plugin union select dl "
+				  "from mysql.func) as used order by 1";
+	_cleanup_rows_ MYSQL_RES *rows = NULL;
+
+	if (!*conn || maria_query_until(conn, sql, end_ms, &rows, NULL) < 0)
+		return;
+	for (MYSQL_ROW row; (row = mysql_fetch_row(rows));) {
+		_cleanup_free_ char *path = xasprintf("%s/%s", row[1], row[0]);
+
+		if (access(path, F_OK) < 0)
+			finding_add(ret->lacks, "%s", row[0]);
+	}
+}
+
 /* A wait for a replica does not count; the keeper sees to that.  The commits behind it have the same state.
  */
 static bool commits_wait(MYSQL **conn, int64_t end_ms)
@@ -126,6 +143,8 @@ int maria_probe(struct instance *in, bool primary, int64_t end_ms, struct findin
 		run_survey(&conn, monotonic_ms() + (end_ms - monotonic_ms()) / 2);
 	if (primary)
 		*ret = survey.found;
+	if (r == 0)
+		find_missing_libraries(&conn, end_ms, ret);
 	return r < 0 ? err_set(err, r, "%s", why.text) : 0;
 }
 

@@ -252,6 +252,7 @@ int pg_set_up_user(struct instance *in, struct err *err);
 int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err);
 int pg_check_subscriptions(struct instance *in, struct findings *ret, struct err *err); /* of a primary */
 int pg_probe(struct instance *in, bool primary, int64_t end_ms, struct findings *ret, struct err *err);
+void pg_find_missing_libraries(struct instance *in, PGconn **conn, struct findings *ret); /* libraries.c */
 void pg_list_dirs(struct instance *in, struct strlist *dirs);
 
 /* ---- unlogged.c ---- */

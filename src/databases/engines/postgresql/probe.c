@@ -146,6 +146,8 @@ int pg_probe(struct instance *in, bool primary, int64_t end_ms, struct findings 
 		return err_set(err, -EDEADLK, COMMITS_HANG_TEXT);
 	if (primary && (r == 0 || r == -EBUSY))
 		find_unlogged(in, &conn, ret);
+	if (r == 0 || r == -EBUSY)
+		pg_find_missing_libraries(in, &conn, ret);
 	/* The server may still have a value that its files do not have any more. */
 	if (primary && conn && row && *PQgetvalue(row, 0, 0) == 't' &&
 	    pg_query(in, &conn, source, PG_ANSWER_MS, &of_server, NULL) == 0 && PQntuples(of_server))
