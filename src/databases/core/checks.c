@@ -115,6 +115,7 @@ static void add_findings(struct findings *to, const struct findings *from)
 	finding_add(to->left_behind, "%s", from->left_behind);
 	if (!strstr(to->at_risk, from->at_risk))
 		finding_add(to->at_risk, "%s", from->at_risk);
+	to->refuses_writes |= from->refuses_writes;
 	to->loses |= from->loses;
 	if (*from->left_behind)
 		to->restart_keeps &= from->restart_keeps;

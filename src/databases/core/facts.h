@@ -53,6 +53,7 @@ struct findings {
 	char left_behind[FINDING_BYTES]; /* what the log does not carry, so that even a switch loses it */
 	char at_risk[FINDING_BYTES];	 /* what only a failure may lose */
 	bool restart_keeps;		 /* a restart on the same node keeps what would be left behind */
+	bool refuses_writes;		 /* `problem` says why */
 	enum stays loses;		 /* which kinds of things are left behind */
 	char peer_hosts[FINDING_BYTES];	 /* as a follower names them, while the property Peer is empty */
 	char access[17]; /* a digest of the access rules, which should be equal on all nodes */

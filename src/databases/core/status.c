@@ -324,6 +324,8 @@ static void describe(struct keeper *k, struct status *s)
 		s->report.log_end = FIGURE(k->holder.look.flushed);
 	finding_add(found.problem, "%s", k->event->details.problem);
 	add_problem(s, found.problem);
+	if (found.refuses_writes)
+		s->level = LEVEL_FAULTED;
 	if (s->report.restart)
 		buf_puts(&s->text, "; needs a restart");
 	if (k->server.bad_settings.code)

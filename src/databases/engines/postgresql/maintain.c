@@ -90,13 +90,48 @@ static int check_commits(struct instance *in, struct findings *ret, struct err *
 	return r;
 }
 
+/* ---- transaction ids ---- */
+
+/* Autovacuum keeps the age near its freeze_max_age.  Beyond a quarter of the rest, it has failed. */
+static int check_wraparound(struct instance *in, struct findings *ret, struct err *err)
+{
+	static const char sql[] =
+		"select datname, (stop - max(age) over ()) / 100000000 * 100, max(age) over () > stop - 1000"
+		" from pg_database, (select 2147483647 - case when"
+		"  current_setting('server_version_num')::int < 140000 then 1000000 else 3000000 end)"
+		"  as limits (stop), lateral (values"
+		"  (age(datfrozenxid)::int8, current_setting('autovacuum_freeze_max_age')::int8),"
+		"  (mxid_age(datminmxid), current_setting('autovacuum_multixact_freeze_max_age')::int8))"
+		"  as ids (age, usual) where age > usual + (stop - usual) / 4"
+		" order by datallowconn desc, age desc limit 1";
+	_cleanup_rows_ PGresult *row = NULL;
+	int r = pg_recall(in, sql, &row, err);
+	long millions;
+
+	if (r < 0 || !PQntuples(row))
+		return r;
+	millions = strtol(PQgetvalue(row, 0, 1), NULL, 10) + 100;
+	ret->refuses_writes = *PQgetvalue(row, 0, 2) == 't';
+	if (ret->refuses_writes)
+		finding_add(ret->problem,
+			    "it refuses all writes, to avoid a wraparound of its transaction ids");
+	else
+		finding_add(
+			ret->problem,
+			"within %ld million transactions it will refuse all writes, to avoid a wraparound",
+			millions);
+	finding_add(ret->problem, "end old transactions and slots, and run VACUUM in the database %s",
+		    PQgetvalue(row, 0, 0));
+	return 0;
+}
+
 int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err)
 {
 	int r;
 
 	pg_check_access(in, ret);
 	pg_check_unused(in, ret);
-	r = primary ? check_user(in, ret, err) ?: pg_check_subscriptions(in, ret, err) : 0;
+	r = primary ? check_wraparound(in, ret, err) ?: check_user(in, ret, err) ?: pg_check_subscriptions(in, ret, err) : 0;
 	r = r ?: primary ? pooler_maintain(in, ret, err) : pg_check_limits(in, ret, err);
 	r = r ?: peer_maintain(in, primary, ret, err);
 	r = r ?: check_commits(in, ret, err) ?: pg_maintain_tls(in, ret, err);
