@@ -22,6 +22,7 @@ char *backup_time_text(int64_t seconds); /* in the local time zone; caller frees
 int backup_prepare_set(const struct cmdline *line, char **ret_key_file);
 int backup_add_passphrase(const struct cmdline *line, struct strlist *words);
 void backup_add_to_json(const struct database_view *db, json_t *database);
+void backup_print_lack(const struct database_view *db); /* if it has no backups */
 void backup_print_status(const struct database_view *db);
 int cluster_database_backup(const struct cmdline *line);
 int cluster_database_take_over(const struct cmdline *line);

@@ -274,6 +274,14 @@ void backup_add_to_json(const struct database_view *db, json_t *database)
 		ju_set_new(database, "backup", status_json(db));
 }
 
+void backup_print_lack(const struct database_view *db)
+{
+	if (!*place_of(db) && !database_follows(db))
+		(void)printf("It has no backups, and its replicas repeat each mistake.  To take some: "
+			     "cluster database set -p Backup=DIRECTORY %s\n",
+			     db->config->name);
+}
+
 void backup_print_status(const struct database_view *db)
 {
 	_cleanup_json_ json_t *status = status_json(db);
@@ -282,6 +290,7 @@ void backup_print_status(const struct database_view *db)
 	bool has_backup = ju_int(status, "last_backup_at", 0);
 	json_t *task;
 
+	backup_print_lack(db);
 	if (status && database_follows(db))
 		(void)printf("Backups to %s rest while the database follows its peer.\n", place_of(db));
 	if (streq(archive, "foreign"))

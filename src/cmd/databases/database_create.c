@@ -431,6 +431,7 @@ static void print_ready(const struct plan *p, const struct objects *now, const s
 			     "networks: "
 			     "cluster database set -p Clients=NETWORK/PREFIX %s\n",
 			     p->name);
+	backup_print_lack(db);
 	database_print_connection_strings(now, db);
 }
 
