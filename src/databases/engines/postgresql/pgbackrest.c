@@ -30,6 +30,22 @@ int pgbackrest_run(struct repository *repo, const char *const arguments[], char 
 	return repository_run(repo, (const char *const *)argv.v, ret_output, err);
 }
 
+/* *ret_said: what it calls itself; caller frees.  A program that does not run fails later. */
+static bool is_older_than(const struct instance *in, const char *version, char **ret_said)
+{
+	return instance_run(in, (const char *const[]){ PROGRAM, "version", NULL }, ret_said, NULL) == 0 &&
+	       strverscmp(text_after(*ret_said, "pgBackRest ") ?: version, version) < 0;
+}
+
+/* From 2.60 on pgBackRest neither restores a backup with a bad page, nor counts it for the retention.  Ours
+ * is the decision.  NULL: it has no such option. */
+static const char *option_for_bad_pages(const struct instance *in)
+{
+	_cleanup_free_ char *said = NULL;
+
+	return is_older_than(in, "2.60", &said) ? NULL : "--no-checksum-page-error";
+}
+
 /* An older one would only say that it finds no primary. */
 int pgbackrest_check_version(const struct instance *in, long server_version, struct err *err)
 {
@@ -39,9 +55,7 @@ int pgbackrest_check_version(const struct instance *in, long server_version, str
 						    : NULL;
 	_cleanup_free_ char *said = NULL;
 
-	if (!needed || instance_run(in, (const char *const[]){ PROGRAM, "version", NULL }, &said, NULL) != 0)
-		return 0;
-	if (strverscmp(text_after(said, "pgBackRest ") ?: needed, needed) < 0)
+	if (needed && is_older_than(in, needed, &said))
 		return err_set(err, -ENOTSUP,
 			       "PostgreSQL %ld needs pgBackRest %s for its backups, and this node has %s; "
 			       "install a newer one",
@@ -284,7 +298,7 @@ static int expire(struct repository *repo, const struct backups *backups, size_t
 	for (size_t i = count; i < backups->n; i++)
 		kept += backups->v[i].full;
 	option = xasprintf("--repo1-retention-full=%zu", kept);
-	return PGBACKREST(repo, NULL, err, "expire", option);
+	return PGBACKREST(repo, NULL, err, "expire", option, option_for_bad_pages(repo->in));
 }
 
 /* pgBackRest adds its own recovery to the settings. */
@@ -315,7 +329,8 @@ int pgbackrest_unpack(struct repository *repo, const struct backup *backup, cons
 	_cleanup_free_ char *set = xasprintf("--set=%s", backup->label),
 			    *to = xasprintf("--pg1-path=%s", dir);
 	_cleanup_free_ char *spaces = xasprintf("--tablespace-map-all=%s/tablespaces", dir);
-	int r = PGBACKREST(repo, NULL, err, "restore", "--type=immediate", set, to, spaces);
+	int r = PGBACKREST(repo, NULL, err, "restore", "--type=immediate", set, to, spaces,
+			   option_for_bad_pages(repo->in));
 
 	FOR_NAMES(name, "%s/pg_tblspc", dir)
 		return err_set(err, -ENOTSUP, "the backup has tablespaces; restore it by hand, and adopt it");
