@@ -34,7 +34,7 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 	The adoption may open accounts to the network that the old server kept from it. Default: FALSE.
 
 *Backup_interval*, *Backup_keep*
-	The time from one backup to the next, and how far back a restore can go: a number with s, m, h or d. Defaults: 1d and 14d.
+	The time from one backup to the next, and how far back a restore can go: a number with s, h or d; the former also with m for minutes. Defaults: 1d and 14d.
 
 *Backup_endpoint*, *Backup_region*, *Backup_key_file*, *Backup_ca_file*
 	For S3: HOST[:PORT], which speaks HTTPS; the region, by default us-east-1; a file with the line KEY\_ID:SECRET, which *cluster database set --backup-key* gives to all nodes;

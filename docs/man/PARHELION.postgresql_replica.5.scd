@@ -44,7 +44,7 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 	Where the backups and the archived WAL go: a directory that all nodes share, or s3://BUCKET/PATH. Default: empty; there are none.
 
 *Backup_interval*, *Backup_keep*
-	The time from one backup to the next, and how far back a restore can go: a number with s, m, h or d. Defaults: 1d and 14d.
+	The time from one backup to the next, and how far back a restore can go: a number with s, h or d; the former also with m for minutes. Defaults: 1d and 14d.
 
 *Backup_endpoint*, *Backup_region*, *Backup_key_file*, *Backup_ca_file*
 	For S3: HOST[:PORT], which speaks HTTPS; the region, by default us-east-1; a file with the line KEY\_ID:SECRET, which *cluster database set --backup-key* gives to all nodes;

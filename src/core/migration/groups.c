@@ -91,6 +91,14 @@ void step_keep_events_off(const struct migration *m)
 	for_each_resource(m, keep_events_off);
 }
 
+static void keep_backups_for_months(const struct resource *r)
+{
+	_cleanup_free_ char *keep = backup_keep_migrate(value_of(r, "ext.Backup_keep"));
+
+	if (*keep)
+		ju_set_strf(r->data, keep, "rs.%s.ext.Backup_keep", r->name);
+}
+
 static void database_defaults(const struct resource *r)
 {
 	bool is_instance =
@@ -98,6 +106,8 @@ static void database_defaults(const struct resource *r)
 
 	if (is_instance || has_type(r, "PARHELION.primary"))
 		drain_clients(r);
+	if (is_instance)
+		keep_backups_for_months(r);
 	if (is_instance && declares(r, "Wait_for"))
 		replace_default(r, "ext.Wait_for", (struct old_default){ "ONE_REPLICA", "ENOUGH_REPLICAS" });
 	if (is_instance)

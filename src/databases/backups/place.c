@@ -230,11 +230,12 @@ static int check_durations(const struct method *m, struct err *err)
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		if (!duration_parse(method_str(m, names[i], "1d")))
-			return err_set(err, -EINVAL, "%s must be a time such as 30m, 12h or 7d", names[i]);
+			return err_set(err, -EINVAL, "%s must be a time such as 12h or 7d", names[i]);
 	if (text_ends_with(keep, "m") && !streq(keep, method_old(m, "Backup_keep")))
-		(void)printf("caution: Backup_keep=%s counts minutes, so the next backup deletes older ones; "
-			     "a month is 30d\n",
-			     keep);
+		return err_set(
+			err, -EINVAL,
+			"Backup_keep=%s could mean minutes or months; write it with s, h or d, such as 30d",
+			keep);
 	return 0;
 }
 

@@ -5,6 +5,7 @@
 #include <nettle/pbkdf2.h>
 
 #include "databases/backups/backup.h"
+#include "databases/core/settings.h"
 
 #define FILE_NAME  "properties"
 #define ITERATIONS 100000
@@ -108,8 +109,13 @@ int properties_fetch(struct instance *in, const json_t *request, json_t **ret, s
 			       " is damaged; move it away, and give the settings yourself",
 			       repo.place, in->m->rs);
 	*ret = json_object();
-	for (size_t i = 0; i < ARRAY_SIZE(kept); i++)
-		if (ju_str(all, kept[i], NULL))
-			ju_set_str(*ret, kept[i], ju_str(all, kept[i], ""));
+	for (size_t i = 0; i < ARRAY_SIZE(kept); i++) {
+		const char *value = ju_str(all, kept[i], NULL);
+		_cleanup_free_ char *keep =
+			value && streq(kept[i], "Backup_keep") ? backup_keep_migrate(value) : NULL;
+
+		if (value)
+			ju_set_str(*ret, kept[i], keep ?: value);
+	}
 	return 0;
 }

@@ -72,3 +72,11 @@ bool settings_is_off(const char *value)
 	value += *value == '\'';
 	return (*value && strchr("0fFnN", *value)) || strncasecmp(value, "of", 2) == 0;
 }
+
+char *backup_keep_migrate(const char *value)
+{
+	constexpr long most_months = 1177; /* the longest time that the property takes */
+
+	return text_ends_with(value, "m") ? xasprintf("%ldd", 31 * MIN(strtol(value, NULL, 10), most_months))
+					  : xstrdup(value);
+}

@@ -10,4 +10,7 @@ int settings_parse(const char *text, json_t **ret, struct err *err);
 int settings_set(json_t *settings, const char *assignment, struct err *err);
 /* Does the value of a switch mean "off"?  It may be in quotes. */
 bool settings_is_off(const char *value);
+/* Backup_keep=Nm was stored by releases up to 0.5.0.  Returns it as months, and others as they are.  Caller
+ * frees. */
+char *backup_keep_migrate(const char *value);
 char *settings_format(const json_t *settings); /* caller frees */
