@@ -85,7 +85,7 @@ const char *pgbouncer_defect(const struct pgbouncer *b)
 {
 	return b->version >= 12501 && b->version < 12600
 		       ? "with PgBouncer 1.25.1 and 1.25.2, a wrong first password locks that user out until "
-			 "the pooler restarts; install 1.26"
+			 "the pooler restarts; install 1.26.2 or later"
 		       : "";
 }
 
