@@ -13,7 +13,7 @@ foreach module : ['bgp_lab.py', 'demo.py', 'cluster_lab.py', 'availability_lab.p
     'database_clients.py', 'database_disks.py', 'database_images.py', 'streams_lab.py',
     'clusterlab_delay.py', 'clusterlab_disks.py', 'clusterlab_lib.py', 'clusterlab_power.py',
     'clusterlab_sites.py', 'clusterlab_switch.py', 'clusterlab_system_disk.py',
-    'manager_lab.py', 'mariadb_lab.py', 'mariadb_writer.py', 'proving_lab.py']
+    'manager_lab.py', 'mariadb_lab.py', 'mariadb_writer.py', 'proving_lab.py', 'snapshot_lab.py']
   custom_target(input: module, output: module, command: ['cp', '@INPUT@', '@OUTPUT@'], install: true, install_dir: sc_dir)
 endforeach
 install_data('lab-container', install_dir: sc_dir, install_mode: 'rwxr-xr-x')
