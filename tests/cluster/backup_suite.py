@@ -15,10 +15,14 @@ from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 from conftest import BUILD
 
 
-def debian_13():
+def debian(*suite_and_packages):
     script = BUILD.parent / "packaging/fresh-debian"
-    return subprocess.run([script, "trixie", "postgresql", "pgbackrest"], check=True, text=True,
+    return subprocess.run([script, *suite_and_packages], check=True, text=True,
                           stdout=subprocess.PIPE).stdout.strip()
+
+
+def debian_13():
+    return debian("trixie", "postgresql", "pgbackrest")
 
 
 def create(cluster, kind, *options):
@@ -27,8 +31,10 @@ def create(cluster, kind, *options):
         db.create(*options)
         db.sql(db.settle(), SCHEMA)
     else:
-        db = Database(cluster, version=int(kind[2:]))
-        if db.version > HOST_VERSION:  # the pgBackRest of this host is too old for it
+        db = Database(cluster, version=int(kind[2:4]))
+        if kind.endswith("-testing"):
+            install_pgbackrest(db, debian("forky", "pgbackrest"))
+        elif db.version > HOST_VERSION:  # the pgBackRest of this host is too old for it
             install_pgbackrest(db, debian_13())
         db.create(*options)
     db.table = "shop.numbers" if kind == "maria" else "rows"

@@ -397,6 +397,7 @@ IN_DIRECTORY = (bad_times_and_places_are_refused, restore_into_a_new_database,
 TestPg15Directory = suite("pg15", False, *IN_DIRECTORY, replicas_take_what_they_can_from_the_archive,
                           a_new_identity_gets_a_full_backup_and_so_does_the_way_back,
                           an_old_backup_is_a_problem_and_backups_can_be_switched_off)
+TestPg15Testing = suite("pg15-testing", False, restore_into_a_new_database, *EVERYWHERE)
 TestPg17S3 = suite("pg17", True, *IN_S3)
 TestMariaDirectory = suite("maria", False, *IN_DIRECTORY, a_new_copy_that_takes_over_leaves_no_gap)
 TestMariaS3 = suite("maria", True, *IN_S3)

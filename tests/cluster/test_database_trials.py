@@ -60,7 +60,7 @@ def without_room_there_is_no_trial_and_the_proved_backup_stays(db):
     node, parent, [first] = replica(db), db.data_dir.rsplit("/", 1)[0], backups(db)
     db.lab.sh(node, f"mount -t tmpfs -o size=8m,mode=755 small /mnt; mkdir /mnt/db;"
               f"mount --bind {db.data_dir} /mnt/db; mount --rbind /mnt {parent}; umount -R /mnt")
-    assert "a month is 30d" in command(db, "set", "-p", "Backup_keep=1m")
+    assert "could mean minutes or months" in command(db, "set", "-p", "Backup_keep=1m", ok=False)
     command(db, "set", "-p", "Backup_keep=1s")
     for number in 2, 3:
         command(db, "backup", "--full")
@@ -143,6 +143,24 @@ def a_backup_with_a_bad_page_pushes_out_no_sound_one(db):
     until(lambda: "has damaged data" in db.story(), db.story)
     assert verdicts(db)[-2:] == ["damaged"] * 2 and backup_status(db)["last_backup_at"] == sound["ended"]
     assert restore_aside(db, "select count(*) from pages", "--to", "latest")[0] == ["2000"]
+    label = backups(db)[-1]["label"]
+    count = "select count(*) from rows"
+    assert restore_aside(db, count, "--backup", label, "--to", "latest")[0] == [db.sql(primary, count)]
+
+
+def a_backlog_is_archived_in_batches(db):
+    primary = db.settle()
+    counted = "select archived_count from pg_stat_archiver"
+    waiting = "select count(*) from pg_ls_archive_statusdir() where name like '%.ready'"
+    db.lab.sh(primary, "pkill -STOP -f '^postgres.*archiver'")
+    before = int(db.sql(primary, counted))
+    for _ in range(20):
+        db.sql(primary, "select txid_current(); select pg_switch_wal()")
+    db.lab.sh(primary, "pkill -CONT -f '^postgres.*archiver'")
+    until(lambda: db.sql(primary, waiting) == "0", db.story)
+    assert int(db.sql(primary, counted)) - before < 5
+    mark(db, 20)
+    assert restore_aside(db, "select max(n) from rows", "--to", "latest")[0] == ["20"]
 
 
 # ---- MariaDB ----
@@ -173,7 +191,9 @@ BOTH = (a_full_backup_is_tried_by_itself, a_trial_is_confined_and_can_be_cancell
         a_restore_takes_the_backup_that_is_named, backups_can_be_encrypted)
 
 TestPg = suite(f"pg{HOST_VERSION}", False, *BOTH, a_database_that_was_dropped_next_comes_back,
-               a_backup_with_a_bad_page_pushes_out_no_sound_one, nodes=2)
+               a_backlog_is_archived_in_batches, a_backup_with_a_bad_page_pushes_out_no_sound_one, nodes=2)
+TestPgTesting = suite(f"pg{HOST_VERSION}-testing", False, *BOTH[:1], a_backlog_is_archived_in_batches,
+                      a_backup_with_a_bad_page_pushes_out_no_sound_one, nodes=2)
 TestMaria = suite("maria", False, *BOTH, events_keep_their_definer_and_status, a_loaded_dump_is_replayed,
                   nodes=2)
 TestMariaS3 = suite("maria", True, backups_can_be_encrypted, nodes=2)

@@ -1,4 +1,5 @@
 """Places for the backups of a database in a lab: a shared directory, and an S3 server."""
+import glob
 import json
 import os
 import subprocess
@@ -20,8 +21,12 @@ def shared_directory(db: Database, name: str) -> list[str]:
 
 def install_pgbackrest(db: Database, tree: str) -> None:
     """Gives the nodes the pgBackRest of another Debian."""
+    libraries = glob.glob(f"{tree}/usr/lib/*-linux-gnu")[0]
+    loader = glob.glob(f"{libraries}/ld-linux*")[0]
+    script = (f"#!/bin/bash\nexec -a /usr/bin/pgbackrest {loader} --library-path {libraries}"
+              f' --argv0 /usr/bin/pgbackrest {tree}/usr/bin/pgbackrest "$@"\n')
     for node in db.cluster.nodes():
-        db.lab.sh(node, f"cp --remove-destination {tree}/usr/bin/pgbackrest /usr/bin/pgbackrest")
+        db.lab.sh(node, "install /dev/stdin /usr/bin/pgbackrest", input=script)
 
 
 class S3Server:
