@@ -5,7 +5,7 @@ import time
 
 import pytest
 from database_lab import Database, Writer, until
-from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
+from mariadb_lab import SCHEMA, WRITABLE, MariaDatabase, MariaWriter
 
 pytestmark = pytest.mark.long
 ONLY_MARIADB = pytest.mark.parametrize("made", ["mariadb"], indirect=True)
@@ -25,7 +25,7 @@ def cluster(make_cluster):
 def made(cluster, request):
     db = Database(cluster) if request.param == "postgresql" else MariaDatabase(cluster)
     db.kind = request.param
-    db.create("--readers", "app2")
+    db.create("--readers", "app2", "-p", "Durability=WHILE_POSSIBLE")
     if db.kind == "mariadb":
         db.sql(db.settle(), SCHEMA)
     yield db
@@ -151,7 +151,7 @@ def test_compare_finds_what_a_dump_has_changed(db):
         create user clerk identified by 'x'; grant select (f) on floats to clerk;
         create procedure p() select 1; create event e on schedule every 1 day do select 1""")
     assert compare(db, 0)["result"] == "equal"
-    db.sql(db.replicas[1], """set sql_log_bin = 0; use shop;
+    db.sql(db.replicas[1], WRITABLE + """set sql_log_bin = 0; use shop;
         update floats set f = 1234570; delete history from history; drop table `it's ``gone`;
         delete from plain where n = 1; create table extra (n int);
         delete from numbers order by n limit 1""")
@@ -202,7 +202,7 @@ def test_a_stopped_comparison_does_not_keep_its_lock(db):
     node, tool = db.replicas[1], "pgrep -f 'mariadb_replica_compar[e] '"
     db.sql(db.primary, "create table shop.held (n int)")
     compare(db, 0)
-    db.sql(node, "set sql_log_bin = 0; insert into shop.held values (1)")
+    db.sql(node, WRITABLE + "set sql_log_bin = 0; insert into shop.held values (1)")
     watcher = db.lab.popen(db.primary, "sh", "-c", f"""
         while mariadb -e 'set lock_wait_timeout = 0; delete from shop.held where n < 0'; do :; done
         pid=$({tool}); kill -STOP $pid; mariadb -e 'set lock_wait_timeout = 6; delete from shop.held'
@@ -319,8 +319,8 @@ def test_a_switch_names_what_it_would_lose_and_a_restart_keeps_it(db):
     db.sql(db.primary, "create unlogged table basket as select 1 as n")
     until(lambda: "basket" in db.values(db.primary).get("left_behind", ""), db.story)
     warning = "would lose " + db.values(db.primary)["left_behind"]
-    assert warning in command(db, "switch", "--dry-run")
-    assert warning in command(db, "remove-node", "-n", db.primary, "--dry-run")
+    assert warning in command(db, "switch", "--dry-run", code=9)
+    assert warning in db.command("remove-node", "-n", db.primary, check=False).stderr
     assert f"The primary restarts on {db.primary}, because a switch {warning}" in command(db, "restart")
     assert db.settle() == db.primary
     assert db.sql(db.primary, "select n from basket; drop table basket") == "1"

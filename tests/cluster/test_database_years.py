@@ -39,6 +39,9 @@ def test_backups_go_with_the_handover_and_slots_stay(sides):
     assert "it follows a peer" in command(west, "backup", ok=False)
     assert "it follows a peer" in command(west, "restore", "--to", "latest", "-y", ok=False)
     east.command("set", "--peer-password-file", east.put_password(PASSWORD.upper()))
+    assert "-p Drop_slots=TRUE" in command(east, "handover", "--peer", "app2", ok=False)
+    for side in sides:
+        command(side, "set", "-p", "Drop_slots=TRUE")
     until(lambda: "has another password" in command(east, "handover", "--peer", "app2", ok=False), east.story)
     east.admit_peer()
     until(lambda: not east.command("handover", "--peer", "app2", "--dry-run", check=False).returncode,

@@ -432,8 +432,7 @@ def test_a_replica_forgets_a_timeline_of_which_it_has_no_record(db):
 
 
 def test_alter_system_cannot_switch_the_waiting_off(db):
-    db.sql(db.primary, "alter system set synchronous_standby_names = ''")
-    db.sql(db.primary, "select pg_reload_conf()")
+    db.alter_system(db.primary, "synchronous_standby_names", "")
     until(lambda: "ANY 1" in db.sql(db.primary, "show synchronous_standby_names") and
           "synchronous" not in db.lab.sh(db.primary, f"cat {db.data_dir}/postgresql.auto.conf"), db.story)
 

@@ -20,7 +20,6 @@ def sites(lab_name):
         east.sql(east.settle(), "insert into rows values (1)")
         east.admit_peer()
         west.create_follower(east.address)
-        east.command("set", "-p", f"Peer={west.address}")
         yield east, west
     finally:
         lab.down()
@@ -93,7 +92,7 @@ def test_the_old_site_returns_read_only(sites):
                              check=False).returncode == 0
 
     def is_superseded():
-        return "Read-only, because its peer app3 was promoted" in east.story()
+        return "Read-only, because its peer" in east.story()
 
     def never_commits():
         assert not commits(-1)
@@ -104,9 +103,9 @@ def test_the_old_site_returns_read_only(sites):
     until(never_commits, east.story, 120)
     assert not commits(-2)
     assert client_sql(east.lab, f"{east.address},{west.address}", "select max(n) from rows") == "2"
-    east.command("set", "-p", "Peer=")
+    east.command("set", "-p", "Yield_to_peer=FALSE")
     until(lambda: not is_superseded() and commits(-3), east.story)
-    east.command("set", "-p", f"Peer={west.address}")
+    east.command("set", "-p", "Yield_to_peer=TRUE")
     until(is_superseded, east.story)
     assert not commits(-4)
     east.command("follow", "-y")

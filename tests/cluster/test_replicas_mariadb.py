@@ -198,13 +198,20 @@ def test_wrong_input_is_refused(made, words, says):
 def test_a_database_is_adopted_with_its_data(made):
     primary = made.settle()
     before = made.sql(primary, CHECKSUM)
+    made.sql(primary, "create user report; create user locked account lock; create role clerks")
     made.command("remove")
     for node in made.cluster.nodes():
         made.lab.sh(node, f"rm -r /var/cluster/replicas {made.data_dir}" +
                     ("/parhelion_identity" if node == primary else ""))
-    made.lab.sh(primary, r"printf '[mariadbd]\nsql-mode=ANSI\n' >/etc/mysql/mariadb.conf.d/99-old.cnf")
-    done = made.command("create", "-t", "mariadb", "--address", made.address, *SMALL, "--adopt", primary,
-                        "--data-dir", made.data_dir)
+    old = "/etc/mysql/mariadb.conf.d/99-old.cnf"
+    adopt = ("create", "-t", "mariadb", "--address", made.address, *SMALL, "--adopt", primary,
+             "--data-dir", made.data_dir)
+    made.lab.sh(primary, f"cat >{old}", input="[mariadbd]\nsql-mode=ANSI\n")
+    assert "network: report@% (no password); drop" in made.command(*adopt, check=False).stderr
+    made.lab.sh(primary, f"echo datadir={made.data_dir} >>{old}")
+    assert "report@% (no password), writer@%" in made.command(*adopt, check=False).stderr
+    made.lab.sh(primary, f"sed -i '$d' {old}")
+    done = made.command(*adopt, "-p", "Open_accounts=TRUE")
     assert re.search("whatever bind_address .* not taken over: sql_mode", done.stdout + done.stderr)
     assert made.settle() == primary
     assert {made.sql(node, CHECKSUM) for node in made.cluster.nodes()} == {before}

@@ -6,7 +6,7 @@ import time
 import pytest
 import test_replicas_mariadb
 from database_lab import until
-from mariadb_lab import MariaDatabase, MariaWriter
+from mariadb_lab import WRITABLE, MariaDatabase, MariaWriter
 from test_replicas_mariadb import WAITING, acknowledging, instances, new_primary
 
 pytestmark = pytest.mark.long
@@ -64,7 +64,7 @@ def test_a_copy_is_exact_and_leaves_the_files_of_the_node(db):
                        "create view broken as select x from gone; drop table gone")
     everywhere(db, "select count(*) from shop.h", "1")
     mark_files(db)
-    db.sql(node, "insert into shop.numbers values (-1)")
+    db.sql(node, WRITABLE + "insert into shop.numbers values (-1)")
     until(lambda: "written to this replica" in str(db.values(node)), db.story)
     until(lambda: copied(db) == [node], db.story)
     db.settle()
@@ -137,12 +137,12 @@ def test_a_copy_needs_the_package_on_the_primary(db):
 def test_analyze_on_the_replicas_costs_no_copy_and_no_row(db):
     mark_files(db)
     for node in db.replicas:
-        db.lab.sh(node, "mariadb-check --analyze shop; mariadb-check --optimize shop numbers")
+        db.sql(node, f"{WRITABLE} analyze table shop.numbers; optimize table shop.numbers")
     everywhere(db, "select @@gtid_binlog_pos like '%2000000001-%'", "0")
     db.writer.commit_after(time.monotonic())
     assert copied(db) == []
     for node in db.replicas:
-        db.lab.sh(node, "mariadb-check --analyze shop")
+        db.sql(node, f"{WRITABLE} analyze table shop.numbers")
     db.lab.crash(db.primary)
     assert new_primary(db) in db.replicas
 
@@ -166,7 +166,8 @@ def test_own_writes_do_not_raise_a_position(db, before):
     with cannot_connect(db, behind):        # else its keeper would start the receiver again
         db.sql(behind, "stop slave io_thread")
         db.sql(db.primary, "insert into shop.numbers values (7)")
-        db.sql(behind, before + "".join(f"insert into shop.numbers values (-{n});" for n in range(1, 5)))
+        db.sql(behind, WRITABLE + before +
+               "".join(f"insert into shop.numbers values (-{n});" for n in range(1, 5)))
         db.lab.crash(db.primary)
     until(lambda: db.status().get("primary") in db.replicas, db.story)
     db.cluster.mend(60)
@@ -179,7 +180,7 @@ def test_own_writes_do_not_raise_a_position(db, before):
 
 def test_replicas_that_were_both_written_to_fail_over_and_become_equal(db):
     for number, node in enumerate(db.replicas, 1):
-        db.sql(node, f"insert into shop.numbers values (-{number})")
+        db.sql(node, f"{WRITABLE} insert into shop.numbers values (-{number})")
     db.lab.crash(db.primary)
     winner = new_primary(db)
     db.cluster.mend(60)
@@ -191,7 +192,7 @@ def test_replicas_that_were_both_written_to_fail_over_and_become_equal(db):
 def test_a_replica_that_was_written_to_loses_a_tie(db, written):
     db.writer.stop()
     everywhere(db, "select @@gtid_binlog_pos", db.sql(db.primary, "select @@gtid_binlog_pos"))
-    db.sql(db.replicas[written], "delete from shop.numbers")
+    db.sql(db.replicas[written], WRITABLE + "delete from shop.numbers")
     db.lab.crash(db.primary)
     until(lambda: db.status().get("primary") in db.replicas, db.story)
     assert db.status()["primary"] == db.replicas[1 - written]
@@ -343,7 +344,7 @@ def test_an_adoption_needs_the_settings_that_the_data_depend_on(made):
                       "printf '[mariadbd]\\ndatadir=/var/lib/old\\nlower-case-table-names=1\\n'"
                       " >/etc/mysql/mariadb.conf.d/99-old.cnf")
     words = ("cluster", "database", "create", "--dry-run", "-t", "mariadb", "--adopt", node, "--data-dir",
-             "/var/lib/old", "--port", "3307", "--address", "app3")
+             "/var/lib/old", "--port", "3307", "--address", "app3", "-p", "Open_accounts=TRUE")
     try:
         refused = made.cluster.cmd(node, *words, "old")
         named = made.cluster.cmd(node, *words, "-s", "lower_case_table_names=1", "old")
@@ -387,3 +388,19 @@ def test_a_replica_that_starts_slowly_shows_no_past_fault(db):
             await_status("No replica")
         await_status("The server is starting")
     assert holder.returncode == 0
+
+
+@pytest.mark.parametrize("sql", ["insert into shop.numbers values (-5)", "create table shop.own (n int)",
+                                 "create user own", "drop database shop"])
+def test_a_write_of_root_on_a_replica_fails(db, sql):
+    done = db.lab.exec(db.replicas[0], "mariadb", "-e", sql, check=False)
+    assert done.returncode and "READ ONLY" in done.stderr
+
+
+def test_a_replica_without_the_library_of_a_plugin_is_not_ready(db):
+    node, library = db.replicas[0], db.sql(db.primary, "select @@plugin_dir") + "auth_ed25519.so"
+    db.sql(node, f"{WRITABLE} set sql_log_bin = 0; insert into mysql.plugin values ('e', 'auth_ed25519.so')")
+    db.lab.sh(node, f"[ ! -e {library} ] || mv {library} {library}.away")
+    until(lambda: "(auth_ed25519.so)" in db.values(node).get("obstacle", ""), db.story)
+    db.sql(node, WRITABLE + "set sql_log_bin = 0; delete from mysql.plugin")
+    until(lambda: db.values(node).get("ready") == "yes", db.story)

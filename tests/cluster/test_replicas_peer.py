@@ -102,7 +102,6 @@ def test_the_password_is_only_in_files_that_are_not_public(pair):
 def test_wrong_commands_change_nothing(pair):
     for db, words, said in [
         (pair.main, ["promote", "-y"], "it follows no peer"),
-        (pair.main, ["handover"], "name its hosts with --peer"),
         (pair.main, ["handover", "--peer", "a b"], "is no host"),
         (pair.main, ["handover", "--peer", "node4:1"], "no standby leader"),
         (pair.main, ["follow", "-y", "--peer", pair.follower.address], "no primary of this database"),
@@ -119,6 +118,7 @@ def test_wrong_commands_change_nothing(pair):
         done = db.command(*words, check=False)
         assert done.returncode and said in done.stderr, (words, done.stdout, done.stderr)
     assert "is still a primary" in pair.follower.command("promote", "--dry-run").stdout
+    until(lambda: pair.main.command("handover", "--dry-run", check=False).returncode == 0, pair.main.story)
     plan = pair.main.command("handover", "--dry-run", "--peer", pair.follower.address).stdout
     assert "Follows=TRUE" in plan
     assert pair.settle() == (pair.primary, pair.leader)

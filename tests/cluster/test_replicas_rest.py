@@ -19,7 +19,7 @@ def made(lab_name):
     db = Database(Cluster(Lab(lab_name), str(BUILD / "stage")))
     try:
         db.cluster.up(nodes=3)
-        db.create("-s", "autovacuum=off", "-s", "max_connections=20")
+        db.create("-s", "autovacuum=off", "-s", "max_connections=20", "-p", "Durability=WHILE_POSSIBLE")
         for node in db.cluster.nodes():
             db.lab.sh(node, f": >/etc/more.conf; echo \"include '/etc/more.conf'\" >>{DATA}/postgresql.conf")
         yield db
@@ -92,9 +92,9 @@ def test_a_changed_role_is_repaired(db):
 
 
 def test_alter_system_is_reported(db):
-    db.sql(db.primary, "alter system set synchronous_commit = off")
-    soon(db, lambda: "ALTER SYSTEM has turned synchronous_commit down" in db.story())
-    db.sql(db.primary, "alter system reset synchronous_commit")
+    db.alter_system(db.primary, "synchronous_commit", "off")
+    soon(db, lambda: "postgresql.auto.conf turns synchronous_commit down" in db.story())
+    db.alter_system(db.primary, "synchronous_commit")
 
 
 def test_a_reload_of_an_included_file_is_reported(db):

@@ -22,7 +22,7 @@ def made(lab_name):
     try:
         db.disks.up()
         db.create("--readers", "app2", "-p", f"Probe_timeout={PROBE_TIMEOUT_S}", "-s", "max_connections=30",
-                  "-s", "max_standby_streaming_delay=-1")
+                  "-s", "max_standby_streaming_delay=-1", "-p", "Durability=WHILE_POSSIBLE")
         run(db, "clrg", "set", "-p", "Pingpong_interval=1", "db-rg")
         db.sql(db.settle(), "create table side (n int)")
         yield db
@@ -220,10 +220,15 @@ def test_the_user_for_replication_is_repaired(db, damage):
 
 @pytest.mark.parametrize("owner, says", [("system", "all clients"), ("role writer", "the role writer")])
 def test_commits_that_do_not_wait_are_named(db, owner, says):
-    db.sql(db.primary, f"alter {owner} set synchronous_commit = off")
+    def change(value):
+        if owner == "system":
+            db.alter_system(db.primary, "synchronous_commit", value)
+        else:
+            db.sql(db.primary, f"alter {owner} set synchronous_commit = {value or 'default'}")
+
+    change("off")
     await_forecast(db, f"it would lose the last commits of {says}")
-    db.sql(db.primary, f"alter {owner} reset synchronous_commit")
-    db.sql(db.primary, "select pg_reload_conf()")
+    change(None)
 
 
 def test_unlogged_tables_are_named_and_survive_a_restart(db):
@@ -236,11 +241,14 @@ def test_unlogged_tables_are_named_and_survive_a_restart(db):
     db.lab.sh(db.primary, f"kill -KILL {POSTMASTER}")
     until(lambda: db.status().get("primary") in db.replicas, db.story)
     db.settle()
+    db.command("set", "-p", "Empty_unlogged=TRUE")
     db.command("switch", "-n", db.primary)
+    db.command("set", "-p", "Empty_unlogged=FALSE")
     assert db.sql(db.primary, "select count(*) from cart") == "0"
     db.sql(db.primary, "create unlogged table places (p point); create index on places using gist (p)")
     await_forecast(db, "public.cart, public.places")
     until(lambda: "restart_keeps" not in db.values(db.primary), db.story, 10)
+    assert "-p Empty_unlogged=TRUE db" in db.command("restart", check=False).stderr
     db.sql(db.primary, "drop table cart, places")
 
 

@@ -135,10 +135,12 @@ def test_a_consumer_does_not_hold_up_a_switch(db, fault):
     until(lambda: db.slots()["changes"]["active"], db.slot_story)
     signal(db, "STOP") if fault == "stopped" else db.lab.cut("client1", silent=True)
     db.sql(db.primary, "select pg_logical_emit_message(true, 'test', repeat('x', 20000000))")
+    db.command("set", "-p", "Drop_slots=TRUE")
     before = len(log(db, db.primary))
     began = time.monotonic()
     db.command("switch")
     print(f"the switch took {time.monotonic() - began:.2f} s")
+    db.command("set", "-p", "Drop_slots=FALSE")
     said = log(db, db.primary)[before:]
     assert "database system is shut down" in said
     assert "immediate shutdown" not in said and "replication timeout" not in said

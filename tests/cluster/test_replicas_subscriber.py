@@ -59,12 +59,10 @@ def test_the_consumer_never_sees_a_commit_that_the_next_primary_lacks(db, durabi
 
 
 def test_a_changed_gate_is_named(db):
-    db.sql(db.primary, "alter system set synchronized_standby_slots = ''")
-    db.sql(db.primary, "select pg_reload_conf()")
-    until(lambda: "ALTER SYSTEM RESET synchronized_standby_slots" in db.story(), db.story)
+    db.alter_system(db.primary, "synchronized_standby_slots", "")
+    until(lambda: "remove synchronized_standby_slots" in db.story(), db.story)
     assert db.slots()["feed"]["state"] == "syncing"
-    db.sql(db.primary, "alter system reset synchronized_standby_slots")
-    db.sql(db.primary, "select pg_reload_conf()")
+    db.alter_system(db.primary, "synchronized_standby_slots")
     db.await_slot("feed", "safe")
 
 

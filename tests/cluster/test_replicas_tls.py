@@ -155,7 +155,7 @@ class TestPostgreSQL(Engine):
             assert log_in(kind) == ""
             assert "rejects" in log_in(f"{kind} sslmode=disable channel_binding=disable")
         db.lab.sh(primary, f"sed -i '$d' {db.data_dir}/pg_hba.conf")
-        db.sql(primary, "alter system set ssl = off")
+        db.alter_system(primary, "ssl", "off")
         until(lambda: "ssl" not in db.lab.sh(primary, f"cat {db.data_dir}/postgresql.auto.conf"), db.story)
 
     def test_clients_get_the_certificate_of_the_user(self, db):

@@ -38,7 +38,8 @@ def send_request(db, **request):
 
 
 def declare_default(db, value):
-    rtr = db.lab.sh("node1", "cat /shared/type").replace("DEFAULT = AUTO", f"DEFAULT = {value}")
+    rtr = db.lab.sh("node1", "cat /shared/type").replace("REQUIRED, AUTO }; DEFAULT = AUTO",
+                                                        f"REQUIRED, AUTO }}; DEFAULT = {value}")
     send_request(db, op="type_refresh", rtr=rtr)
 
 

@@ -148,15 +148,16 @@ def test_upgrade_and_back(db, writer):
     db.command("set", "-p", "Durability=ALWAYS", "-s", "archive_mode=on",
                "-s", f"archive_command=ps -o args= $PPID $(head -n1 postmaster.pid) >>{HOME}/archivers")
     db.command("restart")
-    db.command("switch", "-n", PRIMARY)
     db.await_ready()
     for node in NODES:
-        db.sql(node, f"alter system set work_mem = '{node[-1]}MB'")
+        db.lab.sh(node, f"echo 'work_mem = {node[-1]}MB' >>{db.data_dir}/postgresql.conf")
         db.sql(node, "select pg_reload_conf()")
     db.sql(PRIMARY, "insert into scratch values (7); select pg_create_physical_replication_slot('feed')")
     before = {node: db.sql(node, facts) for node in NODES}
     old_timeline = writer.commit_after(time.monotonic()).timeline
 
+    assert "replication slot feed; to give that up" in refused(db, "--to", "17")
+    db.command("set", "-p", "Drop_slots=TRUE")
     dry = db.upgrade("--to", "17", "--dry-run")
     assert "node3 keeps the old copy" in dry.stdout and "replication slot feed" in dry.stderr
     check_no_trace(db, OLD)

@@ -11,6 +11,7 @@ ADDED = {
     ("rgm_rg_.*", r"rg\.prop\.Drain_timeout"): "3",
     ("rgm_rg_.*", r"rs\..*\.ext\.Outage_limit"): "45",
     ("rgm_rg_.*", r"rs\..*\.ext\.Wait_for"): "ENOUGH_REPLICAS",
+    ("rgm_rg_.*", r"rs\..*\.ext\.Clients"): "unedited",
     ("rgm_rg_.*", r"rs\..*\.ext\.Replication_tls"): "REQUIRED",       # by the keeper, a little later
     ("rgm_rg_.*", r"rs\..*\.service(_part)?"): ".+",
 }

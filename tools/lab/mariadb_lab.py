@@ -14,6 +14,7 @@ SCHEMA = ("create database shop; create table shop.numbers (n bigint primary key
           "grant select on mysql.* to writer")
 SMALL = ("-s", "innodb_buffer_pool_size=16M", "-s", "innodb_log_file_size=8M", "-s", "key_buffer_size=1M",
          "-s", "aria_pagecache_buffer_size=4M")
+WRITABLE = "set session transaction read write;"        # lets root write on a replica
 # The host may have only mariadb-server-core, which makes no user.
 ADD_USER = "getent passwd mysql || useradd --system --user-group mysql"
 

@@ -32,6 +32,7 @@
 #define WEB_IP	       ",'rs.web-ip.type':'SUNW.LogicalHostname'"
 #define WEB_KEYS       ",'rs.web.service':'web','rs.web.service_part':'program'"
 #define DATABASE(keys) "'rgm_rg_db':{'rs.db.type':'PARHELION.mariadb_replica'" keys "}"
+#define POSTGRESQL     ",'rs.db.type':'PARHELION.postgresql_replica'"
 #define OF_CLUSTER     "infrastructure/cluster.properties."
 
 static json_t *parse(const char *members)
@@ -93,6 +94,11 @@ static const struct row {
 	  "event-scheduler=ON" },
 	{ 3, DATABASE(""), "rgm_rg_db/rs.db.ext.Settings", "(none)" },
 	{ 5, DATABASE(""), "rgm_rg_db/rs.db.ext.Wait_for", "ENOUGH_REPLICAS" },
+	{ 5, DATABASE(",'rs.db.ext.Backup_keep':'2m'"), "rgm_rg_db/rs.db.ext.Backup_keep", "62d" },
+	{ 5, DATABASE(",'rs.db.ext.Backup_keep':'2h'"), "rgm_rg_db/rs.db.ext.Backup_keep", "2h" },
+	{ 5, DATABASE(POSTGRESQL), "rgm_rg_db/rs.db.ext.Clients", "unedited" },
+	{ 5, DATABASE(POSTGRESQL ",'rs.db.ext.Clients':'samenet'"), "rgm_rg_db/rs.db.ext.Clients",
+	  "samenet" },
 	{ 5, DATABASE(",'rs.db.ext.Replication_tls':'OFF'"), "rgm_rg_db/rs.db.ext.Replication_tls", "OFF" },
 
 	{ 4, CLUSTER(""), OF_CLUSTER "max_patience", "500",

@@ -61,9 +61,21 @@ static void version_13_continues_no_line(void **state)
 	assert_int_equal(line.words.n, 4);
 }
 
+static void only_the_rules_of_initdb_are_unedited(void **state)
+{
+#define OF_INITDB                                                                                            \
+	"local all all peer\nhost all all 127.0.0.1/32 md5\nhost all all ::1/128 md5\nhost replication all " \
+	"::1/128 md5\n"
+	assert_true(hba_is_unedited(OF_INITDB "# host a b all md5\nhost replication all 127.0.0.1/32 md5\n"));
+	assert_false(hba_is_unedited(OF_INITDB));
+	assert_false(hba_is_unedited(OF_INITDB "host all hr 127.0.0.1/32 md5\n"));
+	assert_false(hba_is_unedited(OF_INITDB "host all all 10.0.0.0/8 md5\n"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(files_become_properties),
+					    cmocka_unit_test(only_the_rules_of_initdb_are_unedited),
 					    cmocka_unit_test(some_files_are_refused),
 					    cmocka_unit_test(version_13_continues_no_line) };
 

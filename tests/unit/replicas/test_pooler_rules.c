@@ -81,9 +81,28 @@ static void small_pools_leave_their_share_to_large_ones(void **state)
 	assert_int_equal(pool_share((int[]){ 9, 9, 9 }, 3, 2, 20), 1);
 }
 
+static void the_server_admits_the_pooler_only_as_its_users(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "local all all trust\nhost all all 127.0.0.1/32 md5\nhost all all ::1/128 md5", "" },
+		{ "host replication all all md5\nhostssl all ann all cert", "" },
+		{ "hostssl shop,replication +staff,bob samenet md5",
+		  "host shop +staff,bob 172.16.0.0/24 md5\n" },
+		{ "host all bob 10.0.0.0/8 reject", "" },
+		{ "host all bob all reject", "host all bob 172.16.0.0/24 reject\n" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		_cleanup_free_ char *lines = pooler_rules_of_server(rows[i][0], "host", "172.16.0.0/24");
+
+		assert_string_equal(lines, rows[i][1]);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(rules_admit_no_more_than_the_server),
+					    cmocka_unit_test(the_server_admits_the_pooler_only_as_its_users),
 					    cmocka_unit_test(small_pools_leave_their_share_to_large_ones),
 					    cmocka_unit_test(a_name_cannot_add_a_line) };
 
