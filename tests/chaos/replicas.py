@@ -73,6 +73,8 @@ class Run:
         self.writers = engine.writers()
 
     def set_up(self) -> None:
+        if not self.args.sites:
+            self.lab.variables["LAB_PUBLIC_LINK"] = "yes"
         self.disks.up(self.args.takeover_ms, sites=self.args.sites, round_trip_ms=self.args.round_trip_ms)
         for node in self.db.cluster.nodes():
             self.disks.prove_forgetful(node)
@@ -170,6 +172,28 @@ class Run:
               lambda: f"a person is needed:\n{self.story()}", TAKEOVER_S)
         self.survived += 1
 
+    def test_cable(self) -> None:
+        """Commits go on over the public link, and each replica gets them."""
+        node = self.primary if self.rng.random() < 0.7 else self.rng.choice(self.replicas())
+        prove(self.machines.cable(node), f"the cable of {node} had no effect")
+        self.count("cable", node)
+        self.writers[0].commit_after(time.monotonic(), timeout=TAKEOVER_S)
+        until(lambda: lasting(self.is_ready), self.db.story, TAKEOVER_S)
+
+    def test_revert(self) -> None:
+        """The snapshot is new, or of an earlier round.  MariaDB would need a person after a power cut."""
+        node = self.primary if self.rng.random() < 0.7 else self.rng.choice(self.replicas())
+        if node not in self.machines.snapshots or self.rng.random() < 0.5:
+            self.count("snapshot", node, self.machines.snapshot(node))
+            was_primary, self.primary = node == self.primary, self.mend()
+            if was_primary and self.primary != node:
+                self.db.command("switch", "-n", node)
+                self.primary = self.mend()
+            self.writers[0].commit_after(time.monotonic())
+        if node == self.primary and self.engine.counts_acks and self.rng.random() < 0.6:
+            self.count("power_cut", node, self.machines.power_cut(node))
+        self.count("revert", node, self.machines.revert(node))
+
     def strike_at_random(self, wipes: bool) -> None:
         """Only the first fault of a whole database wipes a disk: otherwise the last copy might go."""
         for i in range(self.rng.choice((1, 2, 3, 3))):
@@ -252,6 +276,11 @@ class Run:
         if operates:
             self.test_operation()
             return
+        if not self.args.sites and self.allowed(["revert"]) and self.rng.random() < 0.15:
+            self.test_revert()
+            return
+        if not self.args.sites and self.allowed(["cable"]) and self.rng.random() < 0.12:
+            self.test_cable()
         self.disturb_surroundings()
         before = self.counts.total()
         self.let_users_in()

@@ -6,6 +6,7 @@ from typing import Callable
 
 from clusterlab_lib import LabError
 from database_disks import Disks
+from snapshot_lab import revert, take_snapshot
 
 from databases.engines import Engine
 
@@ -21,7 +22,9 @@ class Machines:
             "full_disk": self.on_disk(disks.fill),
         }
         self.kinds = self.failures | {"pause": self.pause, "power_cut": self.power_cut, "wipe": self.wipe,
-                                      "pause_server": self.pause_server, "switch": self.switch}
+                                      "pause_server": self.pause_server, "switch": self.switch,
+                                      "cable": self.cable}
+        self.snapshots: set[str] = set()
 
     def runs(self, node: str) -> bool:
         return bool(self.lab.status(node).state == "up")
@@ -80,7 +83,23 @@ class Machines:
     def partition(self, node: str) -> bool:
         others = ",".join(n[4:] for n in self.db.cluster.nodes() if n != node)
         before = self.lab.faults().sides
-        return bool(self.lab.partition(f"{node[4:]}|{others}") and self.lab.faults().sides != before)
+        links = ("priv0", "pub0" if "LAB_PUBLIC_LINK" in self.lab.variables else "priv1")
+        return bool(self.lab.partition(f"{node[4:]}|{others}", links) and self.lab.faults().sides != before)
+
+    def cable(self, node: str) -> bool:
+        return self.runs(node) and bool(self.lab.cut(node, "priv0"))
+
+    def snapshot(self, node: str) -> bool:
+        self.lab.freeze(node)
+        take_snapshot(self.lab, node)
+        self.lab.thaw(node)
+        self.snapshots.add(node)
+        return True
+
+    def revert(self, node: str) -> bool:
+        self.crash(node)
+        revert(self.lab, node)
+        return not self.runs(node)
 
     def switch(self, node: str) -> bool:
         """Returns when the group has left its node, so that the next fault may hit the switch."""

@@ -2,7 +2,9 @@
 import random
 from typing import Any, Callable
 
+from clusterlab_lib import LabError
 from database_lab import until
+from mariadb_lab import WRITABLE
 from proving_lab import prove
 
 from databases.engines import FOREIGN_DUMP, Engine
@@ -19,6 +21,15 @@ class Users:
         self.cleanups: list[Callable[[str], object]] = []
         self.kinds: dict[str, Callable[[str, str], None]] = {}
         self.full: set[str] = set()     # the nodes without a free connection
+
+    def refused_write(self, _: str, replica: str) -> None:
+        table = "rows" if self.db.engine == "postgresql" else "shop.numbers"
+        try:
+            self.db.sql(replica, f"insert into {table} values (-1)")
+        except LabError as error:
+            prove("read only" in str(error).lower().replace("-", " "), f"the write has failed otherwise: {error}")
+        else:
+            prove(False, f"{replica} has confirmed a write")
 
     def hold(self, node: str, *statements: str) -> None:
         self.clients.append(self.db.client(node, "hold", *statements))
@@ -52,7 +63,7 @@ class PostgresqlUsers(Users):
         super().__init__(engine, rng)
         self.kinds = {"long_query": self.long_query, "lock": self.lock, "pause_replay": self.pause_replay,
                       "dump_loaded": self.dump_loaded, "maintenance": self.maintenance, "slot": self.slot,
-                      "unlogged": self.unlogged}
+                      "unlogged": self.unlogged, "refused_write": self.refused_write}
 
     def long_query(self, primary: str, replica: str) -> None:
         self.hold(replica, "begin isolation level repeatable read", "select from side")
@@ -77,8 +88,7 @@ class PostgresqlUsers(Users):
 
     def maintenance(self, _: str, replica: str) -> None:
         """What a tool for backups leaves behind."""
-        self.db.sql(replica, "alter system set primary_conninfo = 'host=/nonexistent'")
-        self.db.sql(replica, "select pg_reload_conf()")
+        self.db.alter_system(replica, "primary_conninfo", "host=/nonexistent")
         self.db.sql(replica, "checkpoint")
 
     def slot(self, primary: str, _: str) -> None:
@@ -103,7 +113,7 @@ class MariadbUsers(Users):
         self.kinds = {"read_lock": self.read_lock, "table_lock": self.table_lock,
                       "long_query": self.long_query, "dump_loaded": self.dump_loaded,
                       "maintenance": self.maintenance, "own_write": self.own_write,
-                      "stop_slave": self.stop_slave}
+                      "stop_slave": self.stop_slave, "refused_write": self.refused_write}
 
     def await_blocked(self, replica: str) -> None:
         self.await_sql(replica, "select count(*) > 0 from information_schema.processlist"
@@ -126,12 +136,12 @@ class MariadbUsers(Users):
         self.lab.exec(primary, "sh", "-c", f"mariadb <{FOREIGN_DUMP}", check=True, timeout=120)
 
     def maintenance(self, _: str, replica: str) -> None:
-        said = self.lab.sh(replica, "mariadb-check --analyze shop")
-        prove("shop.numbers" in said and "rror" not in said, f"mariadb-check has said: {said}")
+        said = self.db.sql(replica, f"{WRITABLE} analyze table shop.numbers")
+        prove("shop.numbers" in said and "rror" not in said, f"ANALYZE has said: {said}")
 
     def own_write(self, _: str, replica: str) -> None:
         """No other copy has this row, so a comparison finds it unless the cluster has dealt with it."""
-        self.db.sql(replica, f"insert into shop.numbers values (-{self.rng.randrange(10**9)})")
+        self.db.sql(replica, f"{WRITABLE} insert into shop.numbers values (-{self.rng.randrange(10**9)})")
 
     def stop_slave(self, _: str, replica: str) -> None:
         self.db.sql(replica, "stop slave")
