@@ -62,6 +62,18 @@ static int receive(struct instance *in, bool acknowledges, struct err *err)
 	return maria_insist(in, "start slave", MARIA_CHANGE_MS, err);
 }
 
+/* The primary would end that connection at our next request for the log.  But it then waits, with a lock that
+ * each login needs, until one of its semi-synchronous sockets stirs.  Over a pulled cable none does. */
+static void end_dead_connection(struct instance *in)
+{
+	_cleanup_free_ char *user = ack_user(in), *sql = xasprintf("kill connection user %s", user);
+	_cleanup_(maria_close) MYSQL *conn = NULL;
+
+	/* It ends this connection, too.  If the account is locked, the primary has done the work. */
+	if (maria_connect(in, &conn, maria.upstream, user, NULL) == 0)
+		(void)maria_query(in, &conn, sql, NULL, NULL);
+}
+
 /* A replica that has just become complete is connected already; its next look tells the primary. */
 int maria_follow(struct instance *in, uint32_t primary, struct err *err)
 {
@@ -71,6 +83,8 @@ int maria_follow(struct instance *in, uint32_t primary, struct err *err)
 		return 0;
 	maria.upstream = primary;
 	maria.row_ms = maria.leave_ms = 0;
+	if (instance_takes_detour(in, primary))
+		end_dead_connection(in);
 	r = receive(in, false, err);
 	return r == -EIO && !maria.own ? err_set(err, -EALREADY, "the server is starting") : r;
 }
