@@ -31,7 +31,14 @@ def test_the_lack_of_backups_is_named(db):
     assert "It has no backups" in db.said and "It has no backups" in db.story()
 
 
-@pytest.mark.parametrize("line", ["clrg delete -F db-rg", "clrs delete -F db-primary"])
+@pytest.mark.parametrize("fault", ["--crash", "--leave"])
+def test_a_simulation_foresees_the_failover(db, fault):
+    until(lambda: db.status()["election"]["record"].get("floor"), db.story)
+    assert "stays offline" not in do(db.cluster, f"cluster simulate {fault} {db.primary}")
+    assert "may be stopped now" in do(db.cluster, f"clnode check-stop {db.primary}")
+
+
+@pytest.mark.parametrize("line", ["clrg delete -F db-rg", "clrs delete -F db-primary", "clrs delete db-primary"])
 def test_the_role_alone_cannot_be_deleted(db, line):
     done = db.cluster.cmd("node1", *line.split())
     assert done.returncode and "cluster database remove db" in done.stderr

@@ -99,7 +99,7 @@ bool election_holder_lost_log(const struct rgm_rs *rs, const struct replica_reco
 {
 	const struct rgm_rg *rg = rs->rg;
 
-	if (!holder_has_answered(rg, record))
+	if (!holder_has_answered(rg, record) || rg->rgm->is_forecast)
 		return false;
 	FOR_EACH_NODE(id, election_candidates(rg))
 		if (rg->all.on[id].major > record->position.major &&

@@ -119,7 +119,8 @@ struct replica_record record_handed_over(const struct replica_record *record, ui
 
 struct position record_floor(const struct rgm_rs *rs, const struct replica_record *record)
 {
-	const struct ccr *ccr = rs->rg->rgm->ccr;
+	const struct ccr *ccr =
+		rs->rg->rgm->is_forecast ? NULL : rs->rg->rgm->ccr; /* it makes positions up */
 	const char *text = ju_strf(ccr ? ccr_table(ccr, SERVICE_TABLE) : NULL, "", FLOOR_KEY "%s", rs->name);
 	char *rest;
 	uint64_t term = strtoull(text, &rest, 10), major = strtoull(rest, &rest, 10);
