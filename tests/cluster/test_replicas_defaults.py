@@ -76,6 +76,8 @@ def test_no_planned_move_loses_what_the_log_lacks(db, make, drop, consent):
     for line in (f"cluster database switch -n {other} db", f"clrg switch -n {other} db-rg",
                  f"clrg switch --force -n {other} db-rg", f"clnode standby {old}", f"clnode evacuate {old}",
                  f"clnode check-stop {old}", f"clrg offline -n {old} db-instances-rg",
+                 f"clrg restart -n {old} db-instances-rg", "clrs disable db-primary",
+                 f"clrs disable -n {old} db db-primary", f"cluster database remove-node --dry-run -n {old} db",
                  "cluster roll true"):
         done = db.cluster.cmd(other, *line.split(), timeout=120)
         assert done.returncode and f"-p {consent}=TRUE db" in done.stdout + done.stderr, (line, done)
@@ -87,6 +89,16 @@ def test_no_planned_move_loses_what_the_log_lacks(db, make, drop, consent):
     for node in db.cluster.nodes():
         db.sql(node, "select pg_drop_replication_slot(slot_name) from pg_replication_slots")
     db.command("set", "-p", f"{consent}=FALSE")
+
+
+def test_the_primary_keeps_its_unlogged_rows_while_it_is_offline(db):
+    db.command("switch", "-n", "node3")
+    db.sql(db.settle(), "create unlogged table kept as select 1 as n")
+    do(db.cluster, "clrg offline db-rg")
+    until(lambda: db.values("node3").get("stays") and db.values("node3")["role"] == "waiting", db.story)
+    assert "Empty_unlogged=TRUE" in do(db.cluster, "clrg online -n node1 db-rg", 9)
+    do(db.cluster, "clrg online db-rg")
+    assert db.sql(db.settle(), "select n from kept; drop table kept") == "1"
 
 
 def test_alter_system_fails_and_old_values_hold(db):

@@ -149,6 +149,9 @@ static int switch_one(struct rgm *rgm, struct switching *to, struct rgm_rs *rs)
 	    (enabled && !(to->value && to->op->whole) && check_switchable(rgm, to, rs) < 0) ||
 	    (enabled && !to->value && !to->nodes && !to->op->args.force && need_no_file_user(to->op, rs) < 0))
 		return -EINVAL;
+	if (enabled && !to->value &&
+	    need_no_loss_by_stop(to->op, rs->rg, rs, to->nodes ?: rg_nodelist(rs->rg)) < 0)
+		return -EINVAL;
 	warn_if_system(to->op, rs->rg);
 	if (!to->op->data)
 		change_group(to->op, rs->rg);

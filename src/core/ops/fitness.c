@@ -6,6 +6,7 @@
 #include "core/ops/survey.h"
 #include "core/rgm/bindings.h"
 #include "core/rgm/copies.h"
+#include "core/rgm/election.h"
 #include "core/rgm/files.h"
 #include "core/rgm/moves.h"
 #include "core/rgm/obstacles.h"
@@ -102,9 +103,24 @@ static int need_data_there(struct op *op, const struct rgm_rg *group, const stru
 }
 
 /* No force overrides this, either. */
-static int need_no_loss(struct op *op, const struct rgm_rg *group, nodeset nodes)
+static int need_no_loss(struct op *op, const struct rgm_rg *group, const struct rgm_rg *switched,
+			nodeset nodes)
 {
-	_cleanup_free_ char *why = nodes ? rg_why_primary_stays(group) : NULL;
+	uint32_t primary = rg_last_primary(group);
+	bool moves = group == switched ? primary && !nodeset_has(nodes, primary)
+				       : new_nodes(group, switched, nodes) != 0;
+	_cleanup_free_ char *why = moves ? rg_why_primary_stays(group) : NULL;
+
+	return why ? op_fail(op, SCHA_ERR_STATE, "%s", why) : 0;
+}
+
+/* The role starts again only by an election, which its node would lose. */
+int need_no_loss_by_stop(struct op *op, const struct rgm_rg *rg, const struct rgm_rs *rs, nodeset nodes)
+{
+	bool is_role = rs && rs == rg_elected_resource(rg) && (rg_nodes_in(rg, RG_MASK_ONLINE) & nodes);
+	_cleanup_free_ char *why = is_role			? rg_why_primary_stays(rg)
+				   : !rs || rs_prop(rs, "Role") ? rg_why_no_stop(rg, nodes)
+								: NULL;
 
 	return why ? op_fail(op, SCHA_ERR_STATE, "%s", why) : 0;
 }
@@ -154,8 +170,8 @@ int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, struct
 	_cleanup_list_ struct rg_list groups = rg_switched_along(rg);
 
 	FOR_ALL(group, groups)
-		if (!op->moves_disks && (need_data_there(op, group, rg, nodes) < 0 ||
-					 need_no_loss(op, group, new_nodes(group, rg, nodes)) < 0))
+		if (!op->moves_disks &&
+		    (need_data_there(op, group, rg, nodes) < 0 || need_no_loss(op, group, rg, nodes) < 0))
 			return -EINVAL;
 	if (op->args.force || op->moves_disks)
 		return 0;

@@ -15,6 +15,8 @@ int start_resource_restart(struct rgm *rgm, struct op *op, struct core_update *u
 	if (!id || !nodeset_has(rg_nodes_in(rs->rg, RG_MASK_ONLINE), id) || !rs_enabled(rs, id) ||
 	    rs->all.on[id].state == RS_OFFLINE)
 		return op_fail(op, SCHA_ERR_STATE, "resource %s does not run on %s", rs->name, op->args.node);
+	if (need_no_loss_by_stop(op, rs->rg, rs, node_bit(id)) < 0)
+		return -EINVAL;
 	d = by_hand(rs->rg, op, DECIDE_RS_RESTART, "restarted");
 	d.rs = rs->name;
 	d.node = id;

@@ -294,6 +294,8 @@ int start_group_restart(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (!nodes || (nodes & ~rg_nodes_in(rg, RG_MASK_ONLINE)))
 		return op_fail(op, SCHA_ERR_STATE, "resource group %s is not online on %s", rg->name,
 			       nodes ? rgm_node_name(rgm, nodeset_next(nodes & ~rg_nodes_in(rg, RG_MASK_ONLINE), 0)) : "any node");
+	if (need_no_loss_by_stop(op, rg, NULL, nodes) < 0)
+		return -EINVAL;
 	d = by_hand(rg, op, DECIDE_RESTART, "restarted");
 	d.nodes = nodes;
 	op_decide(op, &d, u);

@@ -60,13 +60,21 @@ char *rg_replica_obstacle(const struct rgm_rg *rg, uint32_t id)
 	return report.ready == SAID_NO ? xstrdup(report.obstacle) : NULL;
 }
 
+uint32_t rg_last_primary(const struct rgm_rg *rg)
+{
+	const struct rgm_rs *role = rg_elected_resource(rg);
+	uint32_t holder = role ? record_of(role).holder : 0;
+
+	return holder && nodeset_has(rgm_up_nodes(rg->rgm), holder) ? holder : 0;
+}
+
 char *rg_why_primary_stays(const struct rgm_rg *rg)
 {
 	const struct rgm_rs *instances = instances_of(rg);
-	uint32_t primary = nodeset_next(rg_nodes_in(rg, RG_MASK_ONLINE) & rgm_up_nodes(rg->rgm), 0);
+	uint32_t primary = instances ? rg_last_primary(rg) : 0;
 	struct instance_report report;
 
-	if (!instances || !primary)
+	if (!primary)
 		return NULL;
 	report = report_read(instances->all.on[primary].values);
 	return report_why_stays(&report, instances->name);
@@ -80,6 +88,18 @@ char *rgm_why_primary_stays(const struct rgm *rgm, nodeset nodes)
 	for (size_t g = 0; g < rgm->rg_count && !why; g++)
 		if (rg_nodes_in(rgm->rgs[g], RG_MASK_ONLINE) & nodes)
 			why = rg_why_primary_stays(rgm->rgs[g]);
+	return why;
+}
+
+char *rg_why_no_stop(const struct rgm_rg *rg, nodeset nodes)
+{
+	char *why = NULL;
+
+	deps_index(rg->rgm);
+	for (size_t i = 0; i < rg->linked_by_count && !why; i++)
+		if (rg_instances_group(rg->linked_by[i]) == rg &&
+		    (rg_nodes_in(rg->linked_by[i], RG_MASK_ONLINE) & nodes))
+			why = rg_why_primary_stays(rg->linked_by[i]);
 	return why;
 }
 

@@ -168,6 +168,7 @@ static bool is_better(const struct rgm_rg *rg, const struct replica_record *reco
 			    ?: node_awaits_roll(rg->rgm, b) - node_awaits_roll(rg->rgm, a);
 	r = r ?: compare_positions(&rg->all.on[a], &rg->all.on[b]);
 	r = r ?: (rg->all.on[a].answer == ANSWER_GIVEN) - (rg->all.on[b].answer == ANSWER_GIVEN);
+	r = r ?: (a == record->holder) - (b == record->holder); /* it may have what its log does not carry */
 	return r ? r > 0 : rg_is_preferred(rg->rgm, rg, a, b);
 }
 

@@ -174,6 +174,10 @@ enum said checks_readiness(const struct keeper *k, struct findings *ret)
 		finding_add(ret->obstacle, "it gets a new copy");
 	if (k->state == KEEPER_SUPERSEDED)
 		finding_add(ret->obstacle, "it is read-only, because its peer was promoted");
+	if (k->state == KEEPER_STOPPED && k->server.is_held_back) {
+		finding_add(ret->left_behind, "the rows of its unlogged tables");
+		ret->loses = STAYS_UNLOGGED;
+	}
 	if (is_maintained)
 		add_findings(ret, &c->found);
 	if (is_probed)

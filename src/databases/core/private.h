@@ -57,6 +57,7 @@ struct server {
 	int64_t start_after_ms;
 	unsigned failed_starts;
 	bool started_without_space;
+	bool is_held_back;  /* a start as a replica would lose data */
 	pid_t served;	    /* the last one that has answered as a replica */
 	int64_t configured; /* generation of the properties that it has */
 	struct err bad_settings;

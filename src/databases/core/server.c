@@ -79,6 +79,7 @@ static void started(struct keeper *k)
 
 static void start(struct keeper *k)
 {
+	k->server.is_held_back = false;
 	keeper_enter(k, k->data.unchecked ? KEEPER_UNCHECKED : KEEPER_DETACHED);
 	checks_announce(k, "the start of the server is being prepared", k->now_ms + PREPARE_MS);
 	ORDER(k, started, DO_START, .failed = k->server.failed_starts != 0);
@@ -86,6 +87,7 @@ static void start(struct keeper *k)
 
 static void start_unless_it_loses(struct keeper *k)
 {
+	k->server.is_held_back = k->event->yes;
 	if (!k->event->yes)
 		start(k);
 }

@@ -8,13 +8,17 @@ static struct restart_facts *facts(const struct runner *r)
 	return RUNNER_FACTS(r, restart_facts);
 }
 
-void warn_of_loss(struct runner *r, const char *by)
+enum step_result check_loss(struct runner *r, const char *by)
 {
 	const struct instance_report primary = database_report(&r->db, r->db.primary);
+	_cleanup_free_ char *why = report_why_stays(&primary, r->db.config->name);
 
-	if (*primary.left_behind && !primary.stays)
+	if (why)
+		return runner_fail(r, SCHA_ERR_STATE, "%s", why);
+	if (*primary.left_behind)
 		runner_note(r, "Warning: by a %s, database %s would lose %s", by, r->db.config->name,
 			    primary.left_behind);
+	return STEP_DONE;
 }
 
 static enum step_result restart_node(struct runner *r)
@@ -72,7 +76,7 @@ enum step_result restart_choose_primary(struct runner *r)
 		runner_say(r, "The primary restarts on %s, because a switch would lose %s.", r->db.primary,
 			   *primary.left_behind ? primary.left_behind : "values of ALTER SYSTEM");
 	else
-		warn_of_loss(r, "restart");
+		(void)check_loss(r, "restart"); /* it only warns */
 	facts(r)->node = !stays && instance_can_take_over(&r->db, next) ? next : r->db.primary;
 	facts(r)->term = r->db.role->election.record.term;
 	facts(r)->had_primary = database_is_primary(&r->db, facts(r)->node);

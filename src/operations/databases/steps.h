@@ -49,7 +49,7 @@ step_fn create_configure, create_remove_groups, create_start, create_end_adoptio
 
 /* ---- restart.c ---- */
 
-void warn_of_loss(struct runner *r, const char *by); /* of what the log does not carry */
-step_fn restart_where_needed;			     /* the replicas, one by one */
+enum step_result check_loss(struct runner *r, const char *by); /* of what the log does not carry */
+step_fn restart_where_needed;				       /* the replicas, one by one */
 step_fn restart_choose_primary, restart_primary, restart_await_all;
 bool restart_has_new_primary(const struct runner *r);
