@@ -49,7 +49,8 @@ def test_the_rule_for_the_subnet_can_be_removed(db):
     file = f"{db.data_dir}/pg_hba.conf"
     assert admits(db)
     db.lab.sh(db.primary, f"sed -i '/^host all all samenet/s/^/#/' {file}")
-    until(lambda: not admits(db), db.story)
+    until(lambda: not admits(db) and db.values(db.primary).get("stays") == "rules", db.story)
+    assert "--access FILE db" in db.command("switch", check=False).stderr
     db.command("set", "-p", "Clients=unedited")
     until(lambda: admits(db), db.story)
     db.lab.sh(db.primary, f"echo host all other all md5 >>{file}")

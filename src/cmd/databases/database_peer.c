@@ -231,7 +231,7 @@ static int need_no_loss(const struct turn *t)
 	struct instance_report primary = holder(t);
 	_cleanup_free_ char *why = NULL;
 
-	primary.stays &= STAYS_UNLOGGED;
+	primary.stays = stays_for_unlogged(primary.stays) ? STAYS_UNLOGGED : STAYS_NOT;
 	if (!primary.stays && primary.slots.n && strieq(property(t, "Drop_slots"), "FALSE")) {
 		primary.stays = STAYS_SLOTS;
 		text_printf(primary.left_behind, sizeof primary.left_behind, "its replication slots");

@@ -14,7 +14,7 @@ static const char *const said[] = { "", "no", "yes", "unknown", NULL };
 static const char *const readers[] = { "", "no", "yes", "last", NULL };
 static const char *const links[] = { "", "streaming", "absent", NULL };
 static const char *const archives[] = { "", "ok", "off", "failing", "unknown", "foreign", NULL };
-static const char *const stay_causes[] = { "", "unlogged", "slots", "both", "settings", NULL };
+static const char *const stay_causes[] = { "", "unlogged", "slots", "both", "settings", "rules", NULL };
 static const char *const tasks[] = { "", "backup", "restore", NULL };
 static const char *const tls_states[] = { "", "needs_restart", "offered", "required", NULL };
 static const char *const steps[] = { "",	"serving", "stopping", "stopped", "converting", "converted",
@@ -223,6 +223,10 @@ char *report_why_stays(const struct instance_report *report, const char *databas
 {
 	if (!report->stays)
 		return NULL;
+	if (report->stays == STAYS_RULES)
+		return xasprintf("database %1$s has other access rules on a replica; give all nodes the "
+				 "same: cluster database set --access FILE %1$s",
+				 database);
 	if (report->stays == STAYS_SETTINGS)
 		return xasprintf(
 			"database %1$s has other values of ALTER SYSTEM on a replica; give each one in "

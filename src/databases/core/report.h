@@ -33,8 +33,13 @@ enum archive_state {
 	ARCHIVE_UNKNOWN,
 	ARCHIVE_FOREIGN
 };
-/* Why no planned move of the primary may happen.  The first two are bits. */
-enum stays { STAYS_NOT, STAYS_UNLOGGED, STAYS_SLOTS, STAYS_BOTH, STAYS_SETTINGS };
+/* Why no planned move of the primary may happen.  Up to STAYS_BOTH they are bits. */
+enum stays { STAYS_NOT, STAYS_UNLOGGED, STAYS_SLOTS, STAYS_BOTH, STAYS_SETTINGS, STAYS_RULES };
+static inline bool stays_for_unlogged(enum stays stays)
+{
+	return stays == STAYS_UNLOGGED || stays == STAYS_BOTH;
+}
+
 enum backup_task { TASK_NONE, TASK_BACKUP, TASK_RESTORE };
 
 /* How far a server has come with the property Replication_tls. */

@@ -70,6 +70,19 @@ static void report_primary(const struct keeper *k, struct instance_report *repor
 		report->loss_bytes = FIGURE((only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
 }
 
+/* The replica reports that as its problem. */
+static bool has_other_rules(const struct keeper *k, const char *own)
+{
+	FOR_EACH_NODE(id, *own ? holder_others(k) : 0) {
+		const struct instance_report *other = &k->view.reports[id];
+
+		if (other->role == INSTANCE_REPLICA && *other->access && !streq(other->access, own) &&
+		    other->configured.n == (uint64_t)k->server.configured)
+			return true;
+	}
+	return false;
+}
+
 static void compare_settings(const struct keeper *k, struct status *s)
 {
 	struct instance_report only_settings = { .stays = STAYS_SETTINGS };
@@ -84,6 +97,8 @@ static void compare_settings(const struct keeper *k, struct status *s)
 	}
 	if (why)
 		s->report.stays = s->report.stays ?: STAYS_SETTINGS;
+	if (!s->report.stays && has_other_rules(k, s->report.access))
+		s->report.stays = STAYS_RULES;
 	add_problem(s, why ?: "");
 }
 

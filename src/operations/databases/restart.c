@@ -51,7 +51,7 @@ static enum step_result need_no_loss(struct runner *r)
 	const struct instance_report primary = database_report(&r->db, r->db.primary);
 	_cleanup_free_ char *why = report_why_stays(&primary, r->db.config->name);
 
-	return (primary.stays & STAYS_UNLOGGED) && !primary.restart_keeps
+	return stays_for_unlogged(primary.stays) && !primary.restart_keeps
 		       ? runner_fail(r, SCHA_ERR_STATE, "%s", why)
 		       : STEP_DONE;
 }
@@ -74,7 +74,7 @@ enum step_result restart_choose_primary(struct runner *r)
 		return result;
 	if (stays)
 		runner_say(r, "The primary restarts on %s, because a switch would lose %s.", r->db.primary,
-			   *primary.left_behind ? primary.left_behind : "values of ALTER SYSTEM");
+			   *primary.left_behind ? primary.left_behind : "its own settings or access rules");
 	else
 		(void)check_loss(r, "restart"); /* it only warns */
 	facts(r)->node = !stays && instance_can_take_over(&r->db, next) ? next : r->db.primary;
