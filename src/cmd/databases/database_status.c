@@ -40,7 +40,8 @@ static char *lag_text(const struct instance_report *report)
 	return report->lag_bytes.n ? xasprintf("%s, %ld s", bytes, seconds) : xasprintf("%ld s", seconds);
 }
 
-static const char *status_text(const struct objects *objects, const struct resource_on_node *on)
+static const char *status_text(const struct objects *objects, const struct database_view *db,
+			       const struct resource_on_node *on)
 {
 	const struct node_status *node = node_find(&objects->status->nodes, on->node) ?: &no_node_status;
 
@@ -49,8 +50,10 @@ static const char *status_text(const struct objects *objects, const struct resou
 	return !node->member	  ? "The node is not a member"
 	       : *node->standby	  ? "The node is in standby"
 	       : node->held_until ? "The node was evacuated"
-	       : *on->message	  ? on->message
-				  : "-";
+	       : !resource_is_on(db->config, false, on->node)
+		       ? "The instance is disabled; see clresource enable"
+	       : *on->message ? on->message
+			      : "-";
 }
 
 static void print_exposure(const struct database_view *db, const char *exposure)
@@ -94,7 +97,7 @@ static void print_database(const struct objects *objects, const struct database_
 		cl_cell(&table, report.role ? instance_role_name(report.role) : "offline");
 		cl_cell(&table, timeline);
 		cl_cell(&table, lag);
-		cl_cell(&table, status_text(objects, on));
+		cl_cell(&table, status_text(objects, db, on));
 	}
 	cl_table_print(&table);
 	(void)printf("%s\n", ju_str(forecast, "text", ""));

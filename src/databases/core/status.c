@@ -128,7 +128,10 @@ static void of_primary(const struct keeper *k, struct status *s)
 		add_names(k, &s->text, record);
 	} else if (k->view.durability == DURABILITY_ALWAYS) {
 		s->level = LEVEL_FAULTED;
-		buf_puts(&s->text, "Primary without a replica: commits wait until one is back");
+		buf_printf(&s->text,
+			   "Primary without a replica: commits wait until one is back.  To go on with one "
+			   "copy: cluster database set -p Durability=WHILE_POSSIBLE %s",
+			   k->setup.name);
 	} else {
 		buf_puts(&s->text, "Primary without a replica: new commits are only on this node, so it "
 				   "cannot fail over");
@@ -254,12 +257,12 @@ static void of_replica(struct keeper *k, struct status *s)
 					   : INSTANCE_WAITING;
 	if (streams) {
 		report_stream(k, &s->report);
-		buf_printf(
-			&s->text, "Replica of %s%s", name_of(k, k->replica.node),
-			stalled	  ? "; it applies nothing: a long transaction, or a query or lock of a reader"
-			: !counts ? "; it is catching up"
-			: close || !sound ? ""
-					  : "; it lags by more than Max_reader_lag");
+		buf_printf(&s->text, "Replica of %s%s", name_of(k, k->replica.node),
+			   stalled   ? "; it applies nothing: a long transaction, or a query or lock of a "
+				       "reader, or a pause"
+			   : !counts ? "; it is catching up"
+			   : close || !sound ? ""
+					     : "; it lags by more than Max_reader_lag");
 		s->level = close ? LEVEL_OK : LEVEL_DEGRADED;
 	} else {
 		of_waiting(k, s);
