@@ -293,7 +293,8 @@ def test_it_follows_the_nodes_of_the_database(db):
 def test_it_can_be_taken_off_and_put_on(db):
     def traces():
         return db.sql("node1", "select (select count(*) from pg_namespace where nspname ~ 'parhelion'),"
-                               " (select count(distinct address) from pg_hba_file_rules where address ~ '193.0$')")
+                               " (select count(distinct address) from pg_hba_file_rules"
+                               "  where address ~ '193.0$')")
 
     def refusal(*words):
         done = db.cluster.cmd("node1", "cluster", *words, check=False)

@@ -161,6 +161,7 @@ def test_adopt_fail_over_remove_and_create_again(db):
     assert db.lost(writer) == set()
     assert "3" in cluster.cmd("node1", "clrs", "show", "-p", "Max_loss", "db").stdout.split()
 
+    db.command("set", "-p", "Empty_unlogged=TRUE")
     for line in "clrs disable db-primary", "scrgadm -r -j db-primary":      # as far as a failed removal gets
         cluster.cmd("node1", *line.split(), check=True)
     db.command("remove")

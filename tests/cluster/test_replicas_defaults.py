@@ -23,8 +23,8 @@ def db(made):
 
 
 def admits(db, user="writer", host="app1", node="client1"):
-    return db.lab.exec(node, "env", "PGPASSWORD=secret", "psql", "-h", host, "-U", user, "postgres", "-c", "select",
-                       check=False).returncode == 0
+    return db.lab.exec(node, "env", "PGPASSWORD=secret", "psql", "-h", host, "-U", user, "postgres",
+                       "-c", "select", check=False).returncode == 0
 
 
 def test_the_lack_of_backups_is_named(db):
@@ -38,7 +38,8 @@ def test_a_simulation_foresees_the_failover(db, fault):
     assert "may be stopped now" in do(db.cluster, f"clnode check-stop {db.primary}")
 
 
-@pytest.mark.parametrize("line", ["clrg delete -F db-rg", "clrs delete -F db-primary", "clrs delete db-primary"])
+@pytest.mark.parametrize("line", ["clrg delete -F db-rg", "clrs delete -F db-primary",
+                                  "clrs delete db-primary"])
 def test_the_role_alone_cannot_be_deleted(db, line):
     done = db.cluster.cmd("node1", *line.split())
     assert done.returncode and "cluster database remove db" in done.stderr
@@ -78,8 +79,8 @@ def test_no_planned_move_loses_what_the_log_lacks(db, make, drop, consent):
                  f"clrg switch --force -n {other} db-rg", f"clnode standby {old}", f"clnode evacuate {old}",
                  f"clnode check-stop {old}", f"clrg offline -n {old} db-instances-rg",
                  f"clrg restart -n {old} db-instances-rg", "clrs disable db-primary",
-                 f"clrs disable -n {old} db db-primary", f"cluster database remove-node --dry-run -n {old} db",
-                 "cluster roll true"):
+                 f"clrs disable -n {old} db db-primary",
+                 f"cluster database remove-node --dry-run -n {old} db", "cluster roll true"):
         done = db.cluster.cmd(other, *line.split(), timeout=120)
         assert done.returncode and f"-p {consent}=TRUE db" in done.stdout + done.stderr, (line, done)
     assert db.settle() == old and db.values(old).get("stays")
@@ -135,15 +136,16 @@ def test_a_replica_without_a_library_does_not_take_over(db):
     until(lambda: "(hstore)" in db.values(lacking).get("obstacle", ""), db.story)
     assert "hstore" in db.command("switch", "-n", lacking, check=False).stderr
     db.lab.crash(db.primary)
-    assert until(lambda: db.status().get("primary") in db.replicas and db.status()["primary"], db.story) == sound
+    until(lambda: db.status().get("primary") in db.replicas, db.story)
+    assert db.status()["primary"] == sound
     db.lab.sh(lacking, f"mv {library}.away {library}")
     until(lambda: db.values(lacking).get("ready") == "yes", db.story)
 
 
 def test_no_commit_has_only_one_copy_of_three(db):
     do(db.cluster, f"clrg offline -n {','.join(db.replicas)} db-instances-rg")
-    insert = db.lab.exec("client1", "env", "PGPASSWORD=secret", "timeout", "6", "psql", "-h", "app1", "-U", "writer",
-                         "postgres", "-c", "insert into rows values (7)", check=False)
+    insert = db.lab.exec("client1", "env", "PGPASSWORD=secret", "timeout", "6", "psql", "-h", "app1",
+                         "-U", "writer", "postgres", "-c", "insert into rows values (7)", check=False)
     do(db.cluster, f"clrg online -n {','.join(db.replicas)} db-instances-rg")
     assert insert.returncode == 124
     assert client_sql(db.lab, "app1", "insert into rows values (8) returning n") == "8"
@@ -152,8 +154,8 @@ def test_no_commit_has_only_one_copy_of_three(db):
 def test_a_wraparound_is_announced(db):
     """A damaged page makes each vacuum of a table fail."""
     old, data, next_id = Database(db.cluster, "old", None), "/var/lib/postgresql/old", 2144482000
-    db.lab.exec("node1", "runuser", "-u", "postgres", "--", "env", "-C", "/", f"PATH={HOST_BIN}:/usr/bin", "sh", "-e",
-                input=f"""initdb -N -A peer {data}; cd {data}
+    db.lab.exec("node1", "runuser", "-u", "postgres", "--", "env", "-C", "/", f"PATH={HOST_BIN}:/usr/bin",
+                "sh", "-e", input=f"""initdb -N -A peer {data}; cd {data}
         echo "shared_buffers = 16MB\nlisten_addresses = '*'\nport = 5440" >>postgresql.conf
         file=$(echo "create table t as select 1 n; select pg_relation_filepath('t')" |
             postgres --single -D . postgres | grep -o 'base/[0-9/]*')
@@ -164,9 +166,10 @@ def test_a_wraparound_is_announced(db):
     try:
         until(lambda: "within 100 million transactions it will refuse all writes" in old.story(), old.story)
         assert old.status()["instances"][0]["status"] == "DEGRADED"
-        db.lab.exec("node1", "runuser", "-u", "postgres", "--", "psql", "-p5440", "-c", "set synchronous_commit = off",
-                    "-c", "do $$ begin for i in 1..4000 loop perform txid_current(); commit; end loop; end $$",
-                    check=False)
+        db.lab.exec("node1", "runuser", "-u", "postgres", "--", "psql", "-p5440",
+                    "-c", "set synchronous_commit = off",
+                    "-c", "do $$ begin for i in 1..4000 loop perform txid_current(); commit; end loop;"
+                    " end $$", check=False)
         until(lambda: "it refuses all writes" in old.story(), old.story)
         assert old.status()["instances"][0]["status"] == "FAULTED"
     finally:

@@ -74,7 +74,8 @@ def test_the_replicas_are_not_rebuilt_from_a_reverted_primary(db):
     if db.engine == "mariadb":          # replicas that have crashed may have lost their relay logs
         until(lambda: f"{db.primary} has lost commits" in db.story() and
               db.story().count("has not caught up with a primary") >= 2, db.story)
-        until(lambda: db.cluster.cmd("node1", "clrs", "accept-loss", "-y", "db-primary").returncode == 0, db.story)
+        until(lambda: db.cluster.cmd("node1", "clrs", "accept-loss", "-y", "db-primary").returncode == 0,
+              db.story)
     assert db.settle() in db.replicas
     until(lambda: [count(db, node) for node in db.cluster.nodes()] == [5, 5, 5], db.story)
 

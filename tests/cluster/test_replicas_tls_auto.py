@@ -39,7 +39,7 @@ def send_request(db, **request):
 
 def declare_default(db, value):
     rtr = db.lab.sh("node1", "cat /shared/type").replace("REQUIRED, AUTO }; DEFAULT = AUTO",
-                                                        f"REQUIRED, AUTO }}; DEFAULT = {value}")
+                                                         f"REQUIRED, AUTO }}; DEFAULT = {value}")
     send_request(db, op="type_refresh", rtr=rtr)
 
 

@@ -573,7 +573,8 @@ static void check_election(struct state *s, const struct log *winner)
 	if (!is_prefix(&s->floor, winner))
 		search.loss = "the winner lacks the floor";
 	for (unsigned k = 0; k < search.bounds.nodes && is_holders_loss; k++)
-		if (s->node[k].answer == position_of(s, &s->node[k].log) && common_length(&s->acked, &s->node[k].log) > kept)
+		if (s->node[k].answer == position_of(s, &s->node[k].log) &&
+		    common_length(&s->acked, &s->node[k].log) > kept)
 			search.loss = "the winner lacks a commit of a node that has answered";
 	s->lost = is_holders_loss ? s->acked : (struct log){ 0 };
 	s->reverted = is_holders_loss ? HOLDER_WON_REVERTED : OTHER_REVERTED;
@@ -625,7 +626,8 @@ static void steps(const struct state *s)
 			STEP(me->answer = 0);
 		if (s->late.acks && s->holder == bit(i))
 			STEP(change_record(&t, s->late));
-		for (unsigned len = 0; search.bounds.reverts && !s->reverted && len < s->node[i].log.len; len++)
+		for (unsigned len = 0; search.bounds.reverts && !s->reverted && len < s->node[i].log.len;
+		     len++)
 			STEP(revert(&t, i, len));
 		if (search.bounds.reverts && s->node[i].promoted && s->node[i].elected == s->term)
 			STEP(t.floor = t.acked);

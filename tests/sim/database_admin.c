@@ -188,7 +188,8 @@ static void copy_diverged_replicas(uint32_t primary)
 	for (uint32_t id = 1; id <= w.nodes && db.node[primary].server.promoted; id++) {
 		const struct db_node *n = &db.node[id];
 
-		if (n->server.pid && db_common_length(&n->data.log, &db.node[primary].data.log) < n->data.log.len)
+		if (n->server.pid &&
+		    db_common_length(&n->data.log, &db.node[primary].data.log) < n->data.log.len)
 			db_order_copy(id);
 	}
 }

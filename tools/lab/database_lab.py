@@ -150,8 +150,8 @@ class Database:
     def alter_system(self, node: str, name: str, value: str | None = None) -> None:
         """Edits postgresql.auto.conf, as a tool for backups does.  Without a value the line goes."""
         line = f"{name} = '{value}'\n" if value is not None else ""
-        self.lab.sh(node, f"cd {self.data_dir}; {{ grep -v '^{name} ' postgresql.auto.conf; cat; }} >/run/auto;"
-                          "cat /run/auto >postgresql.auto.conf", input=line)
+        self.lab.sh(node, f"cd {self.data_dir}; {{ grep -v '^{name} ' postgresql.auto.conf; cat; }}"
+                          " >/run/auto; cat /run/auto >postgresql.auto.conf", input=line)
         self.sql(node, "select pg_reload_conf()")
 
     def status(self) -> dict[str, Any]:

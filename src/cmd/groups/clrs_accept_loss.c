@@ -34,13 +34,13 @@ static void print_answers(const struct election *election)
 		if (streq(answer->answer, "none"))
 			(void)printf("  %s: no answer\n", answer->node);
 		else
-			(void)printf(
-				"  %s: %s %s\n", answer->node,
-				streq(answer->answer, "given") || answer->major ? "position" : "no position:",
-				answer->text);
-	(void)puts("The node with the highest position becomes the primary. Commits that it lacks are lost, and replicas "
-		   "will discard them.\nThe nodes without an answer must be off: an old primary may still "
-		   "acknowledge commits.");
+			(void)printf("  %s: %s %s\n", answer->node,
+				     streq(answer->answer, "given") || answer->major ? "position"
+										     : "no position:",
+				     answer->text);
+	(void)puts("The node with the highest position becomes the primary. Commits that it lacks are lost, "
+		   "and replicas will discard them.\nThe nodes without an answer must be off: an old primary "
+		   "may still acknowledge commits.");
 }
 
 static bool has_position(const struct election *election)

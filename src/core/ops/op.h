@@ -242,9 +242,9 @@ struct rgm_decision by_hand(const struct rgm_rg *rg, const struct op *op, enum d
 void decide_best_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, const char *text, struct core_update *u);
 /* fitness.c: may the group be switched to these nodes?  OP_LATER: they are being checked. */
 int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u);
-/* Fails a switch, because service_files could not copy the files to the target.  An empty reason means a timeout. */
 /* Fails if it would move a primary that has to stay.  rs NULL: the whole group stops on these nodes. */
 int need_no_loss_by_stop(struct op *op, const struct rgm_rg *rg, const struct rgm_rs *rs, nodeset nodes);
+/* Fails a switch, because service_files could not copy the files to the target.  An empty reason means a timeout. */
 void fitness_share_failed(struct op *op, const char *reason);
 #define FILE_USER_TEXT "resource group %s is online and uses the cluster file system %s: switch it off first"
 #define BOUND_TO_NODE_TEXT "%s; to stop it meanwhile: clnode %s --strict"        /* binding_text(), and the subcommand */

@@ -8,8 +8,8 @@ bool rg_lacks_replica(const struct rgm_rg *rg, uint32_t id);
 const struct rgm_rg *rg_instances_group(const struct rgm_rg *rg); /* of such a role; else NULL */
 /* The same, but only for a fault: why that instance says that it cannot take over, or NULL.  Caller frees. */
 char *rg_replica_obstacle(const struct rgm_rg *rg, uint32_t id);
-uint32_t
-rg_last_primary(const struct rgm_rg *rg); /* of an elected group, also while it is offline; 0: none is up */
+/* The last holder of an elected group, also while that is offline; 0: it is not up. */
+uint32_t rg_last_primary(const struct rgm_rg *rg);
 /* What a planned move of such a role would lose, and the cure; NULL: it may move.  Caller frees. */
 char *rg_why_primary_stays(const struct rgm_rg *rg);
 char *rgm_why_primary_stays(const struct rgm *rgm, nodeset nodes); /* of the first one on these nodes */

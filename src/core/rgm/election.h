@@ -5,7 +5,8 @@
 #include "core/rgm/record.h"
 
 #define POSITION_LINE "position: " /* in the output of Position: MAJOR MINOR [TEXT] */
-#define PARTIAL_LINE  "at least: " /* the same from a node that may have lost log: it refuses, but is a witness */
+#define PARTIAL_LINE \
+	"at least: " /* the same from a node that may have lost log: it refuses, but is a witness */
 
 static inline bool rs_is_elected(const struct rgm_rs *rs)
 {

@@ -12,8 +12,9 @@ static bool is_promised(const struct keeper *k, uint64_t minor)
 
 	if (h->waited.unsure || h->look.flushed < minor || !ack_set_equal(h->wanted, h->waited.record))
 		return false;
-	return k->view.durability == DURABILITY_ASYNC || (ack_set_equal(h->waited.database, h->waited.record) &&
-							  waited_have(h->waited.record, h->look.has, minor));
+	return k->view.durability == DURABILITY_ASYNC ||
+	       (ack_set_equal(h->waited.database, h->waited.record) &&
+		waited_have(h->waited.record, h->look.has, minor));
 }
 
 /* With ASYNC a winner may lack Max_loss, and what was written since the last look. */

@@ -141,7 +141,8 @@ static bool has_lost_commits(const struct keeper *k)
 	return record->end_term && !needs_new_data(k) && !k->stance.follows_peer &&
 	       k->facts.memory.promotion == k->stance.promotion.id &&
 	       (int64_t)own->major == k->facts.memory.major_offset + record->end_term &&
-	       own->minor > MAX(k->replica.compared.fork, own->major == record->end.major ? record->end.minor : 0) &&
+	       own->minor > MAX(k->replica.compared.fork,
+				own->major == record->end.major ? record->end.minor : 0) &&
 	       own->major >= record->end.major;
 }
 
@@ -151,10 +152,11 @@ static void act_on_fit(struct keeper *k, enum fit fit)
 		ORDER(k, claim_unknown, DO_INSPECT);
 	} else if (fit != FIT_FOLLOWS && has_lost_commits(k)) {
 		k->replica.try_ms = k->now_ms + JOB_PAUSE_MS;
-		(void)err_set(&k->trouble, -ESTALE,
-			      "it has commits that the primary has lost, as by a return to a snapshot; save them "
-			      "from this server, then run: cluster database recopy -n %s %s",
-			      name_of(k, k->setup.self), k->setup.name);
+		(void)err_set(
+			&k->trouble, -ESTALE,
+			"it has commits that the primary has lost, as by a return to a snapshot; save them "
+			"from this server, then run: cluster database recopy -n %s %s",
+			name_of(k, k->setup.self), k->setup.name);
 	} else if (needs_new_data(k) || fit == FIT_TOO_OLD) {
 		job_begin(k, KEEPER_COPYING);
 	} else if (fit != FIT_FOLLOWS) {

@@ -26,7 +26,7 @@ const char *database_readers_group(const struct database_view *db);	       /* ""
 const struct resource_config *database_pooler(const struct database_view *db); /* or an empty record */
 bool database_follows(const struct database_view *db);
 const char *database_durability(const struct database_view *db); /* the one in force; never AUTO */
-bool database_always_waits(const struct database_view *db); /* commits, for a replica */
+bool database_always_waits(const struct database_view *db);	 /* commits, for a replica */
 struct major_upgrade database_upgrade(const struct database_view *db);
 
 /* ---- its nodes; NULL is no node ---- */

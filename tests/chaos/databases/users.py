@@ -27,7 +27,8 @@ class Users:
         try:
             self.db.sql(replica, f"insert into {table} values (-1)")
         except LabError as error:
-            prove("read only" in str(error).lower().replace("-", " "), f"the write has failed otherwise: {error}")
+            prove("read only" in str(error).lower().replace("-", " "),
+                  f"the write has failed otherwise: {error}")
         else:
             prove(False, f"{replica} has confirmed a write")
 

@@ -49,8 +49,10 @@ static int name_host(gnutls_x509_crt_t c, const char *host)
 	unsigned size = inet_pton(AF_INET, host, address) ? 4 : inet_pton(AF_INET6, host, address) ? 16 : 0;
 
 	if (size)
-		return gnutls_x509_crt_set_subject_alt_name(c, GNUTLS_SAN_IPADDRESS, address, size, GNUTLS_FSAN_APPEND);
-	return gnutls_x509_crt_set_subject_alt_name(c, GNUTLS_SAN_DNSNAME, host, (unsigned)strlen(host), GNUTLS_FSAN_APPEND);
+		return gnutls_x509_crt_set_subject_alt_name(c, GNUTLS_SAN_IPADDRESS, address, size,
+							    GNUTLS_FSAN_APPEND);
+	return gnutls_x509_crt_set_subject_alt_name(c, GNUTLS_SAN_DNSNAME, host, (unsigned)strlen(host),
+						    GNUTLS_FSAN_APPEND);
 }
 
 static int add_signed(const struct subject *s, const struct subject *issuer, struct buf *text)
@@ -77,8 +79,8 @@ static int add_key(const struct subject *s, struct buf *text)
 	return r;
 }
 
-int certificates_derive(const struct instance *in, const char *host, const char *detour, char **ret_authority, char **ret_own,
-			struct err *err)
+int certificates_derive(const struct instance *in, const char *host, const char *detour, char **ret_authority,
+			char **ret_own, struct err *err)
 {
 	_cleanup_(subject_done) struct subject authority = { AUTHORITY_NAME }, own = { in->names[in->self] };
 	_cleanup_free_ char *purpose = xasprintf("certificate for %s", host);

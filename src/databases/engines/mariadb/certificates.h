@@ -7,5 +7,5 @@
 
 /* Both are PEM, and the same at each call; caller frees.  *ret_own: a key, and its certificate for this host.
  */
-int certificates_derive(const struct instance *in, const char *host, const char *detour /* or "" */, char **ret_authority, char **ret_own,
-			struct err *err);
+int certificates_derive(const struct instance *in, const char *host, const char *detour /* or "" */,
+			char **ret_authority, char **ret_own, struct err *err);

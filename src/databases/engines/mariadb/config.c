@@ -15,8 +15,8 @@ static const char *const fixed[] = {
 	"log_bin=binlog", "relay_log=relay", "binlog_format=ROW", "sync_binlog=1",
 	"innodb_flush_log_at_trx_commit=1", "log_slave_updates=ON", "gtid_strict_mode=ON", "read_only=ON",
 	"transaction_read_only=ON", /* read_only does not stop an administrator */
-	"init_slave=set session transaction read write",
-	"skip_slave_start=ON", "slave_parallel_threads=0", /* all logs have one order, also across domains */
+	"init_slave=set session transaction read write", "skip_slave_start=ON",
+	"slave_parallel_threads=0", /* all logs have one order, also across domains */
 	"slave_net_timeout=10",
 	"rpl_semi_sync_slave_kill_conn_timeout=1", /* a replica tries so long to take leave of a dead primary
 						    */
@@ -32,7 +32,8 @@ static const char *const reserved[] = {
 	"log_basename", "log_error",	   "server_id",	   "datadir",	   "port",
 	"socket",	"pid_file",	   "bind_address", "wsrep",	   "init_file",
 	"init_slave",	"skip_networking", "skip_grant",   "skip_log_bin", "defaults_",
-	"no_defaults",	"loose_",	   "help",	   "bootstrap",	   "binlog_alter_two", "tx_read_only",
+	"no_defaults",	"loose_",	   "help",	   "bootstrap",	   "binlog_alter_two",
+	"tx_read_only",
 };
 
 char *maria_program(const struct instance *in, const char *name)

@@ -1,6 +1,7 @@
-/* Writes of a replica's own.  An administrator can make a session writable, so the sessions of a replica write
- * into MARIA_OWN_DOMAIN, which no position counts.  That domain never reaches another node: it leaves the log
- * with the files that have it.  While the data may differ it stays, so that a restart does not forget it. */
+/* Writes of a replica's own.  An administrator can make a session writable, so the sessions of a replica
+ * write into MARIA_OWN_DOMAIN, which no position counts.  That domain never reaches another node: it leaves
+ * the log with the files that have it.  While the data may differ it stays, so that a restart does not forget
+ * it. */
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>

@@ -218,7 +218,8 @@ int maria_promote(struct instance *in, const struct log_position *from, uint64_t
 	assert(!maria.receives && !maria.primary);
 	maria.primary = true;
 	/* A session keeps the domain and the access mode that it began with. */
-	r = maria_insist(in, "set global gtid_domain_id = 0; set global transaction read write", MARIA_CHANGE_MS, err);
+	r = maria_insist(in, "set global gtid_domain_id = 0; set global transaction read write",
+			 MARIA_CHANGE_MS, err);
 	r = r ?: maria_end_sessions(in, false, err);
 	r = r ?: maria_adopt_own_writes(in, end_ms, err);
 	r = r ?: set_up(in, err) ?: begin_term(in, &own, major, err) ?: maria_wait_for(in, set, err);

@@ -189,8 +189,7 @@ void maria_watch_sessions(struct instance *in, nodeset streaming)
 	has_room = keep_connection_free(in, maria_number(row, "max"),
 					maria_number(row, "others") + 1 + (maria.side != NULL) +
 						(sends ? BACKUP_CONNECTIONS : 0));
-	stuck = maria_number(row, "commits") && !(streaming & maria.waited) &&
-		in->always_waits;
+	stuck = maria_number(row, "commits") && !(streaming & maria.waited) && in->always_waits;
 	kept_out = !has_room || (sends && maria_number(row, "backups")) ||
 		   (maria_number(row, "replicas") && maria_number(row, "held") && !sends) ||
 		   monotonic_ms() - maria.locked_out_ms < MARIA_ANSWER_MS;
