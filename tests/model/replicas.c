@@ -93,7 +93,7 @@ struct state {
 	struct log lost; /* what was acknowledged before a reverted holder's answer counted */
 };
 
-struct bounds {
+struct bounds { /* NOLINT(clang-analyzer-optin.performance.Padding): in the order of the tables */
 	unsigned nodes, terms, writes;
 	bool wipes;
 	enum rule without;

@@ -285,9 +285,9 @@ int pgbackrest_open_stanza(struct repository *repo, char series[static 64], stru
 static int take(struct repository *repo, const struct source *source, bool full, struct err *err)
 {
 	_cleanup_free_ char *socket = socket_option(repo->in);
+	const char *exclude = "--exclude=" AUTO_CONF_LOCK;
 
-	return PGBACKREST(repo, NULL, err, "backup", full ? "--type=full" : "--type=diff", socket,
-			  "--exclude=" AUTO_CONF_LOCK);
+	return PGBACKREST(repo, NULL, err, "backup", full ? "--type=full" : "--type=diff", socket, exclude);
 }
 
 static int expire(struct repository *repo, const struct backups *backups, size_t count, struct err *err)
