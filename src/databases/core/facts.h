@@ -43,6 +43,7 @@ struct memory {
 /* What a check of a running server has found.  An empty text: nothing.  Each becomes a value of the instance.
  */
 #define FINDING_BYTES 512
+/* It has no padding, because the probe compares its bytes. */
 struct findings {
 	/* Why this replica could not answer in an election or take over; it then leaves the record.  Of a
 	 * primary: why no replica could. */
@@ -54,7 +55,7 @@ struct findings {
 	char at_risk[FINDING_BYTES];	 /* what only a failure may lose */
 	bool restart_keeps;		 /* a restart on the same node keeps what would be left behind */
 	bool refuses_writes;		 /* `problem` says why */
-	enum stays loses;		 /* which kinds of things are left behind */
+	uint8_t loses;			 /* what is left behind, as bits of enum stays */
 	char peer_hosts[FINDING_BYTES];	 /* as a follower names them, while the property Peer is empty */
 	char access[17]; /* a digest of the access rules, which should be equal on all nodes */
 };
