@@ -126,6 +126,24 @@ def test_a_replicated_database_commits_during_the_upgrade(start):
     assert cluster.level() == NEXT_LEVEL and db.lost(writer) == set()
 
 
+def test_an_idle_database_has_a_floor_after_the_commit(start):
+    """Before the commit the cluster refuses it."""
+    cluster = start(OLD, 2)
+    db = Database(cluster)
+    db.create("-s", "autovacuum=off", "-s", "checkpoint_timeout=1h")
+    for node in cluster.nodes():
+        db.settle()
+        cluster.do(node, f"clnode evacuate -T 0 {node}")
+        cluster.power_off(node)
+        cluster.boot(node, "new")
+        cluster.wait_members(node=node)
+    db.settle()
+    time.sleep(80)      # two floors are refused; by then the server writes no log of its own
+    assert not db.status()["election"]["record"].get("floor")
+    cluster.do("node1", "scversions -c")
+    until(lambda: db.status()["election"]["record"].get("floor"), db.story, 90)
+
+
 def test_a_replicated_mariadb_commits_during_the_upgrade(start):
     """Each release is the primary of the other one, and gives it a copy."""
     cluster = start(OLD, 3)

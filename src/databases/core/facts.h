@@ -41,9 +41,8 @@ struct memory {
 };
 
 /* What a check of a running server has found.  An empty text: nothing.  Each becomes a value of the instance.
- */
+ * There is no padding, because the probe compares the bytes. */
 #define FINDING_BYTES 512
-/* It has no padding, because the probe compares its bytes. */
 struct findings {
 	/* Why this replica could not answer in an election or take over; it then leaves the record.  Of a
 	 * primary: why no replica could. */

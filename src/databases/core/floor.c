@@ -29,11 +29,14 @@ void floor_raise(struct keeper *k)
 
 	if (k->state != KEEPER_PRIMARY || k->now_ms < MAX(h->floor_after_ms, h->began_ms + FIRST_FLOOR_MS))
 		return;
+	if (h->refusals != k->facts.refusals) /* the floor may not have arrived */
+		h->floor = 0;
 	if (!h->next_floor) {
 		h->next_floor = floor_at(k, h->look.boundary) > h->floor ? h->look.boundary : 0;
 	} else if (is_promised(k, h->next_floor) && !k->facts.is_telling) {
 		h->floor = floor_at(k, h->next_floor);
 		h->next_floor = 0;
+		h->refusals = k->facts.refusals;
 		h->floor_after_ms = k->now_ms + FLOOR_MS;
 		ORDER(k, NULL, DO_RECORD_FLOOR, .term = h->term, .from = { h->major, h->floor });
 	}

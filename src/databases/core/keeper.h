@@ -40,8 +40,9 @@ struct node_facts {
 	nodeset beside;	      /* the other nodes of this site */
 	struct streams streams;
 	bool needs_restart;
-	bool is_asking;	 /* a request about the role has not ended */
-	bool is_telling; /* the same for another request in the background */
+	bool is_asking;	   /* a request about the role has not ended */
+	bool is_telling;   /* the same for another request in the background */
+	uint32_t refusals; /* of such requests so far */
 	bool can_sound_peer;
 	int64_t rested_until_ms; /* the end of the last time in which the server showed no sign of work */
 };

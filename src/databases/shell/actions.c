@@ -97,14 +97,16 @@ static void tell_cluster(struct shell *s, json_t *request, const char *cmd, cons
 	pid_t child = fork();
 
 	s->teller = MAX(child, 0);
+	s->refusals += child < 0;
 	if (child)
 		return;
 	closefrom(STDERR_FILENO + 1);
-	if (ask_cluster(ASK_CLUSTER("Request"), TAKE_PTR(params), ASK_CONTROL_MS, NULL, &err) !=
-		    SCHA_ERR_NOERR &&
-	    failure)
+	if (ask_cluster(ASK_CLUSTER("Request"), TAKE_PTR(params), ASK_CONTROL_MS, NULL, &err) ==
+	    SCHA_ERR_NOERR)
+		_exit(EXIT_SUCCESS);
+	if (failure)
 		log_warn("%s: %s", failure, err.text);
-	_exit(0);
+	_exit(EXIT_FAILURE);
 }
 
 static int act_on_cluster(struct shell *s, const struct keeper_action *a, struct keeper_event *e)

@@ -42,11 +42,14 @@ static void shell_done(struct shell *s)
 static struct node_facts find_facts(struct shell *s)
 {
 	const struct instance *in = s->in;
+	int status = 0;
 
 	if (s->asker && waitpid(s->asker, NULL, WNOHANG) != 0)
 		s->asker = 0;
-	if (s->teller && waitpid(s->teller, NULL, WNOHANG) != 0)
+	if (s->teller && waitpid(s->teller, &status, WNOHANG) != 0) {
 		s->teller = 0;
+		s->refusals += status != 0;
+	}
 	return (struct node_facts){
 		.server = in->server,
 		.memory = in->memory,
@@ -55,6 +58,7 @@ static struct node_facts find_facts(struct shell *s)
 		.needs_restart = in->needs_restart,
 		.is_asking = s->asker != 0,
 		.is_telling = s->teller != 0,
+		.refusals = s->refusals,
 		.can_sound_peer = in->db->sound_peer && peer_is_cluster(in),
 		.rested_until_ms = s->rest.ended_ms,
 	};

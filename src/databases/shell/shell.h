@@ -25,7 +25,8 @@ struct shell {
 	struct keeper_report pulse; /* the last one */
 	struct control_request request;
 	int listener, news_fd;
-	pid_t job, asker, teller;    /* the last two: is_asking and is_telling of struct node_facts */
+	pid_t job, asker, teller; /* the last two: is_asking and is_telling of struct node_facts */
+	uint32_t refusals;
 	struct vl_conn *record_call; /* a write of the record that has no answer yet */
 
 	const struct get_resource_reply *role; /* as of the last look at the cluster */
