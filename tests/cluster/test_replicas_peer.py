@@ -1,5 +1,6 @@
 """Two clusters, 80 ms apart.  The database of one follows that of the other, and they swap their roles."""
 import json
+import subprocess
 import time
 
 import pytest
@@ -122,6 +123,21 @@ def test_wrong_commands_change_nothing(pair):
     plan = pair.main.command("handover", "--dry-run", "--peer", pair.follower.address).stdout
     assert "Follows=TRUE" in plan
     assert pair.settle() == (pair.primary, pair.leader)
+
+
+def test_a_follower_that_cannot_be_named_is_a_problem(pair):
+    hosts = "select current_setting('parhelion.knows_peer', true) -- hosts: no host"
+    follower = pair.lab.popen(pair.leader, "env", f"PGPASSWORD={PASSWORD}", "PGAPPNAME=peer:hosts", "psql",
+                              "-X", "-h", pair.primary, "-U", "parhelion_peer", "postgres", "-c", hosts,
+                              "-f", "-", stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    try:
+        assert follower.stdout.readline()
+        pair.main.command("set", "-p", "Peer=")
+        until(lambda: "set -p Peer=HOST db" in pair.main.story(), pair.main.story)
+    finally:
+        follower.communicate()
+    pair.main.command("set", "-p", f"Peer={pair.follower.address}")
+    until(lambda: "Peer=HOST" not in pair.main.story(), pair.main.story)
 
 
 def test_no_handover_goes_to_a_side_that_cannot_serve(pair):

@@ -127,7 +127,7 @@ static int switch_to(const struct cmdline *line, const struct database_view *db,
 		why = xasprintf(
 			"%s is not ready (%s); remove the cause, or use cluster database switch --force",
 			node, next.obstacle);
-	why = why ?: report_why_stays(&primary, db->config->name);
+	why = why ?: why_stays(primary.stays, primary.left_behind, db->config->name);
 	if (why)
 		return command_failed(line, EXIT_STATE, what, why);
 	if (*primary.left_behind)

@@ -228,15 +228,13 @@ int cluster_database_follow(const struct cmdline *line)
 /* No slot follows to the peer. */
 static int need_no_loss(const struct turn *t)
 {
-	struct instance_report primary = holder(t);
+	const struct instance_report primary = holder(t);
 	_cleanup_free_ char *why = NULL;
 
-	primary.stays = stays_for_unlogged(primary.stays) ? STAYS_UNLOGGED : STAYS_NOT;
-	if (!primary.stays && primary.slots.n && strieq(property(t, "Drop_slots"), "FALSE")) {
-		primary.stays = STAYS_SLOTS;
-		text_printf(primary.left_behind, sizeof primary.left_behind, "its replication slots");
-	}
-	why = report_why_stays(&primary, t->name);
+	if (stays_for_unlogged(primary.stays))
+		why = why_stays(STAYS_UNLOGGED, primary.left_behind, t->name);
+	else if (primary.slots.n && strieq(property(t, "Drop_slots"), "FALSE"))
+		why = why_stays(STAYS_SLOTS, "its replication slots", t->name);
 	return why ? refuse(t, EXIT_STATE, "%s", why) : EXIT_OK;
 }
 

@@ -77,7 +77,7 @@ char *rg_why_primary_stays(const struct rgm_rg *rg)
 	if (!primary)
 		return NULL;
 	report = report_read(instances->all.on[primary].values);
-	return report_why_stays(&report, instances->name);
+	return why_stays(report.stays, report.left_behind, instances->name);
 }
 
 char *rgm_why_primary_stays(const struct rgm *rgm, nodeset nodes)

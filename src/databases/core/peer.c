@@ -57,6 +57,8 @@ void peer_watch(struct keeper *k)
 {
 	bool has_turned = k->view.follows ? is_promoted(k) : k->stance.leads;
 
+	if (k->view.has_peer || !*k->checks.found.peer_hosts)
+		k->holder.namings = 0;
 	if (has_turned || (k->state == KEEPER_SUPERSEDED && !has_peer_cluster(k))) {
 		if (role_may_ask(k))
 			ORDER(k, NULL, DO_RESTART_ROLE);
@@ -66,6 +68,7 @@ void peer_watch(struct keeper *k)
 	} else if (k->state == KEEPER_PRIMARY && !k->view.has_peer && *k->checks.found.peer_hosts &&
 		   !k->facts.is_telling && k->now_ms >= k->holder.naming_ms) {
 		k->holder.naming_ms = k->now_ms + NAMING_MS;
+		k->holder.namings++;
 		ORDER(k, NULL, DO_NAME_PEER, .text = k->checks.found.peer_hosts);
 	}
 }

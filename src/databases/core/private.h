@@ -131,6 +131,7 @@ struct holder {
 	int64_t floor_after_ms;
 	uint32_t refusals; /* of struct node_facts, when it sent the floor */
 	int64_t naming_ms; /* until it may ask to set the property Peer again */
+	int namings;	   /* such requests without success */
 	uint64_t major, peer_major;
 	bool refuses_writes;
 	/* Of a standby leader: */

@@ -219,24 +219,23 @@ bool tls_is_auto(const char *value)
 	return strieq(value, "AUTO");
 }
 
-char *report_why_stays(const struct instance_report *report, const char *database)
+char *why_stays(enum stays stays, const char *left_behind, const char *database)
 {
-	if (!report->stays)
+	if (!stays)
 		return NULL;
-	if (report->stays == STAYS_RULES)
+	if (stays == STAYS_RULES)
 		return xasprintf("database %1$s has other access rules on a replica; give all nodes the "
 				 "same: cluster database set --access FILE %1$s",
 				 database);
-	if (report->stays == STAYS_SETTINGS)
+	if (stays == STAYS_SETTINGS)
 		return xasprintf(
 			"database %1$s has other values of ALTER SYSTEM on a replica; give each one in "
 			"postgresql.auto.conf to all nodes: cluster database set -s NAME=VALUE %1$s",
 			database);
 	return xasprintf(
 		"database %1$s would lose %2$s; to give that up, run: cluster database set%3$s%4$s %1$s",
-		database, report->left_behind,
-		report->stays & STAYS_UNLOGGED ? " -p Empty_unlogged=TRUE" : "",
-		report->stays & STAYS_SLOTS ? " -p Drop_slots=TRUE" : "");
+		database, left_behind, stays & STAYS_UNLOGGED ? " -p Empty_unlogged=TRUE" : "",
+		stays & STAYS_SLOTS ? " -p Drop_slots=TRUE" : "");
 }
 
 bool report_has_copy(const struct instance_report *report)

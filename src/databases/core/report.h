@@ -136,5 +136,5 @@ enum tls_state tls_state_of_property(const char *value); /* AUTO promises nothin
 const char *durability_in_force(const char *value, size_t nodes);
 bool tls_is_auto(const char *value);
 /* Cause and cure, of a primary with `stays`; else NULL.  Caller frees. */
-char *report_why_stays(const struct instance_report *report, const char *database);
+char *why_stays(enum stays stays, const char *left_behind, const char *database);
 bool report_has_copy(const struct instance_report *report);

@@ -12,6 +12,8 @@
 #define WAITING_MS	  30000 /* for a start or a change of the primary; a longer wait is no routine */
 #define ARRIVAL_MS	  1000	/* then the view has the last report */
 
+constexpr int FAILED_NAMINGS = 2; /* of the peer; then the next try is no progress */
+
 #define SET_TEXT(member, text) text_printf(member, sizeof(member), "%s", text)
 
 static enum said yes_or_no(bool yes)
@@ -70,36 +72,28 @@ static void report_primary(const struct keeper *k, struct instance_report *repor
 		report->loss_bytes = FIGURE((only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
 }
 
-/* The replica reports that as its problem. */
-static bool has_other_rules(const struct keeper *k, const char *own)
+/* Other access rules are a problem that the replica reports. */
+static void compare_replicas(const struct keeper *k, struct status *s)
 {
-	FOR_EACH_NODE(id, *own ? holder_others(k) : 0) {
-		const struct instance_report *other = &k->view.reports[id];
-
-		if (other->role == INSTANCE_REPLICA && *other->access && !streq(other->access, own) &&
-		    other->configured.n == (uint64_t)k->server.configured)
-			return true;
-	}
-	return false;
-}
-
-static void compare_settings(const struct keeper *k, struct status *s)
-{
-	struct instance_report only_settings = { .stays = STAYS_SETTINGS };
-	_cleanup_free_ char *why = NULL;
+	const char *own_rules = s->report.access;
+	bool other_settings = false, other_rules = false;
 
 	FOR_EACH_NODE(id, holder_others(k)) {
 		const struct instance_report *other = &k->view.reports[id];
 
-		if (!why && other->role == INSTANCE_REPLICA && other->altered.is_known &&
-		    other->altered.n != s->report.altered.n)
-			why = report_why_stays(&only_settings, k->setup.name);
+		if (other->role != INSTANCE_REPLICA)
+			continue;
+		other_settings |= other->altered.is_known && other->altered.n != s->report.altered.n;
+		other_rules |= *own_rules && *other->access && !streq(other->access, own_rules) &&
+			       other->configured.n == (uint64_t)k->server.configured;
 	}
-	if (why)
-		s->report.stays = s->report.stays ?: STAYS_SETTINGS;
-	if (!s->report.stays && has_other_rules(k, s->report.access))
-		s->report.stays = STAYS_RULES;
-	add_problem(s, why ?: "");
+	if (other_settings) {
+		_cleanup_free_ char *why = why_stays(STAYS_SETTINGS, "", k->setup.name);
+
+		add_problem(s, why);
+	}
+	if (!s->report.stays)
+		s->report.stays = other_settings ? STAYS_SETTINGS : other_rules ? STAYS_RULES : STAYS_NOT;
 }
 
 static void of_primary(const struct keeper *k, struct status *s)
@@ -136,7 +130,15 @@ static void of_primary(const struct keeper *k, struct status *s)
 		buf_puts(&s->text, "Primary without a replica: new commits are only on this node, so it "
 				   "cannot fail over");
 	}
-	compare_settings(k, s);
+	compare_replicas(k, s);
+	if (k->holder.namings > FAILED_NAMINGS) {
+		_cleanup_free_ char *problem =
+			xasprintf("it would not notice a promotion of the cluster that follows it; name that "
+				  "one: cluster database set -p Peer=HOST %s",
+				  k->setup.name);
+
+		add_problem(s, problem);
+	}
 }
 
 static void report_stream(const struct keeper *k, struct instance_report *report)

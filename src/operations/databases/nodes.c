@@ -125,7 +125,7 @@ static enum step_result move_primary(struct runner *r)
 	if (!result && !instance_can_take_over(&r->db, next))
 		return runner_fail(r, SCHA_ERR_STATE,
 				   "no replica can take over now; see cluster database status");
-	result = result ?: check_loss(r, "switch") ?: group_act_on(r, "switch", r->db.role_config->group, next);
+	result = result ?: check_switch(r) ?: group_act_on(r, "switch", r->db.role_config->group, next);
 	if (!result && !r->scene->only_prints)
 		return runner_fail(r, SCHA_ERR_STATE,
 				   "the primary has returned to %s; see clresourcegroup explain %s",

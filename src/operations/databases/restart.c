@@ -8,16 +8,28 @@ static struct restart_facts *facts(const struct runner *r)
 	return RUNNER_FACTS(r, restart_facts);
 }
 
-enum step_result check_loss(struct runner *r, const char *by)
+static enum step_result refuse_loss(struct runner *r, const struct instance_report *primary)
+{
+	_cleanup_free_ char *why = why_stays(primary->stays, primary->left_behind, r->db.config->name);
+
+	return runner_fail(r, SCHA_ERR_STATE, "%s", why);
+}
+
+/* The user has given it up. */
+static void note_loss(struct runner *r, const struct instance_report *primary, const char *by)
+{
+	if (*primary->left_behind)
+		runner_note(r, "Warning: by a %s, database %s would lose %s", by, r->db.config->name,
+			    primary->left_behind);
+}
+
+enum step_result check_switch(struct runner *r)
 {
 	const struct instance_report primary = database_report(&r->db, r->db.primary);
-	_cleanup_free_ char *why = report_why_stays(&primary, r->db.config->name);
 
-	if (why)
-		return runner_fail(r, SCHA_ERR_STATE, "%s", why);
-	if (*primary.left_behind)
-		runner_note(r, "Warning: by a %s, database %s would lose %s", by, r->db.config->name,
-			    primary.left_behind);
+	if (primary.stays)
+		return refuse_loss(r, &primary);
+	note_loss(r, &primary, "switch");
 	return STEP_DONE;
 }
 
@@ -49,11 +61,9 @@ static enum step_result restart_in_turn(struct runner *r, bool all)
 static enum step_result need_no_loss(struct runner *r)
 {
 	const struct instance_report primary = database_report(&r->db, r->db.primary);
-	_cleanup_free_ char *why = report_why_stays(&primary, r->db.config->name);
 
-	return stays_for_unlogged(primary.stays) && !primary.restart_keeps
-		       ? runner_fail(r, SCHA_ERR_STATE, "%s", why)
-		       : STEP_DONE;
+	return stays_for_unlogged(primary.stays) && !primary.restart_keeps ? refuse_loss(r, &primary)
+									   : STEP_DONE;
 }
 
 static enum step_result restart_replicas(struct runner *r)
@@ -76,7 +86,7 @@ enum step_result restart_choose_primary(struct runner *r)
 		runner_say(r, "The primary restarts on %s, because a switch would lose %s.", r->db.primary,
 			   *primary.left_behind ? primary.left_behind : "its own settings or access rules");
 	else
-		(void)check_loss(r, "restart"); /* it only warns */
+		note_loss(r, &primary, "restart");
 	facts(r)->node = !stays && instance_can_take_over(&r->db, next) ? next : r->db.primary;
 	facts(r)->term = r->db.role->election.record.term;
 	facts(r)->had_primary = database_is_primary(&r->db, facts(r)->node);
