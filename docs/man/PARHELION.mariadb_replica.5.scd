@@ -30,6 +30,9 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 *Backup*
 	Where the backups and the archived log go: a directory that all nodes share, or s3://BUCKET/PATH. Default: empty; there are none.
 
+*Empty_unlogged*
+	A planned move or restart of the primary may empty tables of the engine MEMORY. Default: FALSE.
+
 *Open_accounts*
 	The adoption may open accounts to the network that the old server kept from it. Default: FALSE.
 

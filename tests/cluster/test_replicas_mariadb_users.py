@@ -326,6 +326,12 @@ def test_memory_tables_are_named_and_do_not_stop_replication(db):
                        "insert into m values (1); create table my (n int) engine = myisam")
     until(lambda: "MEMORY table shop.m" in db.values(db.primary).get("left_behind", "") and
           "MyISAM table shop.my" in db.values(db.primary).get("at_risk", ""), db.story)
+    for line in "cluster database switch db", "cluster database restart db", f"clnode standby {db.primary}":
+        done = db.cluster.cmd(db.primary, *line.split())
+        assert done.returncode and "-p Empty_unlogged=TRUE db" in done.stdout + done.stderr, (line, done)
+    db.command("set", "-p", "Empty_unlogged=TRUE")
+    until(lambda: db.command("switch", "--dry-run", check=False).returncode == 0, db.story)
+    db.command("set", "-p", "Empty_unlogged=FALSE")
     mark_files(db)
     instances(db, "offline", db.replicas)
     instances(db, "online", db.replicas)

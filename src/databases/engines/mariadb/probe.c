@@ -67,6 +67,7 @@ static void run_survey(MYSQL **conn, int64_t end_ms)
 	survey.found = (struct findings){ 0 };
 	for (MYSQL_ROW row; (row = mysql_fetch_row(engines));)
 		name_tables(streq(row[0], "MEMORY") ? survey.found.left_behind : survey.found.at_risk, row);
+	survey.found.loses = *survey.found.left_behind ? STAYS_UNLOGGED : STAYS_NOT;
 	strlist_done(&survey.dirs);
 	for (MYSQL_ROW row; (row = mysql_fetch_row(dirs));)
 		strlist_add(&survey.dirs, row[0]);
