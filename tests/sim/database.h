@@ -87,7 +87,7 @@ extern struct sim_database {
 	uint64_t loss_term;		/* earlier terms promise nothing any more */
 	uint64_t newest_serial;		/* of the records that a keeper has seen */
 	bool loss_asked;
-	bool has_reverted;		  /* a primary has; from then on only the floor is promised */
+	bool has_reverted; /* a primary has returned from a snapshot: only the floor is promised */
 	uint32_t floor_entry[DB_LOG_MAX]; /* by position: the id of the last entry of such a floor */
 	uint64_t next_repair;
 	/* Of the operation: */

@@ -157,11 +157,11 @@ int database_check_resource_removal(const struct cmdline *line, const struct obj
 
 	FOR_ALL(name, *names) {
 		const char *instances = stored_property(resource_config(objects, name), "Instances");
+		bool is_part = database_find(objects, name, &db) ||
+			       (database_find(objects, instances, &db) && streq(db.role_config->name, name));
 
-		if (database_find(objects, name, &db) && !strlist_has(names, db.role_config->name))
-			return refuse_removal(line, "delete resource", name, &db);
-		if (database_find(objects, instances, &db) && streq(db.role_config->name, name) &&
-		    !strlist_has(names, instances))
+		if (is_part &&
+		    strlist_has(names, db.config->name) != strlist_has(names, db.role_config->name))
 			return refuse_removal(line, "delete resource", name, &db);
 	}
 	return EXIT_OK;

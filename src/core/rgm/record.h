@@ -18,9 +18,10 @@ struct replica_record {
 	uint32_t holder;
 	nodeset members;
 	int64_t acks;
-	int64_t at;	     /* of the last change */
-	uint64_t first_term; /* an earlier floor is that of a deleted resource of this name; 0: unknown */
-	uint64_t forced;     /* the last term that began with an accepted loss */
+	int64_t at;		  /* of the last change */
+	uint64_t first_term;	  /* of this resource; 0: unknown.  A floor of an earlier term is that of a
+				     namesake */
+	uint64_t forced;	  /* the last term that began with an accepted loss */
 	struct position position; /* of the holder, when it was elected */
 	const char *text;	  /* the same for people; borrowed */
 	uint64_t end_term;	  /* the last term whose holder has answered in the next election; 0: none */

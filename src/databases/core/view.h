@@ -39,10 +39,11 @@ struct role_view {
 		int64_t serial, term; /* 0: there has been no election */
 		uint32_t holder;
 		struct ack_set set;
-		bool has_strangers;	      /* members that are no nodes any more */
-		bool forced, began_with_loss; /* some term; this one */
-		uint64_t major, minor;	      /* the answer of the winner */
-		int64_t end_term;	      /* its holder has answered with `end` afterwards; 0: none has */
+		bool has_strangers;    /* members that are no nodes any more */
+		bool forced;	       /* a loss was accepted in this term or an earlier one */
+		bool began_with_loss;  /* a loss was accepted in this term */
+		uint64_t major, minor; /* the answer of the winner */
+		int64_t end_term;      /* its holder has answered with `end` afterwards; 0: none has */
 		struct answered end;
 	} record;
 };

@@ -9,7 +9,7 @@
 #include "databases/engines/postgresql/pg.h"
 
 constexpr size_t AUTO_CONF_MAX = 1 << 20;
-constexpr long FIRST_WITH_SWITCH = 17; /* allow_alter_system */
+constexpr long ALLOW_ALTER_SYSTEM_SINCE = 17;
 
 static bool is_set_by_cluster(const struct instance *in, const char *line, json_t *settings)
 {
@@ -69,7 +69,7 @@ int auto_conf_lock(const struct instance *in, struct strlist *argv, struct err *
 	_cleanup_free_ char *path = xasprintf("%s/" AUTO_CONF_LOCK, in->data_dir);
 	AS_USER(in);
 
-	if (pg_data_version(in) >= FIRST_WITH_SWITCH) {
+	if (pg_data_version(in) >= ALLOW_ALTER_SYSTEM_SINCE) {
 		strlist_add(argv, "--allow_alter_system=off");
 		auto_conf_unlock(in);
 		return 0;

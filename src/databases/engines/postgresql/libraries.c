@@ -3,7 +3,7 @@
 #include "databases/engines/postgresql/pg.h"
 
 constexpr int64_t SURVEY_MS = 10000;
-constexpr int64_t SURVEY_SHARE = 50; /* the survey takes at most this part of the time */
+constexpr int64_t PAUSE_FACTOR = 50; /* the next survey waits for so many times the length of the last one */
 
 static struct {
 	struct strlist names, dirs;
@@ -55,7 +55,7 @@ static void run_survey(struct instance *in, PGconn **conn)
 			add_libraries_of(in, PQgetvalue(rows, i, 1), monotonic_ms() + PG_ANSWER_MS / 2);
 		survey.done = MAX(survey.done, oid);
 	}
-	survey.after_ms = began_ms + MAX(SURVEY_MS, (monotonic_ms() - began_ms) * SURVEY_SHARE);
+	survey.after_ms = began_ms + MAX(SURVEY_MS, (monotonic_ms() - began_ms) * PAUSE_FACTOR);
 	if (i < PQntuples(rows))
 		return;
 	strlist_done(&survey.names);
