@@ -39,7 +39,7 @@ def test_a_simulation_foresees_the_failover(db, fault):
 
 
 @pytest.mark.parametrize("line", ["clrg delete -F db-rg", "clrs delete -F db-primary",
-                                  "clrs delete db-primary"])
+                                  "clrs delete db-primary", "scrgadm -r -j db-primary"])
 def test_the_role_alone_cannot_be_deleted(db, line):
     done = db.cluster.cmd("node1", *line.split())
     assert done.returncode and "cluster database remove db" in done.stderr

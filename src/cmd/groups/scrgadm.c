@@ -8,6 +8,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/props.h"
 #include "cmd/cmd.h"
+#include "cmd/databases/database.h"
 #include "cmd/disks/automatic_groups.h"
 #include "cmd/groups/rtr_file.h"
 #include "cmd/groups/node_list.h"
@@ -173,8 +174,16 @@ static int change_resource(const struct cmdline *line) { return edit_resource(li
 static int remove_resource(const struct cmdline *line)
 {
 	const char *name = cmdline_get(line, 'j');
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	struct objects objects;
+	int r = objects_read_config(line, &objects);
 
-	return request_run(line, ju_pack("{ss, ss}", "op", "resource_remove", "rs", name), "remove resource %s", name);
+	if (r != EXIT_OK)
+		return r;
+	strlist_add(&names, name);
+	r = database_check_resource_removal(line, &objects, &names);
+	objects_done(&objects);
+	return r ?: request_run(line, ju_pack("{ss, ss}", "op", "resource_remove", "rs", name), "remove resource %s", name);
 }
 
 /* ---- addresses ---- */
