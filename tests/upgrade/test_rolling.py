@@ -5,7 +5,7 @@ import pytest
 from published import LAST, NEXT_LEVEL
 from workload import Workload
 
-from database_lab import Database, Writer
+from database_lab import Database, Writer, until
 from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 
 OLD = LAST.commit

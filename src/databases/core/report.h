@@ -135,6 +135,6 @@ enum tls_state tls_state_of_property(const char *value); /* AUTO promises nothin
 /* What the property Durability means for so many nodes of the role: ALWAYS, WHILE_POSSIBLE or ASYNC. */
 const char *durability_in_force(const char *value, size_t nodes);
 bool tls_is_auto(const char *value);
-/* Cause and cure, of a primary with `stays`; else NULL.  Caller frees. */
+/* Cause and cure; NULL for STAYS_NOT.  Caller frees. */
 char *why_stays(enum stays stays, const char *left_behind, const char *database);
 bool report_has_copy(const struct instance_report *report);
