@@ -1,4 +1,5 @@
 """A primary that hangs, with the default Probe_timeout."""
+import subprocess
 import time
 
 import pytest
@@ -7,8 +8,9 @@ from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 
 pytestmark = pytest.mark.long
 PROBE_TIMEOUT_S = 30
-WAITERS = "select count(*) from pg_stat_activity where wait_event = 'WALWrite' and wait_event_type = 'LWLock'"
-WRITERS = "select pid from pg_stat_activity where usename = 'writer'"
+# With commit_delay a session sleeps while it holds the lock of the log.
+SLOW_COMMITS = ("set commit_delay = 100000", "set commit_siblings = 0", "select pg_backend_pid()",
+                "do 'begin loop perform pg_logical_emit_message(true, user, user); commit; end loop; end'")
 
 
 def replaced(db, writer, fault):
@@ -52,20 +54,27 @@ def test_a_stopped_postgresql_is_replaced(postgresql, writers):
 def test_commits_of_postgresql_hang(postgresql, writers):
     db = postgresql
 
-    def stop_in_write(node):
-        """Stops the sessions but one, until one of them holds the lock of the log."""
-        pids = " ".join(db.sql(node, WRITERS).split()[1:])
-        db.lab.sh(node, f"kill -STOP {pids}; sleep 0.1")
-        if all(db.sql(node, WAITERS) != "0" for _ in range(4)):
+    def stops_commits(node, pid):
+        """Most of the time the session has the lock."""
+        db.lab.sh(node, f"kill -STOP {pid}")
+        stopped = time.monotonic()
+        time.sleep(2)
+        if all(writer.commits[-1].began < stopped for writer in writers):
             return True
-        db.lab.sh(node, f"kill -CONT {pids}")
+        db.lab.sh(node, f"kill -CONT {pid}; sleep 0.5")
+
+    def stop_in_write(node):
+        slow = db.lab.popen(node, "runuser", "-u", "postgres", "--", "env", "-C", "/", "psql", "-XAtq",
+                            *(f"--command={sql}" for sql in SLOW_COMMITS), stdout=subprocess.PIPE, text=True)
+        pid = slow.stdout.readline().strip()
+        writers[0].commit_after(time.monotonic())
+        until(lambda: stops_commits(node, pid), db.story)
 
     db.settle()
     writers += [Writer(db.lab, db.address, retry_ms=100, pause_ms=0) for _ in range(4)]
     for writer in writers:
         writer.commit_after(time.monotonic())
-    log = replaced(db, writers[0], lambda node: until(lambda: stop_in_write(node), db.story, 200))
-    assert "commits hang" in log
+    assert "commits hang" in replaced(db, writers[0], stop_in_write)
 
 
 def test_commits_of_mariadb_hang(cluster, writers):
