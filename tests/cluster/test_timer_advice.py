@@ -106,7 +106,7 @@ def wait_no_ring(cluster, round_trip_ms=130):
     cluster.wait_for(lambda s: "no_ring" in s["timer_advice"] and
                      s["timer_advice"]["delay_ms"] >= 0.95 * round_trip_ms,
                      why="that there is no ring")
-    said = do(cluster, OVERVIEW)
+    said = cluster.cmd("node1", *OVERVIEW.split()).stdout     # a node without a majority exits with 5
     assert "The interconnect is too slow for the timers" in said
     return said
 
