@@ -131,7 +131,9 @@ def test_members_without_a_ring_get_out(cluster):
             cluster.lab.sh(node, re.search(r"corosync-cmapctl .*token u32 \d+", said)[0])
         do(cluster, advised_command(said))
         do(cluster, "clrg create after")
-        assert "takeover_time" not in do(cluster, OVERVIEW)
+        said = wait_until(lambda: (done := cluster.cmd("node1", *OVERVIEW.split())).returncode == 0 and done,
+                          "a ring with the new token").stdout
+        assert "takeover_time" not in said
         assert cluster.lab.sh("node1", "pgrep -o nginx") == server
 
 
