@@ -117,7 +117,13 @@ static bool silence(uint32_t id, uint64_t ms)
 		component_changed();
 		schedule(w.now + ms, EV_HEAL, 0, 0, NULL);
 	}
-	run_until(w.now + ms);
+	run_until(w.now + ms / 2);
+	if (w.seed % 2) /* a primary sends that each minute, and it must not end the wait */
+		admin_request(other_than(id),
+			      ju_pack("{ss,ss,si,si,si}", "op", "record_floor", "rs", "none", "term", 1,
+				      "major", 1, "minor", 1),
+			      NULL);
+	run_until(w.now + ms - ms / 2);
 	return !freezes && !w.node[id].engine;
 }
 

@@ -151,6 +151,7 @@ struct op_kind {
 	bool             ignores_group; /* a method of the group may wait for the answer, so the answer does not wait for the group */
 	bool             awaits_all;    /* the answer waits for all groups */
 	bool             may_be_emergency;      /* with `force` it runs no Validate, and waits for nothing */
+	bool             is_routine;    /* nobody waits for it, so the members keep their patience with a silent node */
 	bool             ends_cluster;  /* all members leave at its answer */
 	bool             of_disks;      /* aim changes the table of disks, not the infrastructure table */
 	bool             scans;         /* all members look for disks before the change, and update /dev/did before the answer */

@@ -39,5 +39,6 @@ json_t *ops_plan(struct rgm *rgm, const json_t *request);
 /* For the interface description and tests: the requests in order.  NULL: there is no more. */
 struct op_description { const char *name, *args, *help; enum op_right right; };
 const struct op_description *ops_describe(size_t i);
+bool ops_is_routine(const char *name);  /* no service and no person waits for such a request */
 struct op_argument { const char *name, *type, *help; };         /* type: of Varlink */
 const struct op_argument *ops_argument(size_t i);

@@ -145,7 +145,7 @@ static const struct op_kind kinds[] = {
 	{ { "record_write", "rs term base nodes acks", "the elected node changes the members of its record; base: its serial",
 	    CONFIG }, start_record_write, outcome_none, .ignores_group = true },
 	{ { "record_floor", "rs term major minor", "the elected node notes a position that was acknowledged; no node behind it wins; "
-	    "needs level 6", CONFIG }, start_record_floor, outcome_none, .ignores_group = true, .feature = FEATURE_FLOOR },
+	    "needs level 6", CONFIG }, start_record_floor, outcome_none, .ignores_group = true, .is_routine = true, .feature = FEATURE_FLOOR },
 	{ { "accept_loss", "rs term", "an election that waits takes the best node that has answered, which may lack commits",
 	    CONFIG }, start_accept_loss, outcome_online },
 	{ { "record_skip", "rs term", "raises the term of the record while its group is switched off", CONFIG }, start_record_skip,
@@ -249,7 +249,7 @@ static const struct op_kind kinds[] = {
 	{ { "reconfigure", "", "calls the services of the 2.x API again on all nodes, with the present logical hosts", OPERATES }, start_reconfigure,
 	  outcome_none },
 	{ { "cluster_check", "again? names?", "checks whether each group would start on each of its nodes; Status has the findings",
-	    OPERATES }, start_cluster_check, outcome_none },
+	    OPERATES }, start_cluster_check, outcome_none, .is_routine = true },
 	{ { "cluster_notice", "text", "shows a text to all users who are logged in on a node", CONFIG }, start_cluster_notice, outcome_none },
 	{ { "cluster_shutdown", "", "takes all groups offline, then all nodes leave", CONFIG }, start_cluster_shutdown, outcome_shutdown,
 	  .settled = all_are_settled, .awaits_all = true, .ends_cluster = true },
@@ -394,4 +394,11 @@ int ops_check(const json_t *request, enum op_right *ret_right, struct err *err)
 		*ret_right = OPERATES;
 	return op_check_args(kind, request, true, err) ?: kind->has_parts ? check_steps(request, ret_right, err)
 									 : check_values(ju_obj(request, "values"), err);
+}
+
+bool ops_is_routine(const char *name)
+{
+	const struct op_kind *kind = op_kind_find(name);
+
+	return kind && kind->is_routine;
 }

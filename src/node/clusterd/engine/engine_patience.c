@@ -5,6 +5,7 @@
 #include "core/ccr/message.h"
 #include "core/dev/unclaimed.h"
 #include "core/ops/message.h"
+#include "core/ops/ops.h"
 #include "core/patience/loss.h"
 #include "core/patience/patience.h"
 #include "core/rgm/message.h"
@@ -54,7 +55,7 @@ static bool is_urgent(const json_t *json)
 							   : of_rgm[m.kind - rgm_messages];
 	if (message_read(ops_messages, 0, json, &m, NULL) > 0)
 		return m.kind == &ops_messages[OPS_REQUEST] &&
-		       !streq(((const struct ops_request *)message_body(&m))->op, "cluster_check");
+		       !ops_is_routine(((const struct ops_request *)message_body(&m))->op);
 	return message_read(ccr_messages, 0, json, &m, NULL) > 0 && m.kind == &ccr_messages[CCR_PREPARE] &&
 	       !streq(((const struct ccr_prepare *)message_body(&m))->table, UNCLAIMED_TABLE);
 }
