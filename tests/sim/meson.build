@@ -9,7 +9,8 @@ endif
 foreach name, seed : {'one-member-remembers-a-pause': '13047', 'parked-during-a-race': '14048', 'two-witnesses-report': '14795',
                       'late-take-removes-a-key': '17029', 'check-beside-fini': '18448', 'loss-during-a-gather': '15298',
                       'loss-after-shorter-timers': '15982', 'roll-awaits-a-boot': '17177', 'ring-breaks-during-a-stall': '6464',
-                      'hint-after-shorter-timers': '13285', 'deaf-during-hints': '5774', 'replica-that-drains': '8660'}
+                      'hint-after-shorter-timers': '13285', 'deaf-during-hints': '5774', 'replica-that-drains': '8660',
+                      'restored-data-are-no-witness': '2524'}
   test('sim-' + name, sim, args: ['-n', '1', '-s', seed], timeout: 120)
 endforeach
 test('sim-services', sim, args: ['-c', '-n', '1', '-s', '35'], timeout: 900, suite: ['sim'] + long_with_sanitizers)

@@ -113,6 +113,7 @@ static const struct schema_row rows[] = {
 	{ "rgm_el_*", "minor",                          SCHEMA_TEXT, 0, 0, NULL, "its second part" },
 	{ "rgm_el_*", "position",                       SCHEMA_TEXT, 0, 0, NULL, "the same for people" },
 	{ "rgm_el_*", "first_term",                     SCHEMA_TEXT, 0, 0, NULL, "the first term of this resource" },
+	{ "rgm_el_*", "skipped",                        SCHEMA_TEXT, 0, 0, NULL, "1: no node was elected in this term" },
 	{ "rgm_el_*", "end_term",                       SCHEMA_TEXT, 0, 0, NULL, "the last term whose holder has answered in the next election" },
 	{ "rgm_el_*", "end_major",                      SCHEMA_TEXT, 0, 0, NULL, "the position that it has answered" },
 	{ "rgm_el_*", "end_minor",                      SCHEMA_TEXT, 0, 0, NULL, "its second part" },

@@ -72,6 +72,7 @@ int start_record_skip(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_INVAL, "the new term must be between %" PRIu64 " and %d",
 			       record.term + 1, INT32_MAX);
 	record.term = (uint64_t)op->args.term;
+	record.is_skipped = level_has(rgm->level, FEATURE_FLOOR);
 	op->table = record_table(rs->name);
 	op->data = record_to_table(&record);
 	return 0;

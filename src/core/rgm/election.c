@@ -343,7 +343,7 @@ void election_commit(struct rgm_rg *rg, uint32_t winner, struct core_update *u)
 	if (!old.term && level_has(rg->rgm->level, FEATURE_FLOOR))
 		record.first_term = record.term;
 	if (holder_has_answered(rg, &old) && holder_counts && !election_takes_any_answer(rs) &&
-	    level_has(rg->rgm->level, FEATURE_FLOOR)) {
+	    !old.is_skipped && level_has(rg->rgm->level, FEATURE_FLOOR)) {
 		record.end_term = old.term;
 		record.end = position_of(rg, old.holder);
 	}

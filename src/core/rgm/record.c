@@ -44,6 +44,7 @@ struct replica_record record_of(const struct rgm_rs *rs)
 		.forced = get_number(table, "forced"),
 		.position = { get_number(table, "major"), get_number(table, "minor") },
 		.text = ju_str(table, "position", ""),
+		.is_skipped = get_number(table, "skipped"),
 		.end_term = get_number(table, "end_term"),
 		.end = { get_number(table, "end_major"), get_number(table, "end_minor") },
 	};
@@ -75,6 +76,8 @@ json_t *record_to_table(const struct replica_record *record)
 	ju_set_str(table, "position", record->text ?: "");
 	if (record->first_term)
 		set_number(table, "first_term", record->first_term);
+	if (record->is_skipped)
+		set_number(table, "skipped", 1);
 	if (record->end_term) {
 		set_number(table, "end_term", record->end_term);
 		set_number(table, "end_major", record->end.major);

@@ -24,6 +24,7 @@ struct replica_record {
 	uint64_t forced;	  /* the last term that began with an accepted loss */
 	struct position position; /* of the holder, when it was elected */
 	const char *text;	  /* the same for people; borrowed */
+	bool is_skipped;	  /* record_skip has set the term, so the holder has written no log in it */
 	uint64_t end_term;	  /* the last term whose holder has answered in the next election; 0: none */
 	struct position end; /* that answer.  A node with more log of that term has what the holder lost */
 };
