@@ -173,7 +173,7 @@ def bad_times_and_places_are_refused(db):
         db.lab.sh(node, "install -d -m 777 /var/not-shared")
     for value, why in (("Backup=/var/not-shared", "nodes must share"), ("Backup=/missing", "cannot write"),
                        ("Backup=relative", "full path"), ("Backup=s3://b/p", "Backup_endpoint"),
-                       ("Backup_interval=daily", "such as 30m"), ("Backup_keep=0d", "such as 30m")):
+                       ("Backup_interval=daily", "such as 12h"), ("Backup_keep=0d", "such as 12h")):
         assert why in command(db, "set", "-p", value, ok=False)
     assert backup_status(db)["place"] == "/shared/backups"
     assert rows(db) == before

@@ -51,6 +51,7 @@ FILES = {
             >/etc/containers/containers.conf
         tar -c . | podman import -q - localhost/idle""",
 }
+UNSEAL = "for d in /srv/new /srv/more; do if [ -d $d ]; then chattr -i $d; chmod 755 $d; fi; done"
 SCENE = """
 cldevice populate
 mkfs.ext4 -q -b 4096 /dev/did/dsk/d3
@@ -76,6 +77,7 @@ hareg -r old -m start=/bin/true
 hareg -y old
 cluster job add -s @yearly --run /bin/true job
 cluster service add --run 'sleep 9999' --reload /bin/true --files /srv/files svc
+cluster service sync svc
 clnode create-loadlimit -p limitname=a -p softlimit=1 node1
 mkdir -p /etc/cluster/hads.d /srv/new
 echo method.start=/bin/true >/etc/cluster/hads.d/own.conf
@@ -201,12 +203,14 @@ class Scene:
         return poll(lambda: (state := self.state()) in expected and state, 10) or self.state()
 
     def prepare(self, case):
-        self.shell(f"""clnode unstandby node1
+        self.shell("""clnode unstandby node1
             rm -f /etc/vfstab /shared/hold /shared/held /shared/refuse
             if clnode list node4; then clnode remove -F node4; fi
             cluster apply --exact /shared/scene.conf
-            dd if=/dev/zero of=/dev/did/dsk/d2 bs=1M count=32 conv=fsync status=none
-            cldg online -e -n node1 dg
+            dd if=/dev/zero of=/dev/did/dsk/d2 bs=1M count=32 conv=fsync status=none""")
+        for node in self.cluster.nodes():
+            self.lab.sh(node, UNSEAL)
+        self.shell(f"""cldg online -e -n node1 dg
             clrg switch -n node1 on-rg app7 svc-rg job-rg
             {case.before}""")
         return self.state()

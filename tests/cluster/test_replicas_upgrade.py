@@ -46,11 +46,18 @@ def made(make_cluster):
     return db
 
 
+def switch(db, node):
+    """It empties the table scratch."""
+    db.command("set", "-p", "Empty_unlogged=TRUE")
+    db.command("switch", "-n", node)
+    db.command("set", "-p", "Empty_unlogged=FALSE")
+
+
 @pytest.fixture
 def db(made):
     """Each test begins with the old version, and with its primary on node1."""
-    made.await_ready()
-    made.command("switch", "-n", PRIMARY)
+    if made.await_ready() != PRIMARY:
+        switch(made, PRIMARY)
     assert made.await_ready() == PRIMARY and made.server_version(PRIMARY) == OLD
     yield made
     made.cluster.mend()
@@ -503,7 +510,7 @@ def test_a_node_that_was_down_does_not_win(db, writer):
     check_cannot_win(db, OTHER)
     check_sound(db, NEW, writer)
 
-    db.command("switch", "-n", OTHER)
+    switch(db, OTHER)
     db.await_ready()
     db.lab.crash(OTHER)
     db.cluster.wait_members([PRIMARY, KEPT])
