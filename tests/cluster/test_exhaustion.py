@@ -37,8 +37,10 @@ def cluster(made):
 
 
 def pids_of(cluster, name):
-    listings = (cluster.lab.cgroup / "node2").rglob("cgroup.procs")
-    pids = [pid for listing in listings for pid in listing.read_text().split()]
+    pids = []
+    for folder, _, _ in os.walk(cluster.lab.cgroup / "node2"):
+        with contextlib.suppress(OSError):      # the cgroup of a probe comes and goes
+            pids += pathlib.Path(folder, "cgroup.procs").read_text().split()
     return sorted(pid for pid in pids if comm(pid) == name)
 
 

@@ -30,9 +30,9 @@ MARIADB_SETUP = (f"cat >my.cnf; {ADD_USER}; "
 # a command of sed after which the server runs but does not answer
 SITES = {
     "nginx": ("nginx", "--port 80", "cat >nginx.conf", NGINX, "s/listen 80/listen 81/"),
-    "samba": ("smbd", "--port 445", "cat >smb.conf; mkdir -m 700 state",
+    "samba": ("smbd", "--port 445 --local /etc/site/state", "cat >smb.conf; mkdir -m 700 state",
               SMB.format(1).replace("/srv/smb1", "/etc/site/state"), "s,10.88.0.201/24,127.0.0.1/8,"),
-    "mariadb": ("mariadbd", "--port 3306 -p Data_dir=/etc/site/data", MARIADB_SETUP,
+    "mariadb": ("mariadbd", "--port 3306 -p Data_dir=/etc/site/data --local /etc/site/data", MARIADB_SETUP,
                 "[mariadbd]\nlog-basename = site\ninnodb_log_file_size = 16M\n", "$a skip-networking"),
 }
 STATUS = "cluster status --short | tr -s ' \\n' ' '"
