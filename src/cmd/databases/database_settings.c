@@ -47,12 +47,12 @@ static int check_for_secrets(const struct cmdline *line, const struct objects *o
 		if (is_password(name, value) && !is_public_already(objects, name, value))
 			return err_set(
 				err, -1,
-				"every user of a node could read the password in %1$s; write the value "
+				"all roles of the cluster could read the password in %1$s; write the value "
 				"into a file, and give --secret-setting %1$s=FILE",
 				name);
 		if (is_password(name, value) || secret_is_ocf_parameter(name))
 			command_note(line,
-				     "Warning: every user of a node can read %1$s, also later in the "
+				     "Warning: all roles of the cluster can read %1$s, also later in the "
 				     "history; give a secret with --secret-setting %1$s=FILE",
 				     name);
 	}
