@@ -65,7 +65,7 @@ def verdicts(db):
     return [backup["trial"] for backup in read_list(db)]
 
 
-def await_sound(db, nodes=None):
+def await_sound(db, nodes=None, timeout=120):
     """The archive works, a backup exists, and no instance has a problem."""
     def is_sound():
         status = db.status()
@@ -73,7 +73,7 @@ def await_sound(db, nodes=None):
         return (backup.get("archive") == "ok" and backup["last_backup_at"] and not backup["tasks"] and
                 all(i["status"] == "OK" for i in status["instances"] if not nodes or i["node"] in nodes))
     db.settle(nodes)
-    until(is_sound, db.story, 120)
+    until(is_sound, db.story, timeout)
 
 
 def switch_on(db, options):

@@ -93,7 +93,8 @@ def test_a_limit_gives_up_the_archive_and_a_full_backup_follows(db, writer):
                                               " where name ~ 'ready'")) < 7, db.story)
     assert "WAL was discarded" in db.lab.sh("node1", "cluster status --short | xargs -d'\\n' | tr -s ' '")
     set_mode(db, "u+w")
-    await_sound(db)
+    # A backup that began in the outage waits 60 s for its discarded WAL, and the next one 60 s more.
+    await_sound(db, timeout=240)
     assert [backup["kind"] for backup in backups(db)[len(before):]] == ["full"]
     assert db.status()["election"]["term"] == term
     command(db, "set", "-p", "Backup_max_backlog=0")
