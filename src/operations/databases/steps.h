@@ -49,8 +49,7 @@ step_fn create_configure, create_remove_groups, create_start, create_end_adoptio
 
 /* ---- restart.c ---- */
 
-enum step_result
-check_switch(struct runner *r); /* fails if a switch would lose what the user wants to keep */
-step_fn restart_where_needed;	/* the replicas, one by one */
+step_fn check_switch;	      /* fails if a switch would lose what the user wants to keep */
+step_fn restart_where_needed; /* the replicas, one by one */
 step_fn restart_choose_primary, restart_primary, restart_await_all;
 bool restart_has_new_primary(const struct runner *r);
