@@ -524,6 +524,7 @@ def test_a_node_that_was_down_does_not_win(db, writer):
 # ---- the last test leaves the new version ----
 
 def test_confirm_with_bin_dir_and_a_disk_for_the_log(db):
+    db.command("set", "-p", "Empty_unlogged=TRUE")
     for node in NODES:
         db.cluster.cmd(PRIMARY, "clrg", "offline", "-n", node, "db-instances-rg", check=True)
         db.lab.sh(node, f"mv {db.data_dir}/pg_wal {HOME}/log; ln -s {HOME}/log {db.data_dir}/pg_wal")

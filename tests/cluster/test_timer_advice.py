@@ -10,6 +10,7 @@ from conftest import BUILD, do
 from ssh_lab import set_up_ssh, wait_until
 
 from cluster_lab import Cluster
+from polling import poll
 from clusterlab_delay import Delay
 from clusterlab_lib import Lab
 
@@ -131,9 +132,8 @@ def test_members_without_a_ring_get_out(cluster):
             cluster.lab.sh(node, re.search(r"corosync-cmapctl .*token u32 \d+", said)[0])
         do(cluster, advised_command(said))
         do(cluster, "clrg create after")
-        said = wait_until(lambda: (done := cluster.cmd("node1", *OVERVIEW.split())).returncode == 0 and done,
-                          "a ring with the new token").stdout
-        assert "takeover_time" not in said
+        done = poll(lambda: (got := cluster.cmd("node1", *OVERVIEW.split())).returncode == 0 and got, 30)
+        assert done and "takeover_time" not in done.stdout
         assert cluster.lab.sh("node1", "pgrep -o nginx") == server
 
 
