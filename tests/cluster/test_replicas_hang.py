@@ -55,7 +55,7 @@ def test_commits_of_postgresql_hang(postgresql, writers):
     db = postgresql
 
     def stops_commits(node, pid):
-        """Most of the time the session has the lock."""
+        """Stops the slow session, and resumes it if it did not hold the lock of the log."""
         db.lab.sh(node, f"kill -STOP {pid}")
         stopped = time.monotonic()
         time.sleep(2)

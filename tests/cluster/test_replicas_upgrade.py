@@ -47,7 +47,7 @@ def made(make_cluster):
 
 
 def switch(db, node):
-    """It empties the table scratch."""
+    """A switch empties the unlogged table scratch, so it needs consent."""
     db.command("set", "-p", "Empty_unlogged=TRUE")
     db.command("switch", "-n", node)
     db.command("set", "-p", "Empty_unlogged=FALSE")

@@ -127,7 +127,7 @@ def test_a_replicated_database_commits_during_the_upgrade(start):
 
 
 def test_an_idle_database_has_a_floor_after_the_commit(start):
-    """Before the commit the cluster refuses it."""
+    """Before the commit the cluster refuses each floor."""
     cluster = start(OLD, 2)
     db = Database(cluster)
     db.create("-s", "autovacuum=off", "-s", "checkpoint_timeout=1h")

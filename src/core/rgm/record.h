@@ -18,10 +18,9 @@ struct replica_record {
 	uint32_t holder;
 	nodeset members;
 	int64_t acks;
-	int64_t at;		  /* of the last change */
-	uint64_t first_term;	  /* of this resource; 0: unknown.  A floor of an earlier term is that of a
-				     namesake */
-	uint64_t forced;	  /* the last term that began with an accepted loss */
+	int64_t at;	     /* when the record was last changed */
+	uint64_t first_term; /* 0: unknown.  A floor from before this term belongs to a deleted resource */
+	uint64_t forced;     /* the last term that began with an accepted loss */
 	struct position position; /* of the holder, when it was elected */
 	const char *text;	  /* the same for people; borrowed */
 	bool is_skipped;	  /* record_skip has set the term, so the holder has written no log in it */

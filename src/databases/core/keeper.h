@@ -40,9 +40,9 @@ struct node_facts {
 	nodeset beside;	      /* the other nodes of this site */
 	struct streams streams;
 	bool needs_restart;
-	bool is_asking;	   /* a request about the role has not ended */
-	bool is_telling;   /* the same for another request in the background */
-	uint32_t refusals; /* of such requests so far */
+	bool is_asking;	   /* a request to move or restart the role is under way */
+	bool is_telling;   /* a request to set the floor, Peer or Replication_tls is under way */
+	uint32_t refusals; /* the number of failed requests to set one of these three */
 	bool can_sound_peer;
 	int64_t rested_until_ms; /* the end of the last time in which the server showed no sign of work */
 };

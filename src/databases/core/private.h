@@ -129,9 +129,9 @@ struct holder {
 	int64_t tls_after_ms, tls_pause_ms; /* until it may ask for Replication_tls=REQUIRED again */
 	uint64_t floor, next_floor; /* the one that it has sent; one that is not acknowledged yet, or 0 */
 	int64_t floor_after_ms;
-	uint32_t refusals; /* of struct node_facts, when it sent the floor */
+	uint32_t refusals; /* node_facts.refusals when the last floor was sent */
 	int64_t naming_ms; /* until it may ask to set the property Peer again */
-	int namings;	   /* such requests without success */
+	int namings;	   /* requests to set Peer while the property has stayed empty */
 	uint64_t major, peer_major;
 	bool refuses_writes;
 	/* Of a standby leader: */

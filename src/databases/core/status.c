@@ -12,7 +12,7 @@
 #define WAITING_MS	  30000 /* for a start or a change of the primary; a longer wait is no routine */
 #define ARRIVAL_MS	  1000	/* then the view has the last report */
 
-constexpr int FAILED_NAMINGS = 2; /* of the peer; then the next try is no progress */
+constexpr int FAILED_NAMINGS = 2; /* after so many requests to set Peer, the status has a problem */
 
 #define SET_TEXT(member, text) text_printf(member, sizeof(member), "%s", text)
 
@@ -133,8 +133,8 @@ static void of_primary(const struct keeper *k, struct status *s)
 	compare_replicas(k, s);
 	if (k->holder.namings > FAILED_NAMINGS) {
 		_cleanup_free_ char *problem =
-			xasprintf("it would not notice a promotion of the cluster that follows it; name that "
-				  "one: cluster database set -p Peer=HOST %s",
+			xasprintf("Peer is empty, so a promotion of the standby cluster would go unnoticed; "
+				  "run: cluster database set -p Peer=HOST %s",
 				  k->setup.name);
 
 		add_problem(s, problem);

@@ -42,7 +42,7 @@ struct role_view {
 		bool has_strangers;    /* members that are no nodes any more */
 		bool forced;	       /* a loss was accepted in this term or an earlier one */
 		bool began_with_loss;  /* a loss was accepted in this term */
-		uint64_t major, minor; /* the answer of the winner */
+		uint64_t major, minor; /* the log position of the winner at its election */
 		int64_t end_term;      /* its holder has answered with `end` afterwards; 0: none has */
 		struct answered end;
 	} record;

@@ -50,6 +50,6 @@ step_fn create_configure, create_remove_groups, create_start, create_end_adoptio
 /* ---- restart.c ---- */
 
 step_fn check_switch;	      /* fails if a switch would lose what the user wants to keep */
-step_fn restart_where_needed; /* the replicas, one by one */
+step_fn restart_where_needed; /* restarts each replica that has pending settings, in turn */
 step_fn restart_choose_primary, restart_primary, restart_await_all;
 bool restart_has_new_primary(const struct runner *r);
